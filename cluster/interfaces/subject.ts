@@ -222,6 +222,8 @@ export type SubjectFacts = {
   readonly protocol?: Protocol;
   /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
   readonly transactionKeysMax?: number;
+  /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
+  readonly valueBytesMax?: number;
   readonly bugs: readonly BugInfo[];
   /** The options that a workload's `options` may set, by name. */
   readonly options: Readonly<Record<string, OptionSchema>>;

@@ -5,10 +5,9 @@ import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { parseRamp, phaseDurationMs } from "./load/convert.ts";
-import { phaseRatePattern } from "./load/schema.ts";
+import { loadKeys, phaseRatePattern } from "./load/schema.ts";
 import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
-import { loadKeys } from "./workload-schema.ts";
 
 // Values that are well-formed, but so large that a run would hang or run out of memory.
 

@@ -14,6 +14,7 @@ import {
   type WrittenGroupsAndPhases,
 } from "./load/convert.ts";
 import { storeKeys } from "./operation-schema.ts";
+import { formatPhaseFaults } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";
 import { afterKeys, loadKeys } from "./workload-schema.ts";
 
@@ -122,7 +123,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     duration: endsWithSchedule ? undefined : formatDuration(durationMs),
     rate: ratePerSecond && `${ratePerSecond}/s`,
     timeout: formatDuration(timeoutMs),
-    ...formatGroupsAndPhases(workload),
+    ...formatGroupsAndPhases(workload, (phase) => formatPhaseFaults(nemesis, phase, registries)),
     nemesis: formatNemesis(nemesis, registries),
     after: { heal: true, settle: formatDuration(after.settleMs), readEveryKey: after.readEveryKey },
     check: check.map(formatCheck),

@@ -7,50 +7,20 @@ import {
   key,
   mapping,
   oneOf,
-  rate,
   type Schema,
   sentence,
   when,
   whenTagIs,
 } from "../yaml/schema.ts";
 import { checkEntrySchema } from "./check-entries.ts";
-import { groupsSchema, phasesSchema } from "./load/schema.ts";
+import { groupsSchema, loadKeys, phasesSchema } from "./load/schema.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
+import { phaseFaultKeys } from "./phase-faults.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
 
 export { writtenOption } from "./check-entries.ts";
-
-/** The number of clients and their request rate. */
-export const loadKeys: KeySchemas = {
-  clients: key(
-    integer(1, 1000),
-    "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node.",
-    10,
-  ),
-  clientsMax: key(
-    integer(1, 10_000),
-    "With `rate`: the maximum number of clients, at least `clients`. An operation that finds all clients busy is never sent. Default: ten times `clients`.",
-  ),
-  route: key(
-    oneOf(["pinned", "follow", "leader", "random"]),
-    "The node that a client contacts first. All routes follow redirects. `pinned`: client number t uses node t modulo the node count. `follow`: like `pinned`, but the client stays with the target of a redirect until that node stops responding. `leader`: the leader. `random`: a random node.",
-    "pinned",
-  ),
-  duration: key(
-    duration,
-    "How long the load runs: more than 0s and at most 24h. Default: `60s`, or as long as a sequential or replayed schedule needs.",
-  ),
-  rate: key(
-    rate,
-    "Operations start at this rate, regardless of responses (open loop). Without `rate`, each client finishes one operation before it starts the next (closed loop).",
-  ),
-  timeout: key(
-    duration,
-    "The time limit for one operation, including retries. Default: `timeouts.operation` of the system file, or `1s`.",
-    "1s",
-  ),
-};
+export { loadKeys };
 
 /** The entries of `after`. */
 export const afterKeys: KeySchemas = {
@@ -105,8 +75,8 @@ export function workloadSchema(registries: Registries): Schema {
       operations,
       "The operations that clients run. Each operation is chosen at random by weight. Required, unless all groups or phases have their own.",
     ),
-    groups: groupsSchema(loadKeys, operations),
-    phases: phasesSchema(operations, {}),
+    groups: groupsSchema(operations),
+    phases: phasesSchema(operations, phaseFaultKeys(registries)),
     nemesis: {
       description:
         "The fault schedule: a mapping, or the name of a built-in schedule. Default: no faults.",

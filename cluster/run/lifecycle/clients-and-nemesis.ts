@@ -1,6 +1,7 @@
 import type { Recorded, Requests } from "../../../nemesis/actor/exact-replay.ts";
 import { type Nemesis, startNemesis } from "../../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
+import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import { createGenerator } from "../../../workloads/clients/generator.ts";
@@ -11,6 +12,8 @@ import {
   nemesisLine,
   type Recorder,
 } from "../../../workloads/clients/recorder.ts";
+import { withSizedValues } from "../../../workloads/clients/sized-client.ts";
+import type { WorkersOptions } from "../../../workloads/clients/workers.ts";
 import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import type { Control, RunScript } from "../../interfaces/control.ts";
@@ -18,6 +21,7 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { BugInfo, Subject, ThirdPartySystem } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
+import { triggersOf } from "../planning/triggers.ts";
 import { openObserved } from "./observe-client.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
 
@@ -69,7 +73,6 @@ export function createClientsAndNemesis(options: {
 }): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
   const { workload, model, subject, seed } = context;
-  const openClient = context.bug?.openClient ?? subject.openClient;
   const { survivesDataLoss } = subject;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
@@ -81,7 +84,7 @@ export function createClientsAndNemesis(options: {
     interpreter.stop();
   };
   const events = watchEvents({
-    triggers: workload.phases?.flatMap(({ until }) => until ?? []) ?? [],
+    triggers: triggersOf(workload),
     control,
     clock: env.clock,
     status: requestsOf(subject, options.eventsEnv ?? env).status,
@@ -93,7 +96,7 @@ export function createClientsAndNemesis(options: {
   const recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
-    journal: workload.nemesis.sequential === true ? alsoTo(leadership, observed) : observed,
+    journal: hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
     onFailure,
   });
   const generator = createGenerator(workload, model, rng.fork("workload"));
@@ -104,17 +107,7 @@ export function createClientsAndNemesis(options: {
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
-    openClient: (process, thread, timeoutMs, { group, home }) =>
-      openObserved(openClient, model, {
-        env,
-        nodes: control.nodes,
-        process,
-        thread,
-        home,
-        route: group.route,
-        seed: `${seed}/client/${process}`,
-        timeoutMs,
-      }),
+    openClient: clientOpener(context, env, control.nodes),
     record: recorder.record,
   });
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
@@ -147,6 +140,19 @@ export function createClientsAndNemesis(options: {
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
   return { interpreter, nemesis, recorder, events, recoveryMs, survivesDataLoss, failure };
+}
+
+function clientOpener(
+  { workload, model, subject, bug, seed }: RunContext,
+  env: ClientEnv,
+  nodes: Control["nodes"],
+): WorkersOptions["openClient"] {
+  const open = bug?.openClient ?? subject.openClient;
+  return (process, thread, timeoutMs, { group: { route }, home }) => {
+    const place = { env, nodes, process, thread, home, route, timeoutMs };
+    const client = openObserved(open, model, { ...place, seed: `${seed}/client/${process}` });
+    return withSizedValues(client, workload.operations, model);
+  };
 }
 
 /** Starts each line with the run's time, which is the time in the history and in the report: `[10.9s] kill n1`. */

@@ -1,5 +1,6 @@
 import { mergeVerdicts, type Op } from "porcupine-ts";
-import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import { faultKinds, kindsRequested } from "../../../nemesis/plan/fault-kinds.ts";
+import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import { lookupOf } from "../../../reports/explanation/anomaly-analysis.ts";
@@ -13,6 +14,7 @@ import { attemptsIn } from "../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../reports/operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
+import { checkName } from "../../../reports/wording/check-name.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import type { Workload } from "../../../workloads/workload.ts";
@@ -22,6 +24,7 @@ import { testsDurability, unreadAfterPowerLoss, unsyncedLostIn } from "./durabil
 import { exercisedIn } from "./exercised.ts";
 import { damagedNodes } from "./failed-restarts.ts";
 import { incompleteLoad } from "./incomplete-load.ts";
+import { withIntegrity } from "./integrity.ts";
 import type { Judged } from "./judged.ts";
 import type { RunTerms } from "./run-terms.ts";
 import { type VacuousReason, vacuousReasons } from "./vacuous-reasons.ts";
@@ -60,11 +63,11 @@ type JudgeOptions = RunTerms & {
 export function judge(options: JudgeOptions): Judged {
   const { workload, load, notJudged = [] } = options;
   const { ops, records } = load;
-  const checks = options.checks.map((check) =>
-    describeWhichCameFirst(check, options.checks, ops, options.clockErrorNs),
-  );
   // Nothing that happens after a node has lost its durable state proves a violation.
   const { safeUntilNs } = expectationsOf(voterNames(workload), records, options.survivesDataLoss);
+  const checks = withIntegrity(options.checks, workload.operations, ops, safeUntilNs).map((check) =>
+    describeWhichCameFirst(check, options.checks, ops, options.clockErrorNs),
+  );
   const checkedUntilNs = Number.isFinite(safeUntilNs) ? safeUntilNs : null;
   const hasForgotten = records.some(({ effect }) => effect.forgets !== undefined);
   const { exercised, vacuous: noFailover } = exercisedIn(workload, load);
@@ -134,10 +137,10 @@ function whyVacuous(
   const promised = records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs);
   const reasons = vacuousReasons({
     noFailover,
-    isSequential: workload.nemesis.sequential === true,
+    isSequential: hasSequence(workload.nemesis),
     ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
     records: promised,
-    kinds: isWhole ? kindsRequested(workload, records) : kindsIn(promised),
+    kinds: isWhole ? kindsRequested(workload.nemesis, records) : kindsIn(promised),
     voters: voterNames(workload),
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
@@ -151,15 +154,14 @@ function whyVacuous(
   return isRealCluster !== true || hasTested ? reasons : [...reasons, nothingChecked];
 }
 
-function provedNothing({ checker, verdict, summary }: CheckerResult): VacuousReason[] {
-  const text = `${checker}: ${summary}. Set a longer \`duration\`, or add \`clients\``;
+function provedNothing(check: CheckerResult): VacuousReason[] {
+  const { checker, verdict, summary } = check;
+  const advice =
+    checker === "logs"
+      ? "List the system's log files under `logs` in its system file, or remove the check"
+      : "Set a longer `duration`, or add `clients`";
+  const text = `${checkName(check)}: ${summary}. ${advice}`;
   return verdict === "vacuous" ? [{ code: `check:${checker}`, text }] : [];
-}
-
-/** For a random swarm, only the kinds that this run chose. Every instance leaves a record, even if skipped. */
-function kindsRequested({ nemesis }: Workload, records: readonly FaultRecord[]): string[] {
-  const isDrawn = nemesis.swarm === true && nemesis.script === undefined;
-  return isDrawn ? kindsIn(records) : faultKinds(nemesis);
 }
 
 function kindsIn(faults: readonly { readonly fault: string }[]): string[] {
@@ -215,6 +217,7 @@ function faultResult(record: FaultRecord): FaultResult {
     effective,
     evidence,
     skipped,
+    ...(record.trigger !== undefined && { trigger: record.trigger }),
     ...unsyncedLostIn(record),
   };
 }

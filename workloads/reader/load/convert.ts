@@ -103,10 +103,10 @@ export function parseRamp(text: string): Range {
 }
 
 /** The keys of a run's `workload.yaml` that groups and phases add or replace. */
-export function formatGroupsAndPhases({
-  groups,
-  phases,
-}: Pick<Workload, "groups" | "phases">): object {
+export function formatGroupsAndPhases(
+  { groups, phases }: Pick<Workload, "groups" | "phases">,
+  faultsOf: (phase: string) => object,
+): object {
   return {
     ...(groups && {
       ...{ clients: undefined, clientsMax: undefined, operations: undefined },
@@ -124,6 +124,7 @@ export function formatGroupsAndPhases({
         duration: formatDuration(durationMs),
         until: until && formatTrigger(until),
         rate: rate && [...new Set([rate.from, rate.to])].map((end) => `${end}/s`).join(".."),
+        ...faultsOf(phase.name),
       })),
     }),
   };

@@ -5,6 +5,8 @@ import {
   kebabCase,
   key,
   mapping,
+  oneOf,
+  rate,
   type Schema,
 } from "../../yaml/schema.ts";
 import { triggerSchema } from "../trigger.ts";
@@ -14,10 +16,41 @@ export const phaseRatePattern: string = `^${phaseRate}(\\.\\.${phaseRate})?$`;
 /** The time limit of a phase that has only `until`. */
 export const phaseLimit = "60s";
 
-/** The `groups` of a workload. `load` has the workload's own keys of the same names. */
-export function groupsSchema(load: KeySchemas, operations: Schema): Schema {
+/** The number of clients and their request rate. */
+export const loadKeys: KeySchemas = {
+  clients: key(
+    integer(1, 1000),
+    "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node.",
+    10,
+  ),
+  clientsMax: key(
+    integer(1, 10_000),
+    "With `rate`: the maximum number of clients, at least `clients`. An operation that finds all clients busy is never sent. Default: ten times `clients`.",
+  ),
+  route: key(
+    oneOf(["pinned", "follow", "leader", "random"]),
+    "The node that a client contacts first. All routes follow redirects. `pinned`: client number t uses node t modulo the node count. `follow`: like `pinned`, but the client stays with the target of a redirect until that node stops responding. `leader`: the leader. `random`: a random node.",
+    "pinned",
+  ),
+  duration: key(
+    duration,
+    "How long the load runs: more than 0s and at most 24h. Default: `60s`, or as long as a sequential or replayed schedule needs.",
+  ),
+  rate: key(
+    rate,
+    "Operations start at this rate, regardless of responses (open loop). Without `rate`, each client finishes one operation before it starts the next (closed loop).",
+  ),
+  timeout: key(
+    duration,
+    "The time limit for one operation, including retries. Default: `timeouts.operation` of the system file, or `1s`.",
+    "1s",
+  ),
+};
+
+/** The `groups` of a workload. */
+export function groupsSchema(operations: Schema): Schema {
   const like = (name: string, description: string): Schema => {
-    const { default: _, ...schema } = load[name] ?? {};
+    const { default: _, ...schema } = loadKeys[name] ?? {};
     return key(schema, description);
   };
   const keys = {
