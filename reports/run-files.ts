@@ -3,6 +3,7 @@ import type { NodeLog } from "./nodes/log-lines.ts";
 import type { Messages } from "./nodes/messages.ts";
 import type { ReportedRoles } from "./nodes/reported-roles.ts";
 import type { NodeTrace } from "./nodes/trace-scan.ts";
+import type { LoadStructure } from "./operations/load-structure.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
 import type { Attempts } from "./operations/request-attempts.ts";
 import type { RunResult, TraceLine } from "./result.ts";
@@ -11,6 +12,8 @@ import type { RunResult, TraceLine } from "./result.ts";
 export type RunFiles = {
   readonly result: RunResult;
   readonly table: OperationTable;
+  /** Absent for a workload without phases and groups. */
+  readonly load?: LoadStructure;
   /** For a plain history: keys start with a value that no operation wrote. */
   readonly hasInitial?: boolean;
   /** The last part of each node's log, by node. */

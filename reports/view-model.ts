@@ -7,13 +7,14 @@ import type { HistorySource } from "./history/history-source.ts";
 import { type FaultBand, faultBands } from "./nodes/fault-bands.ts";
 import { asFelt, livesOf } from "./nodes/fault-holds.ts";
 import { type NodeLane, nodeLanes } from "./nodes/node-lanes.ts";
+import { type LoadStructure, plainLoad } from "./operations/load-structure.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
 import { type Series, seriesOf } from "./operations/series.ts";
 import type { RunResult } from "./result.ts";
 import type { RunFiles } from "./run-files.ts";
 
 /** Everything the page shows, JSON values only. */
-export type ViewModel = {
+export type ViewModel = LoadStructure & {
   readonly result: RunResult;
   /** Where the time axis ends, nanoseconds. */
   readonly endNs: number;
@@ -38,6 +39,7 @@ export function viewModel(files: RunFiles): ViewModel {
   const facts = factsOf(files, endNs);
   const { bands } = facts;
   return {
+    ...(files.load ?? plainLoad),
     result,
     endNs,
     focuses: focuses(result.checks, facts),
@@ -72,6 +74,7 @@ export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts
       endNs,
     }),
     traces: trace,
+    groups: files.load?.groups ?? {},
     reportedRoles: files.reportedRoles,
     clockErrorNs: result.clockErrorNs ?? 0,
     lines: Object.fromEntries(
@@ -94,8 +97,8 @@ function invokedBetween(table: OperationTable, from: number, to: number): number
 }
 
 /** The latest time of anything shown. It is at least a millisecond, so that the axis has a length. */
-function endOf({ result, table }: RunFiles): number {
-  let endNs = 1e6;
+function endOf({ result, table, load }: RunFiles): number {
+  let endNs = Math.max(1e6, load?.phases.at(-1)?.to ?? 0);
   for (let row = 0; row < table.size; row++) {
     endNs = Math.max(endNs, (table.call[row] as number) + Math.max(0, table.took[row] as number));
   }

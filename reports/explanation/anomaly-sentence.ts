@@ -1,6 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../nodes/fault-bands.ts";
 import { reportedRoleClause } from "../nodes/reported-roles.ts";
+import { groupClause } from "../operations/load-structure.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { Attempts } from "../operations/request-attempts.ts";
 import type { CheckerResult } from "../result.ts";
@@ -79,6 +80,15 @@ export function describeAnomaly(
   anomaly: Anomaly,
   facts: RunFacts,
 ): Explained {
+  const explained = describeWithoutGroups(check, anomaly, facts);
+  const { culprit, rival, sentence, cause = "" } = explained;
+  const groups = groupClause(facts.groups ?? {}, [culprit?.process, rival?.process]);
+  if (groups === "") return explained;
+  const extended = (text: string): string => joinClauses([text.replace(/\.$/, ""), groups]);
+  return { ...explained, sentence: extended(sentence), cause: extended(cause) };
+}
+
+function describeWithoutGroups(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Explained {
   const explained = describeWithoutPowerLoss(check, anomaly, facts);
   const { serving, rule } = explained;
   const loss = anomaly.kind === "stuck" ? null : lostAtPowerLoss(explained, facts);

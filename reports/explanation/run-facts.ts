@@ -1,5 +1,6 @@
 import type { FaultBand } from "../nodes/fault-bands.ts";
 import type { ReportedRoles } from "../nodes/reported-roles.ts";
+import type { Groups } from "../operations/load-structure.ts";
 import type { Attempts } from "../operations/request-attempts.ts";
 import type { AnomalyAnalysis, Lookup } from "./anomaly-analysis.ts";
 import type { NearFault } from "./nodes/nearest-fault.ts";
@@ -11,6 +12,7 @@ import type { Rule } from "./raft/rules.ts";
 export type RunFacts = {
   readonly lookup: Lookup;
   readonly bands: readonly FaultBand[];
+  readonly groups?: Groups;
   /** Empty if no node left a trace. */
   readonly traces: Traces;
   readonly reportedRoles?: ReportedRoles | undefined;

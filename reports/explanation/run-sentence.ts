@@ -2,6 +2,7 @@ import type { Anomaly, Op } from "porcupine-ts";
 import { faultBands } from "../nodes/fault-bands.ts";
 import { asFelt, type Lives } from "../nodes/fault-holds.ts";
 import { reportedRoles } from "../nodes/reported-roles.ts";
+import { structureOf } from "../operations/load-structure.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import { type Attempts, attemptsIn } from "../operations/request-attempts.ts";
 import { tableOf } from "../operations/table-builder.ts";
@@ -75,6 +76,7 @@ export function sentenceFor(pieces: SentencePieces): string {
       lookup: lookupOf(table),
       bands: asFelt(faultBands(faults, endNs), { table, lives, endNs }),
       traces,
+      groups: structureOf(ops).groups,
       reportedRoles: reportedRoles(ops),
       clockErrorNs: pieces.clockErrorNs ?? 0,
       nodes,

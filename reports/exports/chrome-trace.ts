@@ -38,6 +38,10 @@ function* events(view: ViewModel, table: OperationTable): Generator<Event> {
   yield* names(view);
   yield* faultEvents(view);
   yield* nodeEvents(view);
+  for (const { name, from, to } of view.phases) {
+    const track = { pid: clients, tid: trackOf(clients, 0) };
+    yield* span({ name: `phase ${name}`, cat: "phase", id: `phase ${name}`, ...track }, from, to);
+  }
   for (const { title, operation, sentence, at: time, from } of view.focuses) {
     const culprit = operation === null ? undefined : table.find(operation);
     const at = culprit?.call ?? time ?? from;
@@ -53,7 +57,7 @@ function* events(view: ViewModel, table: OperationTable): Generator<Event> {
       args,
     };
   }
-  for (let row = 0; row < table.size; row++) yield operationEvent(table.at(row), view.endNs);
+  for (let row = 0; row < table.size; row++) yield operationEvent(table.at(row), view);
 }
 
 function* names(view: ViewModel): Generator<Event> {
@@ -113,7 +117,7 @@ function* span(common: Event, from: number, to: number): Generator<Event> {
   yield { ...common, ph: "e", ts: to / 1e3 };
 }
 
-function operationEvent(operation: LaidOperation, endNs: number): Event {
+function operationEvent(operation: LaidOperation, { endNs, groups }: ViewModel): Event {
   const { index, process, lane, node, outcome, error, call, return: returned } = operation;
   return {
     ph: "X",
@@ -126,6 +130,7 @@ function operationEvent(operation: LaidOperation, endNs: number): Event {
     args: {
       index,
       process,
+      group: groups[process],
       node,
       outcome,
       error,

@@ -6,6 +6,7 @@ import type { ViewModel } from "../view-model.ts";
 import { checkName } from "../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
 import { exercisedLines } from "../wording/exercised.ts";
+import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { anomalyBlocks } from "./anomaly-blocks.ts";
 import {
@@ -51,7 +52,10 @@ export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
   );
 }
 
-export function runBlocks(result: RunResult, { focuses, evidence, bands }: ViewModel): RunBlocks {
+export function runBlocks(
+  result: RunResult,
+  { focuses, evidence, bands, phases }: ViewModel,
+): RunBlocks {
   const groups = alike(focuses);
   const left = groups.slice(anomaliesMax).flat().length;
   const more = `${plural(left, "more anomaly", "more anomalies")}: see report.html.`;
@@ -71,6 +75,7 @@ export function runBlocks(result: RunResult, { focuses, evidence, bands }: ViewM
     details: [
       ...lastWords(result.checks).map(logEnd),
       checks(result),
+      phaseTable(phases),
       faults(result),
       environment(result),
     ],
@@ -152,6 +157,18 @@ function checks({ checks: all }: RunResult): Block[] {
     text(short(withClients(check.summary))),
   ]);
   return [heading(2, text("Checks")), table([["check", "verdict", "summary"].map(text), ...rows])];
+}
+
+function phaseTable(phases: ViewModel["phases"]): Block[] {
+  if (phases.length === 0) return [];
+  const rows = [
+    phaseColumns.map((title) => title.toLowerCase()),
+    ...phases.slice(0, faultsMax).map(phaseCells),
+  ];
+  return [
+    heading(2, text("Phases")),
+    table(rows.map((row) => row.map((cell) => text(short(cell))))),
+  ];
 }
 
 function faults(result: RunResult): Block[] {

@@ -1,10 +1,13 @@
 import { readdir } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import type { Op } from "porcupine-ts";
 import { hasCode } from "../errors.ts";
+import { LoadScan, type LoadStructure } from "../operations/load-structure.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles, TraceExcerpts } from "../run-files.ts";
+import { isRecord } from "../schema/shapes.ts";
 import { anomalyWindows } from "./anomaly-windows.ts";
 import { parseJsonLine, type TakeLine } from "./byte-lines.ts";
 import { eachLine } from "./file-lines.ts";
@@ -47,17 +50,23 @@ export async function readTraces(folder: string): Promise<TraceExcerpts["traces"
   return readEach(join(folder, "trace"), ".jsonl", (file) => scanned(file, new TraceScan([], 1)));
 }
 
-const roleMark = Buffer.from('"f":"role"');
+const nemesisMark = Buffer.from('"nemesis"');
 
-/** The roles in a history file. Only the few lines that may hold one are parsed. */
-export async function readReportedRoles(history: string): Promise<ReportedRoles> {
+/** The roles, phases and groups in a history file. Outside phases, only nemesis lines are parsed. */
+export async function readNemesisLines(
+  history: string,
+): Promise<{ readonly roles: ReportedRoles; readonly load: LoadStructure }> {
   const lines: unknown[] = [];
+  const scan = new LoadScan();
   await eachLine(history, (bytes, from, end) => {
-    if (!bytes.subarray(from, end).includes(roleMark)) return;
+    if (!scan.needsOperations && !bytes.subarray(from, end).includes(nemesisMark)) return;
+    const line = parseJsonLine(bytes.toString("utf8", from, end));
     // A recorder that was killed leaves an incomplete last line.
-    lines.push(parseJsonLine(bytes.toString("utf8", from, end)));
+    if (!isRecord(line)) return;
+    if (line["process"] === "nemesis") lines.push(line);
+    scan.push(line as unknown as Op);
   });
-  return reportedRoles(lines);
+  return { roles: reportedRoles(lines), load: scan.result() };
 }
 
 type LineScan<T> = { readonly take: TakeLine; readonly result: () => T };

@@ -7,7 +7,7 @@ import type { FaultResult } from "../result.ts";
 import { isolated, ops, pieces, second } from "../testing/sentence-pieces.ts";
 import { faultBands } from "./fault-bands.ts";
 import { nodeLanes } from "./node-lanes.ts";
-import { readReportedRoles } from "./read-recordings.ts";
+import { readNemesisLines } from "./read-recordings.ts";
 import { reportedRoles } from "./reported-roles.ts";
 
 function role(time: number, node: string, role: string, term?: number): Op {
@@ -25,7 +25,7 @@ t.test("roles are read from a history file, and malformed lines are ignored", as
   );
   const folder = t.testdir({ "history.jsonl": `${lines.join("\n")}\n{"f":"role","val` });
   t.same(
-    [...(await readReportedRoles(join(folder, "history.jsonl")))],
+    [...(await readNemesisLines(join(folder, "history.jsonl"))).roles],
     [["n1", [{ at: 5, role: "leader", term: 3 }]]],
   );
 });

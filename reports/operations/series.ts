@@ -77,7 +77,7 @@ function zeros(length: number): number[] {
 }
 
 /** Uses the nearest rank, or null for no values. The minimum is a microsecond, because a log scale cannot show zero. */
-function quantile(sorted: readonly number[], share: number): number | null {
+export function quantile(sorted: readonly number[], share: number): number | null {
   const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
   return value === undefined ? null : Math.max(0.001, value);
 }

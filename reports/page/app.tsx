@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
+import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
 import { AnomalySection } from "./core/anomaly.tsx";
@@ -7,6 +8,7 @@ import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-se
 import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Logs } from "./sections/logs.tsx";
+import { Phases } from "./sections/phases.tsx";
 import {
   Checks,
   Environment,
@@ -18,7 +20,7 @@ import {
 import { observable, useObserved } from "./shared/observable.ts";
 import type { PageData } from "./shared/page-data.ts";
 import { createTimeline } from "./timeline/model/timeline-model.ts";
-import { movesOf } from "./timeline/model/timeline-moves.ts";
+import { type Moves, movesOf } from "./timeline/model/timeline-moves.ts";
 import { initialState } from "./timeline/model/timeline-state.ts";
 import { Timeline } from "./timeline-section.tsx";
 
@@ -85,6 +87,7 @@ export function App({ data }: { data: PageData }): VNode {
       {anomaly}
       <Exercised result={result} />
       <Timeline timeline={timeline} moves={moves} />
+      <Phases phases={view.phases} onShow={(phase) => showPhase(phase, moves)} />
       <Faults view={view} />
       <Repeat command={result.repeat} />
       <Logs view={view} inside={data.inside} />
@@ -94,6 +97,11 @@ export function App({ data }: { data: PageData }): VNode {
       <Environment result={result} />
     </main>
   );
+}
+
+function showPhase({ from, to }: Phase, moves: Moves): void {
+  moves.show({ from, to: Math.max(to, from + 1e6) });
+  document.querySelector("#timeline")?.scrollIntoView();
 }
 
 /** Shows the timeline whenever the URL selects an operation. Returns a function that stops this. */

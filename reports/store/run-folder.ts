@@ -9,7 +9,7 @@ import { historyGap, missingTraces } from "../explanation/missing-evidence.ts";
 import { sentenceOf } from "../explanation/run-sentence.ts";
 import { renderReport } from "../html/render-run.ts";
 import { readLogs } from "../nodes/read-logs.ts";
-import { readInside, readReportedRoles } from "../nodes/read-recordings.ts";
+import { readInside, readNemesisLines } from "../nodes/read-recordings.ts";
 import { readTable } from "../operations/read-table.ts";
 import { readAttempts } from "../operations/request-attempts.ts";
 import type { RunResult } from "../result.ts";
@@ -136,6 +136,7 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
   const table = await readTable(history);
   const copies = await readAttempts(history, anomalyKeys(result.checks));
   const inside = await readInside(folder, result, table);
+  const { roles, load } = await readNemesisLines(history);
   const hasTraces = Object.values(inside.trace).some((lines) => lines.length > 0);
   return {
     result,
@@ -143,7 +144,8 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
     ...(copies.size === 0 ? {} : { copies }),
     ...(await readLogs(folder)),
     ...inside,
-    ...(hasTraces ? {} : { reportedRoles: await readReportedRoles(history) }),
+    ...(hasTraces ? {} : { reportedRoles: roles }),
+    ...(load.phases.length + Object.keys(load.groups).length > 0 && { load }),
   };
 }
 

@@ -6,7 +6,7 @@ import { checker } from "./service.ts";
 
 /** The start and end in milliseconds, and the outcome. */
 type Call = readonly [from: number, to: number, end?: "ok" | "info" | string];
-type Line = readonly [ms: number, f: "stall" | "quorum", value: object];
+type Line = readonly [ms: number, f: "stall" | "quorum" | "phase", value: object];
 
 /** A history of nemesis lines and of calls, each by a separate process. */
 function history(calls: readonly Call[], lines: readonly Line[] = []): Op[] {
@@ -104,4 +104,22 @@ t.test("the store is not blamed while the machine stalls or there is no majority
 
 t.test("without a bound nothing is claimed", async (t) => {
   t.match(verdictOf(history(calls(200, 5)), {}), /^unknown: no limit is set/);
+});
+
+t.test("with a phase, the bounds apply to the operations that it invoked", async (t) => {
+  const ops = history(
+    [...calls(200, 5, "ok", 1), ...calls(10, 4000, "info", 2100), ...calls(200, 5, "ok", 7001)],
+    [
+      [0, "phase", { name: "load" }],
+      [2050, "phase", { name: "chaos" }],
+      [2300, "phase", { name: "read" }],
+      [9500, "phase", { name: null }],
+    ],
+  );
+  const options = { p99BelowMs: 200, errorsBelow: "1%", goneAtMostMs: 1500 };
+
+  t.match(verdictOf(ops, { ...options, phase: "load" }), /^valid/);
+  t.match(verdictOf(ops, { ...options, phase: "chaos" }), /^invalid: .*10 of 10 .*no client was/);
+  t.match(verdictOf(ops, { ...options, phase: "read" }), /^valid: .*0 of 200/);
+  t.equal(verdictOf(ops, { ...options, phase: "late" }), "vacuous: phase late never started");
 });

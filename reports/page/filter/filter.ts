@@ -1,3 +1,4 @@
+import { type LoadStructure, plainLoad } from "../../operations/load-structure.ts";
 import { type Outcome, outcomes as outcomeNames } from "../../operations/operation.ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import { type ValueColumns, valueForms } from "../../operations/value-columns.ts";
@@ -67,13 +68,17 @@ export function isOpen(filter: Filter): boolean {
 }
 
 /** The rows that match. Yields every few milliseconds, so that a page can draw meanwhile. */
-export function* matchRows(table: FilterSource, filter: Filter): Generator<void, Matches> {
+export function* matchRows(
+  table: FilterSource,
+  filter: Filter,
+  load: LoadStructure = plainLoad,
+): Generator<void, Matches> {
   const { terms, problems } = parseQuery(filter.text);
   if (isOpen({ ...filter, text: "" }) && terms.length === 0) {
     return { mask: null, count: table.size, problems };
   }
   const tests: RowTest[] = [...choices(table, filter)];
-  for (const term of terms) tests.push(yield* testOf(table, term));
+  for (const term of terms) tests.push(yield* testOf(table, term, load));
   const mask = new Uint8Array(table.size);
   let count = 0;
   for (let start = 0; start < table.size; start += rowsAStep) {
@@ -113,12 +118,16 @@ function isCode(column: Int32Array, code: number): RowTest {
   return code === -1 ? () => false : (row) => column[row] === code;
 }
 
-function* testOf(table: FilterSource, term: Term): Generator<void, RowTest> {
-  const test = yield* positiveTestOf(table, term);
+function* testOf(table: FilterSource, term: Term, load: LoadStructure): Generator<void, RowTest> {
+  const test = yield* positiveTestOf(table, term, load);
   return term.isNegated ? (row) => !test(row) : test;
 }
 
-function* positiveTestOf(table: FilterSource, term: Term): Generator<void, RowTest> {
+function* positiveTestOf(
+  table: FilterSource,
+  term: Term,
+  load: LoadStructure,
+): Generator<void, RowTest> {
   if (term.field === "took") {
     const { took } = table;
     const { over, under } = term;
@@ -132,6 +141,14 @@ function* positiveTestOf(table: FilterSource, term: Term): Generator<void, RowTe
     case "client":
       return (row) =>
         table.process[row] === Number(value) || clientName(table.process[row] as number) === value;
+    case "group":
+      return (row) => load.groups[table.process[row] as number] === value;
+    case "phase": {
+      const { firstIndex = 0, lastIndex = -1 } =
+        load.phases.find(({ name }) => name === value) ?? {};
+      return (row) =>
+        (table.index[row] as number) >= firstIndex && (table.index[row] as number) <= lastIndex;
+    }
     case "op":
       return (row) => table.index[row] === Number(value);
     case "version":

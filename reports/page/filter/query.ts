@@ -30,6 +30,8 @@ export type Query = {
 const fields = [
   "key",
   "client",
+  "group",
+  "phase",
   "node",
   "f",
   "outcome",
@@ -52,7 +54,7 @@ const units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: 1e9 } as const;
 /**
  * Reads a search: words that must all occur (`"two words"` for a phrase, `-word` for one that must
  * not), and fields: `key:k3 client:7 f:put node:n2 outcome:unknown error:timeout value:v4
- * value=v4 version:5 op:1234 took>100ms took<2s`. A word that only looks like a field is a word.
+ * value=v4 version:5 op:1234 took>100ms took<2s group:readers phase:load`. A word that only looks like a field is a word.
  */
 export function parseQuery(text: string): Query {
   const terms: Term[] = [];

@@ -19,7 +19,7 @@ type Props = {
 const outcomeTitles = { ok: "ok", fail: "failed", info: "unknown" } as const;
 const searchHelp =
   'Searches keys, values, functions, nodes and errors. Use "a phrase", -exclude, or fields: ' +
-  "key:k3 client:7 node:n2 f:put outcome:unknown error:timeout value=v41 version:5 took>100ms op:1234";
+  "key:k3 client:7 node:n2 f:put outcome:unknown error:timeout value=v41 version:5 took>100ms op:1234 group:readers phase:load";
 
 /** The filter controls, the number of matches, and buttons to step through them. */
 export function FilterBar({ timeline, moves, search }: Props): VNode {

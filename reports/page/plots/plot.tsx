@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
+import type { Phase } from "../../operations/load-structure.ts";
 import { isOnPaper, paperWidth } from "../shared/print-mode.ts";
 import type { Viewport } from "../timeline/model/viewport.ts";
 import { onPaletteChange, type Palette, readPalette } from "../timeline/palette.ts";
@@ -25,6 +26,7 @@ export type PlotProps = {
   readonly scale: "log" | "from-zero" | "free";
   readonly height: number;
   readonly bands: readonly FaultBand[];
+  readonly phases: readonly Phase[];
   readonly window: PlotWindow;
   readonly figure?: (value: number) => string;
   /** Draws shapes that uPlot does not support over the plot. */
@@ -163,7 +165,10 @@ function options(
     ],
     hooks: {
       drawClear: [(plot) => drawBands(plot, props.bands, palette)],
-      drawAxes: [(plot) => drawMarked(plot, window.current.marked, palette)],
+      drawAxes: [
+        (plot) => drawMarked(plot, window.current.marked, palette),
+        (plot) => drawPhases(plot, props.phases, palette),
+      ],
       draw: [(plot) => props.overlay?.(plot, palette)],
       setSelect: [(plot) => onSelect(plot, window.current)],
     },
@@ -212,6 +217,30 @@ function drawMarked(plot: uPlot, { from, to }: Viewport, palette: Palette): void
   plot.ctx.globalAlpha = 0.7;
   for (const edge of [x, end]) plot.ctx.fillRect(Math.round(edge), top, line, height);
   plot.ctx.globalAlpha = 1;
+}
+
+/** Draws a line at each boundary, and the names in the margin above the plot, where they cover no data. */
+function drawPhases(
+  { ctx, bbox, valToPos }: uPlot,
+  phases: readonly Phase[],
+  palette: Palette,
+): void {
+  const ratio = devicePixelRatio;
+  const [top, right] = [bbox.top - 13 * ratio, bbox.left + bbox.width];
+  ctx.save();
+  ctx.font = `${11 * ratio}px system-ui, sans-serif`;
+  ctx.textAlign = "left";
+  ctx.textBaseline = "top";
+  ctx.fillStyle = palette.muted;
+  for (const { name, from, to } of phases) {
+    const [x = 0, end = 0] = [from, to].map((ns) => Math.round(valToPos(ns / 1e9, "x", true)));
+    for (const edge of [x, end].filter((one) => one >= bbox.left && one <= right)) {
+      ctx.fillRect(edge, top, ratio, bbox.top + bbox.height - top);
+    }
+    const start = Math.max(x, bbox.left) + 4 * ratio;
+    if (start + ctx.measureText(name).width <= Math.min(end, right)) ctx.fillText(name, start, top);
+  }
+  ctx.restore();
 }
 
 function drawBands(plot: uPlot, bands: readonly FaultBand[], palette: Palette): void {

@@ -47,7 +47,7 @@ export function Plots({ timeline, moves }: Props): VNode {
       moves.show(stretch);
     },
   };
-  const common = { bands: view.bands, window };
+  const common = { bands: view.bands, phases: view.phases, window };
   const fixed = useMemo(
     () => ({
       quantiles: () => [at, latency.median, latency.p95, latency.p99, latency.max],
@@ -122,7 +122,7 @@ function widened(viewport: Viewport, { series, endNs }: PageData["view"]): Viewp
   return to - from >= span ? viewport : zoom(viewport, span / (to - from), (from + to) / 2, endNs);
 }
 
-type Common = Pick<Parameters<typeof Plot>[0], "bands" | "window">;
+type Common = Pick<Parameters<typeof Plot>[0], "bands" | "phases" | "window">;
 
 function Scatter({ data, ...common }: Common & { readonly data: PageData }): VNode {
   const { table, isRead } = data;

@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
 import { type Inside, insideLines } from "../../nodes/recordings.ts";
+import type { Groups } from "../../operations/load-structure.ts";
 import type { LaidOperation } from "../../operations/operation.ts";
 import {
   describeCall,
@@ -47,7 +48,7 @@ export function pointAt(
     const lane = Math.floor((point.y - layout.lanes.top) / layout.laneHeight);
     const row = nearest(lane, point.x, where);
     if (row === -1) return null;
-    return { ...point, row, lines: operationLines(where.table.at(row)) };
+    return { ...point, row, lines: operationLines(where.table.at(row), where.view.groups) };
   }
   if (layout.leaderRow !== null && isIn(layout.leaderRow)) {
     const change = where.leaders.findLast(
@@ -56,6 +57,12 @@ export function pointAt(
     return change === undefined
       ? null
       : lines([change.label, `since ${formatMoment(change.at, 3)}`]);
+  }
+  if (layout.phaseRow !== null && isIn(layout.phaseRow)) {
+    const phase = view.phases.find(({ from, to }) => from <= at && at <= to);
+    return phase === undefined
+      ? null
+      : lines([`phase ${phase.name}`, `${formatMoment(phase.from)} to ${formatMoment(phase.to)}`]);
   }
   const band = layout.faultRows
     .find(isIn)
@@ -98,14 +105,15 @@ function nearest(lane: number, x: number, where: Where): number {
 const valueCharactersMax = 300;
 
 /** Tooltip lines for an operation. */
-function operationLines(operation: LaidOperation): string[] {
+function operationLines(operation: LaidOperation, groups: Groups): string[] {
   const { index, process, node, call, return: returned, outcome, error } = operation;
+  const group = groups[process] === undefined ? "" : ` (${groups[process]})`;
   const took = returned === null ? "no response" : `took ${formatTook(returned - call)}`;
   const until = returned === null ? "" : ` to ${formatMoment(returned, 6)}`;
   return [
     describeCall(operation),
     `→ ${describeResult(operation)}`,
-    `op ${index} · client ${clientName(process)}${node === null ? "" : ` · ${node}`} · ${outcome}`,
+    `op ${index} · client ${clientName(process)}${group}${node === null ? "" : ` · ${node}`} · ${outcome}`,
     `${formatMoment(call, 6)}${until}${returned !== null && isByPosition() ? "" : `, ${took}`}`,
     ...(error === null ? [] : [`error ${truncated(error, valueCharactersMax)}`]),
     ...value("argument", operation.input),

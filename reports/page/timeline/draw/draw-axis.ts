@@ -44,6 +44,8 @@ export function drawGutter(context: CanvasRenderingContext2D, scene: Scene): voi
   const right = gutter - 8;
   const room = gutter - 12;
   if (isByPosition()) context.fillText("position", right, axisHeight / 2 - 1);
+  const { phaseRow } = layout;
+  if (phaseRow !== null) context.fillText("phase", right, phaseRow.top + phaseRow.height / 2);
   for (const row of layout.faultRows) {
     context.fillText(fit(context, row.kind, room), right, row.top + row.height / 2);
   }
@@ -73,9 +75,11 @@ function drawLaneNames(
     const y = Math.max(middleOf(lane), (taken.at(-1) ?? 0) + namePx);
     taken.push(y);
     const client = clientName(process);
-    const text = [`${letters} client ${client}`, `${letters} c. ${client}`, letters].find(
-      (one) => context.measureText(one).width <= room,
-    );
+    const text = [
+      `${letters} ${view.groups[process] ?? "client"} ${client}`,
+      `${letters} c. ${client}`,
+      letters,
+    ].find((one) => context.measureText(one).width <= room);
     if (text !== undefined) context.fillText(text, right, y);
   }
   context.font = plain;
@@ -84,7 +88,7 @@ function drawLaneNames(
   for (let lane = 0; lane < view.laneCount; lane += every) {
     const y = middleOf(lane);
     if (taken.some((other) => Math.abs(other - y) < namePx)) continue;
-    const name = laneName(table, lane, viewport);
+    const name = laneName(table, lane, viewport, view.groups);
     const short = name.replace(" …", "");
     const text = [name, short].find((one) => measure(context, one) <= room);
     context.fillText(text ?? fit(context, short.replace("client ", ""), room), right, y);

@@ -12,6 +12,7 @@ import { drawHighlights } from "./draw-highlights.ts";
 import { drawLeaderLabels, drawLeaderLines } from "./draw-leaders.ts";
 import { drawMessages } from "./draw-messages.ts";
 import { drawNodes, drawNodeWords } from "./draw-node-lanes.ts";
+import { drawPhases } from "./draw-phases.ts";
 import { drawCommits } from "./draw-raft-commit.ts";
 
 /** What the pointer is on. */
@@ -117,6 +118,7 @@ function drawScene(
   context.beginPath();
   context.rect(gutter, 0, width - gutter, layout.height);
   context.clip();
+  drawPhases(context, scene);
   drawFaults(context, scene);
   drawNodes(context, scene);
   drawCommits(context, scene);

@@ -17,6 +17,8 @@ export type Row = { readonly top: number; readonly height: number };
 
 export type Layout = {
   readonly height: number;
+  /** Null for a load without phases. */
+  readonly phaseRow: Row | null;
   /** Labels of leader changes; null when none is known. */
   readonly leaderRow: Row | null;
   readonly faultRows: readonly (Row & { readonly kind: string; readonly bands: FaultBand[] })[];
@@ -27,6 +29,8 @@ export type Layout = {
 
 export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
   let top = axisHeight;
+  const phaseRow = view.phases.length > 0 ? { top, height: faultRowHeight } : null;
+  top += phaseRow?.height ?? 0;
   const leaderRow = hasLeaders ? { top, height: leaderRowHeight } : null;
   top += leaderRow?.height ?? 0;
   const kinds = [...new Set(view.bands.map(({ kind }) => kind))].sort();
@@ -52,7 +56,8 @@ export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
   const count = Math.max(1, view.laneCount);
   const laneHeight = Math.max(6, Math.min(20, Math.floor(lanesHeightAimed / count)));
   const lanes = { top, height: count * laneHeight };
-  return { height: top + lanes.height + 4, leaderRow, faultRows, nodeRows, lanes, laneHeight };
+  const height = top + lanes.height + 4;
+  return { height, phaseRow, leaderRow, faultRows, nodeRows, lanes, laneHeight };
 }
 
 export function toX(ns: number, view: Viewport, width: number): number {

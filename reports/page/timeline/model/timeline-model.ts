@@ -36,7 +36,7 @@ export function createTimeline(data: PageData, state: Observable<TimelineState>)
   const find = (filter: Filter) => {
     cancel();
     matches.set({ ...matches.get(), isBusy: true });
-    cancel = inSlices(matchRows(table, filter), (found) => {
+    cancel = inSlices(matchRows(table, filter, view), (found) => {
       const isAsBefore = found.mask === null && matches.get().mask === null;
       if (!isAsBefore) summarise(summary, table, found.mask);
       matches.set({ ...found, isBusy: false });
