@@ -58,6 +58,13 @@ export type FaultResult = {
   readonly evidence: string;
   /** For a power loss of real disks: the unsynced writes of this many milliseconds were discarded, by node. */
   readonly unsyncedLostMs?: Readonly<Record<string, Duration>>;
+  /** The event that the injection reacted to. `delayMs` is the time from the event to the start of the injection. */
+  readonly trigger?: {
+    readonly event: string;
+    readonly node: string | null;
+    readonly line?: string;
+    readonly delayMs: number;
+  };
   /** Why the fault was not injected. Null if it was. */
   readonly skipped: string | null;
 };

@@ -37,6 +37,8 @@ export type Anomaly = {
     | "custom"
     /** A node logged a line that the `logs` checker forbids. */
     | "logged-error"
+    /** An assertion inside the subject failed. */
+    | "failed-assertion"
     /** A process of the subject exited unexpectedly. */
     | "gave-up";
   readonly key?: string;

@@ -140,6 +140,10 @@ export const classes = {
     meaning:
       "A node did not come back after a power loss, although no fault had damaged its files.",
   },
+  "failed-assertion": {
+    title: "Failed assertion",
+    meaning: "An assertion in the code of the system or its client failed.",
+  },
   "logged-error": {
     title: "Logged error",
     meaning: "A node logged a line that matches a pattern of the logs check.",

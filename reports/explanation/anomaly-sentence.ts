@@ -125,7 +125,8 @@ function describeWithoutPowerLoss(
   }
   if (finding.class === "failed-restart") return describeFailedRestart(finding, anomaly, facts);
   if (anomaly.kind === "gave-up") return describeExit(finding, anomaly, facts);
-  if (anomaly.kind === "logged-error") return describeLoggedError(finding, anomaly, facts);
+  if (anomaly.kind === "logged-error" || anomaly.kind === "failed-assertion")
+    return describeLoggedError(finding, anomaly, facts);
   if (anomaly.kind === "stuck") return describeStall(finding, anomaly, facts);
   const served = [finding.culprit, finding.rival].map((operation) =>
     operation === null ? { operation, serving: null } : anchored(operation, facts),

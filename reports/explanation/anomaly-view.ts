@@ -27,6 +27,7 @@ import { inWords } from "./explain-any.ts";
 import { type LockChanges, lockChanges } from "./locks/lock-changes.ts";
 import { type Holding, holdingOf } from "./locks/lock-holding.ts";
 import { withRequest } from "./locks/lock-words.ts";
+import { assertionDetails } from "./nodes/failed-assertion.ts";
 import { lastWordsOf } from "./nodes/last-output.ts";
 import { type LoggedError, loggedErrorOf } from "./nodes/logged-error.ts";
 import type { Serving } from "./nodes/serving-role.ts";
@@ -93,6 +94,8 @@ export type Focus = {
   readonly lastLines: readonly string[];
   /** For the `logs` checker, the matching line and the lines after it. */
   readonly logged: LoggedError | null;
+  /** For a failed assertion, the JSON that it reported. */
+  readonly details: string | null;
   /** The time range shown, in nanoseconds. */
   readonly from: number;
   readonly to: number;
@@ -155,6 +158,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     story: anomaly.story ?? null,
     lastLines: lastWordsOf(check, anomaly),
     logged: loggedErrorOf(anomaly),
+    details: assertionDetails(anomaly),
     sentence: explained.sentence,
     ...(explained.cause !== undefined && { cause: explained.cause }),
     ...(explained.after !== undefined && { after: explained.after }),

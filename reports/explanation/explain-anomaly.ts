@@ -7,6 +7,7 @@ import { explainByChecker, isDescribedByChecker } from "./by-checker/explain-by-
 import { explainAny, inWords } from "./explain-any.ts";
 import { explainLock } from "./locks/explain-lock.ts";
 import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";
+import { assertionClaim } from "./nodes/failed-assertion.ts";
 import { logClaim } from "./nodes/logged-error.ts";
 import { exitClaim, insideClaim } from "./raft/broken-invariant.ts";
 import { explainAnswer } from "./values/explain-answer.ts";
@@ -31,6 +32,9 @@ export function explainAnomaly(
   }
   if (check.checker === "restarts") {
     return { class: "failed-restart", text: anomaly.observed ?? "", culprit: null, rival: null };
+  }
+  if (anomaly.kind === "failed-assertion") {
+    return { class: anomaly.kind, text: assertionClaim(anomaly), culprit: null, rival: null };
   }
   if (anomaly.kind === "logged-error") {
     return { class: "logged-error", text: logClaim(anomaly), culprit: null, rival: null };

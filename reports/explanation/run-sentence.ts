@@ -255,7 +255,7 @@ function rankOf(check: CheckerResult): number {
   // A client report that its own responses refute outranks an unexplained missing order.
   if (anomaly?.operation !== undefined && anomaly.kind !== "stuck") return ranks[anomaly.kind] ?? 0;
   // A node exit comes with a reason, and the failed recovery is only its consequence.
-  return ["logs", "exits", "restarts"].includes(check.checker) ? 3 : 4;
+  return ["assertions", "logs", "exits", "restarts"].includes(check.checker) ? 3 : 4;
 }
 
 /** A node that fails at every start is reported once. */

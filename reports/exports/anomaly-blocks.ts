@@ -56,6 +56,7 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
       : [paragraph(text(short(asSentence(focus.sentence), sentenceMax)))]),
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
+    ...(focus.details === null ? [] : [verbatim(`Details: ${focus.details}`)]),
     ...logExcerpt(focus),
     ...storyBlocks(focus),
     ...core(focus),

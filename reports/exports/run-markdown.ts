@@ -6,6 +6,7 @@ import type { ViewModel } from "../view-model.ts";
 import { checkName } from "../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
 import { exercisedLines } from "../wording/exercised.ts";
+import { faultEvidence } from "../wording/fault-evidence.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { anomalyBlocks } from "./anomaly-blocks.ts";
@@ -195,7 +196,7 @@ function faultRow(fault: FaultResult) {
     moment(fault.injectedAt),
     moment(fault.healedAt),
     text(fault.skipped === null ? effect : "skipped"),
-    text(short(fault.skipped ?? fault.evidence)),
+    text(short(fault.skipped ?? faultEvidence(fault), 600)),
   ];
 }
 

@@ -74,6 +74,15 @@ t.test("a logged error has its time, fault, excerpt and finding name", async (t)
   );
 });
 
+t.test("a triggered fault names its event", async (t) => {
+  const trigger = { event: "log /snapshot/", node: "n2", line: "sending snapshot", delayMs: 12 };
+  const faults = run.result.faults.map((fault) => ({ ...fault, trigger }));
+  t.match(
+    formatRunMarkdown({ ...run.result, faults }, view),
+    'Triggered 12 ms after log /snapshot/ on n2: "sending snapshot". ',
+  );
+});
+
 t.test("the service checks of two phases have different names", async (t) => {
   const checks = ["load", "read"].map((phase): CheckerResult => {
     return {

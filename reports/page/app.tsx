@@ -7,6 +7,7 @@ import { AnomalySection } from "./core/anomaly.tsx";
 import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-sections.tsx";
 import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
+import { Assertions } from "./sections/assertions.tsx";
 import { Logs } from "./sections/logs.tsx";
 import { Phases } from "./sections/phases.tsx";
 import {
@@ -94,6 +95,7 @@ export function App({ data }: { data: PageData }): VNode {
       <Plots timeline={timeline} moves={moves} />
       {linearization}
       <Checks checks={result.checks} />
+      <Assertions checks={result.checks} />
       <Environment result={result} />
     </main>
   );

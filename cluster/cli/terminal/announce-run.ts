@@ -21,6 +21,7 @@ import {
   formatMoment,
   plural,
   printable,
+  truncated,
   withClients,
 } from "../../../reports/wording/describe.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
@@ -110,6 +111,7 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   const certainty = rule?.certainty === "proven" ? "Violated" : "Likely violated";
   if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
+  if (focus.details !== null) output.say(`    Details: ${truncated(focus.details, 500)}`);
   if (focus.logged !== null) output.say(["", ...logExcerpt(focus.logged)].join("\n    "));
 }
 

@@ -76,7 +76,7 @@ function anomalyOf([first, ...later]: readonly Event[]): Anomaly | null {
   const others =
     later.length === 0 ? "" : `; it later failed in ${later.map((one) => one.source).join(", ")}`;
   return {
-    kind: "broken-invariant",
+    kind: "failed-assertion",
     related: [],
     // The history starts at 0, and so do all charts.
     time: Math.max(0, mono),

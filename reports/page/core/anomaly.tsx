@@ -57,6 +57,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
+      {focus.details !== null && <pre class="last-lines">Details: {focus.details}</pre>}
       {focus.logged !== null && <LogExcerpt logged={focus.logged} />}
       {focus.lastLines.length > 0 && (
         <>

@@ -4,6 +4,7 @@ import type { ViewModel } from "../../view-model.ts";
 import { checkName } from "../../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
 import { exercisedLines } from "../../wording/exercised.ts";
+import { faultEvidence } from "../../wording/fault-evidence.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { Figures } from "./figures.tsx";
 
@@ -155,7 +156,7 @@ function FaultRow({ fault, met, isGone }: FaultRowProps) {
         {effect}
         {isGone || <small class="not-gone">still active after healing</small>}
       </td>
-      <td data-label="Probe evidence">{fault.evidence}</td>
+      <td data-label="Probe evidence">{faultEvidence(fault)}</td>
     </tr>
   );
 }
