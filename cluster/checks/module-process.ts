@@ -42,6 +42,12 @@ async function run(job: ModuleJob): Promise<unknown> {
 function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kind: "model" }) {
   const { rejections = [] } = own;
   const model: Model = {
+    reason: (core) => {
+      const last = core.slice(-3).map((one) => `"${own.describeOperation(one)}"`);
+      if (core.length === 1) return `the model does not allow ${last[0]} at this point`;
+      const others = core.length > 3 ? `${core.length - 3} earlier operations, ` : "";
+      return `the model allows no order of ${others}${last.slice(0, -1).join(", ")} and ${last.at(-1)}`;
+    },
     ...own,
     name: job.name,
     init: () => frozen(own.init()),

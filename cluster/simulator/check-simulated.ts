@@ -10,6 +10,7 @@ import { voterNames } from "../run/planning/node-names.ts";
 import { checkAvailability, needsLiveness } from "../run/verdict/availability.ts";
 import { judge } from "../run/verdict/judge.ts";
 import type { Judged } from "../run/verdict/judged.ts";
+import { logsToCheck, withLogs } from "../run/verdict/logs-to-check.ts";
 import { namedMoments } from "../run/verdict/named-moments.ts";
 import { exitsResult } from "../run/verdict/node-exits.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
@@ -36,7 +37,11 @@ export function checkSimulated(
 ): CheckerResult[] {
   const { load, unhealthy, invariants, watch, exits } = simulated;
   const { safeUntilNs, liveness } = expectationsOf(voterNames(workload), load.records);
-  const asked = workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker));
+  const { logs, stats } = simulated;
+  const asked = withLogs(
+    workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker)),
+    () => logsToCheck(logs, { ...load, startedMs: 0, endNs: stats.virtualNs, safeUntilNs }),
+  );
   const isSafe = safeUntilNs === Number.POSITIVE_INFINITY;
   const ops = judgedOps(workload, simulated);
   const checks =

@@ -2,6 +2,7 @@ import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import type { Command } from "commander";
+import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
@@ -23,6 +24,7 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
     },
   ],
   ["system", systemTemplate("etcd")],
+  ["checker", checkerTemplate("checker.mjs", "--checker")],
   [
     "ci",
     {
@@ -58,6 +60,38 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ],
 ]);
 
+/** The templates for custom checks. */
+const customChecks: ReadonlyMap<string, Template> = new Map([
+  ["javascript", checkerTemplate("checker.mjs", "--checker")],
+  ["python", checkerTemplate("checker.py", "--program")],
+  ["model", checkerTemplate("model.mjs", "--model", ["kvsrv-lock", "--bug", "L1", "--seed", "1"])],
+]);
+
+/** The next commands record a run with a planted bug, and find the bug with the example. */
+function checkerTemplate(
+  name: string,
+  flag: string,
+  run = ["quickstart", "--bug", "M28", "--seed", "56"],
+): Template {
+  const runDir = join(runsFolder(), `example-${run[0]}`);
+  return {
+    sources: [`cluster/cli/templates/${name}`],
+    file: name,
+    fill: (text, file) => text.replaceAll(name, basename(file)),
+    next: (file) => [
+      ...(existsSync(runDir)
+        ? []
+        : [typedCommand("run", ...run, "--driver", "sim", "--out", runDir)]),
+      typedCommand(
+        "check",
+        runDir,
+        flag,
+        flag === "--program" ? `python3 ${shellWord(file)}` : file,
+      ),
+    ],
+  };
+}
+
 function systemTemplate(name: string, ...clients: readonly string[]): Template {
   const folder = `workloads/systems/${name}`;
   return {
@@ -74,8 +108,8 @@ export function declareInit(command: Command): void {
     .argument("<what>", [...templates.keys()].join(" | "))
     .argument("[file]", `the file to write (default: ${files})`)
     .option(
-      "--from <store>",
-      `for \`init system\`, the example to start from: ${[...systems.keys()].join(", ")} (default: etcd)`,
+      "--from <example>",
+      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd). For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
     )
     .addHelpText(
       "after",
@@ -87,7 +121,8 @@ to write a client program in any language. The other examples work without chang
 
 Examples:
   whitewater init workload && whitewater run workload.yaml
-  whitewater init system --from etcd && whitewater run system.yaml`,
+  whitewater init system --from etcd && whitewater run system.yaml
+  whitewater init checker --from python`,
     )
     .action(async (what: string, file: string | undefined, flags: { readonly from?: string }) => {
       const output = createOutput({ json: false, ...process });
@@ -102,10 +137,13 @@ export async function writeTemplate(
   from?: string,
 ): Promise<string[]> {
   const template = findByName("template", what, templates);
-  if (from !== undefined && what !== "system") {
-    throw new InputError(`--from applies only to \`init system\`, not to \`init ${what}\``);
+  const examples = what === "checker" ? customChecks : systems;
+  if (from !== undefined && what !== "system" && what !== "checker") {
+    throw new InputError(
+      `--from applies only to \`init system\` and \`init checker\`, not to \`init ${what}\``,
+    );
   }
-  const chosen = from === undefined ? template : findByName("example for --from", from, systems);
+  const chosen = from === undefined ? template : findByName("example for --from", from, examples);
   const { sources, fill, next, file: usual } = chosen;
   const file = named ?? usual;
   const targets = sources.map((source, at) =>

@@ -23,6 +23,7 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 import { nodeNames, voterNames } from "../planning/node-names.ts";
+import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type Load, type RunRequest } from "../run-request.ts";
 import { checkAvailability, needsLiveness } from "../verdict/availability.ts";
 import { checkProtocol } from "../verdict/check-protocol.ts";
@@ -247,6 +248,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     ...softwareOf(request),
     runDir: request.runDir,
     needs: request.needs,
+    followsLogs: triggersOf(workload).some(({ kind }) => kind === "log"),
     originNs,
     seed: request.seed,
     onProgress,
