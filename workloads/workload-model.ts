@@ -1,20 +1,16 @@
 import type { CustomOperations } from "../cluster/interfaces/custom-operations.ts";
+import { isPath } from "./custom-check.ts";
 import { type ModelEntry, models } from "./models.ts";
 import type { Workload } from "./workload.ts";
 
 /** The clients' model if the system has only custom operations. */
 export const customModel = "custom";
 
-/** Whether a model is the path of a file, and not the name of a built-in model. */
-export function isModelFile(model: unknown): model is string {
-  return typeof model === "string" && /[./\\]/.test(model);
-}
-
 /** The clients' model: the workload's `model`, or the first built-in model that a check has. */
 export function modelOf({ model, check }: Pick<Workload, "model" | "check">): string {
   if (model !== undefined) return model;
   const named = check.map(({ options }) => options["model"]);
-  return String(named.find((one) => one !== undefined && !isModelFile(one)) ?? customModel);
+  return String(named.find((one) => one !== undefined && !isPath(one)) ?? customModel);
 }
 
 /** The operation that reveals each key's final contents, by reading or draining it. Undefined if there is none. */

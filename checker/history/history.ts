@@ -40,6 +40,8 @@ export type HistoryHeader = {
   readonly seed: number;
   readonly subject: string;
   readonly model: string;
+  /** The names of the system's custom operations, if it has any. */
+  readonly customOperations?: readonly string[];
 };
 
 export type History = {

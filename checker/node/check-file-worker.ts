@@ -25,6 +25,7 @@ import type {
 } from "./check-file-messages.ts";
 import { checkLarge, largeBytes, readKey } from "./check-large.ts";
 import { checkSafely } from "./check-safely.ts";
+import { skippedFunctions } from "./custom-functions.ts";
 import { findWitness } from "./find-witness.ts";
 import { lineOf } from "./line-of.ts";
 import { loadTransactions } from "./load-transactions.ts";
@@ -105,6 +106,8 @@ function located(error: HistoryError): HistoryError {
 
 async function run(): Promise<void> {
   const checker = chosenChecker();
+  const functions = new Map([...skippedFunctions(input.fd, checker), ...input.functions]);
+  input = { ...input, functions };
   const rssBytes = process.memoryUsage.rss();
   const highestBefore = highestRssBytes();
   send({ kind: "begin", rssBytes });

@@ -1,4 +1,5 @@
 import type { ForeignSoftware } from "./control.ts";
+import type { CustomFields, CustomOperations } from "./custom-operations.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions, NodeProgram } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
@@ -7,14 +8,14 @@ import type { Timeouts } from "./timeouts.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation that the interpreter invokes. */
-export type Invocation = {
+export type Invocation = Pick<CustomFields, "custom"> & {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
 };
 
 /** The result of an operation. `checker/history/history.ts` defines what each type guarantees. */
-export type Completion = {
+export type Completion = CustomFields & {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
   readonly error?: string;
@@ -173,6 +174,7 @@ export type Subject = OwnSubject | (SubjectFacts & ThirdPartySystem);
 
 /** An unmodified third-party system. */
 export type ThirdPartySystem = ForeignSoftware & {
+  readonly customOperations: CustomOperations;
   /** The names of the system file's admin commands, for the `order` fault. */
   readonly writtenOrders: readonly string[];
   /** Faults that the system does not claim to survive. They are skipped unless a workload requests them. */

@@ -118,5 +118,8 @@ export function loadOf(ops: readonly Op[], nodes: readonly NodeName[]): Load {
 }
 
 export function headerOf({ run, seed, subject, model }: RunRequest): HistoryHeader {
-  return { whitewater: 1, run, seed, subject: subject.name, model };
+  const customOperations =
+    "customOperations" in subject ? [...subject.customOperations.keys()] : [];
+  const names = customOperations.length > 0 && { customOperations };
+  return { whitewater: 1, run, seed, subject: subject.name, model, ...names };
 }

@@ -1,10 +1,23 @@
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import { customKeys, writtenOperations } from "./custom-operations.ts";
 import type { SystemConfig } from "./system-config.ts";
 
 /** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
 export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
-  const { operations, leader, tls, auth } = written;
-  const requests = Array.isArray(operations) ? [] : Object.entries(operations);
+  const { operations, client, leader, tls, auth } = written;
+  const all = Array.isArray(operations) ? [] : writtenOperations(written);
+  const requests = client === undefined ? all : [];
+  if (Array.isArray(operations) && client === undefined) {
+    const message =
+      "operations: a list of names needs a client program. Add `client`, or define a request for each operation";
+    yield { path: ["operations"], message, at: "key" };
+  }
+  const keys = all.flatMap(([, operation]) => Object.keys(operation));
+  if (client !== undefined && keys.some((key) => !(key in customKeys))) {
+    const message =
+      "client: expected either requests or a client program, got both. With `client`, `operations` has only names and arguments";
+    yield { path: ["client"], message, at: "key" };
+  }
   for (const [f, request] of requests) {
     const path = ["operations", f];
     yield* checkRequest(request, path);
@@ -12,7 +25,7 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
     const message = `${f}: a tcp request needs \`ok\`, because its response has no status code. Example: ok: "\${body === 'OK'}"`;
     yield { path, message, at: "key" };
   }
-  if (auth !== undefined && Array.isArray(operations)) {
+  if (auth !== undefined && client !== undefined) {
     const message =
       "auth: applies only to requests in `operations`. A client program must log in itself";
     yield { path: ["auth"], message, at: "key" };

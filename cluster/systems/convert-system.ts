@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { type ImageConfig, imageSource } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
+import { customModel } from "../../workloads/workload-model.ts";
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
 import type {
@@ -16,15 +17,16 @@ import type {
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import { readBytes } from "../interfaces/sizes.ts";
+import { splitWords } from "../interfaces/split-words.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
 import { compileTemplate, type Template, TemplateError } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
+import { builtInModels, parseCustomOperations, writtenOperations } from "./custom-operations.ts";
 import { dataOf, placeOfDataPath } from "./data-directory.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { filledTexts, localValues, type PlaceValues, placeValues } from "./place-values.ts";
 import { convertReady } from "./ready.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
-import { splitWords } from "./split-words.ts";
 import type {
   LeaderRequest,
   LoginRequest,
@@ -66,12 +68,12 @@ export function convertSystem(
   { compose, ...context }: Context & { readonly compose: Compose | null },
 ): Omit<
   System,
-  "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables"
+  "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
 > {
   const convert = new Converter(context);
   const { nodes = 3, fail = [], tryNextNode = [], leader, auth } = written;
   const places = runningPlaces(written);
-  const models = [written.model].flat();
+  const [model = customModel, ...otherModels] = builtInModels(written);
   const software =
     places === null
       ? { containers: convert.containers(written, compose) }
@@ -87,8 +89,9 @@ export function convertSystem(
         ? Array.from({ length: nodesMax }, (_, at) => at + 1)
         : [nodes.length],
     software,
-    model: models[0] ?? "",
-    models,
+    model,
+    models: [model, ...otherModels],
+    customOperations: parseCustomOperations(written),
     ...parseGuarantees(written),
     timeouts: parseTimeouts(written.timeouts, compose),
     ready: convertReady(written, { ...context, software, tls, compile: convert }),
@@ -170,6 +173,7 @@ class Converter {
         })),
       orders: this.commands(written.admin, "admin", (place: NodePlace) => placeValues(place, port)),
       logs: written.logs ?? [],
+      ...(written.assertions === true && { hasAssertions: true }),
       version,
       client: this.clientPlace(written),
       isRestarted: compose?.isRestarted ?? written.restart === "always",
@@ -322,19 +326,21 @@ class Converter {
     }
   }
 
-  client({ operations, client, headers }: SystemConfig): SystemClient {
-    if (Array.isArray(operations)) {
+  client(written: SystemConfig): SystemClient {
+    const { client, headers } = written;
+    const requests = Object.fromEntries(writtenOperations(written));
+    if (client !== undefined) {
+      const operations = Object.keys(requests);
       const isShort = typeof client === "string";
-      const program: Partial<ProgramConfig> = isShort ? { command: client } : (client ?? {});
-      const { command = "", shared: isShared = false, outstanding = 1 } = program;
+      const program: ProgramConfig = isShort ? { command: client } : client;
+      const { command, shared: isShared = false, outstanding = 1 } = program;
       const folder = this.#context.folderOf(isShort ? ["client"] : ["client", "command"]);
       return { kind: "program", command, folder, operations, isShared, outstanding };
     }
-    const requests = operations as Readonly<Record<string, OperationConfig>>;
     return {
       kind: "http",
       headers: this.texts(headers, askNames, ["headers"]),
-      operations: mapValues(requests, (written, f) => this.operation(written, ["operations", f])),
+      operations: mapValues(requests, (one, f) => this.operation(one, ["operations", f])),
     };
   }
 

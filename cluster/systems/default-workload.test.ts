@@ -36,6 +36,8 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
         software,
         models: [model],
         timeouts: parseTimeouts(),
+        checks: [],
+        customOperations: new Map(),
         client: {
           kind: "program",
           command: "",
@@ -79,6 +81,8 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     client,
     models: ["append-list"],
     timeouts: parseTimeouts(),
+    checks: [],
+    customOperations: new Map(),
     hasFailover: true,
     nodesDefault: 3,
     survives: null,

@@ -1,5 +1,8 @@
+import { loadOf } from "../../workloads/model-entry.ts";
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
+import type { OperationSpec } from "../../workloads/operation-spec.ts";
 import { formatCheck } from "../../workloads/reader/check-entries.ts";
+import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
 import { operationsOf, type System } from "./system.ts";
 
@@ -13,6 +16,8 @@ export const defaultFaults: readonly string[] = [
 
 /** An election after a full restart may take as long as a failover, so the limit is as generous. */
 const recoveryDefaultMs = 30_000;
+
+const customLoad = loadOf({}, { keys: 5, rotateAfterOps: 300 });
 
 /** Whether the system file makes a promise that no system is assumed to make. */
 export function promises(
@@ -79,18 +84,20 @@ export function defaultSchedules(
 /** The workload of `run SYSTEM.yaml`, with clients, faults and checks that suit the model. */
 export function defaultWorkload(system: System): Readonly<Record<string, unknown>> {
   const { name, promise, checkOptions } = system;
-  const model = system.model as ModelName;
-  const { keys, operations } = models[model].load;
-  const checks = checksFor(model, promise);
+  const model = system.model === customModel ? null : (system.model as ModelName);
+  const { keys, operations } = model === null ? customLoad : models[model].load;
+  const checks = model === null ? [] : checksFor(model, promise);
+  const recovery = formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs);
+  const general = [{ checker: "recovery", within: recovery }, { checker: "stats" }];
   const unpromised = unpromisedFaults(system);
   const isPromised = (fault: string): boolean =>
     fault === "power-loss" ? promises(system, fault) : !unpromised.includes(fault);
   return {
     name,
     subject: name,
-    model,
+    ...(model !== null && { model }),
     keys,
-    operations: operations.filter(({ f }) => operationsOf(system).includes(f)),
+    operations: mixOf(system, operations),
     nemesis: {
       sequential: true,
       faults: scheduleOf(system).filter(({ fault }) => isPromised(fault)),
@@ -100,11 +107,21 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
       ...(typeof checks === "string"
         ? []
         : checks.map((check) => ({ ...formatCheck(check), ...checkOptions }))),
-      {
-        checker: "recovery",
-        within: formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs),
-      },
-      { checker: "stats" },
+      ...system.checks.map(formatCheck),
+      ...general.filter(({ checker }) => !system.checks.some((own) => own.checker === checker)),
     ],
   };
+}
+
+/** The model's operations get a total weight of 100, so that a custom operation with the default weight is rare. */
+function mixOf(system: System, ofModel: readonly OperationSpec[]): readonly OperationSpec[] {
+  const supported = ofModel.filter(({ f }) => operationsOf(system).includes(f));
+  const custom = [...system.customOperations].map(([f, { weight }]) => ({ f, weight }));
+  if (custom.length === 0) return supported;
+  const total = supported.reduce((sum, { weight }) => sum + weight, 0);
+  const scaled = supported.map((one) => ({
+    ...one,
+    weight: Math.ceil((100 * one.weight) / total),
+  }));
+  return [...scaled, ...custom.filter(({ weight }) => weight > 0)];
 }

@@ -1,7 +1,10 @@
 import { isolationLevels } from "porcupine-ts";
 import type { ConsistencyLevel } from "../../workloads/models.ts";
+import { sizeSchema } from "../../workloads/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
+import { valueBytesMax } from "../interfaces/sized-values.ts";
+import { readBytes } from "../interfaces/sizes.ts";
 import { defaultFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
@@ -33,6 +36,10 @@ export const guaranteeKeys: KeySchemas = {
     },
     "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. `power-loss` adds power losses to the default run. `data-loss` promises that a minority of nodes may forget what they acknowledged, as after a wipe. Default: all except `power-loss` and `data-loss`.",
   ),
+  maxValueSize: key(
+    sizeSchema,
+    "The size of the largest value that the system accepts, such as `512kB`. A workload with a larger `size` is rejected. Default: `1MB`.",
+  ),
   failover: key(
     boolean,
     "Whether another node takes over automatically when the leader fails. With `false`, the default run does not wait for a failover, and faults on the leader last 8 s.",
@@ -50,7 +57,10 @@ export function isIsolationLevel(value: unknown): boolean {
 
 export function parseGuarantees(
   written: SystemConfig,
-): Pick<System, "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll"> {
+): Pick<
+  System,
+  "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll" | "valueBytesMax"
+> {
   const { consistency = "linearizable", delivery, order } = written;
   const isLevel = isIsolationLevel(consistency);
   return {
@@ -61,6 +71,7 @@ export function parseGuarantees(
       ...(order && { order }),
     },
     survives: written.survives ?? null,
+    valueBytesMax: readBytes(written.maxValueSize) ?? valueBytesMax,
     hasFailover: written.failover ?? true,
     // Stopping all nodes of a cluster that other people use requires an explicit opt-in.
     allowsRestartAll: written.restartAll ?? runningPlaces(written) === null,

@@ -2,18 +2,9 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { decodeText, messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
-import {
-  type ConsistencyLevel,
-  type ModelName,
-  models as specifications,
-} from "../../workloads/models.ts";
+import { type ConsistencyLevel, models as specifications } from "../../workloads/models.ts";
 import { resolveAliases } from "../../workloads/yaml/aliases.ts";
-import {
-  type Diagnostic,
-  didYouMean,
-  type Path,
-  unexpected,
-} from "../../workloads/yaml/diagnostic.ts";
+import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import type { Schema } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../../workloads/yaml/workload-error.ts";
@@ -29,11 +20,13 @@ import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
+import { builtInModels, checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
+import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
 import type { SystemConfig, VersionConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
@@ -62,8 +55,12 @@ export function readSystem(
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
   const written = source.value as SystemConfig;
   throwIfAny([...checkCompose(written)].map(source.locate));
+  const folderOf = (path: Path): string =>
+    dirname(resolve(source.locate({ path, message: "" }).file));
   const problems = [
-    ...checkOperations(written, models),
+    ...checkOperationNames(written),
+    ...checkCustomOperations(written),
+    ...checkSystemChecks(written, folderOf),
     ...checkRequests(written),
     ...checkGuarantees(written),
     ...checkTimeouts(written.timeouts),
@@ -73,8 +70,6 @@ export function readSystem(
     ...checkLocal(written),
     ...checkRunningNodes(written),
   ];
-  const folderOf = (path: Path): string =>
-    dirname(resolve(source.locate({ path, message: "" }).file));
   const compose = composeOf(written, folderOf, kept);
   const placeOf = (path: Path): string => {
     const { file, line, column } = source.locate({ path, message: "", at: "key" });
@@ -90,10 +85,12 @@ export function readSystem(
   const ofTls = Object.entries(certificates).map(([key, file]) =>
     resolve(folderOf(["tls", key]), file),
   );
+  const { checks, parts: ofChecks } = readSystemChecks(written, folderOf);
   const parts: SystemPart[] = [
     ...source.files.map((file) => ({ path: resolve(file), holds: "yaml" as const })),
     ...[...files, ...ofTls].map((path) => ({ path })),
     ...(compose?.parts ?? []),
+    ...ofChecks,
   ];
   const warnings = [...warnAnswers(written), ...warnCertificates(parts)].map(source.locate);
   printWarnings([...warnings, ...(compose?.notes ?? [])], onWarning);
@@ -105,6 +102,7 @@ export function readSystem(
   ];
   return {
     ...system,
+    checks,
     placeOf,
     text,
     sources,
@@ -232,33 +230,6 @@ function has(value: unknown, [step, ...rest]: Path): boolean {
   return inside !== undefined && has(inside, rest);
 }
 
-/** Rules that the schema cannot express: the operations match the model, and each has one kind of request. */
-function* checkOperations(
-  { model, operations, client }: SystemConfig,
-  models: ModelFunctions,
-): Generator<Diagnostic> {
-  const functions = [
-    ...new Set([model].flat().flatMap((name) => models.get(name)?.functions ?? [])),
-  ];
-  const isList = Array.isArray(operations);
-  const names = isList ? operations : Object.keys(operations);
-  for (const [at, name] of names.entries()) {
-    if (functions.includes(name)) continue;
-    const message = `operations: the model ${model} has ${functions.join(", ")}, got ${name}${didYouMean(name, functions)}`;
-    yield { path: ["operations", isList ? at : name], message, at: "key" };
-  }
-  if (isList && client === undefined) {
-    const message =
-      "operations: a list of names needs a client program. Add `client`, or define a request for each operation";
-    yield { path: ["operations"], message, at: "key" };
-  }
-  if (!isList && client !== undefined) {
-    const message =
-      "client: expected either requests or a client program, got both. With `client`, `operations` is a list of names";
-    yield { path: ["client"], message, at: "key" };
-  }
-}
-
 /** A local process would skip the container's setup, and so behave as a different store. */
 function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
   if (written.local === undefined) return;
@@ -272,8 +243,14 @@ function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
 /** For some models, no checker can verify a weak guarantee. */
 function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
   const { promise } = parseGuarantees(written);
-  const [model] = [written.model].flat();
-  const { promises, operations } = specifications[model as ModelName];
+  const [model] = builtInModels(written);
+  if (model === undefined) {
+    for (const name of ["consistency", "delivery", "order"].filter((key) => key in written)) {
+      yield { path: [name], message: `${name}: applies only to a built-in model`, at: "key" };
+    }
+    return;
+  }
+  const { promises, operations } = specifications[model];
   if (isIsolationLevel(written.consistency) && !("txn" in operations)) {
     const message = `consistency: an isolation level applies only to the models list-append and rw-register, but the model is ${model}`;
     yield { path: ["consistency"], message, at: "key" };

@@ -3,7 +3,7 @@ import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { SystemConfig } from "./system-config.ts";
 
 /** The keys that an existing cluster rejects, and does not inherit. */
-export const ownNodeKeys = ["data", "versions"] as const;
+export const ownNodeKeys = ["data", "versions", "assertions"] as const;
 
 /** The addresses of an existing cluster's nodes, by their names in a run: n1, n2, ... */
 export function addressesOf(
@@ -38,7 +38,7 @@ export function* checkRunningNodes(written: SystemConfig): Generator<Diagnostic>
     yield { path: ["commands"], message, at: "key" };
     return;
   }
-  for (const key of ownNodeKeys.filter((key) => written[key] !== undefined)) {
+  for (const key of ownNodeKeys.filter((key) => (written[key] ?? false) !== false)) {
     const message = `${key}: applies only to nodes that Whitewater starts, but \`nodes\` lists the addresses of an existing cluster. Remove \`${key}\``;
     yield { path: [key], message, at: "key" };
   }

@@ -1,3 +1,4 @@
+import type { WrittenCheck } from "../../workloads/reader/check-entries.ts";
 import type { ImageConfig } from "../../workloads/reader/image.ts";
 import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
@@ -14,6 +15,11 @@ export type OperationConfig = RequestConfig & {
   readonly rejected?: string;
   readonly ok?: string;
   readonly value?: string;
+  readonly args?: Readonly<Record<string, unknown>>;
+  readonly readOnly?: boolean;
+  readonly final?: boolean;
+  readonly key?: boolean;
+  readonly weight?: number;
 };
 
 export type ProgramConfig = {
@@ -61,22 +67,25 @@ export type SystemConfig = {
   readonly ready?: ReadyConfig | false;
   readonly restart?: "always";
   readonly leader?: RequestConfig & { readonly isLeader: string; readonly term?: string };
-  readonly model: string | readonly string[];
+  readonly model?: string | readonly string[];
+  readonly check?: readonly WrittenCheck[];
   /** A consistency model, or an isolation level. */
   readonly consistency?: string;
   readonly delivery?: "exactly-once" | "at-least-once";
   readonly order?: "fifo" | "any";
   readonly survives?: readonly string[];
+  readonly maxValueSize?: number | string;
   readonly failover?: boolean;
   readonly restartAll?: boolean;
   readonly timeouts?: TimeoutsConfig;
   readonly headers?: TemplatesConfig;
   readonly auth?: Omit<RequestConfig, "tcp"> & { readonly token: string };
   readonly tls?: boolean | Readonly<Partial<Record<"ca" | "cert" | "key" | "name", string>>>;
-  readonly operations: Readonly<Record<string, OperationConfig>> | readonly string[];
+  readonly operations: Readonly<Record<string, OperationConfig | null>> | readonly string[];
   readonly client?: string | ProgramConfig;
   readonly fail?: readonly string[];
   readonly tryNextNode?: readonly string[];
   readonly logs?: readonly string[];
+  readonly assertions?: boolean;
   readonly version?: string;
 };

@@ -1,3 +1,4 @@
+import { pathPattern } from "../../workloads/custom-check.ts";
 import { imageForms, imageSchema } from "../../workloads/reader/image.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { transactionModels } from "../../workloads/transaction-models.ts";
@@ -13,7 +14,9 @@ import {
   oneOf,
   type Schema,
   sentence,
+  when,
 } from "../../workloads/yaml/schema.ts";
+import { customKeys } from "./custom-operations.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { readyTimeoutDefault } from "./ready.ts";
@@ -50,13 +53,13 @@ const asked: KeySchemas = {
   ),
 };
 
-const operation = mapping("a request: a mapping with at least http or tcp", {
+const operation = mapping("a mapping with a request or with arguments", {
   ...asked,
   rejected: withAlias(
     "refused",
     key(
       text,
-      "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A rejected operation had no effect.",
+      "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A custom operation can use any short name. A rejected operation had no effect.",
     ),
   ),
   ok: key(
@@ -67,6 +70,7 @@ const operation = mapping("a request: a mapping with at least http or tcp", {
     text,
     "An expression that extracts the result from the response, such as the value of a read.",
   ),
+  ...customKeys,
 });
 
 const leader = mapping(
@@ -253,9 +257,9 @@ const clientKeys: KeySchemas = {
   operations: {
     title: "a request for each operation, or the list of operations that a client program supports",
     description:
-      "A request for each operation of the model, by operation name. With `client`, the list of operations that the program supports.",
+      "A request for each operation, by operation name. With `client`, the operations that the program supports: a list of names, or a mapping that declares custom operations.",
     anyOf: [
-      { type: "object", additionalProperties: operation },
+      { type: "object", additionalProperties: { ...operation, type: ["object", "null"] } },
       { type: "array", minItems: 1, items: text },
     ],
   },
@@ -276,11 +280,28 @@ const clientKeys: KeySchemas = {
   ),
 };
 
+/** What Whitewater collects from the nodes. */
+const outputKeys: KeySchemas = {
+  logs: key(
+    patterns,
+    "Glob patterns of log files in the container, such as `/var/log/postgresql/*.log`. Whitewater saves them in addition to the node's output.",
+  ),
+  assertions: key(
+    { type: "boolean" },
+    "Whether to check the assertions that nodes and client programs make with the Antithesis SDKs. Not available for an existing cluster.",
+    false,
+  ),
+  version: key(
+    text,
+    "A command that prints the system's version, for the report. Default: the image digest.",
+  ),
+};
+
 /** The required keys by kind of file: `running` describes an existing cluster, and `part` extends another file. */
 const requiredKeys = {
-  whole: ["system", "image", "port", "model", "operations"],
-  compose: ["system", "nodes", "port", "model", "operations"],
-  running: ["system", "model", "operations"],
+  whole: ["system", "image", "port", "operations"],
+  compose: ["system", "nodes", "port", "operations"],
+  running: ["system", "operations"],
   part: [],
 } as const;
 
@@ -337,18 +358,15 @@ export function systemSchema(
     timeouts: key(timeoutsSchema, "Time limits for a slow system, each from 1ms to 24h."),
     model: key(
       modelSchema(models),
-      "The model that the system implements. `whitewater list models` explains when to choose each model. A database with transactions can list several transaction models, and the default run uses the first.",
+      "The model that the system implements. `whitewater list models` explains when to choose each model. A database with transactions can list several transaction models, and the default run uses the first. With the path of a custom model, or without `model`, all operations are custom operations.",
+    ),
+    check: key(
+      { title: "a list of checks", type: "array", items: { title: "a check", type: "object" } },
+      "More checks for the default run, written as in a workload. A `recovery` or `stats` check replaces the default one.",
     ),
     ...guaranteeKeys,
     ...clientKeys,
-    logs: key(
-      patterns,
-      "Glob patterns of log files in the container, such as `/var/log/postgresql/*.log`. Whitewater saves them in addition to the node's output.",
-    ),
-    version: key(
-      text,
-      "A command that prints the system's version, for the report. Default: the image digest.",
-    ),
+    ...outputKeys,
   };
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
@@ -362,6 +380,10 @@ export function systemSchema(
 
 /** One model, or several transaction models for a database that supports them. */
 function modelSchema(models: Iterable<string>): Schema {
+  const modulePath = {
+    title: "a JavaScript module such as ./model.mjs",
+    pattern: "\\.[cm]?[jt]s$",
+  };
   return {
     if: { type: "array" },
     // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
@@ -371,6 +393,6 @@ function modelSchema(models: Iterable<string>): Schema {
       uniqueItems: true,
       items: oneOf(Object.keys(transactionModels)),
     },
-    else: oneOf(models),
+    else: when({ type: "string", pattern: pathPattern.source }, modulePath, oneOf(models)),
   };
 }

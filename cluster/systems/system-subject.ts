@@ -27,7 +27,10 @@ export function systemSubject(system: System): Subject {
     runs.set(env.addresses, clients);
     return clients;
   };
+  const { customOperations } = system;
   return {
+    customOperations,
+    valueBytesMax: system.valueBytesMax,
     name: system.name,
     summary: system.summary,
     nodeCounts: system.nodeCounts,
@@ -35,7 +38,9 @@ export function systemSubject(system: System): Subject {
     models: Object.fromEntries(
       system.models.map((name) => [
         name,
-        operationsOf(system).filter((f) => f in models[name as ModelName].operations),
+        operationsOf(system).filter(
+          (f) => customOperations.has(f) || f in models[name as ModelName].operations,
+        ),
       ]),
     ),
     readsWallClock: null,
@@ -47,6 +52,7 @@ export function systemSubject(system: System): Subject {
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
     allowsRestartAll: system.allowsRestartAll,
+    hidesLeader: system.leader === null && system.client.kind !== "program",
     ...(system.ready !== null && { ready: system.ready }),
     systemText: system.text,
     systemPath: system.needsFiles ? system.file : "./system.yaml",
@@ -57,11 +63,11 @@ export function systemSubject(system: System): Subject {
     bugs: [],
     options: {},
     findOptionProblem: () => null,
-    openClient: (_model, { env, nodes, thread, process: number, route, timeoutMs }) =>
-      clientsOf(env).open({ ...userOf(system, nodes, thread), number, route, timeoutMs }),
-    startClients: (env, nodes, count) =>
+    openClient: (_model, { env, nodes, thread, home, process: number, route, timeoutMs }) =>
+      clientsOf(env).open({ ...userOf(system, nodes, thread, home), number, route, timeoutMs }),
+    startClients: (env, nodes, count, homes = []) =>
       clientsOf(env).start(
-        Array.from({ length: count }, (_, thread) => userOf(system, nodes, thread)),
+        Array.from({ length: count }, (_, thread) => userOf(system, nodes, thread, homes[thread])),
       ),
     endClients: (env) => {
       runs.get(env.addresses)?.end();
@@ -84,8 +90,15 @@ function writtenOrders({ software }: System): readonly string[] {
 }
 
 /** Maps a thread to a user of the client program. */
-function userOf({ client }: System, nodes: readonly NodeName[], thread: number): ProgramUser {
+function userOf(
+  { client }: System,
+  nodes: readonly NodeName[],
+  thread: number,
+  home?: NodeName,
+): ProgramUser {
   const program = Math.floor(thread / ((client.kind === "program" && client.outstanding) || 1));
+  // The node is in a process's environment, so a client that moves to another node needs another process.
+  if (home !== undefined) return { name: `client-${program}-${home}`, number: thread, home };
   return { name: `client-${program}`, number: thread, home: nodes[program % nodes.length] ?? "" };
 }
 
@@ -106,6 +119,7 @@ export async function checkSystem(options: {
   /** The clients of a run, whose processes stay alive for the load. Absent: the check starts and ends its own. */
   readonly clients?: RunClients;
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
+  readonly sendsCustomWrites?: boolean;
 }): Promise<void> {
   const { system, env, nodes } = options;
   refuseOnWindows(system);

@@ -1,6 +1,8 @@
 import type { ConsistencyLevel } from "../../workloads/models.ts";
+import type { CheckSpec } from "../../workloads/workload.ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { ForeignSoftware } from "../interfaces/control.ts";
+import type { CustomOperations } from "../interfaces/custom-operations.ts";
 import type { ReadyProbe } from "../interfaces/ready.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Tls } from "./clients/tls.ts";
@@ -94,10 +96,13 @@ export type System = {
   /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];
   readonly software: ForeignSoftware;
-  /** The default model, used if the workload names none. */
+  /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
   readonly model: string;
   /** All models that its clients implement, starting with the default. */
   readonly models: readonly string[];
+  readonly customOperations: CustomOperations;
+  /** The checks that the file adds to its default run. */
+  readonly checks: readonly CheckSpec[];
   /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */
   readonly checkOptions: Readonly<Record<string, string>>;
   readonly promise: ConsistencyLevel;
@@ -107,6 +112,7 @@ export type System = {
   readonly hasFailover: boolean;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
+  readonly valueBytesMax: number;
   readonly timeouts: Timeouts;
   /** Null: a node is ready as soon as it responds. */
   readonly ready: ReadyProbe | null;

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { isReadOnly } from "porcupine-ts";
+import type { CustomOperations } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { type ModelName, models } from "../models.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
-import { finalFunctionOf } from "../workload-model.ts";
+import { customModel, finalFunctionOf } from "../workload-model.ts";
+import { withCustomOperations } from "./generators/custom.ts";
 import type { Caller, Draws, ModelGenerator } from "./generators/model-generator.ts";
 import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
 import { createValues } from "./unique-values.ts";
@@ -44,13 +46,14 @@ export function createGenerator(
   { keys, operations }: Pick<Workload, "keys" | "operations">,
   model: string,
   rng: Rng,
+  custom: CustomOperations = new Map(),
 ): Generator {
-  assert(model in models, `model ${model} exists`);
-  const createModel = models[model as ModelName].generator ?? createUniqueValues;
+  assert(model in models || model === customModel, `model ${model} exists`);
+  const createModel = models[model as ModelName]?.generator ?? createUniqueValues;
   const { uniqueValue, withSizes } = createValues(operations, rng.fork("sizes"));
-  const modelGenerator = withSizes(
-    createModel({ rng: rng.fork("arguments"), uniqueValue, drawKey }),
-  );
+  const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey };
+  const withCustom = withCustomOperations(createModel(draws), custom, draws);
+  const modelGenerator = withSizes(withCustom);
   const keyRng = rng.fork("keys");
   const counts = new Set(operations.map((operation) => operation.keys ?? keys.count));
   const choosers = new Map(
@@ -99,9 +102,12 @@ export function createGenerator(
     },
     finalReads: () => {
       const f = finalFunctionOf(model);
-      if (f === undefined) return [];
-      const keys = new Set([...kept, ...touched.slice(-finalReadsMax)]);
-      return [...keys].flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
+      const keys = [...new Set([...kept, ...touched.slice(-finalReadsMax)])];
+      const reads =
+        f === undefined
+          ? []
+          : keys.flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
+      return [...reads, ...withCustom.customFinalReads(keys)];
     },
     keepRecentKeys: () => {
       kept = [...kept, ...touched.slice(-recentKeysMax)].slice(-finalReadsMax);

@@ -1,5 +1,4 @@
 import type { Op, OpType } from "porcupine-ts";
-import type { CustomFields } from "../../cluster/interfaces/custom-operations.ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Attempt, Completion } from "../../cluster/interfaces/subject.ts";
 
@@ -32,7 +31,7 @@ export function newLine(
   type: OpType,
   f: string,
   key?: string,
-  { value, error, node, wire, events, custom, rejected }: Partial<Completion> & CustomFields = {},
+  { value, error, node, wire, events, custom, rejected }: Partial<Completion> = {},
   intended?: number,
 ): JournalLine {
   return {

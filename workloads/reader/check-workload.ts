@@ -1,12 +1,17 @@
 import type { NodeOptions } from "../../cluster/interfaces/program.ts";
+import { isPath } from "../custom-check.ts";
 import { lengthMax, lengthOf } from "../transaction-length.ts";
-import { finalFunctionOf } from "../workload-model.ts";
+import { customModel, hasFinalReads } from "../workload-model.ts";
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+import { writtenOption } from "./check-entries.ts";
+import { checkLogPatterns } from "./check-log-patterns.ts";
+import { findModel, isCustom } from "./clients-model.ts";
+import { operationsIn, type WrittenOperation } from "./operation-lists.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
-import { loadKeys, writtenOption } from "./workload-schema.ts";
+import { loadKeys } from "./workload-schema.ts";
 
 /**
  * Checks the workload rules that a schema cannot express: keys that must be consistent with each other.
@@ -20,6 +25,7 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
   const subject = registries.subjects.get(name as string);
   yield* checkModel(load, subject, registries);
   yield* checkService(load, registries);
+  yield* checkLogPatterns(load);
   if (subject !== undefined) yield* checkSubject(load, subject);
   yield* checkRate(load);
   yield* checkTransactions(load, registries, subject?.transactionKeysMax);
@@ -34,7 +40,8 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
 }
 
 /** A check cannot require a higher rate than the clients send. */
-function* checkRate({ rate, check }: Mapping): Generator<Diagnostic> {
+function* checkRate({ rate, check, groups, phases }: Mapping): Generator<Diagnostic> {
+  if (groups !== undefined || phases !== undefined) return;
   for (const [at, { rateAtLeast }] of listIn(check).map(mappingIn).entries()) {
     if ((rateIn(rateAtLeast) ?? 0) <= (rateIn(rate) ?? Number.POSITIVE_INFINITY)) continue;
     const expected = `at most the workload's rate (${rate})`;
@@ -42,46 +49,54 @@ function* checkRate({ rate, check }: Mapping): Generator<Diagnostic> {
   }
 }
 
-/** The subject and the operations must match the clients' model: `model`, or that of the first check that has one. */
+/** The subject and the operations must match the clients' model: `model`, or the first built-in model of a check. */
 function* checkModel(
   written: Mapping,
   subject: RegisteredSubject | undefined,
   { models }: Registries,
 ): Generator<Diagnostic> {
   const checks = listIn(written["check"]).map(mappingIn);
-  const at = checks.findIndex(({ model }) => typeof model === "string");
+  const at = findModel(checks);
   const isOwn = typeof written["model"] === "string";
-  if (at < 0 && !isOwn) {
+  const supported = Object.keys(subject?.models ?? {});
+  const isCustomOnly = supported.includes(customModel);
+  if (at < 0 && !isOwn && !isCustomOnly) {
     const message =
       "check: the workload has no model; set model, or add a check that has one, such as linearizable";
-    if (Array.isArray(written["check"])) yield { path: ["check"], message };
+    if (Array.isArray(written["check"]) && !checks.some(isCustom))
+      yield { path: ["check"], message };
     return;
   }
-  const model = String(isOwn ? written["model"] : checks[at]?.["model"]);
+  const model = String((isOwn ? written["model"] : checks[at]?.["model"]) ?? customModel);
   const path = isOwn ? ["model"] : ["check", at, "model"];
-  const supported = Object.keys(subject?.models ?? {});
   if (subject !== undefined && !supported.includes(model) && models.has(model)) {
-    const expected = `a model that ${subject.name} supports: ${supported.join(", ")}`;
+    const expected = isCustomOnly
+      ? `the path of a custom model, because ${subject.name} has no built-in model`
+      : `a model that ${subject.name} supports: ${supported.join(", ")}`;
     yield unexpected(path, expected, model, supported);
   }
   const functions = subject?.models[model] ?? models.get(model)?.functions;
   if (functions === undefined) return;
-  for (const [at, operation] of listIn(written["operations"]).entries()) {
-    const { f } = mappingIn(operation);
+  const owner = isCustomOnly ? `system ${subject?.name}` : `model ${model}`;
+  for (const { operation, path } of operationsIn(written)) {
+    const { f } = operation;
     if (typeof f !== "string" || functions.includes(f)) continue;
-    const expected = `one of ${functions.join(", ")} (model ${model})`;
-    yield unexpected(["operations", at, "f"], expected, f, functions);
+    yield unexpected([...path, "f"], `one of ${functions.join(", ")} (${owner})`, f, functions);
   }
   const { readEveryKey } = mappingIn(written["after"]);
-  if (readEveryKey === true && !functions.includes(finalFunctionOf(model) ?? "")) {
-    const expected = `false, because model ${model} has no read operation on this system`;
-    yield unexpected(["after", "readEveryKey"], expected, true);
+  if (readEveryKey === true && !hasFinalReads(model, functions, subject?.customOperations)) {
+    const why = isCustomOnly
+      ? "no operation of the system has final: true"
+      : `model ${model} has no read operation on this system`;
+    yield unexpected(["after", "readEveryKey"], `false, because ${why}`, true);
   }
 }
 
 /** The `service` checker checks only its limits, and none of them has a default. */
 function* checkService({ check }: Mapping, { checkers }: Registries): Generator<Diagnostic> {
-  const bounds = Object.keys(checkers.get("service")?.options ?? {}).map(writtenOption);
+  const bounds = Object.keys(checkers.get("service")?.options ?? {})
+    .filter((option) => option !== "phase")
+    .map(writtenOption);
   for (const [at, written] of listIn(check).map(mappingIn).entries()) {
     if (written["checker"] !== "service" || bounds.some((bound) => bound in written)) continue;
     const message = `check[${at}]: expected at least one of ${bounds.join(", ")}, got none`;
@@ -110,16 +125,19 @@ function* checkSubject(
 
 /** Checks the keys that only transactions may use, and that the checks support the clients' operations. */
 function* checkTransactions(
-  { operations, check, model }: Mapping,
+  workload: Mapping,
   { checkers }: Registries,
   keysMax: number = lengthMax,
 ): Generator<Diagnostic> {
-  const written = listIn(operations).map(mappingIn);
-  for (const [at, operation] of written.entries()) yield* checkOperation(operation, at, keysMax);
-  const hasTransactions = written.some(({ f }) => f === "txn");
-  for (const [at, { checker, total = 0 }] of listIn(check).map(mappingIn).entries()) {
+  const { check, model } = workload;
+  const written = operationsIn(workload);
+  for (const operation of written) yield* checkOperation(operation, keysMax);
+  const hasTransactions = written.some(({ operation }) => operation["f"] === "txn");
+  for (const [at, { checker, total = 0, model: checked }] of listIn(check)
+    .map(mappingIn)
+    .entries()) {
     const isOfSingle =
-      checker === "linearizable" ||
+      (checker === "linearizable" && !isPath(checked)) ||
       checkers.get(String(checker))?.functions?.includes("txn") === false;
     const path = ["check", at, "checker"];
     if (hasTransactions && isOfSingle) {
@@ -133,18 +151,21 @@ function* checkTransactions(
   }
 }
 
-function* checkOperation(operation: Mapping, at: number, keysMax: number): Generator<Diagnostic> {
+function* checkOperation(
+  { operation, path }: WrittenOperation,
+  keysMax: number,
+): Generator<Diagnostic> {
   const { f, length } = operation;
   if (f !== "txn") {
     for (const key of ["length", "keys", "shape"].filter((name) => name in operation)) {
-      const message = `operations[${at}]: ${key} applies only to txn, but the operation is ${f}`;
-      yield { path: ["operations", at, key], message, at: "key" };
+      const message = `operations[${path.at(-1)}]: ${key} applies only to txn, but the operation is ${f}`;
+      yield { path: [...path, key], message, at: "key" };
     }
   } else if (typeof length === "number" || typeof length === "string") {
     const [least, most] = lengthOf({ length });
     if (least < 1 || most < least || most > keysMax) {
       const expected = `1 to ${keysMax} keys, with the smaller number first`;
-      yield unexpected(["operations", at, "length"], expected, length);
+      yield unexpected([...path, "length"], expected, length);
     }
   }
 }

@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import type { Workload } from "../workload.ts";
-import { finalFunctionOf, modelOf } from "../workload-model.ts";
+import { hasFinalReads, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { formatDuration, parseDurationMs, parseRate } from "../yaml/units.ts";
 import { formatCheck, parseCheck, type WrittenCheck } from "./check-entries.ts";
@@ -93,8 +93,7 @@ export function parseWorkload(
       settleMs: parseDurationMs(after.settle),
       readEveryKey:
         after.readEveryKey ??
-        subject?.models[model]?.includes(finalFunctionOf(model) ?? "") ??
-        false,
+        hasFinalReads(model, subject?.models[model], subject?.customOperations),
     },
     check,
   };

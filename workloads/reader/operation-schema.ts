@@ -82,8 +82,8 @@ export const keysSchema: Schema = key(
 export function operationSchema({ models }: Registries): Schema {
   const functions = new Set([...models.values()].flatMap((model) => model.functions));
   const f = key(
-    oneOf(functions),
-    "The operation. The model must define it, and the system's client must support it.",
+    { title: "the name of an operation", type: "string", examples: [...functions] },
+    "The operation: one that the model defines and the system's client supports, or a custom operation of the system file.",
   );
   return mapping("a mapping with f", { f, ...operationKeys }, "f");
 }

@@ -1,6 +1,5 @@
 import type { Checker, Model } from "porcupine-ts";
 import type { ContainerPlan } from "../../cluster/interfaces/container.ts";
-import type { CustomOperations } from "../../cluster/interfaces/custom-operations.ts";
 import type { Subject, ThirdPartySystem } from "../../cluster/interfaces/subject.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 
@@ -15,9 +14,11 @@ export type RegisteredSubject = Pick<
   | "findOptionProblem"
   | "protocol"
   | "transactionKeysMax"
+  | "valueBytesMax"
 > &
-  Partial<Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts">> & {
-    readonly customOperations?: CustomOperations;
+  Partial<
+    Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts" | "customOperations">
+  > & {
     readonly containers?: Pick<ContainerPlan, "versions">;
   };
 

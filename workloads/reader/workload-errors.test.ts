@@ -251,7 +251,7 @@ t.test("all mistakes in a file are reported at once, in line order", async (t) =
 
   t.same(
     problemsOf(`${text}nemesis: nun\n`).map((problem) => problem.split(" ")[0]),
-    ["w.yaml:2:10:", "w.yaml:3:11:", "w.yaml:4:19:", "w.yaml:4:19:", "w.yaml:6:10:"],
+    ["w.yaml:2:10:", "w.yaml:3:11:", "w.yaml:4:19:", "w.yaml:6:10:"],
   );
 });
 

@@ -1,3 +1,4 @@
+import { pathPattern } from "../custom-check.ts";
 import {
   boolean,
   duration,
@@ -67,8 +68,8 @@ export function workloadSchema(registries: Registries): Schema {
     },
     ...loadKeys,
     model: key(
-      oneOf(models.keys()),
-      "The model whose operations the clients run. Default: the model of the first check that has one.",
+      when({ type: "string", pattern: pathPattern.source }, {}, oneOf(models.keys())),
+      "The built-in model whose operations the clients run, or the path of a custom model, which adds a `linearizable` check. Default: the first built-in model of a check. With custom checks, the system's first model that has all of the workload's operations.",
     ),
     keys: keysSchema,
     operations: key(

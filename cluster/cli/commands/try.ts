@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Command, Option } from "commander";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { customModel } from "../../../workloads/workload-model.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
@@ -70,10 +71,11 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     further: "still removing the nodes",
   });
   try {
-    await trySystem(system, driver, { run, runDir, output, signal: interrupt.drainSignal });
+    const trial = { run, runDir, output, signal: interrupt.drainSignal };
+    const sent = await trySystem(system, driver, trial);
     const logs = findSavedLogs(runDir);
     if (logs !== null) output.say(logsLine(logs));
-    output.say(`All operations match the model ${system.model}. Next: whitewater run ${file}`);
+    output.say(`${describeTrial(system, sent)} Next: whitewater run ${file}`);
     return exitCodes.valid;
   } catch (error) {
     if (!interrupt.drainSignal.aborted) throw withSavedLogs(error, runDir);
@@ -86,6 +88,18 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   }
 }
 
+function describeTrial({ model, customOperations }: System, sent: ReadonlySet<string>): string {
+  if (customOperations.size === 0) return `All operations match the model ${model}.`;
+  const unsent = [...customOperations.keys()].filter((f) => !sent.has(f)).join(", ");
+  return [
+    ...(model === customModel ? [] : [`The operations of the model ${model} match it.`]),
+    "The results of custom operations were not checked.",
+    ...(unsent === ""
+      ? []
+      : [`Not sent, because no earlier operation had the values in \`from\`: ${unsent}.`]),
+  ].join(" ");
+}
+
 async function driverOf(
   { name, software }: System,
   { driver = "auto" }: TryFlags,
@@ -94,7 +108,8 @@ async function driverOf(
   return driver === "process" ? processDriver() : dockerDriver();
 }
 
-async function trySystem(system: System, driver: Driver, trial: Trial): Promise<void> {
+/** Returns the names of the operations that were sent. */
+async function trySystem(system: System, driver: Driver, trial: Trial): Promise<Set<string>> {
   const { run, runDir, output, signal } = trial;
   const { software, timeouts, ready } = system;
   const subject = systemSubject(system);
@@ -118,6 +133,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
   const logFolder = join(runDir, "logs");
   const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
   const requests = new RequestLog(output.say);
+  const sent = new Set<string>();
   try {
     output.progress("waiting for all nodes to respond");
     await untilHealthy({ cluster, subject, env, signal });
@@ -127,9 +143,14 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
         env,
         nodes: control.nodes,
         signal: live,
-        onStep: (...step) => requests.hear(...step),
+        sendsCustomWrites: true,
+        onStep: (...step) => {
+          sent.add(step[2].f);
+          requests.hear(...step);
+        },
       }).finally(() => requests.end());
     await whileAllLive(cluster, signal, check);
+    return sent;
   } finally {
     subject.endClients?.(env);
     output.progress("saving the logs and removing the cluster");

@@ -31,7 +31,7 @@ export type RunContext = {
   /** The model that the clients implement. */
   readonly model: string;
   readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
-    Partial<Pick<ThirdPartySystem, "timeouts" | "survivesDataLoss">>;
+    Partial<Pick<ThirdPartySystem, "timeouts" | "survivesDataLoss" | "customOperations">>;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
@@ -99,7 +99,12 @@ export function createClientsAndNemesis(options: {
     journal: hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
     onFailure,
   });
-  const generator = createGenerator(workload, model, rng.fork("workload"));
+  const generator = createGenerator(
+    workload,
+    model,
+    rng.fork("workload"),
+    subject.customOperations,
+  );
   const interpreter = createInterpreter({
     workload,
     nodes: control.nodes,

@@ -154,6 +154,8 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     model: "register",
     models: ["register"],
     checkOptions: {},
+    checks: [],
+    customOperations: new Map(),
     promise: "linearizable",
     survives: null,
     hasFailover: true,

@@ -32,6 +32,7 @@ export function unreadAfterPowerLoss(
   if (last === undefined) return [];
   const restartNs = last.healBeganAt ?? Number.POSITIVE_INFINITY;
   const read = finalFunctionOf(modelOf(workload));
+  const hasReads = read !== undefined || ops.some(({ custom }) => custom === "read");
   const written = new Set<Op["key"]>();
   const calls = new Map<Op["process"], Op>();
   for (const op of ops) {
@@ -43,7 +44,12 @@ export function unreadAfterPowerLoss(
       continue;
     }
     // In a model without reads, such as a lock, every response reveals the state.
-    if (read === undefined) return [];
+    if (!hasReads) return [];
+    if (call.custom !== undefined) {
+      // The keys of custom operations may mean anything, and a built-in checker skips these operations.
+      if (read === undefined && call.custom === "read") return [];
+      continue;
+    }
     const isRead = call.f === read || isReadOnly(call);
     if (isRead && (written.size === 0 || written.has(call.key))) return [];
   }

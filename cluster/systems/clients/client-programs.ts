@@ -2,7 +2,7 @@ import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
-import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import type { SystemClient } from "../system.ts";
@@ -16,6 +16,7 @@ export type ProgramPlace = {
   readonly nodes: readonly NodeName[];
   /** Runs programs in a container. Absent: they run on this machine. */
   readonly launch?: LaunchProgram | undefined;
+  readonly programEnv?: ClientEnv["programEnv"];
   /** The folder for their standard error, one file each. Undefined: it is discarded. */
   readonly logFolder: string | undefined;
   /** How long a process may take to start. */
@@ -283,13 +284,17 @@ export class ClientPrograms {
   /** `status` is optional, so a process that gets nothing else cannot show a problem with the program. */
   #spawn(home: NodeName, log: (text: string) => void, getsOperations: boolean): ProgramProcess {
     const { isShared, command, folder } = this.#client;
-    const { nodes, launch } = this.#place;
+    const { nodes, launch, programEnv } = this.#place;
     const own = isShared ? {} : { NODE: home, ADDRESS: this.#addressOf(home) };
     return new ProgramProcess({
       command,
       launch,
       folder,
-      env: { ...own, ADDRESSES: nodes.map((node) => this.#addressOf(node)).join(",") },
+      env: {
+        ...programEnv?.(),
+        ...own,
+        ADDRESSES: nodes.map((node) => this.#addressOf(node)).join(","),
+      },
       log,
       onProblem: (sentence) => {
         if (getsOperations) this.#stray ??= sentence;

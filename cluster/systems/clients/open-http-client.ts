@@ -38,7 +38,7 @@ type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
 /** What one node's response, or lack of one, means for the operation. */
 type Reading =
   | { readonly type: "ok"; readonly value: unknown }
-  | { readonly type: "fail" | "info"; readonly error: string }
+  | { readonly type: "fail" | "info"; readonly error: string; readonly rejected?: true }
   /** The request had no effect here, but another node may accept it. */
   | { readonly type: "tryNextNode"; readonly error: string };
 
@@ -97,8 +97,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
         if (route !== "pinned") home = node;
         return { ...reading, node };
       }
-      const { error } = reading;
-      last = { type: reading.type === "info" ? "info" : "fail", error, node };
+      last = { ...reading, type: reading.type === "info" ? "info" : "fail", node };
       const mayGoOn =
         reading.type === "tryNextNode" || (outcome.kind === "not-sent" && route !== "pinned");
       if (!mayGoOn || isClosed || performance.now() >= untilMs) return last;
@@ -175,7 +174,7 @@ function readAnswer(
   const { status, text } = answer;
   const seen = responseValues(values, answer);
   const word = operation.refused?.(seen) ?? null;
-  if (word !== null) return { type: "fail", error: String(word) };
+  if (word !== null) return { type: "fail", error: String(word), rejected: true };
   const whole = status === null ? text : `${status} ${text}`;
   const means = (type: "fail" | "tryNextNode" | "info") => ({ type, error: summaryOf(answer) });
   if (fail.some((pattern) => pattern.test(whole))) return means("fail");

@@ -10,6 +10,7 @@ export type ProgramAnswer = {
   readonly type: "ok" | "fail" | "info";
   readonly value?: unknown;
   readonly error?: string;
+  readonly rejected?: true;
   /** The node that executed it, if the program reports that. */
   readonly node?: string;
   /** The `{"event": ...}` lines received since the previous response. */
@@ -174,6 +175,8 @@ export class ProgramProcess {
   }
 
   #take(line: string): void {
+    // The Antithesis SDKs for Python and Java print this when `assertions` is on.
+    if (line.startsWith("Assertion output will be sent to")) return;
     const parsed = parseBody(line);
     const fields = typeof parsed === "object" ? (parsed as Fields | null) : null;
     if (fields !== null && fields["id"] === undefined && fields["event"] !== undefined) {
@@ -233,13 +236,14 @@ export class ProgramProcess {
 type Fields = Readonly<Record<string, unknown>>;
 
 function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | null {
-  const { id, type, value, error, node } = fields;
+  const { id, type, value, error, rejected, node } = fields;
   if (typeof id !== "number" || (type !== "ok" && type !== "fail" && type !== "info")) return null;
   return {
     id,
     type,
     ...(value === undefined ? {} : { value }),
     ...(error != null && { error: plainText(String(error)).slice(0, 500) }),
+    ...(rejected === true && { rejected }),
     ...(typeof node === "string" ? { node } : {}),
   };
 }

@@ -31,7 +31,7 @@ export class RunClients {
   /** An existing cluster holds keys of other users and of earlier runs. */
   readonly #keyPrefix: string;
 
-  constructor(system: System, { addresses, logFolder, clientLauncher }: ClientEnv) {
+  constructor(system: System, { addresses, logFolder, clientLauncher, programEnv }: ClientEnv) {
     if (addresses === undefined) throw new RangeError("a system needs nodes that have addresses");
     const { client } = system;
     this.#system = system;
@@ -48,6 +48,7 @@ export class RunClients {
             nodes: this.#nodes,
             logFolder,
             launch: clientLauncher?.launch,
+            programEnv,
             startMs: system.timeouts.startMs,
           });
     this.#keyPrefix = "running" in system.software ? `whitewater-${randomUUID()}-` : "";

@@ -11,8 +11,16 @@ type Sender = {
 };
 
 /** Performs an operation, and translates the versions of `versioned-kv`. A success without a value returns its argument. */
-export async function perform({ f, key, value }: Invocation, sender: Sender): Promise<Completion> {
-  if (sender.model === "versioned-kv" && key !== undefined) {
+export async function perform(invocation: Invocation, sender: Sender): Promise<Completion> {
+  const { rejected, ...completion } = await send(invocation, sender);
+  const { custom } = invocation;
+  // A built-in model defines its own rejections.
+  if (custom === undefined) return completion;
+  return { ...completion, custom, ...(rejected && completion.type === "fail" && { rejected }) };
+}
+
+async function send({ f, key, value }: Invocation, sender: Sender): Promise<Completion> {
+  if (sender.model === "versioned-kv" && key !== undefined && (f === "get" || f === "put")) {
     if (f === "get") return withNumber(await sender.ask(f, {}), key, sender.versions);
     return putByToken(key, value as Versioned, sender);
   }

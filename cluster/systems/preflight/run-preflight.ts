@@ -1,10 +1,13 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
-import { isReadOnly } from "porcupine-ts";
+import { isReadOnly, isServed } from "porcupine-ts";
+import { withCustomOperations } from "../../../workloads/clients/generators/custom.ts";
 import type { PreflightStep } from "../../../workloads/model-entry.ts";
 import { type ModelEntry, type ModelName, models } from "../../../workloads/models.ts";
+import { customModel } from "../../../workloads/workload-model.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { createRng } from "../../interfaces/rng.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { operationsOf, type System } from "../system.ts";
@@ -25,6 +28,8 @@ export type FirstCheck = {
   readonly nodes: readonly NodeName[];
   readonly ask: SendOperation;
   readonly signal: AbortSignal;
+  /** Not in a run: a custom write may change data that the load reads, and the history would not show that write. */
+  readonly sendsCustomWrites?: boolean;
   /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. */
   readonly onStep?: (
     question: string,
@@ -81,11 +86,58 @@ type PlannedStep = {
 
 /** Null if everything matched the model. Otherwise the reason why the store did not serve. */
 async function runScript(options: FirstCheck, round: number): Promise<string | null> {
-  for (const planned of planSteps(options, round)) {
-    const reason = await doStep(options, planned);
+  const { ask, run } = customSteps(options, round);
+  for (const planned of options.system.model === customModel ? [] : planSteps(options, round)) {
+    const reason = await doStep({ ...options, ask }, planned);
     if (reason !== null) return reason;
   }
-  return null;
+  return run();
+}
+
+const caller = { process: 0, thread: 0 };
+
+/**
+ * Sends each custom operation once, after those that provide its arguments. Any result is accepted, because no model predicts
+ * it. `ask` is for the steps of a built-in model, which may provide arguments too.
+ */
+function customSteps(options: FirstCheck, round: number) {
+  const { system, nodes, signal, onStep, sendsCustomWrites = false } = options;
+  let count = 0;
+  const generator = withCustomOperations({ build: ({ f }) => ({ f }) }, system.customOperations, {
+    rng: createRng(round),
+    uniqueValue: () => `first${round}-${++count}`,
+  });
+  const ask: SendOperation = async (node, invocation) => {
+    const answered = await options.ask(node, invocation);
+    generator.observe?.(caller, invocation, answered.completion);
+    return answered;
+  };
+  const unsent = new Set(
+    [...system.customOperations].flatMap(([f, one]) =>
+      one.isReadOnly || sendsCustomWrites ? f : [],
+    ),
+  );
+
+  /** Null if every operation that could be sent was served. Otherwise the reason why one was not. */
+  async function run(): Promise<string | null> {
+    const invocation = [...unsent]
+      .map((f) => [f, generator.build({ f, weight: 1 }, `first-c${round}`, caller)] as const)
+      .find(([f, built]) => built.f === f)?.[1];
+    if (invocation === undefined) return null;
+    unsent.delete(invocation.f);
+    let reason = "";
+    for (const node of nodes) {
+      const answered = await ask(node, invocation);
+      signal.throwIfAborted();
+      onStep?.(invocation.f, node, invocation, answered);
+      if (isServed(answered.completion)) return run();
+      const { type, error } = answered.completion;
+      reason = `${invocation.f}: ${type === "info" ? "unknown" : type} "${error}" from ${node}`;
+    }
+    return reason;
+  }
+
+  return { ask, run };
 }
 
 function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<PlannedStep> {

@@ -1,6 +1,5 @@
 import type {
   CustomArgument,
-  CustomFields,
   CustomOperation,
   CustomOperations,
 } from "../../../cluster/interfaces/custom-operations.ts";
@@ -51,7 +50,7 @@ export function withCustomOperations(
       ...(hasKey && { key: earlier[0]?.key ?? key }),
       ...(value.length > 0 && { value: Object.fromEntries(value) }),
       custom: isReadOnly ? "read" : "write",
-    } satisfies Invocation & CustomFields;
+    } satisfies Invocation;
   }
 
   const build: ModelGenerator["build"] = (operation, key, caller: Caller) => {

@@ -1,0 +1,53 @@
+import { checkers, isServed, type Op } from "porcupine-ts";
+import { isCustomCheck } from "../../../workloads/custom-check.ts";
+import { models } from "../../../workloads/models.ts";
+import type { CheckSpec, Workload } from "../../../workloads/workload.ts";
+import { customModel, modelOf } from "../../../workloads/workload-model.ts";
+import type { VacuousReason } from "./vacuous-reasons.ts";
+
+/** The checks of every default run. They only count operations. */
+const counting: ReadonlySet<string> = new Set(["stats", "recovery"]);
+
+/** What no check of the workload examines, to be stated with the verdict. */
+export function uncheckedResults(workload: Workload): string[] {
+  const { check } = workload;
+  if (!check.some(examinesResults)) return ["no check examined consistency"];
+  if (check.some(isCustomCheck)) return [];
+  const examined = check.flatMap(({ checker }) => checkers[checker]?.functions ?? []);
+  const isBuiltIn = modelOf(workload) !== customModel;
+  const others = customFunctions(workload).filter((f) => isBuiltIn || !examined.includes(f));
+  return others.length === 0 ? [] : [`no check examined the results of ${others.join(", ")}`];
+}
+
+/** Why a run with custom operations proved nothing: nothing checks them, or one of them never worked. */
+export function customReasons(workload: Workload, ops: readonly Op[]): VacuousReason[] {
+  const custom = customFunctions(workload);
+  if (custom.length === 0) return [];
+  const served = new Set(ops.filter(isServed).map(({ f }) => f));
+  const reasons = custom
+    .filter((f) => !served.has(f))
+    .map((f) => {
+      const last = ops.findLast((op) => op.f === f && op.error !== undefined);
+      const why =
+        last === undefined
+          ? "It was never sent. Raise its `weight`, and check that the values that it takes `from` other operations exist"
+          : `The last error was "${last.error?.slice(0, 100)}"`;
+      return { code: `never-served:${f}`, text: `no ${f} operation was served. ${why}` };
+    });
+  const isUnchecked =
+    modelOf(workload) === customModel && workload.check.every((one) => counting.has(one.checker));
+  const text =
+    "no check examined the results of the operations. Add a custom model, checker or program to `check`";
+  return isUnchecked ? [...reasons, { code: "no-check", text }] : reasons;
+}
+
+function examinesResults(check: CheckSpec): boolean {
+  const hasModel = "model" in check.options || checkers[check.checker]?.functions !== undefined;
+  return hasModel || isCustomCheck(check);
+}
+
+function customFunctions(workload: Workload): string[] {
+  const builtIn = Object.entries(models).find(([name]) => name === modelOf(workload))?.[1];
+  const all = new Set(workload.operations.map(({ f }) => f));
+  return [...all].filter((f) => !Object.hasOwn(builtIn?.operations ?? {}, f));
+}

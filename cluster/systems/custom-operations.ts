@@ -1,0 +1,184 @@
+import { isReadOnly, models as sequentialModels } from "porcupine-ts";
+import { isPath } from "../../workloads/custom-check.ts";
+import { type ModelName, models } from "../../workloads/models.ts";
+import { type Diagnostic, didYouMean, unexpected } from "../../workloads/yaml/diagnostic.ts";
+import {
+  boolean,
+  integer,
+  type KeySchemas,
+  key,
+  mapping,
+  type Schema,
+  when,
+} from "../../workloads/yaml/schema.ts";
+import { isMapping } from "../../workloads/yaml/yaml-source.ts";
+import { mapValues } from "../interfaces/callbacks.ts";
+import type { CustomArgument, CustomOperations } from "../interfaces/custom-operations.ts";
+import type { OperationConfig, SystemConfig } from "./system-config.ts";
+
+const from: Schema = {
+  title: "an operation and one of its values, such as create.id or create.result.id",
+  type: "string",
+  pattern: "^[^.]+(\\.[^.]+)+$",
+};
+const argument: Schema = when(
+  { type: "object" },
+  mapping(
+    "a mapping with from",
+    { from: key(from, "An argument or the result of an earlier acknowledged operation.") },
+    "from",
+  ),
+  {
+    title: "a range such as 1..100, a list of choices, unique, process or { from: OPERATION.NAME }",
+    anyOf: [
+      { type: ["number", "boolean"] },
+      { type: "array", minItems: 1 },
+      { type: "string", pattern: "^(unique|process|-?\\d{1,15}\\.\\.-?\\d{1,15})$" },
+    ],
+  },
+);
+
+/** The keys that only an operation outside the built-in model has. */
+export const customKeys: KeySchemas = {
+  args: key(
+    { title: "a mapping of arguments", type: "object", additionalProperties: argument },
+    "For a custom operation: its arguments, which requests and client programs receive in `value`. Each is an integer range, a list of choices, a constant number or boolean, `unique`, `process` or `{ from: OPERATION.NAME }`.",
+  ),
+  readOnly: key(
+    boolean,
+    "For a custom operation: whether it leaves the data unchanged. Other operations count as writes. Default: `false`, but `true` with `final` and for names such as `read` and `get`.",
+  ),
+  final: key(boolean, "For a custom operation: whether it is one of the final reads.", false),
+  key: key(boolean, "For a custom operation: whether it has a key.", true),
+  weight: key(
+    integer(0, 1_000_000),
+    "For a custom operation: its relative frequency in the default run. The operations of a built-in model have a total weight of about 100.",
+    1,
+  ),
+};
+
+/** The built-in models of a system file. */
+export function builtInModels({ model = [] }: SystemConfig): ModelName[] {
+  return [model].flat().filter((name) => !isPath(name)) as ModelName[];
+}
+
+/** The operations of a system file by name, whichever form `operations` has. */
+export function writtenOperations({ operations }: SystemConfig): [string, OperationConfig][] {
+  if (Array.isArray(operations)) return operations.map((f) => [f, {}]);
+  return Object.entries(operations).map(([f, written]) => [f, written ?? {}]);
+}
+
+function modelFunctions(written: SystemConfig): string[] {
+  const all = builtInModels(written).flatMap((name) => Object.keys(models[name].operations));
+  return [...new Set(all)];
+}
+
+export function parseCustomOperations(written: SystemConfig): CustomOperations {
+  const builtIn = modelFunctions(written);
+  const custom = writtenOperations(written).filter(([f]) => !builtIn.includes(f));
+  return new Map(
+    custom.map(([f, { args = {}, readOnly, final = false, key = true, weight = 1 }]) => [
+      f,
+      {
+        args: mapValues(args, parseArgument),
+        hasKey: key,
+        isReadOnly: readOnly ?? (final || isReadOnly({ f })),
+        isFinal: final,
+        weight,
+      },
+    ]),
+  );
+}
+
+function parseArgument(written: unknown): CustomArgument {
+  if (written === "unique" || written === "process") return { kind: written };
+  if (typeof written === "string") {
+    const [least = 0, most = 0] = written.split("..").map(Number);
+    return { kind: "range", least, most };
+  }
+  if (!isMapping(written)) return { kind: "choice", choices: [written].flat() };
+  const [f = "", ...path] = String(written["from"]).split(".");
+  return { kind: "earlier", f, path };
+}
+
+/** Each operation belongs to the model, or is clearly meant as a custom operation. A misspelled name is neither. */
+export function* checkOperationNames(written: SystemConfig): Generator<Diagnostic> {
+  const { model, operations, client, check } = written;
+  const functions = modelFunctions(written);
+  const all = writtenOperations(written);
+  const customKeysOf = (one: OperationConfig) =>
+    Object.keys(customKeys).filter((name) => name in one);
+  if (model === undefined && check === undefined && !all.some(([, one]) => customKeysOf(one)[0])) {
+    const message = `missing key model: expected one of ${Object.keys(models).join(", ")}, or the path of a custom model. A system with only custom operations needs \`check\` instead`;
+    yield { path: [], message };
+  }
+  // A built-in checker would take an operation with such a name for that of a model.
+  const taken = Object.values(sequentialModels).flatMap((one) => one.functions);
+  for (const [at, [f, operation]] of all.entries()) {
+    const path = ["operations", Array.isArray(operations) ? at : f];
+    const [first] = customKeysOf(operation);
+    if (functions.includes(f)) {
+      const message = `${first}: applies only to custom operations, but ${f} is an operation of the model ${model}`;
+      if (first !== undefined) yield { path: [...path, first], message, at: "key" };
+    } else if (functions.length > 0 && (first === undefined || taken.includes(f))) {
+      const advice = taken.includes(f)
+        ? "To declare a custom operation, choose a name that no built-in model uses"
+        : `To declare a custom operation, write ${f}: { readOnly: true } or ${f}: { readOnly: false } in a mapping`;
+      const message = `operations: the model ${model} has ${functions.join(", ")}, got ${f}${didYouMean(f, functions) || `. ${advice}`}`;
+      yield { path, message, at: "key" };
+    } else if (f === "txn" || (client !== undefined && (f === "status" || f === "close"))) {
+      const message = `operations: Whitewater uses the name ${f} itself. Choose another name`;
+      yield { path, message, at: "key" };
+    }
+  }
+}
+
+export function* checkCustomOperations(written: SystemConfig): Generator<Diagnostic> {
+  const custom = parseCustomOperations(written);
+  const names = writtenOperations(written).map(([f]) => f);
+  for (const [f, { args, isFinal, isReadOnly }] of custom) {
+    if (isFinal && !isReadOnly) {
+      yield unexpected(["operations", f, "readOnly"], "true for a final read", false);
+    }
+    for (const [name, argument] of Object.entries(args)) {
+      const path = ["operations", f, "args", name];
+      const problem = findProblem(f, argument, custom, names);
+      if (problem !== null) yield { path, message: `${name}: ${problem}` };
+      if (name !== "result") continue;
+      const message = "args: `result` is the name of the operation's result. Choose another name";
+      yield { path, message, at: "key" };
+    }
+  }
+  if (names.every((f) => custom.get(f)?.weight === 0)) {
+    const message = "operations: expected at least one operation with a weight above 0";
+    yield { path: ["operations"], message, at: "key" };
+  }
+}
+
+function findProblem(
+  user: string,
+  argument: CustomArgument,
+  custom: CustomOperations,
+  names: readonly string[],
+): string | null {
+  if (argument.kind === "range" && argument.least > argument.most) {
+    return "expected a range with the smaller number first";
+  }
+  if (argument.kind !== "earlier") return null;
+  const { f, path } = argument;
+  if (!names.includes(f)) {
+    return `expected one of the operations ${names.join(", ")}, got ${f}${didYouMean(f, names)}`;
+  }
+  const fields = [...Object.keys(custom.get(f)?.args ?? {}), "result"];
+  if (custom.has(f) && !fields.includes(path[0] ?? "")) {
+    return `${f} has ${fields.join(", ")}, got ${path[0]}${didYouMean(path[0], fields)}`;
+  }
+  // A set also visits the entries that are added during the loop.
+  const needed = new Set([f]);
+  for (const one of needed) {
+    for (const other of Object.values(custom.get(one)?.args ?? {})) {
+      if (other.kind === "earlier") needed.add(other.f);
+    }
+  }
+  return needed.has(user) ? `${user} could never run, because it needs an earlier ${user}` : null;
+}

@@ -1,0 +1,66 @@
+import { resolve } from "node:path";
+import { checkers, models } from "porcupine-ts";
+import { customCheckOf, isPath, mapPath, requiredFiles } from "../../workloads/custom-check.ts";
+import {
+  checkCustomFiles,
+  checkEntrySchema,
+  parseCheck,
+} from "../../workloads/reader/check-entries.ts";
+import type { Registries } from "../../workloads/reader/registries.ts";
+import type { CheckSpec } from "../../workloads/workload.ts";
+import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
+import type { SystemPart } from "./system.ts";
+import type { SystemConfig } from "./system-config.ts";
+
+type FolderOf = (path: Path) => string;
+
+/** Validates `check` and a model file as in a workload, so that an error names its line in the system file. */
+export function* checkSystemChecks(
+  { model, check = [] }: SystemConfig,
+  folderOf: FolderOf,
+): Generator<Diagnostic> {
+  if (check.length > 0) {
+    const known = { checkers: mapOf(checkers), models: mapOf(models) } as Partial<Registries>;
+    const schema = { properties: { check: { items: checkEntrySchema(known as Registries) } } };
+    yield* findSchemaProblems({ check }, schema);
+    yield* checkCustomFiles({ check }, folderOf(["check"]));
+  }
+  for (const { message } of checkCustomFiles({ check: impliedBy(model) }, folderOf(["model"]))) {
+    yield { path: ["model"], message };
+  }
+}
+
+/** The checks that a system file adds to its default run, with absolute paths, and the files that they need. */
+export function readSystemChecks(
+  { model, check = [] }: SystemConfig,
+  folderOf: FolderOf,
+): { readonly checks: readonly CheckSpec[]; readonly parts: readonly SystemPart[] } {
+  const parse = (entries: typeof check, key: string): CheckSpec[] =>
+    entries
+      .map((one) =>
+        parseCheck(one, {
+          known: checkers[one.checker ?? ""]?.options ?? {},
+          durationMs: Number.NaN,
+        }),
+      )
+      .map((one) => mapPath(one, (path) => resolve(folderOf([key]), path)));
+  const isListed = check.some((one) => one["model"] === model);
+  const checks = [...parse(isListed ? [] : impliedBy(model), "model"), ...parse(check, "check")];
+  const parts = checks.flatMap((one): SystemPart[] => {
+    const custom = customCheckOf(one);
+    if (custom?.kind !== "program") return custom === null ? [] : [{ path: custom.file }];
+    // An absolute path in a command is installed software.
+    const own = requiredFiles(custom).filter((path) => !custom.command.includes(path));
+    return [{ path: custom.cwd, files: [] }, ...own.map((path) => ({ path }))];
+  });
+  return { checks, parts };
+}
+
+function impliedBy(model: unknown): NonNullable<SystemConfig["check"]> {
+  return isPath(model) ? [{ checker: "linearizable", model }] : [];
+}
+
+function mapOf<Value>(record: Readonly<Record<string, Value>>): ReadonlyMap<string, Value> {
+  return new Map(Object.entries(record));
+}
