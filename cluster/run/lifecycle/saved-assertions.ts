@@ -17,7 +17,7 @@ export async function checkAssertions(
 ): Promise<CheckerResult[]> {
   const { subject, workload, runDir } = request;
   if (!("containers" in subject) || subject.containers.hasAssertions !== true) return [];
-  const records = await readRecords(join(runDir, assertionFolder)).catch((error: unknown) => [
+  const records = await readRecords(runDir).catch((error: unknown) => [
     { source: "the system", mono: 0, kind: "lost", message: messageOf(error) } as const,
   ]);
   const { survivesDataLoss } = termsOf(request);
@@ -27,7 +27,8 @@ export async function checkAssertions(
   return otherChecks.length > 0 || result.verdict === "invalid" ? [result] : [];
 }
 
-async function readRecords(folder: string): Promise<SourcedRecord[]> {
+export async function readRecords(runDir: string): Promise<SourcedRecord[]> {
+  const folder = join(runDir, assertionFolder);
   const files = (await readdir(folder)).map(async (name): Promise<SourcedRecord[]> => {
     const text = (await readFile(join(folder, name), "utf8")).trim();
     if (name.endsWith(".error"))

@@ -41,7 +41,7 @@ export async function startCollector(
   engine: Engine,
   plan: PodPlan,
   boot: BootOptions,
-  { cleanUps, detachers }: Creation,
+  { detachers }: Creation,
 ): Promise<(AssertionCollector & Pick<AssertionOutput, "sweep">) | null> {
   if (plan.hasAssertions !== true) return null;
   const container = await engine.createContainer({
@@ -78,6 +78,6 @@ export async function startCollector(
     },
   };
   const isInContainer = "containers" in boot && boot.containers.client !== null;
-  const clients = isInContainer ? nodes : await openLocalOutput(boot.run, cleanUps);
+  const clients = isInContainer ? nodes : await openLocalOutput(boot.run, detachers);
   return { ...createCollector({ nodes, clients }, boot.originNs), sweep: nodes.sweep };
 }
