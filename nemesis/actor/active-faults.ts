@@ -62,8 +62,8 @@ export class ActiveFaults {
   }
 
   /** The other instances that are injected and not yet healed. */
-  othersThan(run: FaultRun): Instance[] {
-    const others = [...this.#runs].filter((other) => other !== run && other.phase === "active");
+  othersThan(id: string): Instance[] {
+    const others = [...this.#runs].filter((other) => other.id !== id && other.phase === "active");
     return others.map(({ instance }) => instance);
   }
 

@@ -1,8 +1,8 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { type Effect, marked } from "../effect.ts";
-import type { ClusterView, Fault, Instance } from "../fault.ts";
+import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import { hasLimits } from "../plan/fault-limits.ts";
-import type { PlannedFault } from "../plan/planned-fault.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
@@ -12,11 +12,13 @@ import type { NemesisOptions } from "./nemesis-options.ts";
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
 
-export type Draw = Extract<PlannedFault["what"], { readonly kind: "draw" }>;
+export const anotherActive = "another fault was active";
+
+export type Draw = { readonly parameters: Observation; readonly rng: Rng };
 
 type Cluster = Known & { readonly voters: readonly NodeName[] };
 
-/** Decides whether an instance may start, given the active faults, the fault limits and the driver. */
+/** Decides whether an instance may start, given the active faults of its schedule, the fault limits and the driver. */
 export class Admission {
   readonly #options: NemesisOptions;
   readonly #known: Cluster;
@@ -29,10 +31,20 @@ export class Admission {
   }
 
   /** Returns a random instance, or a short reason why none is possible right now. */
-  resolve(fault: Fault, view: ClusterView, { parameters, rng }: Draw): Instance | string {
+  resolve(fault: Fault, view: ClusterView, draw: Draw): Instance | string {
     const { overlap } = this.#options.spec;
     const slow = overlap ? [] : this.#slowRestarts();
-    if (!overlap && this.#active.size > slow.length) return "another fault was active";
+    if (!overlap && this.#active.size > slow.length) return anotherActive;
+    return this.resolveAtOnce(fault, view, draw, slow);
+  }
+
+  /** As `resolve`, for a fault that does not wait for others. It must leave a majority next to the `slow` restarts. */
+  resolveAtOnce(
+    fault: Fault,
+    view: ClusterView,
+    { parameters, rng }: Draw,
+    slow: readonly Effect[] = [],
+  ): Instance | string {
     const drawn = fault.resolve(view, parameters, rng);
     const instance = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
     // A schedule without overlap did not ask for two faults that together take the majority away.

@@ -1,6 +1,7 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
+import { type Cause, triggered } from "../plan/triggers.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
@@ -31,7 +32,10 @@ export type FaultRunOptions = ProofOptions & {
   /** Whether it is probed before its injection even while another fault hides its targets. */
   readonly probesHidden?: boolean;
   /** The leader when the targets were chosen, if it should be recorded. */
-  readonly leader?: NodeName;
+  readonly leader?: NodeName | undefined;
+  readonly cause?: Cause | undefined;
+  /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
+  readonly before?: Observation | undefined;
   /** When the heal begins. If infinite, only `end` or `heal` starts it. */
   readonly untilNs: number;
   /** The `timeouts.restart` of a system file; absent for a built-in subject. */
@@ -60,6 +64,10 @@ export class FaultRun {
   /** When the injection and the heal were complete, in nanoseconds of the clock; null before that. */
   injectedNs: number | null = null;
   healedNs: number | null = null;
+  /** Whether the injection has begun. */
+  isInjected = false;
+  /** Whether the effect has outlived its heal. */
+  isStuck = false;
   /** Whether a step of a script has healed it. */
   isHealedByStep = false;
   readonly #options: FaultRunOptions;
@@ -94,8 +102,11 @@ export class FaultRun {
   }
 
   start(): void {
-    const { atNs } = this.#options;
-    if (atNs === null) this.#probeBefore(1);
+    const { atNs, before } = this.#options;
+    if (before !== undefined) {
+      this.#proof.looks.before = before;
+      if (atNs === null) this.#inject();
+    } else if (atNs === null) this.#probeBefore(1);
     else if (atNs === "told") this.#probeAhead();
     else {
       this.#dueTimer = atMoment(this.#options.context.clock, atNs, () => {
@@ -182,7 +193,7 @@ export class FaultRun {
   }
 
   #inject(): void {
-    const { context, emit, fault, instance, leader, others } = this.#options;
+    const { context, emit, fault, instance, leader, cause, others } = this.#options;
     // Scripts prepare their faults in advance, so an overlap is known only now.
     const overlap = whyNotWithStall(
       others().map(({ effect }) => effect),
@@ -196,8 +207,12 @@ export class FaultRun {
     }
     const { targets, detail } = instance;
     const effect = instance.effect as Observation;
-    const knownLeader = leader === undefined ? {} : { leader };
-    emit("inject", { id: this.id, fault: fault.name, targets, detail, effect, ...knownLeader });
+    const circumstances = {
+      ...(leader !== undefined && { leader }),
+      ...(cause !== undefined && { trigger: triggered(cause, context.clock.now()) }),
+    };
+    emit("inject", { id: this.id, fault: fault.name, targets, detail, effect, ...circumstances });
+    this.isInjected = true;
     this.#isProbing = true;
     this.#isInjecting = true;
     this.#enter("active");
@@ -306,6 +321,7 @@ export class FaultRun {
       : "";
     const evidence = (isUnseen ? "healed before its probe finished" : judged.evidence()) + late;
     const failure = this.#injectError;
+    this.isStuck = !isOver;
     this.isEffective = failure === null && effective === true;
     this.#options.emit("judge", {
       id: this.id,

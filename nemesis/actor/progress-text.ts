@@ -1,5 +1,5 @@
 import type { Effect } from "../effect.ts";
-import type { NemesisLine } from "../verdict/fault-records.ts";
+import type { NemesisLine, Triggered } from "../verdict/fault-records.ts";
 
 /** What healing these faults does to a node. */
 const healVerbs = new Map([
@@ -14,13 +14,16 @@ export function progressText(
   { f, value }: NemesisLine,
   lines: readonly NemesisLine[],
 ): string | null {
-  if (f === "skip") return `skip ${value["fault"]}: ${value["reason"]}`;
+  if (f === "skip") return oneLine(`skip ${value["fault"]}: ${value["reason"]}`);
   const injected = lines.findLast(
     (line) => line.f === "inject" && line.value["id"] === value["id"],
   );
   const { fault, targets = [], detail = {}, effect = {} } = injected?.value ?? {};
   const nodes = [targets].flat().join(", ");
-  if (f === "inject") return [fault, nodes, ...settings(detail)].filter(Boolean).join(" ");
+  if (f === "inject") {
+    const cause = causeText(value["trigger"] as Triggered | undefined);
+    return [fault, nodes, ...settings(detail), cause].filter(Boolean).join(" ");
+  }
   if (f === "judge" && value["healed"] === false) {
     if (fault === "power-loss")
       return `not all of ${nodes} came back after the power loss: ${value["evidence"]}`;
@@ -32,10 +35,21 @@ export function progressText(
   return `${healVerbs.get(String(fault)) ?? `heal ${fault}`} ${nodes}`;
 }
 
+function causeText(trigger: Triggered | undefined): string {
+  if (trigger === undefined) return "";
+  const { delayMs, event, node } = trigger;
+  return oneLine(`(${Math.round(delayMs)} ms after ${event}${node === null ? "" : ` on ${node}`})`);
+}
+
 /** `shape=halves`, `n1.offsetMs=-80`. */
 function settings(value: unknown, path: readonly string[] = []): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     return [`${path.join(".")}=${value}`];
   }
   return Object.entries(value).flatMap(([key, part]) => settings(part, [...path, key]));
+}
+
+/** A trigger's pattern may contain anything. */
+function oneLine(text: string): string {
+  return text.replace(/\p{Cc}/gu, " ");
 }

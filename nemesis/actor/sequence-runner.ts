@@ -2,11 +2,12 @@ import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.t
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { FaultSpec, NemesisSpec, Range } from "../plan/nemesis-spec.ts";
 import { drawMs } from "../plan/plan-faults.ts";
-import { countOneMore } from "../plan/retry-planner.ts";
-import { hasRoomForFailover, namesLeader, quietOf } from "../plan/sequence.ts";
+import { hasRoomForFailover, namesLeader, quietOf, withoutLeader } from "../plan/sequence.ts";
+import { namesRole, withCast } from "../targets/roles.ts";
 import { tooLate } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
 import type { FaultRun } from "./fault-run.ts";
+import type { Scope } from "./scope.ts";
 
 const pollMs = 100;
 /** The healthy time between two faults. */
@@ -32,22 +33,19 @@ export type SequenceOptions = {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly leadership: Leadership;
-  /**
-   * Starts a fault. `target` replaces the leader in its parameters, and `leader` is the known leader. Returns null if the
-   * fault was skipped.
-   */
-  readonly begin: (
-    id: string,
-    entry: FaultSpec,
-    nodes: { readonly target: NodeName | null; readonly leader: NodeName | null },
-  ) => FaultRun | null;
-  readonly skip: (id: string, entry: FaultSpec, reason: string) => void;
+  readonly scope: Scope;
   readonly onEnd: () => void;
   readonly onProgress: ((line: string) => void) | null;
 };
 
 /** One fault to inject. `node` is set where the leader is unknown and each node is targeted in turn. */
-type Turn = { readonly entry: FaultSpec; readonly node?: NodeName; readonly attempt: number };
+type Turn = {
+  readonly entry: FaultSpec;
+  readonly node?: NodeName;
+  /** The node that `each` stands for. */
+  readonly each?: NodeName;
+  readonly attempt: number;
+};
 
 /**
  * Runs the faults of a `sequential` schedule in order. Each fault starts when the system has recovered from the
@@ -57,13 +55,16 @@ export class SequenceRunner {
   readonly #options: SequenceOptions;
   readonly #startMs: number;
   readonly #endMs: number;
-  readonly #counts = new Map<string, number>();
+  /** The instances on each node, for the entries that name `each`. */
+  readonly #visits = new Map<FaultSpec, Map<NodeName, FaultRun | null>>();
   #turns: Turn[] = [];
   #pass = 0;
   #timer: Timer | null = null;
 
   constructor(options: SequenceOptions) {
     this.#options = options;
+    for (const entry of options.spec.faults)
+      if (namesRole(entry.parameters, "each")) this.#visits.set(entry, new Map());
     this.#startMs = this.#nowMs();
     this.#endMs = this.#startMs + options.durationMs - options.spec.quiet.lastMs;
   }
@@ -79,15 +80,29 @@ export class SequenceRunner {
   stop(): void {
     this.#timer?.cancel();
     const turns = this.#turns.splice(0);
+    const { scope } = this.#options;
+    for (const [{ fault }, runs] of this.#visits) {
+      const visited = [...runs].flatMap(([node, run]) => (run?.isInjected ? node : []));
+      const [stuck] = [...runs].find(([, run]) => run?.isStuck) ?? [];
+      const skipped = [...runs.values()].includes(null) ? "the fault was skipped" : undefined;
+      scope.checkTurns(fault, new Set(visited), stuck ? `${stuck} did not recover` : skipped);
+    }
     if (this.#pass > 1) return;
     for (const entry of new Set(turns.map(({ entry }) => entry))) {
-      this.#options.skip(this.#idOf(entry), entry, tooLate);
+      if (this.#visits.has(entry)) continue;
+      const { fault } = entry;
+      scope.injector.emit("skip", { id: scope.injector.ids.next(fault), fault, reason: tooLate });
     }
   }
 
   #startPass(delayMs: number): void {
     this.#pass += 1;
-    this.#turns = this.#options.spec.faults.map((entry) => ({ entry, attempt: 1 }));
+    const { spec, nodes } = this.#options;
+    this.#turns = spec.faults.flatMap((entry) =>
+      this.#visits.has(entry)
+        ? nodes.map((each) => ({ entry, each, attempt: 1 }))
+        : { entry, attempt: 1 },
+    );
     this.#next(delayMs);
   }
 
@@ -126,7 +141,7 @@ export class SequenceRunner {
   }
 
   #inject(): void {
-    const { leadership, clock, nodes, begin } = this.#options;
+    const { leadership, clock, nodes } = this.#options;
     const leader = leadership.leaderAt(clock.now());
     const [first] = this.#turns;
     if (first === undefined) return;
@@ -135,14 +150,17 @@ export class SequenceRunner {
     }
     const limitMs = this.#limitMs(first.entry);
     const turn = this.#turns.shift() ?? first;
-    const run = begin(this.#idOf(turn.entry), turn.entry, { target: turn.node ?? leader, leader });
+    const run = this.#begin(turn, leader);
     const next = (): void => this.#next(drawMs(gapMs, this.#options.rng));
     if (run === null) {
       this.#after(pollMs, next);
       return;
     }
     const retryOrNext = (): void => {
-      if (!run.isEffective && turn.attempt < attemptsMax) {
+      // Going on would take down one node after the other.
+      if (turn.each !== undefined && run.isStuck) {
+        this.#turns = this.#turns.filter(({ entry }) => entry !== turn.entry);
+      } else if (!run.isEffective && turn.attempt < attemptsMax) {
         this.#turns.unshift({ ...turn, attempt: turn.attempt + 1 });
       }
       next();
@@ -151,6 +169,23 @@ export class SequenceRunner {
       () => run.injectedNs !== null || run.phase === "finished",
       () => this.#hold(run, turn, limitMs, retryOrNext),
     );
+  }
+
+  /** Returns null if the fault was skipped. */
+  #begin({ entry, node, each }: Turn, leader: NodeName | null): FaultRun | null {
+    const { scope, rng } = this.#options;
+    const id = scope.injector.ids.next(entry.fault);
+    const parameters = withCast(entry.parameters, each === undefined ? {} : { each });
+    const found = scope.resolve(entry.fault, parameters, node ?? leader, rng.fork(id));
+    const isGuess = typeof found !== "string" && node !== undefined && node !== leader;
+    const target = isGuess ? { ...found, instance: withoutLeader(found.instance) } : found;
+    const run = scope.prepare(id, entry.fault, target, {
+      start: "probe",
+      leader: leader ?? undefined,
+    });
+    const visits = this.#visits.get(entry);
+    if (each !== undefined && !visits?.get(each)?.isInjected) visits?.set(each, run);
+    return run;
   }
 
   /** Keeps the fault active for `limitMs`, or until shortly after the failover. `done` when it is healed. */
@@ -208,10 +243,6 @@ export class SequenceRunner {
       !leadership.knowsLeader && node === undefined && namesLeader(entry);
     const count = this.#turns.reduce((sum, turn) => sum + (isInTurn(turn) ? nodes.length : 1), 0);
     return Math.max(0, this.#endMs - this.#nowMs()) / (this.#pass > 1 ? 1 : Math.max(1, count));
-  }
-
-  #idOf({ fault }: FaultSpec): string {
-    return `${fault}-${countOneMore(this.#counts, fault)}`;
   }
 
   #until(isMet: () => boolean, done: () => void): void {

@@ -8,22 +8,13 @@ import type { NemesisSpec, ScriptStep } from "./nemesis-spec.ts";
  */
 export function scriptOf(records: readonly FaultRecord[]): ScriptStep[] {
   return records
-    .flatMap(
-      ({ id, fault, injectedAt, healDueAt, targets, detail, effect, phase }): ScriptStep[] => {
-        if (injectedAt === null) return [];
-        const instance = { targets, detail, effect };
-        const inject = {
-          atMs: injectedAt / 1e6,
-          action: "inject",
-          id,
-          fault,
-          ...(phase !== undefined && { phase }),
-          instance,
-        } as const;
-        if (healDueAt === null) return [inject];
-        return [inject, { atMs: healDueAt / 1e6, action: "heal", id }];
-      },
-    )
+    .flatMap(({ id, fault, injectedAt, healDueAt, targets, detail, effect }): ScriptStep[] => {
+      if (injectedAt === null) return [];
+      const instance = { targets, detail, effect };
+      const inject = { atMs: injectedAt / 1e6, action: "inject", id, fault, instance } as const;
+      if (healDueAt === null) return [inject];
+      return [inject, { atMs: healDueAt / 1e6, action: "heal", id }];
+    })
     .sort((one, other) => one.atMs - other.atMs);
 }
 

@@ -32,8 +32,6 @@ type Injection = {
   readonly fault: string;
   /** The effect may be omitted if the fault can derive it (`Fault.effectOf`). */
   readonly instance: Pick<Instance, "targets"> & Partial<Instance>;
-  /** The phase of the load that waits until this fault is healed. */
-  readonly phase?: string;
   readonly simulator?: SimulatorTiming;
 };
 

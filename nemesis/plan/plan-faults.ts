@@ -1,21 +1,27 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { namesRole } from "../targets/roles.ts";
+import { FaultIds } from "./fault-ids.ts";
 import type { FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";
 import type { PlannedFault } from "./planned-fault.ts";
 import { replaySchedule } from "./replay-schedule.ts";
-import { countOneMore } from "./retry-planner.ts";
 
 export type PlanOptions = {
   readonly spec: NemesisSpec;
   readonly durationMs: number;
   readonly rng: Rng;
+  readonly ids?: FaultIds;
 };
 
 /**
  * Plans all faults of a run, sorted by `fromMs`. The plan is a pure function of the specification, the run's length and a
  * seed. Targets are chosen when a fault is due, unless a script names them.
  */
-export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault[] {
+export function planFaults({
+  spec,
+  durationMs,
+  rng,
+  ids = new FaultIds(),
+}: PlanOptions): PlannedFault[] {
   if (spec.script !== undefined) return replaySchedule(spec.script, durationMs);
   if (spec.sequential === true) return [];
   const endMs = durationMs - spec.quiet.lastMs;
@@ -30,7 +36,7 @@ export function planFaults({ spec, durationMs, rng }: PlanOptions): PlannedFault
     })
     .sort((one, other) => one.fromMs - other.fromMs);
   const kept = spec.overlap ? drafts : oneAtATime(drafts, endMs);
-  return nameFaults(kept, rng);
+  return nameFaults(kept, rng, ids);
 }
 
 /** Whether the times of an entry are known in advance. Other entries wait for events, or for the previous node to recover. */
@@ -84,10 +90,9 @@ function oneAtATime(drafts: readonly Draft[], endMs: number): Draft[] {
   return kept;
 }
 
-function nameFaults(drafts: readonly Draft[], rng: Rng): PlannedFault[] {
-  const countByFault = new Map<string, number>();
+function nameFaults(drafts: readonly Draft[], rng: Rng, ids: FaultIds): PlannedFault[] {
   return drafts.map(({ entry, fromMs, untilMs }) => {
-    const id = `${entry.fault}-${countOneMore(countByFault, entry.fault)}`;
+    const id = ids.next(entry.fault);
     const what = { kind: "draw", parameters: entry.parameters, rng: rng.fork(id) } as const;
     return { id, fault: entry.fault, fromMs, untilMs, what };
   });

@@ -1,4 +1,3 @@
-import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Instance, Observation } from "../fault.ts";
 import type { SimulatorTiming } from "./nemesis-spec.ts";
@@ -12,16 +11,8 @@ export type PlannedFault = {
   readonly fromMs: number;
   /** The time of the heal, on the same scale. */
   readonly untilMs: number;
-  /**
-   * The parameters from which to create the instance, or the instance itself. `told`: script steps inject and heal it. `turn`:
-   * it starts immediately, and a sequential schedule heals it.
-   */
+  /** The parameters from which to create the instance, or the instance itself. */
   readonly what:
     | { readonly kind: "draw"; readonly parameters: Observation; readonly rng: Rng }
-    | { readonly kind: "play"; readonly instance: Instance; readonly timing?: SimulatorTiming }
-    | {
-        readonly kind: "told" | "turn";
-        readonly instance: Instance;
-        readonly leader: NodeName | null;
-      };
+    | { readonly kind: "play"; readonly instance: Instance; readonly timing?: SimulatorTiming };
 };

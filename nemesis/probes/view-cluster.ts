@@ -77,7 +77,7 @@ export function wholeView(known: Known, leader: NodeName | null): ClusterView {
 }
 
 /** A node that refuses connections is down, whatever stopped it. */
-function viewOf(known: Known, probes: Probes): ClusterView {
+export function viewOf(known: Known, probes: Probes): ClusterView {
   const { nodes, atlas } = known;
   const effects = known.effects();
   const lead = leaderAmong(probes);

@@ -16,10 +16,8 @@ export type FaultRecord = {
   /** The leader when the targets were chosen. Script steps record it. */
   readonly leader?: string;
   readonly trigger?: Triggered;
-  /** The phase of the load whose schedule has the fault. */
-  readonly phase?: string;
   /** Set on a skipped fault if a part of the schedule never happened, so that the run is vacuous. */
-  readonly unmet?: true;
+  readonly unmet?: Unmet;
   /** When the injection began, in nanoseconds since the start of the run. Null if it never began. */
   readonly injectedAt: number | null;
   /** When the heal was due. */
@@ -42,6 +40,9 @@ export type FaultRecord = {
   readonly skipped: string | null;
 };
 
+/** A trigger never fired, `each` missed some nodes, or a phase ended without one of its faults. */
+export type Unmet = "trigger" | "turns" | "phase";
+
 /** The event that an injection reacted to. */
 export type Triggered = {
   /** Such as `ready` or `log /sending snapshot/`. */
@@ -59,7 +60,7 @@ export const tooLate = "the run ended before it began";
 /**
  * A line that the nemesis writes to the history. The recorder adds `index` and `time`. The values of `f` are:
  *
- * - `inject` `{ id, fault, targets, detail, effect, leader?, trigger?, phase? }`: the injection begins.
+ * - `inject` `{ id, fault, targets, detail, effect, leader?, trigger? }`: the injection begins.
  * - `injected` `{ id, error? }`: the injection is complete, or failed (then the heal follows immediately).
  * - `heal` `{ id, lateNs? }`: the heal begins, `lateNs` after it was due.
  * - `healed` `{ id, error? }`: the heal is complete.
@@ -135,7 +136,7 @@ function applyLine(record: Mutable<FaultRecord>, f: string, time: number, line: 
     case "skip":
       record.fault = line.fault ?? record.fault;
       record.skipped = line.reason ?? "";
-      if (line.unmet) record.unmet = true;
+      if (line.unmet) record.unmet = line.unmet;
       break;
   }
 }

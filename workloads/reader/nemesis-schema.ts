@@ -218,10 +218,6 @@ function momentSchema(faults: Iterable<string>): Schema {
       "The name that pairs an injection with its heal.",
     ),
     fault: key(oneOf(faults), "The fault to inject."),
-    phase: key(
-      { title: "the name of a phase", type: "string" },
-      "In a step with `at`: the phase of the load that heals this fault before it ends.",
-    ),
     instance: {
       title: "a mapping with targets, detail and effect",
       description:

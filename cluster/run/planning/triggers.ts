@@ -1,20 +1,19 @@
-import { schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
+import { watchedBy } from "../../../nemesis/plan/triggers.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Trigger } from "../../interfaces/run-events.ts";
 import type { RunRequest } from "../run-request.ts";
 
-/** Every trigger that a workload waits for through `RunEvents`. A script looks for a new leader itself. */
+/** Every trigger that a workload waits for through `RunEvents`. */
 export function triggersOf(workload: {
   readonly nemesis: NemesisSpec;
   readonly phases?: readonly { readonly name: string; readonly until?: Trigger }[];
 }): Trigger[] {
-  const ofSchedules = schedulesOf(workload.nemesis).flatMap(({ faults, steps = [] }) => [
-    ...faults.flatMap(({ when }) => when ?? []),
-    ...steps.flatMap(({ until }) => (typeof until === "object" ? until : [])),
-  ]);
-  return [...ofSchedules, ...(workload.phases ?? []).flatMap(({ until }) => until ?? [])];
+  return [
+    ...watchedBy(workload.nemesis),
+    ...(workload.phases ?? []).flatMap(({ until }) => until ?? []),
+  ];
 }
 
 /** Throws an `InputError` if the workload waits for an event that this system can never show. */

@@ -6,6 +6,7 @@ import { formatCount, formatMoment } from "../../../reports/wording/describe.ts"
 import { lastingKey } from "../../../workloads/reader/nemesis-schema.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { linkKey } from "../../interfaces/control.ts";
+import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
 
 /** The inputs for deciding whether a run is vacuous. Times are nanoseconds since the run began. */
 export type VacuousOptions = {
@@ -45,9 +46,11 @@ export function vacuousReasons(options: VacuousOptions): VacuousReason[] {
   const reasons = [
     ...(failedWithoutFaults(run) ? tooFewOk(run) : []),
     ...(options.noFailover ?? []).map((text) => reason("no-failover", text)),
+    ...neverHappened(run.records),
     ...neverBegun(run),
     ...neverEffective(run),
     ...notSeen(run),
+    ...triggeredInVain(run.records),
     ...noOperations(run),
     ...tooFewUnderKind(run),
     ...noneAfterOutage(run),
@@ -135,6 +138,7 @@ function neverEffective(run: Run): VacuousReason[] {
     if (kindsNeverBegun(run).includes(kind)) return [];
     const own = records.filter(({ fault }) => fault === kind);
     if (own.some(({ effective }) => effective === true)) return [];
+    if (own.some(({ unmet }) => unmet) && own.every(({ skipped }) => skipped !== null)) return [];
     const idle = own.find(({ missed }) => missed !== undefined);
     if (idle !== undefined) return missedTraffic(run, idle);
     const failed = own.find(({ failure }) => failure !== undefined);

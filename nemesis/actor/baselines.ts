@@ -1,0 +1,65 @@
+import { forEach } from "../../cluster/interfaces/callbacks.ts";
+import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import { againMs } from "./fault-run.ts";
+import type { Baseline, Injector, Target } from "./injector.ts";
+
+const refreshMs = 1000;
+
+/** While a fault waits for an event, probes each instance that it may become, so that the injection need not wait for a probe. */
+export class Baselines {
+  readonly #injector: Injector;
+  readonly #clock: Clock;
+  readonly #candidates: () => readonly Target[];
+  /** The last clean probe of each candidate. It is not current if a later one was not clean, or a fault has run since. */
+  readonly #kept = new Map<string, { readonly baseline: Baseline; isCurrent: boolean }>();
+  #timer: Timer | null = null;
+  /** Tells the probes in flight that they are outdated. */
+  #stops = 0;
+
+  constructor(injector: Injector, clock: Clock, candidates: () => readonly Target[]) {
+    this.#injector = injector;
+    this.#clock = clock;
+    this.#candidates = candidates;
+  }
+
+  /** Probes now, and then repeatedly until `stop`. */
+  start(): void {
+    const stops = this.#stops;
+    const targets = new Map(this.#candidates().map((target) => [keyOf(target), target]));
+    for (const key of this.#kept.keys()) if (!targets.has(key)) this.#kept.delete(key);
+    forEach(
+      this.#injector.needsQuiet() ? [] : [...targets],
+      ([key, target], next) =>
+        this.#injector.probeAhead(target, (baseline) => {
+          if (stops !== this.#stops) return;
+          const last = baseline ?? this.#kept.get(key)?.baseline;
+          if (last) this.#kept.set(key, { baseline: last, isCurrent: baseline !== null });
+          next(null);
+        }),
+      () => {
+        const isComplete = [...targets.keys()].every((key) => this.#kept.get(key)?.isCurrent);
+        this.#timer = this.#clock.setTimer(isComplete ? refreshMs : againMs, () => this.start());
+      },
+    );
+  }
+
+  stop(): void {
+    this.#stops += 1;
+    this.#timer?.cancel();
+    for (const kept of this.#kept.values()) kept.isCurrent = false;
+  }
+
+  /** Undefined if the instance needs a probe of its own. */
+  take(target: Target, eventNode: NodeName | null): Baseline | undefined {
+    const key = keyOf(target);
+    const kept = this.#kept.get(key);
+    this.#kept.delete(key);
+    // A node that is starting does not respond yet, but its event shows that there is a process to stop.
+    const isRunning = target.instance.effect.down?.every((node) => node === eventNode) === true;
+    return kept?.isCurrent === true || isRunning ? kept?.baseline : undefined;
+  }
+}
+
+function keyOf({ fault, instance }: Target): string {
+  return JSON.stringify([fault.name, instance]);
+}

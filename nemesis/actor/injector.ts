@@ -1,0 +1,163 @@
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { createAdmin } from "../admin/admin.ts";
+import type { Effect } from "../effect.ts";
+import type { Fault, Instance, Observation } from "../fault.ts";
+import { FaultIds } from "../plan/fault-ids.ts";
+import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
+import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
+import type { Known } from "../probes/view-cluster.ts";
+import { isHidden } from "../probes/visible-part.ts";
+import { hasConnectedMajority } from "../verdict/connected-majority.ts";
+import type { NemesisLine } from "../verdict/fault-records.ts";
+import { ActiveFaults } from "./active-faults.ts";
+import { finished, type Recorded, type Requests, type Started } from "./exact-replay.ts";
+import { FaultRun, type FaultRunOptions } from "./fault-run.ts";
+import type { NemesisOptions } from "./nemesis-options.ts";
+import { progressText } from "./progress-text.ts";
+import { createSharedControl, type SharedControl } from "./shared-control.ts";
+
+export type Target = { readonly fault: Fault; readonly instance: Instance };
+
+/** A clean baseline probe that ran before its fault was due. */
+export type Baseline = {
+  readonly look: Observation;
+  readonly startedNs: number;
+  /** In the simulator, the fault continues with the probe's requests, so that a replay can treat the probe as its own. */
+  readonly requests: (Requests & Recorded) | undefined;
+};
+
+export type Injection = Target &
+  Pick<FaultRunOptions, "id" | "atNs" | "untilNs" | "leader" | "cause"> &
+  Pick<SimulatorTiming, "start"> & {
+    readonly draws?: string | undefined;
+    readonly baseline?: Baseline | undefined;
+  };
+
+/** Runs the fault instances of all schedules of a run, and records them. */
+export class Injector {
+  readonly active: ActiveFaults = new ActiveFaults();
+  readonly ids: FaultIds;
+  readonly known: Known & { readonly voters: readonly NodeName[] };
+  /** With times in nanoseconds since `startedNs`. */
+  readonly lines: (NemesisLine & { readonly time: number })[] = [];
+  readonly started: Map<string, Started> = new Map();
+  readonly startedNs: number;
+  healedNs = 0;
+  isGivenUp = false;
+  readonly #options: NemesisOptions;
+  readonly #sharedControl: SharedControl;
+  #hasMajority = true;
+
+  constructor(options: NemesisOptions) {
+    const { control, spec } = options;
+    this.#options = options;
+    this.ids = new FaultIds(spec.script?.map(({ id }) => id));
+    this.known = {
+      nodes: control.nodes,
+      voters: options.voters ?? control.nodes,
+      atlas: "within",
+      hasRealDisks: control.probeDisk !== undefined,
+      effects: () => this.active.effects(),
+    };
+    this.startedNs = options.clock.now();
+    this.#sharedControl = createSharedControl(control);
+  }
+
+  /** The effects of all injected, unhealed faults, plus the permanent effects. */
+  readonly begun = (): Effect[] => this.active.effects({ isInjected: true });
+
+  needsQuiet(): boolean {
+    return this.active.isUnproven("lose-messages");
+  }
+
+  faultCalled(name: string): Fault {
+    const fault = this.#options.faults.get(name);
+    if (fault === undefined) throw new Error(`unknown fault ${name}`);
+    return fault;
+  }
+
+  /** Creates an instance, which the caller starts. */
+  add(injection: Injection, onFinished: (run: FaultRun) => void): FaultRun {
+    const { start, draws: replayed, baseline, ...given } = injection;
+    const { clock, simulated, restartMs } = this.#options;
+    const own = baseline?.requests ?? simulated?.open(replayed);
+    const run: FaultRun = new FaultRun({
+      ...given,
+      ...this.#proofOptions(given.id, given, own),
+      before: baseline?.look,
+      restartMs,
+      probesHidden: start === "probe",
+      isGivenUp: () => this.isGivenUp,
+      emit: (f, value) => this.emit(f, value),
+      onPhase: () => {
+        if (run.phase !== "finished") return this.#onEffect(run);
+        this.#onFinished(run);
+        onFinished(run);
+      },
+    });
+    if (simulated !== undefined && own !== undefined) {
+      const startedNs = (baseline?.startedNs ?? clock.now()) - this.startedNs;
+      const { draws, isQueued } = own;
+      this.started.set(run.id, { run, seed: simulated.seed, start, startedNs, draws, isQueued });
+    }
+    this.active.add(run);
+    return run;
+  }
+
+  /** Probes an instance without reserving its targets. The result is null if they are hidden, or not free of its effect. */
+  probeAhead(target: Target, done: (baseline: Baseline | null) => void): void {
+    const startedNs = this.#options.clock.now();
+    const requests = this.#options.simulated?.open(undefined);
+    const options = this.#proofOptions("", target, requests);
+    const proof = new EffectProof(options);
+    if (isHidden(target.instance, options.others())) done(null);
+    else {
+      proof.probeBefore((isClean) =>
+        done(isClean ? { look: proof.looks.before ?? {}, startedNs, requests } : null),
+      );
+    }
+  }
+
+  emit(f: NemesisLine["f"], value: Observation): void {
+    const time = this.#options.clock.now() - this.startedNs;
+    const line = { process: "nemesis", type: "info", f, value, time } as const;
+    this.lines.push(line);
+    this.#options.record(line);
+    const { onProgress } = this.#options;
+    const text = onProgress === null ? null : progressText(line, this.lines);
+    if (text !== null) onProgress?.(text);
+  }
+
+  #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {
+    const { clock } = this.#options;
+    const requests = own ?? this.#options;
+    const { status } = requests;
+    const admin = createAdmin(this.known, { status, clock }, requests);
+    return {
+      fault,
+      instance,
+      context: { control: this.#sharedControl.forInstance(id), clock, status, admin },
+      others: () => this.active.othersThan(id),
+      // Further damage gives a node another chance to start, and the evidence should show whether it did.
+      gone: () => (instance.effect.damaged ? new Set() : this.active.goneBut(id)),
+    };
+  }
+
+  /** Called when the effect of an instance begins or has been healed. */
+  #onEffect(run: FaultRun): void {
+    if (run.phase === "active") this.active.keepLasting(run);
+    const restarting = this.#options.restartMs === undefined ? [] : this.active.restarting();
+    const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
+    const majority = hasConnectedMajority(this.known.voters, effects);
+    if (majority !== this.#hasMajority) this.emit("quorum", { majority });
+    this.#hasMajority = majority;
+  }
+
+  #onFinished(run: FaultRun): void {
+    this.active.remove(run);
+    const started = this.started.get(run.id);
+    if (started !== undefined) this.started.set(run.id, finished(started));
+    this.healedNs = Math.max(this.healedNs, run.healedNs ?? 0);
+    if (this.#options.restartMs !== undefined) this.#onEffect(run);
+  }
+}

@@ -1,0 +1,17 @@
+/** Gives the faults of a run their ids, `NAME-N`, which are unique across all its schedules. */
+export class FaultIds {
+  readonly #counts = new Map<string, number>();
+  readonly #taken: ReadonlySet<string>;
+
+  /** `taken`: the ids that a timed script has chosen. */
+  constructor(taken: readonly string[] = []) {
+    this.#taken = new Set(taken);
+  }
+
+  next(name: string): string {
+    const count = (this.#counts.get(name) ?? 0) + 1;
+    this.#counts.set(name, count);
+    const id = `${name}-${count}`;
+    return this.#taken.has(id) ? this.next(name) : id;
+  }
+}

@@ -1,0 +1,41 @@
+import type { RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
+import type { Triggered } from "../verdict/fault-records.ts";
+import { schedulesOf } from "./fault-kinds.ts";
+import type { NemesisSpec } from "./nemesis-spec.ts";
+
+const lineLengthMax = 200;
+
+/** The event that a fault reacts to. */
+export type Cause = { readonly trigger: Trigger; readonly event: RunEvent };
+
+/** The triggers that a schedule and its phases watch through `RunEvents`. A script looks for a new leader itself. */
+export function watchedBy(spec: NemesisSpec): Trigger[] {
+  return schedulesOf(spec).flatMap(({ faults, steps = [] }) => [
+    ...faults.flatMap(({ when }) => when ?? []),
+    ...steps.flatMap(({ until }) => (typeof until === "object" ? until : [])),
+  ]);
+}
+
+/** Such as `ready`, `500 writes` or `log /sending snapshot/`. */
+export function triggerText(trigger: Trigger | "new leader"): string {
+  if (typeof trigger === "string") return trigger;
+  if (trigger.kind === "log") return `log /${trigger.pattern}/`;
+  return trigger.kind === "writes" ? `${trigger.count} writes` : trigger.kind;
+}
+
+export function neverFired(trigger: Trigger | "new leader"): string {
+  return `the trigger \`${triggerText(trigger)}\` never fired`;
+}
+
+/** What an injection that begins at `nowNs` records of its cause. */
+export function triggered(
+  { trigger, event: { node, line, atNs } }: Cause,
+  nowNs: number,
+): Triggered {
+  return {
+    event: triggerText(trigger),
+    node,
+    ...(line !== undefined && { line: line.slice(0, lineLengthMax) }),
+    delayMs: Math.round((nowNs - atNs) / 1e5) / 10,
+  };
+}
