@@ -7,10 +7,13 @@ import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
+import { checkValues } from "./check-values.ts";
 import { checkWorkload } from "./check-workload.ts";
 import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
 import { parseWorkload, type WorkloadConfig } from "./convert-workload.ts";
 import { findOtherKind } from "./file-kind.ts";
+import { checkGroupsAndPhases } from "./load/check.ts";
+import { scaledPhases } from "./load/convert.ts";
 import { scheduleAt } from "./load-schedule.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import { phaseSchedules } from "./phase-faults.ts";
@@ -54,7 +57,7 @@ export function loadWorkload(options: LoadOptions): Workload {
       ? systemOf(written.value, file, registries)
       : (registries.systemFiles?.get(resolve(override)) ?? override);
   const schema = workloadSchema(registries);
-  const source = resolveAliases(withOverrides(written, { ...overrides, subject }), schema);
+  const source = resolveAliases(withFlags(written, { ...overrides, subject }), schema);
   const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
   // A schedule from a flag or a campaign replaces all of the workload's faults.
@@ -65,6 +68,7 @@ export function loadWorkload(options: LoadOptions): Workload {
     ...[...checkWorkload(source.value, registries)].map(source.locate),
     ...[...checkLoadLimits(source.value, registries, isSimulated)].map(source.locate),
     ...[...checkCustomFiles(source.value, dirname(file))].map(source.locate),
+    ...[...checkGroupsAndPhases(source.value, context.nodes)].map(source.locate),
     ...phases.flatMap(({ problems }) => problems),
     ...nemesis.problems,
     ...[...checkNemesis(nemesis.value, context)].map(nemesis.locate),
@@ -80,10 +84,9 @@ export function loadWorkload(options: LoadOptions): Workload {
       phases: phases.map((one) => ({ name: one.name, schedule: parse(one) })),
     }),
   };
-  return withAbsolutePaths(
-    parseWorkload(source.value as WorkloadConfig, spec, registries),
-    dirname(file),
-  );
+  const workload = parseWorkload(source.value as WorkloadConfig, spec, registries);
+  throwIfAny([...checkValues(workload, source.value, registries)].map(source.locate));
+  return withAbsolutePaths(workload, dirname(file));
 }
 
 /** The subject of the system file that a workload names. The path is relative to the workload's file. */
@@ -91,6 +94,14 @@ function systemOf(value: unknown, file: string, { systemFiles }: Registries): st
   const { system } = mappingIn(value);
   const path = typeof system === "string" ? resolve(dirname(file), system) : "";
   return systemFiles?.get(path);
+}
+
+/** A workload with phases has no `duration` to replace, so that flag scales its phases. */
+function withFlags(source: YamlSource, flags: Overrides): YamlSource {
+  const phases = scaledPhases(source.value, flags.duration);
+  if (phases === null) return withOverrides(source, flags);
+  const value = { ...mappingIn(source.value), phases };
+  return withOverrides({ ...source, value }, { ...flags, duration: undefined });
 }
 
 /** Applies the flags over the file's keys. An error in an override names the flag. */

@@ -2,6 +2,7 @@ import { initialVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { durationIn } from "../yaml/units.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
+import { phasesDurationMs } from "./load/convert.ts";
 import { nodesMax, type Registries } from "./registries.ts";
 
 /** The facts that a nemesis is validated against. A field is undefined if the workload's value for it is invalid. */
@@ -33,7 +34,7 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
     ...(protocol !== undefined && { steps: protocol.steps }),
     faults,
     nodes: typeof nodes === "number" ? nodeNames(nodes) : undefined,
-    durationMs: durationIn(duration),
+    durationMs: durationIn(duration) ?? phasesDurationMs(workload),
   };
 }
 

@@ -1,10 +1,10 @@
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { type KeySchemas, oneOf, when } from "../yaml/schema.ts";
-import { durationIn } from "../yaml/units.ts";
 import { listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { formatNemesis } from "./convert-nemesis.ts";
+import { phaseDurationMs } from "./load/convert.ts";
 import { scheduleAt } from "./load-schedule.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import type { Registries } from "./registries.ts";
@@ -47,7 +47,7 @@ export function phaseSchedules(
   ofWorkload: NemesisContext,
 ): PhaseSchedule[] {
   return listIn(mappingIn(workload.value)["phases"]).flatMap((phase, at) => {
-    const { name, duration, faults, script } = mappingIn(phase);
+    const { name, faults, script } = mappingIn(phase);
     if (faults === undefined && script === undefined) return [];
     const locate = (finding: Diagnostic) =>
       workload.locate({ ...finding, path: ["phases", at, ...finding.path] });
@@ -59,7 +59,11 @@ export function phaseSchedules(
     const { quiet, ...withoutQuiet } = mappingIn(source.value);
     const isNamed = typeof faults === "string" && quiet !== undefined;
     const value = isNamed ? withoutQuiet : source.value;
-    const context = { ...ofWorkload, durationMs: durationIn(duration), isPhase: true };
+    const context = {
+      ...ofWorkload,
+      durationMs: phaseDurationMs(phase) || undefined,
+      isPhase: true,
+    };
     const problems = [...source.problems, ...[...checkNemesis(value, context)].map(source.locate)];
     return { ...source, value, problems, name: String(name), context };
   });
