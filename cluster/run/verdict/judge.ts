@@ -154,13 +154,16 @@ function whyVacuous(
   return isRealCluster !== true || hasTested ? reasons : [...reasons, nothingChecked];
 }
 
+const adviceByChecker: ReadonlyMap<string, string> = new Map([
+  ["logs", ". List the system's log files under `logs` in its system file, or remove the check"],
+  // Its summary already says what to change.
+  ["assertions", ""],
+]);
+
 function provedNothing(check: CheckerResult): VacuousReason[] {
   const { checker, verdict, summary } = check;
-  const advice =
-    checker === "logs"
-      ? "List the system's log files under `logs` in its system file, or remove the check"
-      : "Set a longer `duration`, or add `clients`";
-  const text = `${checkName(check)}: ${summary}. ${advice}`;
+  const advice = adviceByChecker.get(checker) ?? ". Set a longer `duration`, or add `clients`";
+  const text = `${checkName(check)}: ${summary}${advice}`;
   return verdict === "vacuous" ? [{ code: `check:${checker}`, text }] : [];
 }
 
