@@ -12,6 +12,7 @@ import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { customCheckOf, isCustomCheck } from "../../../workloads/custom-check.ts";
+import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import type { CheckSpec } from "../../../workloads/workload.ts";
 import { keepChecks, trustChecks } from "../../checks/keep-checks.ts";
@@ -38,6 +39,7 @@ import { countFromLoad } from "./count-from-load.ts";
 import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { resultOf } from "./result-of.ts";
+import { checkAssertions } from "./saved-assertions.ts";
 import { readSavedLogs, withSavedLogs } from "./saved-logs.ts";
 
 const checkLimits = { timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 };
@@ -117,7 +119,10 @@ async function checkAndRelease(
   const environment: string[] = [];
   let checks = driverResult.checks ?? [];
   try {
-    if (driverResult.checks === undefined) checks = await checkAll(request, driverResult);
+    if (driverResult.checks === undefined) {
+      checks = await checkAll(request, driverResult);
+      checks = [...checks, ...(await checkAssertions(request, driverResult.load, checks))];
+    }
   } finally {
     const isFound = checks.some(({ verdict }) => verdict === "invalid");
     environment.push(...((await driverResult.release?.(isFound)) ?? []));
@@ -254,9 +259,16 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     onProgress,
     signal: request.drainSignal,
   });
-  const { requester, addresses, clientLauncher } = cluster;
+  const { requester, addresses, clientLauncher, programEnv } = cluster;
   const logFolder = join(request.runDir, "logs");
-  const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
+  const env = {
+    clock: createHostClock(originNs),
+    requester,
+    addresses,
+    clientLauncher,
+    programEnv,
+    logFolder,
+  };
   try {
     onProgress("waiting for all nodes to respond and elect a leader");
     const signal = request.drainSignal;
@@ -270,7 +282,12 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
         const end = (): void => subject.endClients?.(env);
         live.addEventListener("abort", end, { once: true });
         try {
-          await subject.startClients?.(env, cluster.control.nodes, workload.clients);
+          await subject.startClients?.(
+            env,
+            cluster.control.nodes,
+            workload.clients,
+            pinnedNodes(workload),
+          );
         } finally {
           live.removeEventListener("abort", end);
         }
@@ -288,7 +305,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     const load = { ...executed, exits: ended };
     const collectedNs = clock.now();
     await collect(request, cluster, env);
-    await countFromLoad(request.runDir, loadNs, "trace", "logs");
+    await countFromLoad(request.runDir, loadNs, "trace", "logs", "assertions");
     const clockErrorNs = cluster.clockErrorNs();
     const provenance = { ...cluster.provenance, ...startsAgain(load.exits) };
     const driverResult = { load, provenance, collectedNs, clockErrorNs, loadNs, ...began };
