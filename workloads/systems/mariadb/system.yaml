@@ -32,7 +32,7 @@ setup: |
   mariadb -uroot -S/tmp/own.sock -Ne "SHOW STATUS LIKE 'wsrep_cluster_size'" | grep -qw ${nodes.length} &&
   mariadb -uroot -S/tmp/own.sock -e "CREATE USER IF NOT EXISTS own@'%'; GRANT ALL ON own.* TO own@'%';
     CREATE DATABASE IF NOT EXISTS own;
-    CREATE TABLE IF NOT EXISTS own.kv (k VARCHAR(50) PRIMARY KEY, val VARCHAR(50), version INT)"
+    CREATE TABLE IF NOT EXISTS own.kv (k VARCHAR(50) PRIMARY KEY, val MEDIUMTEXT, version INT)"
 version: mariadbd --version
 
 # The data directory, which power loss and disk faults affect.

@@ -33,6 +33,8 @@ survives: [kill, pause, partition, lose-messages, slow-links]
 # The data model: a write names the version that it replaces, and reads are never stale.
 model: versioned-kv
 operations: [get, put]
+# NATS limits a message, including its headers, to 1 MB.
+maxValueSize: 1023kB
 
 # The client program is next to this file and runs on your machine. It needs only Python.
 client: python3 client.py
