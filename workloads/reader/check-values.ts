@@ -1,4 +1,5 @@
 import { valueBytesMax } from "../../cluster/interfaces/sized-values.ts";
+import { groupLoad, groupsOf } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { lengthOf } from "../transaction-length.ts";
 import { sizeOf } from "../value-size.ts";
@@ -17,7 +18,7 @@ const writers: Readonly<Record<string, readonly string[]>> = {
   "append-list": ["append"],
   set: ["add"],
   queue: ["enqueue"],
-  "fenced-lock": ["acquire"],
+  "fenced-lock": ["acquire", "write"],
   "list-append": ["txn"],
   "rw-register": ["txn"],
   znodes: ["create", "create-ephemeral", "create-sequential", "set"],
@@ -59,7 +60,8 @@ function* checkSize(
 ): Generator<Diagnostic> {
   const { f, shape, size } = operation;
   const model = modelOf(workload);
-  const { customOperations = [] } = registries.subjects.get(workload.subject) ?? {};
+  const subject = registries.subjects.get(workload.subject);
+  const { customOperations = [], valueBytesMax: systemMax = valueBytesMax } = subject ?? {};
   const custom = [...customOperations].filter(([, { args }]) =>
     Object.values(args).some(({ kind }) => kind === "unique"),
   );
@@ -73,6 +75,8 @@ function* checkSize(
     yield { path, message, at: "key" };
   } else if (least < 1 || most < least || most > valueBytesMax) {
     yield unexpected(path, "1B to 1MB, with the smaller size first", size);
+  } else if (most > systemMax) {
+    yield unexpected(path, `at most ${systemMax}B, the maxValueSize of ${workload.subject}`, size);
   } else {
     const mean = least === most ? least : (most - least) / Math.log(most / least);
     const expected = findExcess(operation, mean, workload, registries);
@@ -87,20 +91,15 @@ function findExcess(
   workload: Workload,
   { systemFiles }: Registries,
 ): string | null {
-  const { f, weight = 1, keys: count = workload.keys.count } = operation;
-  const {
-    subject,
-    operations,
-    clients,
-    durationMs,
-    ratePerSecond = clients * perClient,
-  } = workload;
+  const { f, keys: count = workload.keys.count } = operation;
+  const { subject } = workload;
   const { rotateAfterOps = Number.POSITIVE_INFINITY } = workload.keys;
-  const share = weight / operations.reduce((sum, other) => sum + other.weight, 0);
+  const uses = estimateCount(workload, () => true);
+  const writes = estimateCount(workload, (one) => one.f === f && one.size === operation.size);
   const keysUsed = f === "txn" ? lengthOf(operation)[1] : 1;
-  const uses = (ratePerSecond * durationMs) / 1000;
-  const grows = f === "append" || f === "add" || modelOf(workload) === "list-append";
-  const perKey = grows ? Math.max(1, share * Math.min(rotateAfterOps, uses / count)) : 1;
+  const isAppend = ["append", "add"].includes(f);
+  const grows = isAppend || modelOf(workload) === "list-append";
+  const perKey = grows ? Math.max(1, writes / Math.max(count, uses / rotateAfterOps)) : 1;
   const excess = (remedy: string, what: string, bytes: number, limit: number) =>
     bytes <= limit
       ? null
@@ -113,7 +112,6 @@ function findExcess(
     responseBytesMax,
   );
   if (response !== null || [...(systemFiles?.values() ?? [])].includes(subject)) return response;
-  const writes = share * uses;
   // A key that was rotated out stays in the store.
   const stored =
     grows || f === "create-sequential" ? writes : Math.min(writes, count + uses / rotateAfterOps);
@@ -128,4 +126,22 @@ function findExcess(
     excess(fewer, `${subject} would store`, mean * stored, stateBytesMax) ??
     excess(sooner, "each node's log would hold", mean * Math.min(writes, entries), logBytesMax)
   );
+}
+
+/** Roughly how often the clients run the operations that match, in all groups and phases. */
+function estimateCount(workload: Workload, matches: (operation: OperationSpec) => boolean): number {
+  const groups = groupsOf(workload);
+  const weightOf = (mix: readonly OperationSpec[]) =>
+    mix.reduce((sum, { weight }) => sum + weight, 0);
+  let total = 0;
+  for (const phase of workload.phases ?? [{ name: "", durationMs: workload.durationMs }]) {
+    for (const group of groups) {
+      const { operations = [], rate } = groupLoad(group, groups, phase) ?? {};
+      const perSecond = rate === undefined ? group.clients * perClient : (rate.from + rate.to) / 2;
+      const share = weightOf(operations.filter(matches)) / Math.max(1, weightOf(operations));
+      const limit = phase.until?.kind === "writes" ? phase.until.count : Number.POSITIVE_INFINITY;
+      total += Math.min(limit, (share * perSecond * phase.durationMs) / 1000);
+    }
+  }
+  return total;
 }
