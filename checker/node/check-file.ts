@@ -82,17 +82,7 @@ export async function checkFile(input: CheckFileInput): Promise<CheckedFile> {
 }
 
 async function checkPlainFile(input: CheckFileInput): Promise<CheckedFile> {
-  const {
-    file,
-    format,
-    nil,
-    columns,
-    checker,
-    options,
-    initial = null,
-    functions = new Map(),
-  } = input;
-  const { timeoutMs, memoryBytes, witness = false } = input;
+  const { file, memoryBytes } = input;
   const fd = openSync(file, "r");
   try {
     refuseCompressed(fd, file);
@@ -100,15 +90,15 @@ async function checkPlainFile(input: CheckFileInput): Promise<CheckedFile> {
     const workerInput: FileWorkerInput = {
       fd,
       file,
-      format,
-      nil,
-      columns,
-      checker,
-      options,
-      initial,
-      witness,
-      functions,
-      timeoutMs,
+      format: input.format,
+      nil: input.nil,
+      columns: input.columns,
+      checker: input.checker,
+      options: input.options,
+      initial: input.initial ?? null,
+      witness: input.witness ?? false,
+      functions: input.functions ?? new Map(),
+      timeoutMs: input.timeoutMs,
       memoryBytes,
       stop,
     };

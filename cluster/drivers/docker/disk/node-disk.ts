@@ -34,6 +34,9 @@ export class NodeDisk {
   readonly #damaged: DamagedFile[] = [];
   readonly #counts = { powerLosses: 0, wipes: 0 };
   #shape = plainDisk;
+  /** Set before the disk is filled or frozen, and cleared after that was undone, so that a failed attempt is healed too. */
+  #mayBeFull = false;
+  #mayBeStalled = false;
   /** Why the disk could not be mounted again. */
   #failure: unknown = null;
 
@@ -88,13 +91,8 @@ export class NodeDisk {
       if (next.readErrorPermille > 0) await mount.ask("evict", {});
       if (this.#plan.hasFuse) await device.ask("shape", { shape, seed: this.#seed() });
       if (hasErrors(was) && !hasErrors(next)) await this.#recover();
-      this.#shape = {
-        ...next,
-        isStalled: this.#shape.isStalled,
-        isFull: was.isFull || next.isFull,
-      };
-      if (was.isFull !== next.isFull) await mount.ask("setFull", { isFull: next.isFull });
-      this.#shape = { ...this.#shape, isFull: next.isFull };
+      this.#shape = next;
+      await this.#setFull(next.isFull);
       if (next.isStalled) await this.#setStalled(true);
       if (shape === null) this.#node.allowExit("disk fault", false);
     });
@@ -183,20 +181,27 @@ export class NodeDisk {
     await this.#powerCycle("none");
   }
 
+  async #setFull(isFull: boolean): Promise<void> {
+    if (this.#mayBeFull === isFull) return;
+    this.#mayBeFull = true;
+    await this.#parts.mount.ask("setFull", { isFull });
+    this.#mayBeFull = isFull;
+  }
+
   /** A marker volume exists for as long as the disk may be frozen, so that the cleanup after a crash thaws it. */
   async #setStalled(isStalled: boolean): Promise<void> {
-    if (this.#shape.isStalled === isStalled) return;
+    if (this.#mayBeStalled === isStalled) return;
     const { id, mount, volume } = this.#parts;
     const { name, image, labels } = this.#plan;
     const marker = `${name}-frozen`;
     if (isStalled) {
       const record = diskLabels({ ...id, image, frozenVolume: volume });
       await this.#engine.createVolume({ Name: marker, Labels: { ...labels, ...record } });
-      this.#shape = { ...this.#shape, isStalled };
+      this.#mayBeStalled = true;
     }
     await mount.ask("setFrozen", { isFrozen: isStalled });
     if (!isStalled) await accepting([404], this.#engine.getVolume(marker).remove());
-    this.#shape = { ...this.#shape, isStalled };
+    this.#mayBeStalled = isStalled;
   }
 
   #seed(): number {
