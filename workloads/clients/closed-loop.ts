@@ -72,6 +72,6 @@ export function runClosedLoop(options: ClosedLoopOptions): Loop {
 }
 
 /** Whether the system served the request, even if it rejected the operation. */
-function isServed({ type, error }: Completion): boolean {
-  return type === "ok" || error === "ErrVersion" || error === "ErrNoKey";
+function isServed({ type, error, rejected }: Completion): boolean {
+  return type === "ok" || rejected === true || error === "ErrVersion" || error === "ErrNoKey";
 }

@@ -27,6 +27,7 @@ import { incompleteLoad } from "./incomplete-load.ts";
 import { withIntegrity } from "./integrity.ts";
 import type { Judged } from "./judged.ts";
 import type { RunTerms } from "./run-terms.ts";
+import { customReasons, uncheckedResults } from "./unchecked.ts";
 import { type VacuousReason, vacuousReasons } from "./vacuous-reasons.ts";
 import { describeWhichCameFirst } from "./which-came-first.ts";
 
@@ -61,7 +62,8 @@ type JudgeOptions = RunTerms & {
 
 /** Computes the verdict of a recorded run from the checkers' results and from whether the run proved anything. */
 export function judge(options: JudgeOptions): Judged {
-  const { workload, load, notJudged = [] } = options;
+  const { workload, load } = options;
+  const notJudged = [...(options.notJudged ?? []), ...uncheckedResults(workload)];
   const { ops, records } = load;
   // Nothing that happens after a node has lost its durable state proves a violation.
   const { safeUntilNs } = expectationsOf(voterNames(workload), records, options.survivesDataLoss);
@@ -71,7 +73,10 @@ export function judge(options: JudgeOptions): Judged {
   const checkedUntilNs = Number.isFinite(safeUntilNs) ? safeUntilNs : null;
   const hasForgotten = records.some(({ effect }) => effect.forgets !== undefined);
   const { exercised, vacuous: noFailover } = exercisedIn(workload, load);
-  const reasons = whyVacuous(options, safeUntilNs, noFailover);
+  const reasons = [
+    ...whyVacuous(options, safeUntilNs, noFailover),
+    ...customReasons(workload, ops),
+  ];
   const causes = reasons.length > 0 ? reasons : checks.flatMap(provedNothing);
   const isCutShort = options.isInterrupted === true && causes.length > 0;
   const vacuous = isCutShort ? [interrupted] : causes;
