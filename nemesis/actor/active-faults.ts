@@ -44,8 +44,8 @@ export class ActiveFaults {
    */
   effects({ isInjected = false }: { readonly isInjected?: boolean } = {}): Effect[] {
     const effects = [...this.#lastingById.values()];
-    for (const { phase, instance } of this.#runs) {
-      if (!isInjected || phase === "active") effects.push(instance.effect);
+    for (const { phase, instance, holdsTargets } of this.#runs) {
+      if (isInjected ? phase === "active" : holdsTargets) effects.push(instance.effect);
     }
     return effects;
   }

@@ -5,18 +5,21 @@ import type { Baseline, Injector, Target } from "./injector.ts";
 
 const refreshMs = 1000;
 
+/** Each baseline is used once, so two steps that ask for the same instance need different ids. */
+export type Candidate = Target & { readonly id?: string };
+
 /** While a fault waits for an event, probes each instance that it may become, so that the injection need not wait for a probe. */
 export class Baselines {
   readonly #injector: Injector;
   readonly #clock: Clock;
-  readonly #candidates: () => readonly Target[];
+  readonly #candidates: () => readonly Candidate[];
   /** The last clean probe of each candidate. It is not current if a later one was not clean, or a fault has run since. */
   readonly #kept = new Map<string, { readonly baseline: Baseline; isCurrent: boolean }>();
   #timer: Timer | null = null;
   /** Tells the probes in flight that they are outdated. */
   #stops = 0;
 
-  constructor(injector: Injector, clock: Clock, candidates: () => readonly Target[]) {
+  constructor(injector: Injector, clock: Clock, candidates: () => readonly Candidate[]) {
     this.#injector = injector;
     this.#clock = clock;
     this.#candidates = candidates;
@@ -50,7 +53,7 @@ export class Baselines {
   }
 
   /** Undefined if the instance needs a probe of its own. */
-  take(target: Target, eventNode: NodeName | null): Baseline | undefined {
+  take(target: Candidate, eventNode: NodeName | null): Baseline | undefined {
     const key = keyOf(target);
     const kept = this.#kept.get(key);
     this.#kept.delete(key);
@@ -60,6 +63,6 @@ export class Baselines {
   }
 }
 
-function keyOf({ fault, instance }: Target): string {
-  return JSON.stringify([fault.name, instance]);
+function keyOf({ id, fault, instance }: Candidate): string {
+  return JSON.stringify([id, fault.name, instance]);
 }

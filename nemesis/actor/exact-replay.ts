@@ -25,7 +25,7 @@ export type Simulated = {
 };
 
 /** A fault that has started in a simulation. */
-export type Started = Pick<SimulatorTiming, "seed" | "start"> &
+export type Started = Pick<SimulatorTiming, "seed" | "start" | "unreserved"> &
   Recorded & {
     readonly run: Pick<FaultRun, "isHealedByStep" | "begin" | "heal">;
     /** Measured from the start of the nemesis. */
@@ -53,11 +53,12 @@ export function recordedScript(
     .map((step) => {
       const fault = started.get(step.id);
       if (step.action !== "inject" || fault === undefined) return step;
-      const { seed, start, startedNs, run, draws, isQueued } = fault;
+      const { seed, start, startedNs, run, draws, isQueued, unreserved } = fault;
       const aheadNs = Math.round(step.atMs * 1e6) - startedNs;
       const heal = run.isHealedByStep ? ({ heal: "step" } as const) : {};
       const queued = isQueued ? { queued: true } : {};
-      return { ...step, simulator: { seed, start, aheadNs, ...queued, ...heal, draws: draws() } };
+      const flags = { ...queued, ...(unreserved && { unreserved }), ...heal };
+      return { ...step, simulator: { seed, start, aheadNs, ...flags, draws: draws() } };
     });
 }
 

@@ -36,6 +36,8 @@ export type FaultRunOptions = ProofOptions & {
   readonly cause?: Cause | undefined;
   /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
   readonly before?: Observation | undefined;
+  /** Whether other faults ignore this one until it is injected. */
+  readonly unreserved?: boolean;
   /** When the heal begins. If infinite, only `end` or `heal` starts it. */
   readonly untilNs: number;
   /** The `timeouts.restart` of a system file; absent for a built-in subject. */
@@ -94,6 +96,11 @@ export class FaultRun {
     this.instance = options.instance;
     this.#options = options;
     this.#proof = new EffectProof(options);
+  }
+
+  /** Whether other faults must reckon with its effect. */
+  get holdsTargets(): boolean {
+    return this.isInjected || this.#options.unreserved !== true;
   }
 
   /** Whether the fault is active and no probe has observed its effect yet. */

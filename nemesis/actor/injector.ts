@@ -28,7 +28,7 @@ export type Baseline = {
 
 export type Injection = Target &
   Pick<FaultRunOptions, "id" | "atNs" | "untilNs" | "leader" | "cause"> &
-  Pick<SimulatorTiming, "start"> & {
+  Pick<SimulatorTiming, "start" | "unreserved"> & {
     readonly draws?: string | undefined;
     readonly baseline?: Baseline | undefined;
   };
@@ -80,11 +80,13 @@ export class Injector {
   add(injection: Injection, onFinished: (run: FaultRun) => void): FaultRun {
     const { start, draws: replayed, baseline, ...given } = injection;
     const { clock, simulated, restartMs } = this.#options;
+    const unreserved = given.unreserved ?? baseline !== undefined;
     const own = baseline?.requests ?? simulated?.open(replayed);
     const run: FaultRun = new FaultRun({
       ...given,
       ...this.#proofOptions(given.id, given, own),
       before: baseline?.look,
+      unreserved,
       restartMs,
       probesHidden: start === "probe",
       isGivenUp: () => this.isGivenUp,
@@ -98,7 +100,8 @@ export class Injector {
     if (simulated !== undefined && own !== undefined) {
       const startedNs = (baseline?.startedNs ?? clock.now()) - this.startedNs;
       const { draws, isQueued } = own;
-      this.started.set(run.id, { run, seed: simulated.seed, start, startedNs, draws, isQueued });
+      const timing = { seed: simulated.seed, start, unreserved, startedNs, draws, isQueued };
+      this.started.set(run.id, { run, ...timing });
     }
     this.active.add(run);
     return run;

@@ -5,7 +5,7 @@ import { drawMs } from "../plan/plan-faults.ts";
 import { type Cause, neverFired, triggerText, watchedBy } from "../plan/triggers.ts";
 import { findLeader } from "../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, withCast } from "../targets/roles.ts";
-import { Baselines } from "./baselines.ts";
+import { Baselines, type Candidate } from "./baselines.ts";
 import type { FaultRun } from "./fault-run.ts";
 import type { Target } from "./injector.ts";
 import type { Scope } from "./scope.ts";
@@ -155,7 +155,9 @@ export class StepsRunner {
         start: "step",
         leader: this.#cast.leader,
         cause: act === reaction ? cause : undefined,
-        baseline: isReady ? this.#baselines.take(target, cause.event.node) : undefined,
+        baseline: isReady
+          ? this.#baselines.take({ ...target, id: act.id }, cause.event.node)
+          : undefined,
       });
       if (run !== null) this.#runs.set(act.id, run);
     }
@@ -167,14 +169,13 @@ export class StepsRunner {
   }
 
   /** The instances that the steps after the next event may ask for, whichever node it happens on. */
-  #candidates(): Target[] {
-    return injectsIn(this.#steps.slice(this.#unprepared))
-      .flatMap((act) =>
-        this.#scope.known.nodes.map((node) =>
-          this.#resolve(act, { ...this.#cast, "event-node": node }),
-        ),
-      )
-      .filter((target) => typeof target !== "string");
+  #candidates(): Candidate[] {
+    return injectsIn(this.#steps.slice(this.#unprepared)).flatMap((act) =>
+      this.#scope.known.nodes.flatMap((node) => {
+        const target = this.#resolve(act, { ...this.#cast, "event-node": node });
+        return typeof target === "string" ? [] : { ...target, id: act.id };
+      }),
+    );
   }
 
   /** Repeats the script. When the repetition is due, it first heals the faults that the script left active. */

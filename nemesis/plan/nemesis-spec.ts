@@ -44,6 +44,8 @@ export type SimulatorTiming = {
   readonly aheadNs: number;
   /** Whether the probes began after the requests of another fault in the same nanosecond. */
   readonly queued?: boolean;
+  /** Whether the probes ran while the fault waited for an event, so that its targets were not reserved. */
+  readonly unreserved?: boolean | undefined;
   /** Present if a step of a script healed the fault, without waiting for a probe. */
   readonly heal?: "step";
   /** Which random numbers its requests used, as ranges of positions in the stream. */

@@ -13,7 +13,7 @@ const remediesIfUnmet: Readonly<Record<Unmet, string>> = {
 export function neverHappened(records: readonly FaultRecord[]): Reason[] {
   return records.flatMap(({ fault, unmet, skipped }) => {
     if (unmet === undefined) return [];
-    const text = `a ${fault} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
+    const text = `a scheduled ${fault} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
     return { code: `unmet-${unmet}:${fault}`, text: printable(text) };
   });
 }
