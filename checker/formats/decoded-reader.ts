@@ -1,5 +1,6 @@
 import { HistoryError, refuse } from "../base/errors.ts";
 import { ToUtf8 } from "../base/to-utf8.ts";
+import type { HistoryHeader } from "../history/history.ts";
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 
 /** Adapts a UTF-8 reader to files in any encoding that `ToUtf8` supports. */
@@ -13,6 +14,10 @@ export class DecodedReader implements HistoryReader {
 
   get line(): number {
     return this.#reader.line;
+  }
+
+  get header(): HistoryHeader | null {
+    return this.#reader.header ?? null;
   }
 
   get model(): string | null {

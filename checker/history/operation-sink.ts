@@ -1,3 +1,4 @@
+import type { HistoryHeader } from "./history.ts";
 import type { Names } from "./names.ts";
 import type { ValueInterner } from "./values.ts";
 
@@ -55,6 +56,8 @@ export interface OperationSink {
 
 /** Reads one history, given in chunks of any size. All methods throw `HistoryError` with the line. */
 export interface HistoryReader {
+  /** Only Whitewater's own format has a header. */
+  readonly header?: HistoryHeader | null;
   push(chunk: Uint8Array): void;
   /** Call this after the last chunk. */
   end(): ReadSummary;

@@ -4,6 +4,7 @@ import type { OperationTable } from "../operations/operation-table.ts";
 import type { Attempts, LockCopy } from "../operations/request-attempts.ts";
 import {
   asVersioned,
+  describeCall,
   describeState,
   formatKey,
   formatMoment,
@@ -96,7 +97,9 @@ function operationsOn(table: OperationTable, key: string): PairedOperation[] {
   for (let row = 0; (code >= 0 || key === noKey) && row < table.size; row++) {
     if (table.key[row] === -1 ? key === noKey : table.key[row] === code) found.push(table.at(row));
   }
-  return found;
+  // Next to a built-in model, custom operations are neither its reads nor its writes.
+  const builtIn = found.filter(({ isCustom }) => !isCustom);
+  return builtIn.length > 0 ? builtIn : found;
 }
 
 /** Null where the anomaly names no operation that is in the history. */
@@ -178,6 +181,7 @@ export function seenBy({ output, error }: PairedOperation): string {
 export function named(operation: PairedOperation): string {
   const { f, key, input } = operation;
   const place = key === null ? "" : ` ${formatKey(key)}`;
+  if (operation.isCustom) return `${who(operation)}'s ${describeCall(operation)}`;
   if (isRead(operation)) return `${who(operation)}'s ${f}${place === "" ? "" : ` of${place}`}`;
   const versioned = asVersioned(input);
   if (versioned !== null) {

@@ -22,6 +22,8 @@ export type OperationColumns = {
   /** Distinct strings. */
   readonly dictionary: readonly string[];
   readonly texts: Texts;
+  /** The names of the custom operations. */
+  readonly custom?: readonly string[];
   /** Clients never share a lane. By default, a client takes over the lane of a client that has finished. */
   readonly isLanePerClient?: boolean;
 };

@@ -20,6 +20,7 @@ export class OperationTable implements OperationColumns {
   readonly output: ValueColumns;
   readonly dictionary: readonly string[];
   readonly texts: Texts;
+  readonly custom: readonly string[];
   readonly isLanePerClient: boolean;
   /** The timeline lane of each row. Operations in one lane never overlap. */
   readonly lane: Int32Array;
@@ -44,6 +45,7 @@ export class OperationTable implements OperationColumns {
     this.output = columns.output;
     this.dictionary = columns.dictionary;
     this.texts = columns.texts;
+    this.custom = columns.custom ?? [];
     this.isLanePerClient = columns.isLanePerClient ?? false;
     const { lane, laneCount } = layLanes(columns);
     this.lane = lane;
@@ -57,11 +59,12 @@ export class OperationTable implements OperationColumns {
     if (call === undefined || took === undefined) {
       throw new RangeError(`no row ${row}, expected 0..${this.size - 1}`);
     }
+    const f = this.word(this.f[row]) ?? "";
     return {
       index: this.index[row] ?? 0,
       process: this.process[row] ?? 0,
       lane: this.lane[row] ?? 0,
-      f: this.word(this.f[row]) ?? "",
+      f,
       key: this.word(this.key[row]),
       input: valueAt(this.input, this.texts, row),
       output: valueAt(this.output, this.texts, row),
@@ -70,6 +73,7 @@ export class OperationTable implements OperationColumns {
       node: this.word(this.node[row]),
       call,
       return: took < 0 ? null : call + took,
+      ...(this.custom.includes(f) && { isCustom: true }),
     };
   }
 

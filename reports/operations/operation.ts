@@ -17,6 +17,8 @@ export type PairedOperation = {
   readonly call: number;
   /** Null when no completion was recorded. */
   readonly return: number | null;
+  /** No built-in model has this operation, so its name and arguments may mean anything. */
+  readonly isCustom?: true;
 };
 
 /** An operation with its timeline lane. */

@@ -5,7 +5,7 @@ import type { ValueColumns } from "./value-columns.ts";
 
 type NumberColumn = Exclude<
   keyof OperationColumns,
-  "input" | "output" | "dictionary" | "texts" | "isLanePerClient"
+  "input" | "output" | "dictionary" | "texts" | "custom" | "isLanePerClient"
 >;
 
 type Packed = Readonly<Record<NumberColumn, number[]>> & {
@@ -13,6 +13,7 @@ type Packed = Readonly<Record<NumberColumn, number[]>> & {
   readonly output: PackedValues;
   readonly dictionary: readonly string[];
   readonly texts: readonly string[];
+  readonly custom: readonly string[];
   readonly isLanePerClient: boolean;
 };
 
@@ -36,6 +37,7 @@ export function packTable(table: OperationColumns): string {
     output: packValues(table.output),
     dictionary,
     texts: Array.from({ length: texts.count }, (_, id) => texts.text(id)),
+    custom: table.custom ?? [],
     isLanePerClient: table.isLanePerClient ?? false,
   };
   return JSON.stringify(packed);
@@ -59,6 +61,7 @@ export function unpackTable(text: string): OperationTable {
     output: unpackValues(packed.output),
     dictionary: packed.dictionary,
     texts: { count: texts.length, text: (id) => texts[id] ?? "null" },
+    custom: packed.custom,
     isLanePerClient: packed.isLanePerClient,
   });
 }

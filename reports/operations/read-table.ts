@@ -33,6 +33,7 @@ async function readWellFormed(file: string): Promise<OperationTable | null> {
     if (error instanceof HistoryError) return null;
     throw error;
   }
+  for (const f of reader?.header?.customOperations ?? []) builder.custom.add(f);
   return builder.errors.list.includes(anotherError) ? null : builder.finish();
 }
 

@@ -29,6 +29,8 @@ export class TableBuilder implements OperationSink {
   readonly errors: Names = new Names(namesMax, [""]);
   readonly nodes: Names = new Names(namesMax);
   readonly values: ValueTable = new ValueTable();
+  /** The names of the custom operations. */
+  readonly custom: Set<string> = new Set();
   #size = 0;
   #columns = allocate(1024);
   readonly #openByProcess = new Map<number, number>();
@@ -55,6 +57,7 @@ export class TableBuilder implements OperationSink {
     event.node = op.node === undefined ? -1 : this.nodes.intern(op.node);
     takeApart(op.value, this.values, event);
     if (op.type === "invoke") {
+      if (op.custom !== undefined) this.custom.add(op.f);
       event.index = op.index;
       event.process = op.process;
       event.f = this.functions.intern(op.f);
@@ -138,6 +141,7 @@ export class TableBuilder implements OperationSink {
       output: values("output"),
       dictionary,
       texts: this.values,
+      custom: [...this.custom],
     };
     return new OperationTable(inCallOrder(columns));
   }

@@ -104,7 +104,9 @@ export function describeCall(operation: PairedOperation): string {
   const steps = stepsOf(operation, operation.input);
   if (steps !== null) return steps.map(describeStep).join(", ");
   const name = operation.key === null ? operation.f : `${operation.f} ${formatKey(operation.key)}`;
-  if (isRead(operation) || operation.input === undefined || operation.input === null) return name;
+  if (operation.input === undefined || operation.input === null) return name;
+  if (operation.isCustom) return `${name} ${formatValue(operation.input)}`;
+  if (isRead(operation)) return name;
   const versioned = asVersioned(operation.input);
   if (versioned === null) return `${name} ${formatValue(operation.input)}`;
   const condition = versioned.version === 0 ? "if absent" : `if version ${versioned.version}`;
@@ -117,6 +119,11 @@ export function describeResult(operation: PairedOperation): string {
   if (operation.outcome === "fail") return `rejected: ${operation.error ?? "no reason given"}`;
   if (operation.outcome === "info") {
     return `outcome unknown: ${operation.error ?? "no response recorded"}`;
+  }
+  if (operation.isCustom) {
+    // An operation without a result repeats its arguments.
+    const isBare = JSON.stringify(operation.output) === JSON.stringify(operation.input);
+    return isBare ? "ok" : `ok: ${formatValue(operation.output)}`;
   }
   if (isRead(operation)) return describeState(operation.output);
   const steps = stepsOf(operation, operation.output);

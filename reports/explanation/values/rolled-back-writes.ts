@@ -28,6 +28,7 @@ export function withRolledBack(
   const byKey = new Map<string | null, PairedOperation[]>();
   for (let row = 0; row < table.size; row++) {
     const operation = table.at(row);
+    if (operation.isCustom) continue;
     if (!byKey.has(operation.key)) byKey.set(operation.key, []);
     byKey.get(operation.key)?.push(operation);
   }

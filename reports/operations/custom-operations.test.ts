@@ -1,0 +1,33 @@
+import { join } from "node:path";
+import type { Op } from "porcupine-ts";
+import t from "tap";
+import { lookupOf } from "../explanation/anomaly-analysis.ts";
+import { describeCall, describeResult } from "../wording/describe.ts";
+import { packTable, unpackTable } from "./packed-table.ts";
+import { readTable } from "./read-table.ts";
+import { tableOf } from "./table-builder.ts";
+
+const ops = [
+  { f: "write", value: "v1" },
+  { f: "release", value: { version: 3 }, custom: "write" as const },
+].flatMap((call, at): Op[] => [
+  { index: 2 * at, time: at, process: 0, type: "invoke", key: "k", ...call },
+  { index: 2 * at + 1, time: at, process: 0, type: "ok", key: "k", ...call },
+]);
+const header = { whitewater: 1, run: "r", seed: 1, subject: "s", model: "register" };
+
+t.test("a custom operation is shown as it is, and explains no built-in operation", async (t) => {
+  const lines = [{ ...header, customOperations: ["release"] }, ...ops];
+  const folder = t.testdir({ history: lines.map((line) => `${JSON.stringify(line)}\n`).join("") });
+  const stored = await readTable(join(folder, "history"));
+  for (const table of [tableOf(ops), unpackTable(packTable(stored))]) {
+    const custom = table.at(1);
+    t.same([describeCall(custom), describeResult(custom)], ['release k {"version":3}', "ok"]);
+    t.same(
+      lookupOf(table)
+        .onKey("k")
+        .map(({ f }) => f),
+      ["write"],
+    );
+  }
+});
