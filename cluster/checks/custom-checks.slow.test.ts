@@ -49,7 +49,7 @@ t.test("sweeps and campaigns count custom checks", async (t) => {
   const { code, stdout } = await cli("campaign c.yaml --driver sim --out campaign");
   t.equal(code, 1);
   t.match(stdout.replace(/\s+/g, " "), /custom check violation, lock\.mjs/i);
-  t.match(read("campaign/junit.xml"), /lock\.mjs/);
+  t.match(read("campaign/junit.xml"), /<failure message="Custom check violation/);
 });
 
 t.test("a stored run repeats from its copies, but only if it is trusted", async (t) => {
@@ -82,7 +82,8 @@ t.test("a stored run repeats from its copies, but only if it is trusted", async 
     stream?.on("data", (chunk) => (printed += chunk));
   await until(() => /http:[^\s"]+/.test(printed) || server.child.exitCode !== null);
   const [url = ""] = /http:[^\s"]+/.exec(printed) ?? [];
-  for (const path of ["", "own/report.html"]) t.ok((await fetch(new URL(path, url))).ok, path);
+  for (const path of ["", "store/own/report.html"])
+    t.ok((await fetch(new URL(path, url))).ok, path);
   server.child.kill();
   await server.ended;
   t.notOk(wasExecuted(), "check without trust, report and serve");

@@ -1,15 +1,9 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { copyFile, mkdir } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
-import {
-  type CustomCheck,
-  customCheckOf,
-  isCustomCheck,
-  mapPath,
-} from "../../workloads/custom-check.ts";
+import { customCheckOf, isCustomCheck, mapPath } from "../../workloads/custom-check.ts";
 import type { Workload } from "../../workloads/workload.ts";
-import { folderOfAll } from "../systems/archive/copy-system.ts";
-import { programFiles } from "../systems/archive/program-files.ts";
+import { writeCopy } from "../systems/archive/archived-system.ts";
+import { copySystem } from "../systems/archive/copy-system.ts";
 import { checksFolder } from "../systems/archive/stored-checks.ts";
 import { trustRun } from "../systems/archive/trusted-runs.ts";
 
@@ -17,15 +11,13 @@ import { trustRun } from "../systems/archive/trusted-runs.ts";
 export async function keepChecks(workload: Workload, runDir: string): Promise<Workload> {
   const custom = workload.check.flatMap((check) => customCheckOf(check) ?? []);
   if (custom.length === 0) return workload;
-  const files = custom.flatMap(filesOf);
-  const folders = custom.flatMap((check) => (check.kind === "program" ? check.cwd : []));
-  // The copies keep their relative positions, so that imports still work.
-  const root = folderOfAll([...files, ...folders.map((folder) => join(folder, "file"))]);
-  const copyOf = (path: string): string => `./${join(checksFolder, relative(root, path))}`;
-  for (const folder of [...folders, ...files.map(dirname)]) {
-    await mkdir(join(runDir, copyOf(folder)), { recursive: true });
-  }
-  for (const file of new Set(files)) await copyFile(file, join(runDir, copyOf(file)));
+  const programs = custom.flatMap((one) =>
+    one.kind === "program" ? { command: one.command, folder: one.cwd } : [],
+  );
+  const modules = custom.flatMap((one) => (one.kind === "program" ? [] : withImports(one.file)));
+  const copy = copySystem({ programs, parts: modules.map((path) => ({ path })) });
+  await writeCopy(copy, join(runDir, checksFolder));
+  const copyOf = (path: string): string => `./${join(checksFolder, relative(copy.root, path))}`;
   return { ...workload, check: workload.check.map((one) => mapPath(one, copyOf)) };
 }
 
@@ -34,10 +26,12 @@ export async function trustChecks({ check }: Workload, runDir: string): Promise<
   if (check.some(isCustomCheck)) await trustRun(runDir);
 }
 
-function filesOf(check: CustomCheck): string[] {
-  if (check.kind === "program") return programFiles({ command: check.command, folder: check.cwd });
-  const files = new Set([check.file]);
+/** A module, and all files that it imports by a relative path. */
+function withImports(module: string): string[] {
+  const files = new Set([module]);
   for (const file of files) {
+    // A file may have been removed since the workload was loaded. The check then reports that.
+    if (!existsSync(file)) continue;
     const imports = /\b(?:from|import|require)[\s(]*["'](\.\.?\/[^"']+)["']/g;
     for (const [, path = ""] of readFileSync(file, "utf8").matchAll(imports)) {
       const imported = resolve(dirname(file), path);

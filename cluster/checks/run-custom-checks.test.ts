@@ -1,11 +1,13 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import { type CustomCheck, customCheckOf } from "../../workloads/custom-check.ts";
 import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import { loadRegistries } from "../registry/registry.ts";
+import { runId } from "../run/planning/run-id.ts";
 import { isTrustedRun } from "../systems/archive/trusted-runs.ts";
 import { keepChecks, trustChecks } from "./keep-checks.ts";
 import { readResult } from "./read-result.ts";
@@ -97,6 +99,7 @@ t.test("a program that fails is unknown, and one that saw no success is vacuous"
   write("valid.json", '{"verdict":"valid"}');
   t.has(await run("cat valid.json"), { verdict: "valid", checker: "cat valid.json" });
   t.has(await run("cat valid.json", ops.slice(3)), { verdict: "vacuous" });
+  t.has(await run("false", []), { verdict: "vacuous" });
   for (const [program, summary, timeoutMs] of [
     ["sh -c 'cat valid.json; echo broken >&2; exit 3'", /code 3. Its last output: broken$/],
     ["echo $HOME | cat", /one JSON object on standard output, got "\$HOME \| cat"$/],
@@ -155,9 +158,10 @@ t.test("mistakes in custom checks are reported with line and column", async (t) 
 t.test("a run keeps its checks, and trusts them until they change", async (t) => {
   write("tests/a.mjs", 'import { limit } from "../lib/limit.mjs";');
   write("tests/b.py", "");
+  write("tests/.env", "PASSWORD=secret");
   const text = workloadWith(
     "checker: ./a.mjs, options: { a: 1 }, timeout: 5s",
-    "program: python3 b.py",
+    "program: python3 b.py .env",
   );
   const workload = load("tests/w.yaml", text);
   const runDir = join(folder, "run");
@@ -169,8 +173,14 @@ t.test("a run keeps its checks, and trusts them until they change", async (t) =>
       checker: join(runDir, "checks/tests/a.mjs"),
       options: { options: { a: 1 }, timeoutMs: 5000 },
     },
-    { checker: "program", options: { program: "python3 b.py", cwd: join(runDir, "checks/tests") } },
+    {
+      checker: "program",
+      options: { program: "python3 b.py .env", cwd: join(runDir, "checks/tests") },
+    },
   ]);
+  t.same(readdirSync(join(runDir, "checks/tests")).sort(), ["a.mjs", "b.py"], "no secrets");
+  const idOf = (one: Workload) => runId("sim", { workload: one, bug: null, seed: 1 });
+  t.equal(idOf(load("run/workload.yaml", stored)), idOf(workload), "the id ignores folders");
   t.equal(await isTrustedRun(runDir), false);
   await trustChecks(workload, runDir);
   for (const [name, from] of [

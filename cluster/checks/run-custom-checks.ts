@@ -21,6 +21,10 @@ export async function runCustomCheck(
   ops: readonly Op[],
   signal?: AbortSignal,
 ): Promise<CheckedResult> {
+  if (ops.every(({ process }) => process === "nemesis")) {
+    const summary = "no operations to check";
+    return { verdict: "vacuous", summary, anomalies: [], checker: check.name, tookMs: 0 };
+  }
   const startMs = performance.now();
   const end = await execute(check, ops, signal);
   const result = resultOf(check, end, ops);

@@ -5,6 +5,7 @@ import {
   skipReasons,
 } from "../../../reports/campaign/campaign.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { withoutFolders } from "../../../workloads/custom-check.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";
@@ -43,7 +44,7 @@ function fingerprintOf({ runs, canaries, freshSeeds, maxVacuousPercent }: Campai
   hash.update(JSON.stringify([freshSeeds, maxVacuousPercent, canaries.map(({ name }) => name)]));
   for (const run of runs) hash.update(JSON.stringify([cellNameOf(run), run.seed]));
   for (const workload of new Set(runs.map((run) => run.workload))) {
-    hash.update(JSON.stringify(workload));
+    hash.update(JSON.stringify(withoutFolders(workload)));
   }
   return hash.digest("hex").slice(0, 16);
 }

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { withoutFolders } from "../../../workloads/custom-check.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
@@ -11,7 +12,8 @@ export function runId(
   driver: DriverName,
   of: { readonly workload: Workload; readonly bug: string | null; readonly seed: number },
 ): string {
-  const { workload, bug, seed } = of;
+  const { bug, seed } = of;
+  const workload = withoutFolders(of.workload);
   if (driver !== "sim") return `${workload.name}-${seed}-${timestamp(new Date())}`;
   const executed = { workload, subject: workload.subject, bug, seed, version: projectVersion };
   const digest = createHash("sha256").update(JSON.stringify(executed)).digest("hex");

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { InputError } from "../../interfaces/errors.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
-import { copySystem } from "./copy-system.ts";
+import { copySystem, type SystemCopy } from "./copy-system.ts";
 import { isSecret } from "./hide-by-name.ts";
 
 const copyFolder = "system";
@@ -34,10 +34,30 @@ export async function keepSystem(
   runDir: string,
   otherImage?: string,
 ): Promise<void> {
-  const { systemFile, entries, lacks } = copySystem(system);
+  const copy = copySystem(system);
+  const hidden = await writeCopy(copy, join(runDir, copyFolder));
+  const variables = [...system.variables].map(([name, value]) => [
+    name,
+    isSecret(name, value) ? null : value,
+  ]);
+  const contents: Contents = {
+    systemFile: relative(copy.root, system.file),
+    otherImage: otherImage ?? null,
+    hidden,
+    variables: Object.fromEntries(variables),
+    lacks: Object.fromEntries(copy.lacks),
+  };
+  await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
+}
+
+/** Returns the hashes of the files in which a secret was replaced. */
+export async function writeCopy(
+  { entries, lacks }: SystemCopy,
+  folder: string,
+): Promise<Record<string, string>> {
   const hidden: Record<string, string> = {};
   for (const [name, { mode, bytes, isHidden }] of entries) {
-    const path = join(runDir, copyFolder, name);
+    const path = join(folder, name);
     await mkdir(bytes === null ? path : dirname(path), { recursive: true });
     if (bytes !== null) await writeFile(path, bytes, { mode });
     // Nodes get their files with these modes; the run's owner must be able to remove them.
@@ -45,20 +65,8 @@ export async function keepSystem(
     if (bytes !== null && isHidden) hidden[name] = sha256(bytes);
   }
   // Create the parent folders, so that the user can copy the omitted files there.
-  for (const name of lacks.keys())
-    await mkdir(dirname(join(runDir, copyFolder, name)), { recursive: true });
-  const variables = [...system.variables].map(([name, value]) => [
-    name,
-    isSecret(name, value) ? null : value,
-  ]);
-  const contents: Contents = {
-    systemFile,
-    otherImage: otherImage ?? null,
-    hidden,
-    variables: Object.fromEntries(variables),
-    lacks: Object.fromEntries(lacks),
-  };
-  await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
+  for (const name of lacks.keys()) await mkdir(dirname(join(folder, name)), { recursive: true });
+  return hidden;
 }
 
 /** Reads a run's system from its folder alone. Throws an `InputError` that lists any files to restore first. */

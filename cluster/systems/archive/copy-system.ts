@@ -15,15 +15,16 @@ const privateName =
 
 /** All paths are relative to the folder that holds the system's files. */
 export type SystemCopy = {
-  readonly systemFile: string;
+  /** The absolute path of that folder. */
+  readonly root: string;
   /** An entry without bytes is a folder. `isHidden`: a secret in the file was replaced with `***`. */
   readonly entries: Map<string, { mode: number; bytes: Buffer | null; isHidden: boolean }>;
   /** What is left out, and why. */
   readonly lacks: Map<string, string>;
 };
 
-/** Copies a system's files, to be stored with a run. People share run folders, so all known secrets are removed. */
-export function copySystem({ file, parts, programs }: System): SystemCopy {
+/** Copies the files of a system or of custom checks, to be stored with a run. People share run folders, so all known secrets are removed. */
+export function copySystem({ parts, programs }: Pick<System, "parts" | "programs">): SystemCopy {
   const all = [
     ...parts,
     ...programs.map(({ folder }) => ({ path: folder, files: [] })),
@@ -34,7 +35,7 @@ export function copySystem({ file, parts, programs }: System): SystemCopy {
   // A file inside a folder may also be listed as a separate part.
   const kinds = new Map(parts.flatMap(({ path, holds }) => (holds ? [[path, holds]] : [])));
   const copy: SystemCopy = {
-    systemFile: relative(root, file),
+    root,
     entries: new Map(),
     lacks: new Map(),
   };
