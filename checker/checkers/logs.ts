@@ -130,7 +130,7 @@ function anomalyOf({ log, position, time, pattern, signature, count }: Match): A
     related: [],
     nodes: [log.node],
     ...(time !== undefined && { time: Math.max(0, time) }),
-    expected: `no log line matches /${pattern.source}/`,
+    expected: `no log line contains "${pattern.exec(log.lines[position]?.text ?? "")?.[0].slice(0, 80)}"`,
     observed: `${log.node} logged: ${lines[0]?.trim()}`,
     detail: { kind: "log", line: position + 1, lines, isTimed, signature, count },
   };

@@ -52,3 +52,22 @@ t.test("rejects what two-phase commit does not support before anything boots", a
     });
   }
 });
+
+t.test("the logs check reads what simulated nodes log", async (t) => {
+  const builtIn = loadBuiltIn("quickstart");
+  const check = [...builtIn.check, { checker: "logs", options: { patterns: ["became leader"] } }];
+  const workload = { ...builtIn, check, durationMs: 1000, ratePerSecond: 15 };
+  const { judged } = simulateAndCheck(createPlan({ workload, bug: null }, registries), 1);
+  t.match(judged.sentence, /^Logged error: at \d+\.\d+ s, n\d logged: became leader in term \d/);
+});
+
+t.test("a bad pattern of the logs check is rejected with its position", async (t) => {
+  const withCheck = (options: string) => () =>
+    loadBuiltIn("quickstart", {}, (text) =>
+      text.replace(/^check:\n/m, `$&  - { checker: logs, ${options} }\n`),
+    );
+  t.throws(withCheck('allow: [ok, "a ("]'), {
+    message: /:\d+:34: check\[0\]\.allow\[1\]: Invalid regular/,
+  });
+  t.throws(withCheck("defaults: false"), { message: /at least one entry in patterns/ });
+});

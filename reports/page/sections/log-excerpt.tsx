@@ -25,7 +25,8 @@ export function LogExcerpt({ logged }: { readonly logged: LoggedError }): VNode 
           Show in the log of {logged.node}
         </button>
       </p>
-      <pre class="last-lines">
+      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keys */}
+      <pre class="last-lines" tabIndex={0}>
         <mark>{first}</mark>
         {["", ...rest].join("\n")}
       </pre>

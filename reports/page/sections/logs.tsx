@@ -190,7 +190,8 @@ function FullLogs({ view }: Pick<Props, "view">): VNode {
             Log of {node}{" "}
             <small>{clippedText(view, node) ?? (logs === null ? "" : sizeOf(logs[node]))}</small>
           </summary>
-          <pre>{withMarks(logs?.[node] ?? "", node, view.focuses)}</pre>
+          {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keys */}
+          <pre tabIndex={0}>{withMarks(logs?.[node] ?? "", node, view.focuses)}</pre>
         </details>
       ))}
     </>
