@@ -9,6 +9,7 @@ import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkValues } from "./check-values.ts";
 import { checkWorkload } from "./check-workload.ts";
+import { withClientsModel } from "./clients-model.ts";
 import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
 import { parseWorkload, type WorkloadConfig } from "./convert-workload.ts";
 import { findOtherKind } from "./file-kind.ts";
@@ -57,7 +58,8 @@ export function loadWorkload(options: LoadOptions): Workload {
       ? systemOf(written.value, file, registries)
       : (registries.systemFiles?.get(resolve(override)) ?? override);
   const schema = workloadSchema(registries);
-  const source = resolveAliases(withFlags(written, { ...overrides, subject }), schema);
+  const resolved = resolveAliases(withFlags(written, { ...overrides, subject }), schema);
+  const source = withClientsModel(resolved, registries);
   const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
   // A schedule from a flag or a campaign replaces all of the workload's faults.

@@ -61,7 +61,7 @@ export function vacuousReasons(options: VacuousOptions): VacuousReason[] {
 
 type Window = { readonly record: FaultRecord; readonly from: number; readonly to: number };
 /** `okAt` is null when the operation did not end `ok`. */
-type Call = { readonly f: string; readonly at: number; okAt: number | null; error?: string };
+type Call = { readonly isRead: boolean; readonly at: number; okAt: number | null; error?: string };
 type Run = VacuousOptions & {
   readonly windows: readonly Window[];
   readonly outages: readonly Outage[];
@@ -73,7 +73,7 @@ type Run = VacuousOptions & {
 function failedWithoutFaults({ calls, windows }: Run): boolean {
   const firstNs = Math.min(...windows.map(({ from }) => from));
   return [true, false].some((isRead) => {
-    const early = calls.filter(({ f, at }) => at < firstNs && reads.has(f) === isRead);
+    const early = calls.filter((call) => call.at < firstNs && call.isRead === isRead);
     return early.length >= okPerKindMin && !early.some(isOk);
   });
 }
@@ -94,8 +94,8 @@ function neverBegun(run: Run): VacuousReason[] {
 
 /** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
 function tooFewOk({ calls, okAtLeast }: Run): VacuousReason[] {
-  const writeCalls = calls.filter(({ f }) => !reads.has(f));
-  const readCalls = calls.filter(({ f }) => reads.has(f));
+  const writeCalls = calls.filter(({ isRead }) => !isRead);
+  const readCalls = calls.filter(({ isRead }) => isRead);
   const written = writeCalls.filter(isOk).length;
   const few = `too few writes were acknowledged: ${formatCount(written)} (minimum ${formatCount(okAtLeast)})`;
   const isUnread = readCalls.length > 0 && !readCalls.some(isOk);
@@ -354,10 +354,11 @@ function windowsOf({ records, ops }: VacuousOptions): Window[] {
 function pairCalls(ops: readonly Op[]): Call[] {
   const calls: Call[] = [];
   const openByProcess = new Map<Op["process"], Call>();
-  for (const { process, type, f, time, error } of ops) {
+  for (const { process, type, f, time, error, custom } of ops) {
     if (process === "nemesis") continue;
     if (type === "invoke") {
-      const call = { f, at: time, okAt: null };
+      const isRead = custom === undefined ? reads.has(f) : custom === "read";
+      const call = { isRead, at: time, okAt: null };
       openByProcess.set(process, call);
       calls.push(call);
       continue;
