@@ -16,7 +16,7 @@ export class Baselines {
   /** The last clean probe of each candidate. It is not current if a later one was not clean, or a fault has run since. */
   readonly #kept = new Map<string, { readonly baseline: Baseline; isCurrent: boolean }>();
   #timer: Timer | null = null;
-  /** Tells the probes in flight that they are outdated. */
+  /** A probe that started before the latest `stop` is outdated. */
   #stops = 0;
 
   constructor(injector: Injector, clock: Clock, candidates: () => readonly Candidate[]) {

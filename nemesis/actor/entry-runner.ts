@@ -151,7 +151,7 @@ export class EntryRunner {
       if (done.isInjected) this.#visited.add(node);
       this.#run = null;
       this.#count += 1;
-      // Going on would take down one node after the other.
+      // Continuing would take down one node after the other.
       if (this.#isInTurn && done.isStuck) this.#obstacle = `${node} did not recover`;
       else {
         this.#nextNs = nowNs + (everyMs === undefined ? 0 : drawMs(everyMs, this.#rng) * 1e6);

@@ -157,7 +157,7 @@ export class SequenceRunner {
       return;
     }
     const retryOrNext = (): void => {
-      // Going on would take down one node after the other.
+      // Continuing would take down one node after the other.
       if (turn.each !== undefined && run.isStuck) {
         this.#turns = this.#turns.filter(({ entry }) => entry !== turn.entry);
       } else if (!run.isEffective && turn.attempt < attemptsMax) {

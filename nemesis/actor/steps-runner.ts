@@ -190,7 +190,7 @@ export class StepsRunner {
       for (const run of this.#runs.values()) run.end();
       this.#untilFinished(() => {
         this.#noteTurn();
-        // Going on would take down one node after the other.
+        // Continuing would take down one node after the other.
         if (this.#inTurn.some(({ id }) => this.#runs.get(id)?.isStuck))
           this.#obstacle = `${this.#cast.each} did not recover`;
         else if (this.#nowMs() + neededMs <= endNs / 1e6) this.start(0);

@@ -1,0 +1,176 @@
+import t, { type Test } from "tap";
+import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
+import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import { load, problemsOf } from "../../workloads/testing/small-workload.ts";
+import { judgeSimulated } from "./check-simulated.ts";
+import { createPlan, drawSimulation } from "./sim-plan.ts";
+import { simulate } from "./simulate.ts";
+import { firstDifference } from "./sweep/testing/replay.ts";
+import { registries } from "./testing/shipped-workload.ts";
+
+const head = `name: w
+subject: raft-kv
+nodes: 3
+options: { snapshotEntriesMax: 10 }
+clients: 3
+rate: 40/s
+operations: [{ f: get }, { f: put, value: unique, version: latest }]
+after: { settle: 100ms }
+check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
+`;
+const lasting = (duration: string, nemesis: string): string =>
+  `duration: ${duration}\nnemesis: { ${nemesis} }`;
+
+function simulated(text: string, schedule?: string) {
+  const schedules = new Map([...registries.schedules, ["given", schedule ?? ""]]);
+  const workload = loadWorkload({
+    file: "w.yaml",
+    text: head + text,
+    registries: { ...registries, schedules },
+    overrides: { nemesis: schedule && "given" },
+  });
+  const plan = createPlan({ workload, bug: null }, registries);
+  const progress: string[] = [];
+  const onProgress = (line: string) => progress.push(line);
+  const run = simulate(drawSimulation(plan, 1, { output: { trace: () => undefined }, onProgress }));
+  const injected = run.load.records.filter(({ injectedAt }) => injectedAt !== null);
+  return { ...run, workload, progress, injected, judged: judgeSimulated(plan, run) };
+}
+
+/** Also asserts that the run is valid, and that its stored workload and schedule repeat it. */
+function repeatable(test: Test, text: string) {
+  const run = simulated(text);
+  test.same([run.judged.verdict, run.judged.vacuous], ["valid", []]);
+  test.equal(firstDifference(run, simulated(text, run.load.schedule)), null, "the replay is exact");
+  test.strictSame(load(formatWorkload(run.workload, registries)), run.workload);
+  return run;
+}
+
+t.test("a log line triggers a verified fault on its node at once", async (t) => {
+  const entry = "fault: kill, when: { log: taking snap }, nodes: event-node, restartAfter: 200ms";
+  const { injected, progress, load } = repeatable(
+    t,
+    lasting("5s", `quiet: { first: 1s }, faults: [{ ${entry}, every: 2s }]`),
+  );
+  t.equal(injected.length, 2, "`every` is the minimum gap");
+  for (const { targets, trigger, effective, injectedAt } of injected) {
+    t.strictSame([targets, trigger?.delayMs, effective], [[trigger?.node], 0, true]);
+    t.match(trigger?.line, /taking snapshot at index/);
+    t.ok(Number(injectedAt) - Number(load.ops[0]?.time) > 0.9e9, "after the quiet period");
+  }
+  t.match(progress[0], /kill (n\d) \(0 ms after log \/taking snap\/ on \1\)$/);
+});
+
+t.test(
+  "a fault can isolate a new leader after a delay, while another fault is active",
+  async (t) => {
+    const faults = `{ fault: pause, nodes: leader, for: 2s },
+    { fault: partition, shape: isolate, nodes: event-node, when: new leader, after: 30ms, for: 300ms, every: 1h }`;
+    const [pause, cut] = repeatable(t, lasting("4s", `faults: [${faults}]`)).injected;
+    t.match(cut, { targets: [cut?.trigger?.node], trigger: { event: "new leader", delayMs: 30 } });
+    t.equal(cut?.effect.cut?.length, 4);
+    t.notSame(cut?.targets, pause?.targets);
+    t.ok(Number(cut?.injectedAt) < Number(pause?.healedAt));
+  },
+);
+
+t.test("a script sees the events that its previous step caused", async (t) => {
+  const script = `{ fault: kill, nodes: n2 }, { after: 300ms, heal: kill },
+    { until: restart, fault: kill, nodes: event-node, id: again }, { after: 300ms, heal: again },
+    { until: ready }, { until: { writes: 5 }, fault: pause, nodes: n3 }`;
+  t.match(repeatable(t, lasting("3s", `script: [${script}]`)).injected, [
+    { id: "kill-1" },
+    { id: "again-1", targets: ["n2"], effective: true, trigger: { event: "restart", delayMs: 0 } },
+    { id: "pause-1", trigger: { event: "5 writes" } },
+  ]);
+});
+
+const rolling = "faults: [{ fault: kill, nodes: each, restartAfter: 500ms }]";
+for (const [kind, nemesis, duration] of [
+  ["timed schedule", rolling, "3s"],
+  ["sequential schedule", `sequential: true, ${rolling}`, "7s"],
+  ["script", "script: [{ fault: kill, nodes: each }, { after: 500ms, heal: kill }]", "3s"],
+] as const) {
+  t.test(`each visits every node in a ${kind}, or the run is vacuous`, async (t) => {
+    const { injected, load } = repeatable(t, lasting(duration, nemesis));
+    t.same(
+      injected.map(({ targets }) => targets.join()),
+      ["n1", "n2", "n3"],
+    );
+    const order = load.ops.map(({ f }) => f).filter((f) => f === "inject" || f === "judge");
+    t.same(order.join(), "inject,judge,inject,judge,inject,judge", "each node has recovered first");
+    const { judged } = simulated(lasting("900ms", nemesis));
+    t.match(judged.vacuous.join(), /`each` never reached .*n3: the time ran out/);
+  });
+}
+
+t.test("a trigger that never fires makes the run vacuous despite other kills", async (t) => {
+  const kill = "fault: kill, restartAfter: 200ms";
+  for (const nemesis of [
+    `faults: [{ ${kill} }, { ${kill}, when: { log: no such line } }]`,
+    "script: [{ fault: kill }, { until: { log: no such line } }, { fault: kill, id: second }]",
+  ]) {
+    const { judged, injected } = simulated(lasting("900ms", nemesis));
+    t.match(injected, [{ fault: "kill", effective: true }]);
+    t.equal(judged.verdict, "vacuous");
+    t.match(judged.vacuous[0], "the trigger `log /no such line/` never fired");
+  }
+});
+
+t.test("the faults of a phase stay within it, next to those of the whole load", async (t) => {
+  const text = `nemesis: { faults: [{ fault: clock, nodes: n1, offset: 5s, for: 1h }] }
+phases:
+  - { name: load, until: { writes: 5 } }
+  - { name: timed, duration: 900ms, faults: [{ fault: kill, nodes: follower, restartAfter: 1h }] }
+  - { name: scripted, duration: 900ms, script: [{ fault: kill, nodes: follower }] }
+  - { name: named, duration: 4s, faults: crashes }`;
+  const { injected, load: run } = repeatable(t, text);
+  const [, timed, scripted, named] = run.ops
+    .filter(({ f }) => f === "phase")
+    .map(({ time }) => time);
+  const clock = injected.find(({ fault }) => fault === "clock");
+  const [first, second, third] = injected.filter((record) => record !== clock);
+  t.same([first?.id, second?.id], ["kill-1", "kill-2"]);
+  t.ok(Number(clock?.injectedAt) < Number(scripted) && Number(clock?.healedAt) > Number(named));
+  t.ok(Number(first?.injectedAt) > Number(timed) && Number(third?.injectedAt) > Number(named));
+  t.ok(Number(first?.healDueAt) <= Number(scripted));
+  t.equal(second?.healDueAt, named);
+  t.equal(load(head + text, { nemesis: "none" }).nemesis.phases, undefined, "a flag replaces them");
+});
+
+t.test("a phase that ends before its fault makes the run vacuous", async (t) => {
+  const { judged } = simulated(`phases:
+  - { name: one, duration: 900ms, script: [{ fault: kill, nodes: follower }] }
+  - { name: two, duration: 900ms, faults: { quiet: { first: 890ms }, script: [{ after: 1s, fault: kill }] } }`);
+  t.same(judged.vacuousCodes, ["unmet-phase:kill"]);
+  t.match(judged.vacuous[0], "the phase two ended without any kill fault");
+});
+
+t.test("mistakes are refused at their position", async (t) => {
+  const kill = "fault: kill, restartAfter: 1s";
+  const phase = (keys: string): string => `phases: [{ name: a, duration: 5s, ${keys} }]`;
+  for (const [text, says] of [
+    [`nemesis: { faults: [{ ${kill}, when: { log: "(" } }] }`, /^w.yaml:10:67: log: Invalid reg/],
+    [`nemesis: { faults: [{ ${kill}, nodes: event-node }] }`, /10:61: nodes: event-node needs a/],
+    [`nemesis: { faults: [{ ${kill}, after: 1s }] }`, /10:54: after: needs a trigger/],
+    [`nemesis: { faults: [{ ${kill}, nodes: [each, n1] }] }`, /10:62: .*got "?each/],
+    [`nemesis: { sequential: true, faults: [{ ${kill}, when: ready }] }`, /10:72: when: cannot/],
+    [
+      "nemesis: { script: [{ fault: kill, nodes: event-node }] }",
+      /10:43: .*after a step with until/,
+    ],
+    [
+      "nemesis: { script: [{ fault: partition, shape: halves, nodes: n1 }] }",
+      /10:56: nodes: needs/,
+    ],
+    [phase('script: [{ until: { log: "[" } }]'), /10:60: log: Invalid/],
+    [phase(`faults: [{ ${kill}, nodes: n9 }]`), /10:84: nodes: expected/],
+    [phase("faults: [{ fault: kill }]"), /10:44: missing key restartAfter/],
+    [phase("faults: partition"), /10:43: .*partitions/],
+    [phase("faults: [], script: []"), /expected faults or script, got both/],
+  ] as const) {
+    const problems = problemsOf(head + text);
+    t.match(problems.join("\n"), says, text);
+    t.equal(problems.length, 1);
+  }
+});
