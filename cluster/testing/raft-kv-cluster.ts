@@ -22,7 +22,11 @@ const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
 export async function bootHealthy(
   run: string,
   subject: Subject,
-  { needs = [], nodes = fiveNodes }: { needs?: readonly Capability[]; nodes?: readonly NodeName[] },
+  {
+    needs = [],
+    nodes = fiveNodes,
+    followsLogs = false,
+  }: { needs?: readonly Capability[]; nodes?: readonly NodeName[]; followsLogs?: boolean },
 ): Promise<{ readonly cluster: Cluster; readonly env: ClientEnv }> {
   const originNs = Number(process.hrtime.bigint());
   const { signal } = new AbortController();
@@ -35,6 +39,7 @@ export async function bootHealthy(
     ...("programFile" in subject ? { programFile: subject.programFile, options } : subject),
     nodes,
     needs: new Set(needs),
+    followsLogs,
     originNs,
     seed: 1,
     onProgress: () => undefined,
