@@ -7,10 +7,11 @@ import { median } from "../testing/raft-kv-cluster.ts";
 // Measures the time from a log line in a Docker node until the kill that it triggers has stopped that node, in a whole run. The
 // node measures it: after the line, it prints the elapsed time every millisecond until it dies.
 
-const program = `let value = null;
+const program = `const values = {};
 require("node:http").createServer(({ url }, response) => {
-  if (url !== "/") value = JSON.parse(url.slice(1));
-  response.end(JSON.stringify({ value }));
+  const [, key, value] = url.split("/");
+  if (value !== undefined) values[key] = value;
+  response.end(JSON.stringify({ value: values[key] ?? null }));
 }).listen(8080);
 setTimeout(() => {
   const start = performance.now();
@@ -23,11 +24,12 @@ const system = {
   image: { packages: ["etcd-server"] },
   nodes: 1,
   port: 8080,
-  command: ["node", "-e", program],
+  command: "node /marker.js",
+  files: { "/marker.js": "./marker.js" },
   model: "register",
   operations: {
-    read: { http: "GET /", value: `\${body.value}` },
-    write: { http: `POST /\${value}` },
+    read: { http: `GET /\${key}`, value: `\${body.value}` },
+    write: { http: `POST /\${key}/\${value}` },
   },
 };
 
@@ -51,6 +53,7 @@ const workload = {
 
 const folder = mkdtempSync(join(tmpdir(), "whitewater-bench-"));
 try {
+  writeFileSync(join(folder, "marker.js"), program);
   writeFileSync(join(folder, "system.yaml"), JSON.stringify(system));
   writeFileSync(join(folder, "workload.yaml"), JSON.stringify(workload));
   const { stderr } = await startCli(["run", "workload.yaml", "--out", "run"], folder).ended;
