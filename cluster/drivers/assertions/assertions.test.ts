@@ -94,6 +94,7 @@ t.test("the limit on records does not drop a failure", async (t) => {
   const result = await check(t, ({ n1 }) => writeFileSync(n1, flood + line("last", failing)));
   t.equal(result.verdict, "invalid");
   t.match(result.summary, "10,001 assertions: 1 failed, 10,000 passed; the list is incomplete");
+  t.match(result.summary, 'n1 failed the always assertion "last" (log.go:12)');
 });
 
 t.test("the verdict says what the output proves", async (t) => {

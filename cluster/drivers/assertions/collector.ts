@@ -1,4 +1,4 @@
-import { mkdir, rm, writeFile } from "node:fs/promises";
+import { appendFile, mkdir, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import {
   type AssertionCollector,
@@ -49,7 +49,8 @@ export function createCollector(
         // Before the encoding, because `details` is JSON already and a secret in it would be escaped twice.
         return JSON.stringify(shifted, (_, at) => (typeof at === "string" ? hideSecrets(at) : at));
       });
-      await writeFile(join(folder, `${source}.jsonl`), `${lines.join("\n")}\n`);
+      // A supporting service may be named `clients`, too.
+      await appendFile(join(folder, `${source}.jsonl`), `${lines.join("\n")}\n`);
     }
   }
 

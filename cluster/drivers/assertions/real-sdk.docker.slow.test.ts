@@ -34,9 +34,8 @@ port: 8080
 data: /data
 model: register
 operations: [read, write]
-client: ./store client
 assertions: true
-${options.system ?? ""}`,
+${options.system ?? "client: ./store client"}`,
     "workload.yaml": `name: registers
 system: ./system.yaml
 model: register
@@ -44,7 +43,7 @@ clients: 2
 duration: 10s
 operations: [{ f: read }, { f: write, value: unique }]
 nemesis: { script: [${options.script}] }
-check: [linearizable]
+check: [{ checker: linearizable, model: register }]
 `,
     "campaign.yaml": "name: nightly\nworkloads: [./workload.yaml]\nseeds: 1..2\n",
   });
@@ -53,14 +52,16 @@ check: [linearizable]
   return folder;
 }
 
-const kill = "{ after: 1s, fault: kill, nodes: n1 }, { after: 200ms, heal: kill }";
+const kill = "{ until: { writes: 50 }, fault: kill, nodes: n1 }, { after: 200ms, heal: kill }";
 
 t.test(
   "a failure from before a kill and an upgrade makes the run invalid",
   { ...(await requireDocker()), ...requireSdk },
   async (t) => {
     const folder = prepare(t, {
-      system: "env: { BUG: on }\nversions: { next: { env: { NEXT: on } } }",
+      system: `env: { BUG: on }
+versions: { next: { env: { NEXT: on } } }
+client: { command: ./store client, image: { packages: [procps] } }`,
       script: `${kill}, { after: 1s, fault: upgrade, to: next, rollback: false }`,
     });
     const out = join(folder, "run");
@@ -71,7 +72,7 @@ t.test(
       said,
       /n1 failed the always assertion "the index grows, one by one" \(\S*main\.go:\d+\)/,
     );
-    t.match(said, 'Details: {"index":1}');
+    t.match(said, 'Details: {"index":20}');
     const result: RunResult = JSON.parse(readFileSync(join(out, "result.json"), "utf8"));
     const seen = result.checks.flatMap(({ assertions = [] }) => assertions);
     t.same(Object.fromEntries(seen.map(({ message, status }) => [message, status])), {

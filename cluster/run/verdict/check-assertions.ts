@@ -1,6 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
+import { assertionDetails } from "../../../reports/explanation/nodes/failed-assertion.ts";
 import type { AssertionResult, CheckerResult } from "../../../reports/result.ts";
-import { formatCount, plural, printable } from "../../../reports/wording/describe.ts";
+import { formatCount, plural, printable, truncated } from "../../../reports/wording/describe.ts";
 import {
   type AssertionEvent,
   type AssertionRecord,
@@ -39,7 +40,13 @@ export function assertionsResult(
     .sort((a, b) => (a.time ?? 0) - (b.time ?? 0));
   const result = { checker: "assertions", anomalies, assertions, tookMs: 0 };
   const summary = summaryOf(assertions, records, nodes);
-  if (anomalies.length > 0) return { ...result, verdict: "invalid", summary };
+  const [first] = anomalies;
+  if (first !== undefined) {
+    // The terminal shows only this summary if another check has the leading anomaly.
+    const details = assertionDetails(first);
+    const extra = details === null ? "" : `, with details ${truncated(details, 200)}`;
+    return { ...result, verdict: "invalid", summary: `${summary}; ${first.observed}${extra}` };
+  }
   const lost = counted.find(({ kind }) => kind === "lost");
   if (lost !== undefined) {
     const why = `a failure in the output of ${lost.source} may have been lost: ${lost.message}`;
@@ -72,9 +79,11 @@ function anomalyOf([first, ...later]: readonly Event[]): Anomaly | null {
   const { kind, message, location, details, source, mono } = first;
   const who = source === "clients" ? "a client program" : source;
   const what = kind === "unreachable" ? "reached the unreachable" : `failed the ${kind}`;
-  const claim = `${who} ${what} assertion "${message}"${location === "" ? "" : ` (${location})`}`;
+  // Go reports the path on the build machine, which would leave the summary no room for the fault.
+  const place = location.replace(/^\/.*(?=(\/[^/]+){3}$)/, "…");
+  const claim = `${who} ${what} assertion "${message}"${location === "" ? "" : ` (${place})`}`;
   const others =
-    later.length === 0 ? "" : `; it later failed in ${later.map((one) => one.source).join(", ")}`;
+    later.length === 0 ? "" : `, and so did ${later.map((one) => one.source).join(", ")}`;
   return {
     kind: "failed-assertion",
     related: [],

@@ -27,7 +27,7 @@ export async function createDescribed(
     platform,
     described,
     dataVolume = null,
-    network: { HostConfig: host, ...network },
+    network: { HostConfig: { Mounts: ownMounts = [], ...host } = {}, ...network },
   }: {
     readonly name: string;
     readonly labels?: Labels;
@@ -57,6 +57,7 @@ export async function createDescribed(
       RestartPolicy: { Name: "no" },
       ...(granted.length > 0 && { Ulimits: granted }),
       Mounts: [
+        ...ownMounts,
         ...mounts.filter(({ Target }) => Target !== path),
         ...(path === null
           ? []

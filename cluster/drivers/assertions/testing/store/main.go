@@ -46,7 +46,7 @@ func serve(address, folder string) {
 			return
 		}
 		writes++
-		assert.Always(!hasBug || isRestart || writes != 1, "the index grows, one by one", map[string]any{"index": writes})
+		assert.Always(!hasBug || isRestart || writes != 20, "the index grows, one by one", map[string]any{"index": writes})
 		assert.Sometimes(len(body) > 1000, "a value is large", nil)
 		if os.WriteFile(file+".next", body, 0o644) != nil || os.Rename(file+".next", file) != nil {
 			assert.Unreachable("a write fails", nil)
