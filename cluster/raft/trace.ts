@@ -66,6 +66,12 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
     const { lastIndex: lastLogIndex } = raft.log;
     const hash = isHashed ? hashSnapshot(snapshot.data) : undefined;
     env.trace({ kind: "snapshot", term, index, lastIncludedTerm, lastLogIndex, hash });
+    // The cache must not keep large values in memory after the log has dropped them.
+    for (const slot of recent) {
+      if (slot.index > index) continue;
+      slot.index = 0;
+      slot.command = null;
+    }
   }
 
   return {
