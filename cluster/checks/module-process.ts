@@ -43,10 +43,10 @@ function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kin
   const { rejections = [] } = own;
   const model: Model = {
     reason: (core) => {
-      const last = core.slice(-3).map((one) => `"${own.describeOperation(one)}"`);
-      if (core.length === 1) return `the model does not allow ${last[0]} at this point`;
-      const others = core.length > 3 ? `${core.length - 3} earlier operations, ` : "";
-      return `the model allows no order of ${others}${last.slice(0, -1).join(", ")} and ${last.at(-1)}`;
+      const [last] = core.slice(-1).map((one) => own.describeOperation(one));
+      return core.length > 1
+        ? `the model allows no order of ${core.length} operations, of which the last is ${last}`
+        : `the model does not allow ${last}`;
     },
     ...own,
     name: job.name,
