@@ -79,7 +79,7 @@ export function compactWithin(text: string): string {
   return compacted === text ? text : detached(compacted);
 }
 
-/** The first corruption in a text that has the history's form, or null. */
+/** The first corruption in a string that has the history's form, or null. */
 export function corruptionIn(text: string): Corruption | null {
   const [, token, length, offset, endsAs] = corruptions.exec(text) ?? [];
   if (length === undefined) return null;
