@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { readHistory } from "porcupine-ts/node";
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { type Focus, focuses } from "../../../reports/explanation/anomaly-view.ts";
@@ -149,7 +150,11 @@ async function expectedRejections(
   if (verdict !== "valid" || operations.fail === 0) return "";
   const defined = Object.values(models).flatMap((model) => Object.values(model.operations));
   const names = new Set(defined.flatMap(({ refusals }) => Object.keys(refusals)));
-  const table = await readTable(join(runDir, "history.jsonl"));
+  const file = join(runDir, "history.jsonl");
+  const table = await readTable(file);
+  // Only the history says which errors of custom operations are rejections.
+  const ops = table.custom.length === 0 ? [] : (await readHistory(file)).ops;
+  for (const op of ops) if (op.rejected === true) names.add(op.error ?? "");
   const rejected = table.error.filter(
     (code, row) =>
       table.outcome[row] === outcomes.indexOf("fail") && names.has(table.word(code) ?? ""),
