@@ -4,6 +4,7 @@ import { assertionVariable } from "../../interfaces/assertions.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
 import { readRecords } from "../../run/lifecycle/saved-assertions.ts";
 import { assertionsResult } from "../../run/verdict/check-assertions.ts";
+import { ProgramProcess } from "../../systems/clients/program-process.ts";
 import { type AssertionOutput, createCollector, openLocalOutput } from "./collector.ts";
 import { parseSdkLine } from "./sdk-line.ts";
 
@@ -134,4 +135,23 @@ t.test("a collector that fails makes the check unknown", async (t) => {
     output.finish = () => Promise.reject(new Error("disconnected"));
   });
   t.match(result, { verdict: "unknown", summary: /disconnected/ });
+});
+
+t.test("a client program may print the banner of the Python and Java SDKs", async (t) => {
+  const problems: string[] = [];
+  let print = (_text: string): void => undefined;
+  new ProgramProcess({
+    command: "client",
+    folder: ".",
+    env: {},
+    log: () => undefined,
+    onProblem: (sentence) => problems.push(sentence),
+    launch: (_, { onStdout }) => {
+      print = onStdout;
+      return { write: () => undefined, kill: () => undefined };
+    },
+  });
+  print('Assertion output will be sent to: "/tmp/clients@1.jsonl"\n\nhello\n');
+  t.equal(problems.length, 1);
+  t.match(problems[0], 'wrote "hello"');
 });

@@ -16,6 +16,9 @@ const requireSdk =
     ? {}
     : { skip: "needs Go, and antithesis-sdk-go in GOPATH or from Debian's package" };
 
+const asProcesses = `local: ./store \${address} \${folder}
+client: ./store client`;
+
 /** The image has no shell, and its user is not root. */
 function prepare(t: Test, options: { system?: string; script: string; tags?: string }): string {
   const folder = t.testdir({
@@ -28,14 +31,13 @@ ENTRYPOINT ["/store", ":8080", "/data"]
 `,
     "system.yaml": `system: store
 image: { build: . }
-local: ./store \${address} \${folder}
 nodes: 1
 port: 8080
 data: /data
 model: register
 operations: [read, write]
 assertions: true
-${options.system ?? "client: ./store client"}`,
+${options.system ?? asProcesses}`,
     "workload.yaml": `name: registers
 system: ./system.yaml
 model: register
