@@ -122,7 +122,7 @@ t.test("the faults of a phase stay within it, next to those of the whole load", 
 phases:
   - { name: load, until: { writes: 5 } }
   - { name: timed, duration: 900ms, faults: [{ fault: kill, nodes: follower, restartAfter: 1h }] }
-  - { name: scripted, duration: 900ms, script: [{ fault: kill, nodes: follower }] }
+  - { name: scripted, until: { writes: 20 }, script: [{ fault: kill, nodes: follower }] }
   - { name: named, duration: 4s, faults: crashes }`;
   const { injected, load: run } = repeatable(t, text);
   const [, timed, scripted, named] = run.ops
