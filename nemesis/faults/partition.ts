@@ -128,7 +128,7 @@ function drawShape(
   rng: Rng,
 ): Drawn | string {
   const { nodes, leader } = view;
-  if (chosen !== undefined) {
+  if (shape === "isolate" && chosen !== undefined) {
     const targets = drawNodes(chosen, view, rng, () => null);
     if (typeof targets === "string") return targets;
     const others = nodes.filter((node) => !targets.includes(node));
