@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "./cli.ts";
@@ -22,6 +22,13 @@ export function blocksOf(page: string): Block[] {
 /** Writes the files of a page, and returns their names. */
 export function writeExamples(page: string, folder: string): string[] {
   mkdirSync(folder, { recursive: true });
+  // Examples may extend the file that this command writes.
+  if (blocksOf(page).some(({ text }) => text === "npx whitewater init system --from etcd\n")) {
+    copyFileSync(
+      join(projectRoot, "workloads/systems/etcd/system.yaml"),
+      join(folder, "system.yaml"),
+    );
+  }
   return blocksOf(page).flatMap(({ title, text }) => {
     if (title !== undefined) writeFileSync(join(folder, title), text);
     return title ?? [];

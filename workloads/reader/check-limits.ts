@@ -42,7 +42,8 @@ export function* checkLoadLimits(
   const durationMs = durationIn(duration) ?? defaultDurationMs;
   if (durationMs === 0 || durationMs > dayMs) return;
   const isBuiltIn =
-    subjects.has(String(subject)) && ![...(systemFiles?.values() ?? [])].includes(String(subject));
+    subjects.has(subject as string) &&
+    ![...(systemFiles?.values() ?? [])].includes(subject as string);
   if ("groups" in load || "phases" in load) {
     yield* checkTotal(
       load,
