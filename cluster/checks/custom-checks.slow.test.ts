@@ -31,6 +31,24 @@ t.test("the manual's examples pass, and find the planted bugs", async (t) => {
   ]);
 });
 
+t.test(
+  "the report of a history in another format shows the operations that were named",
+  async (t) => {
+    await cli("export lock-run --format edn --out lock.edn");
+    for (const history of ["lock-run", "lock.edn"]) {
+      const { stdout } = await cli(`check ${history} --model lock.mjs --report lock.html --json`);
+      const {
+        index,
+        process: client,
+        f,
+        key,
+      } = JSON.parse(stdout).core.find((one: { f: string }) => one.f === "acquire");
+      const text = read("lock.html").replace(/<[^>]+>/g, " ");
+      t.ok(new RegExp(`[◆◇] ${index} +${client} +n1 [ .\\ds]+${f} ${key}`).test(text), history);
+    }
+  },
+);
+
 t.test("the examples of init checker find their bugs", async (t) => {
   for (const from of ["javascript", "python", "model"]) {
     const { stdout } = await cli(`init checker --from ${from}`);

@@ -22,30 +22,38 @@ export type ProcessEnd = {
 const printedMegabytesMax = 64;
 const outputKept = 4000;
 
-/** Kills the process group when its standard input closes, which also happens if Whitewater is killed. */
-const watchdog = `process.stdin.on("close", () => process.kill(-process.argv[1], "SIGKILL")).resume()`;
+/**
+ * Leads the process group, starts the command in it, and reports how the command ended. It kills the group when its channel
+ * closes, which also happens if Whitewater is killed.
+ */
+const guard = `
+const [descriptors, command, ...args] = JSON.parse(process.argv[1]);
+process.on("disconnect", () => process.kill(0, "SIGKILL"));
+const report = (problem) => process.send({ problem }, () => {});
+require("node:child_process").spawn(command, args, { stdio: descriptors })
+  .on("error", ({ code }) => report("could not start (" + command + ": " + (code === "ENOENT" ? "not found" : code) + ")"))
+  .on("exit", (code, signal) => report(code === 0 ? null : code ? "exited with code " + code : "was killed by " + signal));`;
 
 /** Runs a command without a shell, in its own process group. No process of that group outlives the call. Never rejects. */
 export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
   const { words, cwd, input, timeoutMs, replyOn, signal } = job;
-  const [command = "", ...args] = words;
   // Python's cache files would change a run's folder, which would then no longer be trusted.
   const env = { ...process.env, PYTHONDONTWRITEBYTECODE: "1" };
-  const stdio = ["pipe", "pipe", "pipe", replyOn === 3 ? "pipe" : "ignore"] as const;
-  const child = spawn(command, args, { cwd, env, detached: true, stdio: [...stdio] });
+  const descriptors = replyOn === 3 ? [0, 1, 2, 3] : [0, 1, 2];
+  const child = spawn(process.execPath, ["-e", guard, JSON.stringify([descriptors, ...words])], {
+    cwd,
+    env,
+    detached: true,
+    stdio: ["pipe", "pipe", "pipe", "pipe", "ipc"],
+  });
   const { pid } = child;
   if (pid === undefined) {
     return new Promise((resolve) =>
-      child.on("error", ({ code }: NodeJS.ErrnoException) => {
-        const why = code === "ENOENT" ? "not found" : `error ${code}`;
-        resolve({ reply: "", output: "", problem: `could not start (${command}: ${why})` });
+      child.on("error", ({ message }) => {
+        resolve({ reply: "", output: "", problem: `could not start in ${cwd} (${message})` });
       }),
     );
   }
-  const guard = spawn(process.execPath, ["-e", watchdog, String(pid)], {
-    detached: true,
-    stdio: ["pipe", "ignore", "ignore"],
-  }).on("error", () => undefined);
   const end = { reply: "", output: "", problem: null as string | null };
   const killGroup = (): void => {
     try {
@@ -77,10 +85,15 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
   }
   // A program may exit without reading all of its input.
   child.stdin?.on("error", () => undefined).end(input);
-  child.on("exit", (code, killedBy) => {
-    if (code !== 0) end.problem ??= code ? `exited with code ${code}` : `was killed by ${killedBy}`;
+  let hasEnded = false;
+  child.on("message", ({ problem }: Pick<ProcessEnd, "problem">) => {
+    hasEnded = true;
+    end.problem ??= problem;
     killGroup();
-    guard.kill("SIGKILL");
+  });
+  child.on("exit", () => {
+    if (!hasEnded) end.problem ??= "was killed";
+    killGroup();
   });
   return new Promise((resolve) =>
     child.on("close", () => {

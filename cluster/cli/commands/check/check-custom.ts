@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { pairOperations } from "porcupine-ts";
+import { type Format, formatHeader, formatOp, formats, pairOperations } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { type CustomCheck, customCheckOf, mapPath } from "../../../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../../../workloads/workload.ts";
@@ -65,7 +65,7 @@ export async function checkCustom(
 ): Promise<NamedCheck[]> {
   if (checks.length === 0) return [];
   const startMs = performance.now();
-  const { ops, source, truncatedAtLine = null } = await readHistory(file, request);
+  const { header, ops, source, truncatedAtLine = null } = await readHistory(file, request);
   // A malformed history is bad input, and not a failure of the check.
   pairOperations(ops);
   const facts = {
@@ -79,13 +79,20 @@ export async function checkCustom(
     parseMs: performance.now() - startMs,
   };
   printNotes(output, facts);
+  // The report must get the lines that the check got, or it would highlight other operations.
+  const read: NamedCheck["read"] = (sink) => {
+    const reader = (formats["jsonl"] as Format).open(sink, "absent", undefined);
+    reader.push(Buffer.from(`${formatHeader(header)}\n`));
+    for (const op of ops) reader.push(Buffer.from(`${formatOp(op)}\n`));
+    return reader.end();
+  };
   const all: NamedCheck[] = [];
   for (const check of checks) {
     const { checker, tookMs, ...result } = await runCustomCheck(check, ops);
     const printed = result.stats?.["output"];
     if (printed !== undefined) output.note(`output of ${checker}:\n${String(printed).trimEnd()}`);
     const core = result.anomalies[0]?.core ?? [];
-    all.push({ checker, result, facts, core, checkMs: tookMs, peakRssBytes: 0 });
+    all.push({ checker, result, facts, core, checkMs: tookMs, peakRssBytes: 0, read });
   }
   return all;
 }

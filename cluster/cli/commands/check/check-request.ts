@@ -1,5 +1,6 @@
 import type { CheckOptions } from "porcupine-ts";
 import type { CheckedFile, CheckFileInput } from "porcupine-ts/node";
+import type { ReadInto } from "../../../../reports/history/history-table.ts";
 import type { CheckReports } from "./check-report.ts";
 import type { ChosenChecker } from "./choose-checker.ts";
 
@@ -20,4 +21,8 @@ export type CheckRequest = Omit<
   readonly isTrusted: boolean;
 };
 
-export type NamedCheck = CheckedFile & { readonly checker: string };
+export type NamedCheck = CheckedFile & {
+  readonly checker: string;
+  /** Set if the check numbered the operations differently than the file's reader does. */
+  readonly read?: ReadInto;
+};

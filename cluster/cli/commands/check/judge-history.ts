@@ -44,11 +44,11 @@ export async function judgeHistory(
       const others = all.filter((one) => one !== checked);
       announceCheck(output, { ...checked, others, isExplained, isNamed });
       const report = await reports?.add({
-        ...checked,
         notes: checked.facts === null ? [] : notesOnReading(checked.facts),
         initial: request.initial,
         read: (sink, nil = request.nil) =>
           withFile(file, (fd) => readInto(fd, { ...request, nil }, sink, () => {})),
+        ...checked,
       });
       const json = {
         ...checkJson({ ...checked, file: name }),
