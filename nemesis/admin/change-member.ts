@@ -16,15 +16,17 @@ const pauseMs = 100;
  * Succeeds when the leader reports the wanted state and no earlier change is pending. Until then, a command that got no
  * response may still take effect.
  *
- * A leader is asked to transfer leadership first, as an administrator would. If that fails, it is removed anyway.
+ * A leader is asked to transfer leadership first, as an administrator would, unless `handsOver` is false. If the transfer
+ * fails, the leader is removed anyway.
  */
 export function changeMember(
   { admin, clock }: Context,
   node: NodeName,
   wanted: Standing,
   done: (error: Error | null) => void,
+  handsOver = true,
 ): void {
-  let hasHandedOver = false;
+  let hasHandedOver = !handsOver;
 
   function step(left: number): void {
     const again = (): void => step(left - 1);

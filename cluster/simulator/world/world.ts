@@ -25,6 +25,7 @@ import { EventQueue } from "./event-queue.ts";
 import { freezePorts } from "./freeze-ports.ts";
 import { NemesisDraws } from "./nemesis-draws.ts";
 import { SimNetwork } from "./network.ts";
+import { type OnProtocolEvent, ProtocolEvents } from "./protocol-events.ts";
 import { between, type Source } from "./random-draws.ts";
 import { ended, type Incarnation, SimNode } from "./sim-node.ts";
 
@@ -67,6 +68,8 @@ export type World = {
   readonly eventsEnv: ClientEnv;
   /** Like `nemesisEnv`, for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
   openFaultEnv(draws: string | undefined): ClientEnv & Recorded;
+  /** Calls `listener` for every protocol event from now on. */
+  onEvent(listener: OnProtocolEvent): void;
   /** Counts what the world has done to this node so far. */
   counters(node: NodeName): Counters;
   /** The time on the node's wall clock, which is skewed under a clock fault. */
@@ -93,6 +96,7 @@ class SimWorld<Rules> implements World {
   readonly #nodes: ReadonlyMap<NodeName, SimNode>;
   readonly #network: SimNetwork;
   readonly #rng: Rng;
+  readonly #protocol = new ProtocolEvents();
   #exits: Exit[] = [];
   #listener: NodeListener | null = null;
 
@@ -164,6 +168,10 @@ class SimWorld<Rules> implements World {
     return this.#engine.queue.fired;
   };
 
+  readonly onEvent = (listener: OnProtocolEvent): void => {
+    this.#protocol.listeners.push(listener);
+  };
+
   readonly counters = (node: NodeName): Counters => {
     return this.#nodeOf(node).counters;
   };
@@ -221,7 +229,7 @@ class SimWorld<Rules> implements World {
     return {
       node: node.name,
       clock: nodeClock(engine, incarnation),
-      network,
+      network: this.#protocol.watched(node.name, network),
       server: {
         serve: (handler) => {
           incarnation.onRequest = handler;
@@ -230,10 +238,10 @@ class SimWorld<Rules> implements World {
       disk,
       randomSeed: () => seeds.uint32(),
       trace: (record) => {
-        if (onTrace === undefined) return;
         // An error that an observer throws is not the node's error.
         engine.running = null;
-        onTrace(node.name, inc, record);
+        onTrace?.(node.name, inc, record);
+        this.#protocol.onTrace(node.name, record);
         engine.running = incarnation;
       },
       reach: (step) => node.comeTo(step),
