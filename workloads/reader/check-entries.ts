@@ -83,7 +83,10 @@ export function writtenOption(name: string): string {
 
 function optionSchema(name: string, schema: Schema, models: Iterable<string>): Schema {
   const { description } = schema;
-  if (name === "model") return { ...when(anyPath, modulePath, oneOf(models)), description };
+  if (name === "model") {
+    const title = `one of ${[...models].join(", ")}, or the path of a custom model`;
+    return { ...when(anyPath, modulePath, oneOf(models)), title, description };
+  }
   if (name === "goneAtMostMs") return withAlias("goneAtMost", { ...duration, description });
   if (name.endsWith("PerSecond")) return { ...rate, description };
   return name.endsWith("Ms") ? { ...duration, description } : schema;
