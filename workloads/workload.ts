@@ -7,6 +7,15 @@ import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
 
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
 
+/** The file of a search, and the flags that replace its keys. */
+export type Search = {
+  readonly file: string;
+  readonly text: string;
+  readonly overrides: Readonly<Record<string, string | number | undefined>>;
+  /** Types of fault to remove from every schedule. */
+  readonly without?: readonly string[];
+};
+
 /** A parsed and validated workload file, with defaults filled in. */
 export type Workload = {
   readonly name: string;
@@ -40,6 +49,8 @@ export type Workload = {
     readonly readEveryKey: boolean;
   };
   readonly check: readonly CheckSpec[];
+  /** Present if each seed chooses its own workload. The other fields are then only an example: call `workloadOfSeed`. */
+  readonly search?: Search;
 };
 
 /** The most operations in one run of a built-in store. The history is in memory, at about 1 kB per operation. */

@@ -42,16 +42,26 @@ export async function prepareRun(
   const overrides = overridesOf(flags);
   const onWarning = isWritten ? onNote : () => undefined;
   const isSimulated = flags.driver === "sim";
-  const workload = loadWorkload({ file, text, registries, overrides, isSimulated, onWarning });
-  await loadCustomChecks(workload.check, drainSignal);
   const seed =
     flags.seed === undefined ? randomInt(seedMax) : parseInteger("--seed", flags.seed, 0, seedMax);
+  const workload = loadWorkload({
+    file,
+    text,
+    registries,
+    overrides,
+    isSimulated,
+    onWarning,
+    seed,
+  });
+  await loadCustomChecks(workload.check, drainSignal);
+  const driverName =
+    flags.driver === "auto" && workload.search !== undefined ? "sim" : flags.driver;
   const subject = registries.subjects.get(workload.subject);
   const driver =
     subject !== undefined && "running" in subject
       ? await driverOfRunning(subject, flags)
       : await onThisMachine(
-          await chooseDriver(flags.driver, ofOwnNodes(flags, workload, registries), onNote),
+          await chooseDriver(driverName, ofOwnNodes(flags, workload, registries), onNote),
           [workload],
           { ...registries, signal: drainSignal, onProgress },
         );

@@ -4,6 +4,7 @@ import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions, NodeProgram } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
 import type { ReadyProbe } from "./ready.ts";
+import type { SearchSpace } from "./search-space.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
@@ -215,6 +216,8 @@ export type SubjectFacts = {
   /** The supported cluster sizes. */
   readonly nodeCounts: readonly number[];
   readonly nodesDefault: number;
+  /** Absent if a workload cannot set `search` for this subject. */
+  readonly search?: SearchSpace;
   /** The operations that the client supports, by model: `{ "versioned-kv": ["get", "put"] }`. */
   readonly models: Readonly<Record<string, readonly string[]>>;
   /** Whether any decision of the program depends on the wall clock, or null if unknown. Shown in the report. */

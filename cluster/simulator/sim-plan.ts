@@ -1,3 +1,4 @@
+import { workloadOfSeed } from "../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
 import { type NodeProgram, plantBug } from "../interfaces/program.ts";
@@ -38,13 +39,17 @@ export type SimTask = {
 /** Returns a function that gives the plan for each seed. */
 export function createPlans(
   { workloads, bug }: SimTask,
-  registries: Pick<FullRegistries, "subjects" | "faults">,
+  registries: FullRegistries,
 ): (seed: number) => SimPlan {
   const plans = workloads.map((workload) => createPlan({ workload, bug }, registries));
   return (seed) => {
     const plan = plans[seed % plans.length];
     if (plan === undefined) throw new RangeError("a simulation needs a workload");
-    return plan;
+    if (plan.workload.search === undefined) return plan;
+    return createPlan(
+      { workload: workloadOfSeed(plan.workload, seed, registries), bug },
+      registries,
+    );
   };
 }
 

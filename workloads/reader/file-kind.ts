@@ -8,7 +8,7 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 /** `keys` are those that no other kind has, except that a workload and a system both have `check`. */
 const kinds = {
   workload: {
-    keys: "subject options clients clientsMax groups phases route rate timeout keys nemesis after check",
+    keys: "subject search options clients clientsMax groups phases route rate timeout keys nemesis after check",
     needs: "name, subject, operations and check",
     command: "whitewater run FILE",
   },

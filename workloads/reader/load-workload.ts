@@ -1,8 +1,16 @@
 import { dirname, resolve } from "node:path";
+import { withoutKinds } from "../../nemesis/plan/fault-kinds.ts";
+import { drawWorkload } from "../search/draw-workload.ts";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
+import type { Schema } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
-import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
+import {
+  type OnWarning,
+  printWarnings,
+  throwIfAny,
+  WorkloadError,
+} from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { checkLoadLimits } from "./check-limits.ts";
@@ -44,6 +52,8 @@ export type LoadOptions = {
   readonly isSimulated?: boolean;
   /** Called for settings that are valid but probably unintended, once the file has passed validation. */
   readonly onWarning?: OnWarning;
+  /** For a search: the seed whose workload is validated and returned as the example. */
+  readonly seed?: number;
 };
 
 /** Loads and strictly validates a workload file. Throws a `WorkloadError` with every problem in the file. */
@@ -58,7 +68,10 @@ export function loadWorkload(options: LoadOptions): Workload {
       ? systemOf(written.value, file, registries)
       : (registries.systemFiles?.get(resolve(override)) ?? override);
   const schema = workloadSchema(registries);
-  const resolved = resolveAliases(withFlags(written, { ...overrides, subject }), schema);
+  const flagged = withFlags(written, { ...overrides, subject });
+  const isSearch = mappingIn(written.value)["search"] === true;
+  const complete = isSearch ? withDrawnKeys(flagged, schema, options) : flagged;
+  const resolved = resolveAliases(complete, schema);
   const source = withClientsModel(resolved, registries);
   const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
@@ -88,7 +101,35 @@ export function loadWorkload(options: LoadOptions): Workload {
   };
   const workload = parseWorkload(source.value as WorkloadConfig, spec, registries);
   throwIfAny([...checkValues(workload, source.value, registries)].map(source.locate));
-  return withAbsolutePaths(workload, dirname(file));
+  const search = isSearch ? { search: { file, text, overrides } } : {};
+  return { ...withAbsolutePaths(workload, dirname(file)), ...search };
+}
+
+/** The ordinary workload that a search runs for this seed. Any other workload is returned unchanged. */
+export function workloadOfSeed(workload: Workload, seed: number, registries: Registries): Workload {
+  if (workload.search === undefined) return workload;
+  const { without, ...source } = workload.search;
+  const { search: _, ...drawn } = loadWorkload({ ...source, registries, seed, isSimulated: true });
+  return without === undefined
+    ? drawn
+    : { ...drawn, nemesis: withoutKinds(drawn.nemesis, new Set(without)) };
+}
+
+/** Adds the keys that a search chooses. The user's keys are validated first, because the choices depend on them. */
+function withDrawnKeys(
+  source: YamlSource,
+  schema: Schema,
+  { registries, seed = 0 }: LoadOptions,
+): YamlSource {
+  const { value, locate } = resolveAliases(source, schema);
+  throwIfAny(findSchemaProblems(value, schema).map(locate));
+  const { search: _, ...given } = mappingIn(value);
+  const subject = registries.subjects.get(String(given["subject"]));
+  if (subject?.search === undefined) {
+    const message = `search: only built-in systems support a search, and ${subject?.name} is not one`;
+    throw new WorkloadError([locate({ path: ["search"], message, at: "key" })]);
+  }
+  return { ...source, value: drawWorkload({ ...subject, search: subject.search }, given, seed) };
 }
 
 /** The subject of the system file that a workload names. The path is relative to the workload's file. */

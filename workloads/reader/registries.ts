@@ -9,6 +9,7 @@ export type RegisteredSubject = Pick<
   | "name"
   | "nodeCounts"
   | "nodesDefault"
+  | "search"
   | "models"
   | "options"
   | "findOptionProblem"

@@ -57,6 +57,10 @@ export function workloadSchema(registries: Registries): Schema {
       { title: "the path of a system file", type: "string" },
       "The path of a system file, relative to this file. Use it instead of `subject` to test your own system.",
     ),
+    search: key(
+      boolean,
+      "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. Only for built-in systems in the simulator. Default: `false`.",
+    ),
     nodes: key(
       integer(1, nodesMax),
       "The number of nodes, which are named `n1`, `n2` and so on. The system must support this cluster size. Default: set by the system.",
@@ -97,13 +101,20 @@ export function workloadSchema(registries: Registries): Schema {
       items: checkEntrySchema(registries),
     },
   };
+  const isSearch = { required: ["search"], properties: { search: { const: true } } };
   const title = "a workload: a mapping with at least name, subject, duration, operations and check";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
-    ...mapping(title, keys, "name", "subject", "check"),
-    if: { anyOf: [{ required: ["groups"] }, { required: ["phases"] }] },
+    ...mapping(title, keys, "name", "subject"),
+    if: { anyOf: [{ required: ["groups"] }, { required: ["phases"] }, isSearch] },
     else: { required: ["operations"], properties: { operations: { title: operations.title } } },
-    allOf: [...subjects.values()].map(subjectOptions),
+    allOf: [
+      {
+        if: isSearch,
+        else: { required: ["check"], properties: { check: { title: keys.check.title } } },
+      },
+      ...[...subjects.values()].map(subjectOptions),
+    ],
     definitions: { nemesis: nemesisSchema(registries) },
   };
 }

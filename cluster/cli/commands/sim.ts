@@ -87,7 +87,7 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });
   const spec = {
-    workloads: [plan.workload],
+    workloads: [workload.search === undefined ? plan.workload : workload],
     bug: plan.bug?.id ?? null,
     repeats: flags.verify === true ? "all" : "failures",
   } satisfies SweepSpec;

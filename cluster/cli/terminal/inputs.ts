@@ -21,6 +21,8 @@ const builtInFolders = [
 /** Finds the built-in `NAME.yaml` in this folder, or otherwise in another built-in folder. */
 export function findBuiltIn(name: string, folder: string): string | undefined {
   const places = [folder, ...builtInFolders].map((at) => join(projectRoot, at, `${name}.yaml`));
+  // The name of a built-in system stands for its search, unless a workload has that name.
+  places.push(join(projectRoot, "workloads", `search-${name}.yaml`));
   return places.find((place) => existsSync(place));
 }
 

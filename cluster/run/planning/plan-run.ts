@@ -1,5 +1,7 @@
 import { resolve } from "node:path";
 import type { Fault } from "../../../nemesis/fault.ts";
+import { workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
+import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { modelOf } from "../../../workloads/workload-model.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -44,7 +46,18 @@ export function planRun(options: {
   readonly driver: AnyDriver;
   readonly seed: number;
 }): RunPlan {
-  const { workload, source, flags, registries, driver, seed } = options;
+  const { source, flags, registries, driver, seed } = options;
+  if (options.workload.search !== undefined && driver.name !== "sim") {
+    throw new InputError(
+      `${source} is a search, which only the simulator can run. Use --driver sim`,
+    );
+  }
+  // A search was loaded with the complete registries.
+  const workload = workloadOfSeed(
+    options.workload,
+    seed,
+    registries as Registries & ReaderRegistries,
+  );
   const { faults } = registries;
   const found = findByName("subject", workload.subject, registries.subjects);
   const subject =

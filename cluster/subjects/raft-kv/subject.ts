@@ -12,13 +12,15 @@ import * as replication from "./bugs/replication.ts";
 import * as snapshots from "./bugs/snapshots.ts";
 import { findOptionProblem, optionSchemas } from "./options.ts";
 import { program } from "./program.ts";
+import { search } from "./search-space.ts";
 
 /** The versioned store of kvsrv, and exactly-once appends, replicated by Raft. */
 export const subject: OwnSubject = defineSubject(import.meta.url, {
   name: "raft-kv",
   summary: "versioned key-value store replicated by Raft, reads through ReadIndex",
-  nodeCounts: [3, 5, 7],
+  nodeCounts: [1, 2, 3, 4, 5, 6, 7],
   nodesDefault: 5,
+  search,
   models: {
     "versioned-kv": ["get", "put"],
     "append-list": ["append", "read"],

@@ -1,0 +1,22 @@
+import type { NodeOptions } from "./program.ts";
+
+/** The configurations in which a built-in subject keeps its promises. A search chooses only from these and from `nodeCounts`. */
+export type SearchSpace = {
+  /** Built-in workloads that target no specific bug. Some seeds run one of them unchanged. */
+  readonly workloads: readonly string[];
+  /** The values to try for each option. A value that is listed twice is twice as likely. */
+  readonly options: Readonly<Record<string, readonly NodeOptions[string][]>>;
+  /** The types of fault that the subject tolerates. */
+  readonly faults: readonly string[];
+  /** The nodes that must be running and connected for the subject to make progress. */
+  readonly progress: "majority" | "all";
+  /** How quickly the subject promises to recover with these options, or null if it promises no progress with them. */
+  timing(options: NodeOptions, nodes: number): Timing | null;
+};
+
+export type Timing = {
+  /** About how long the subject takes to replace a leader. The lengths of faults and runs are multiples of this. */
+  readonly failoverMs: number;
+  /** The limit for the `recovery` and `liveness` checks. */
+  readonly recoveryMs: number;
+};

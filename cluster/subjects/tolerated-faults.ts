@@ -1,0 +1,15 @@
+/** The faults that every replicated subject tolerates, because they destroy no synced data. */
+export const outages: readonly string[] = [
+  "clock",
+  "clog",
+  "crash-point",
+  "disk",
+  "kill",
+  "lose-messages",
+  "lossy-links",
+  "partition",
+  "pause",
+  "power-loss",
+  "reset",
+  "slow-links",
+];

@@ -1,0 +1,84 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { parse } from "yaml";
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import { InputError } from "../../cluster/interfaces/errors.ts";
+import type { NodeOptions } from "../../cluster/interfaces/program.ts";
+import { projectRoot } from "../../cluster/interfaces/project.ts";
+import { createRng, type Rng } from "../../cluster/interfaces/rng.ts";
+import type { SearchSpace } from "../../cluster/interfaces/search-space.ts";
+import type { RegisteredSubject } from "../reader/registries.ts";
+import { durationIn } from "../yaml/units.ts";
+import { type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+import { drawLoad, drawModel } from "./draw-load.ts";
+import { drawSchedule } from "./draw-schedule.ts";
+
+type Searchable = RegisteredSubject & { readonly search: SearchSpace };
+
+/** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
+const genericOneIn = 8;
+/** The keys that a hand-written workload can take from the user without contradicting itself. */
+const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration"];
+const attemptsMax = 10_000;
+
+/** Completes the keys that the user has `given` to the value of a workload file. The same seed gives the same file. */
+export function drawWorkload(subject: Searchable, given: Mapping, seed: number): Mapping {
+  const rng = createRng(seed).fork("search");
+  const { search, nodeCounts, models, protocol } = subject;
+  const isOpen = Object.keys(given).every((key) => keysOfAnyWorkload.includes(key));
+  if (isOpen && rng.fork("generic").chance(1, genericOneIn)) {
+    const file = join(projectRoot, "workloads", `${rng.pick(search.workloads)}.yaml`);
+    return { ...parse(readFileSync(file, "utf8")), ...given };
+  }
+  // The smallest clusters reach special cases, but most protocol bugs need at least three nodes.
+  const sizes = nodeCounts.flatMap((size) =>
+    size >= 3 && size <= 5 ? [size, size, size] : [size],
+  );
+  const nodes = nodeCounts.find((size) => size === given["nodes"]) ?? rng.fork("nodes").pick(sizes);
+  const { options, timing } = drawOptions(subject, nodes, given, rng.fork("options"));
+  const { failoverMs, recoveryMs } = timing;
+  const supported = Object.keys(models);
+  const model =
+    supported.find((one) => one === given["model"]) ?? drawModel(supported, rng.fork("model"));
+  const load = drawLoad(model, rng.fork("load"));
+  const drawnMs = Math.min(15_000, Math.max(4000, failoverMs * rng.pick([10, 15, 25])));
+  const durationMs = durationIn(given["duration"]) ?? drawnMs;
+  const voters = Number(options["initialVoters"] ?? 0) || nodes;
+  const { steps = [], orders = [] } = protocol ?? {};
+  const setting = { ...search, nodes, voters, failoverMs, durationMs, steps, orders };
+  const within = `${recoveryMs}ms`;
+  return {
+    nodes,
+    ...load,
+    duration: `${durationMs}ms`,
+    timeout: `${Math.max(300, failoverMs * rng.pick([1, 2, 3]))}ms`,
+    nemesis: drawSchedule(setting, rng.fork("schedule")),
+    after: { settle: `${failoverMs * 2}ms` },
+    check: [
+      ...load.check,
+      { checker: "recovery", within },
+      { checker: "liveness", within },
+      { checker: "stats", okAtLeast: 10 },
+    ],
+    ...given,
+    options: { ...options, ...mappingIn(given["options"]) },
+  };
+}
+
+/** Chooses each option independently, until they fit each other and the user's options. */
+function drawOptions(
+  { name, search, findOptionProblem }: Searchable,
+  nodes: number,
+  given: Mapping,
+  rng: Rng,
+) {
+  const fixed = mappingIn(given["options"]) as NodeOptions;
+  for (let attempt = 0; attempt < attemptsMax; attempt++) {
+    const options = { ...mapValues(search.options, (values) => rng.pick(values)), ...fixed };
+    const timing = findOptionProblem(options) === null ? search.timing(options, nodes) : null;
+    if (timing !== null) return { options, timing };
+  }
+  throw new InputError(
+    `the search found no options of ${name} that work with ${JSON.stringify(fixed)} on ${nodes} nodes. Set fewer options, or set nodes`,
+  );
+}
