@@ -20,6 +20,10 @@ export type Effect = {
   readonly lossy?: readonly Link[];
   /** Links whose connections are reset repeatedly. */
   readonly reset?: readonly Link[];
+  /** Links that deliver old messages again. */
+  readonly late?: readonly Link[];
+  /** Nodes that receive some client requests late. */
+  readonly lateRequests?: readonly NodeName[];
   /** Nodes with a disk fault. */
   readonly disks?: readonly NodeName[];
   /** Nodes whose disk blocks all writes. They cannot be stopped or paused until the heal. */

@@ -20,6 +20,8 @@ export type ClusterView = {
   readonly slow: readonly Link[];
   readonly lossy: readonly Link[];
   readonly reset: readonly Link[];
+  readonly late?: readonly Link[];
+  readonly lateRequests?: ReadonlySet<NodeName>;
   /** Nodes with an active disk fault. */
   readonly disks: ReadonlySet<NodeName>;
   readonly throttled?: ReadonlySet<NodeName>;

@@ -20,6 +20,8 @@ export const simulatedCapabilities = [
   "shape-links",
   "double-frames",
   "reset-links",
+  "repeat-frames",
+  "delay-requests",
   // A full disk and bit rot.
   "disk",
   // Slow disks and I/O errors.
@@ -80,6 +82,9 @@ export type ClockSetting = { readonly offsetMs: number; readonly rate: number };
 /** Probabilities, in thousandths (0..1000), that a client's request or its reply is lost. */
 export type MessageLoss = { readonly requestsPermille: number; readonly repliesPermille: number };
 
+/** The probability, in thousandths, that a client's request is late, and the limit of its random delay. */
+export type RequestDelay = { readonly chancePermille: number; readonly delayMaxMs: number };
+
 /** The number of requests that reached a node's proxy since boot, and how many of them lost a message. */
 export type ClientTraffic = { readonly requests: number; readonly lost: number };
 
@@ -96,6 +101,12 @@ export type LinkShape = {
   readonly isClogged: boolean;
   /** Held frames arrive in order within this time, with their original spacing scaled to fit. 0 means all at once. */
   readonly drainMs: number;
+  /** The average time between two deliveries of old frames. 0 means none. */
+  readonly repeatEveryMs?: number;
+  /** The probability, for each type of frame, that an old one follows a restart or role change of the receiver. */
+  readonly onChangePermille?: number;
+  /** The probability that a frame which is kept for later is not delivered now. */
+  readonly withholdPermille?: number;
 };
 
 /** A link without faults. */
@@ -107,6 +118,9 @@ export const plainLink: LinkShape = {
   isOrdered: false,
   isClogged: false,
   drainMs: 0,
+  repeatEveryMs: 0,
+  onChangePermille: 0,
+  withholdPermille: 0,
 };
 
 /**
@@ -131,6 +145,11 @@ export const noCounters = {
   framesDuplicated: 0,
   framesDelayed: 0,
   framesClogged: 0,
+  framesRepeated: 0,
+  framesWithheld: 0,
+  /** Client requests to this node while they could be delayed, and those that were. */
+  requestsRisked: 0,
+  requestsDelayed: 0,
   /** Connections from this node that were broken, and frames that were lost with them. */
   linksReset: 0,
   framesReset: 0,
@@ -205,6 +224,10 @@ export type Control = {
     node: NodeName,
     done: (error: Error | null, traffic?: ClientTraffic) => void,
   ) => void;
+  /** Present with `delay-requests`. Null heals the fault and releases the delayed requests. */
+  readonly delayRequests?: (node: NodeName, delay: RequestDelay | null, done: Done) => void;
+  /** Present with `repeat-frames`. Keeps old frames from now on, instead of from the first shape that repeats them. */
+  readonly keepFrames?: () => void;
   /** Replaces the whole shape of these links, so the caller must compose faults. Null heals the links. */
   shapeLinks(links: readonly Link[], shape: LinkShape | null, done: Done): void;
   /** Resets the connections of these links once. Frames in flight are lost. */

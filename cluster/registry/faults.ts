@@ -5,6 +5,8 @@ import { fault as crash } from "../../nemesis/faults/crash.ts";
 import { fault as crashPoint } from "../../nemesis/faults/crash-point.ts";
 import { fault as disk } from "../../nemesis/faults/disk.ts";
 import { fault as kill } from "../../nemesis/faults/kill.ts";
+import { fault as lateMessages } from "../../nemesis/faults/late-messages.ts";
+import { fault as lateRequests } from "../../nemesis/faults/late-requests.ts";
 import { fault as limitMemory } from "../../nemesis/faults/limit-memory.ts";
 import { fault as loseMessages } from "../../nemesis/faults/lose-messages.ts";
 import { fault as lossyLinks } from "../../nemesis/faults/lossy-links.ts";
@@ -29,6 +31,8 @@ const builtIn: readonly Fault[] = [
   crashPoint,
   disk,
   kill,
+  lateMessages,
+  lateRequests,
   limitMemory,
   loseMessages,
   lossyLinks,

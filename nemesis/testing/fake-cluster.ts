@@ -52,6 +52,7 @@ type Node = {
   clock: ClockSetting;
   clockSinceNs: number;
   loss: MessageLoss;
+  delaysRequests: boolean;
   disk: DiskShape | null;
 };
 
@@ -73,6 +74,7 @@ const healthyNode: Node = {
   clock: trueClock,
   clockSinceNs: 0,
   loss: noLoss,
+  delaysRequests: false,
   disk: null,
 };
 
@@ -85,7 +87,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   const cutLinks = new Set<string>();
   const shapes = new Map<string, LinkShape>();
   const tally = createFakeCounters(clock, (name) => ({
-    disk: nodeOf(name).disk,
+    ...nodeOf(name),
     shapes: names
       .map((to) => shapes.get(linkKey({ from: name, to })))
       .filter((shape) => shape !== undefined),
@@ -110,6 +112,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
           node.standing === "voter" &&
           node.clock === trueClock &&
           node.loss === noLoss &&
+          !node.delaysRequests &&
           node.disk === null,
       ),
     control: control(),
@@ -172,6 +175,11 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
         call(`loseMessages ${name}`, done, () => {
           const isNone = loss.requestsPermille === 0 && loss.repliesPermille === 0;
           nodeOf(name).loss = isNone ? noLoss : loss;
+        }),
+      delayRequests: (name, delay, done) =>
+        call(`delayRequests ${name}`, done, () => {
+          tally.settle();
+          nodeOf(name).delaysRequests = delay !== null;
         }),
       shapeLinks: (links, shape, done) =>
         call(`shapeLinks ${links.map(linkKey)}`, done, () => {

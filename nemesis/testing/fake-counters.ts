@@ -15,7 +15,11 @@ export type FakeCounters = {
   of(node: NodeName): Counters;
 };
 
-type Shapes = { readonly disk: DiskShape | null; readonly shapes: readonly LinkShape[] };
+type Shapes = {
+  readonly disk: DiskShape | null;
+  readonly shapes: readonly LinkShape[];
+  readonly delaysRequests: boolean;
+};
 
 export function createFakeCounters(
   clock: Clock,
@@ -34,8 +38,12 @@ export function createFakeCounters(
     const met = Math.floor((clock.now() - settledNs) / 1e5);
     settledNs += met * 1e5;
     for (const [node, count] of counts) {
-      const { disk, shapes } = shapesOf(node);
+      const { disk, shapes, delaysRequests } = shapesOf(node);
       for (const shape of shapes) meetLink(count, shape, met);
+      if (delaysRequests) {
+        count.requestsRisked += met;
+        count.requestsDelayed += met;
+      }
       if (disk !== null) meetDisk(count, disk, met);
     }
   }
@@ -59,6 +67,7 @@ function meetLink(count: Record<Counter, number>, shape: LinkShape, met: number)
   count.framesLost += Math.floor((met * lossPermille) / 1000);
   count.framesDuplicated += Math.floor((met * duplicatePermille) / 1000);
   if (delayMaxMs > 0) count.framesDelayed += met;
+  if ((shape.repeatEveryMs ?? 0) > 0) count.framesRepeated += met;
   if (isClogged) count.framesClogged += met;
 }
 

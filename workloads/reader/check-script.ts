@@ -96,6 +96,8 @@ function effectSchema(nodes: readonly string[]): Schema {
     slow: links,
     lossy: links,
     reset: links,
+    late: links,
+    lateRequests: some,
     disks: some,
     away: some,
     leads: some,

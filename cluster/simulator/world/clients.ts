@@ -11,14 +11,17 @@ import type { BackgroundFaults } from "./background-faults.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";
+import type { LateRequests } from "./late-requests.ts";
 import type { PendingRequest } from "./pending-requests.ts";
 import { between, isDrawn, type Source } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
-/** Connects the clients to the nodes. Cuts and link faults do not affect clients. Only message loss does. */
+/** Connects the clients to the nodes. Cuts and link faults do not affect clients. Only message loss and late requests do. */
 export class SimClients implements Requester {
   readonly engine: Engine;
   readonly codecs: boolean;
+  /** Absent for the requests of the nemesis, which are never late. */
+  readonly late: LateRequests | undefined;
   readonly #nodes: ReadonlyMap<NodeName, SimNode>;
   readonly #rng: Source;
   readonly #background: BackgroundFaults["clients"];
@@ -31,10 +34,12 @@ export class SimClients implements Requester {
       readonly rng: Source;
       readonly background: BackgroundFaults["clients"];
       readonly codecs: boolean;
+      readonly late?: LateRequests | undefined;
     },
   ) {
     this.engine = engine;
     this.codecs = options.codecs;
+    this.late = options.late;
     this.#nodes = nodes;
     this.#rng = options.rng;
     this.#background = options.background;
@@ -126,7 +131,14 @@ class Exchange implements SimEvent, PendingRequest {
     this.#isAnswered = false;
     this.#isEnded = false;
     if (fate.isRequestLost) this.#awaitDeadline();
+    else if (this.#clients.late?.holds(node, this)) this.#limit();
     else this.#leave();
+  }
+
+  /** Sends a request that was held back. It connects only now, so it can reach a node that has restarted since. */
+  release(): void {
+    this.#incarnation = (this.#node as SimNode).incarnation;
+    this.#leave();
   }
 
   fire(): void {

@@ -82,6 +82,9 @@ export function createControl({
       toNode(name, done, (node) => {
         node.loss = loss;
       }),
+    delayRequests: (name, delay, done) =>
+      toNode(name, done, (node) => network.lateRequests.set(node, delay)),
+    keepFrames: () => network.keepFrames(),
     shapeLinks: (links, shape, done) => toLinks(links, done, (link) => network.shape(link, shape)),
     resetLinks: (links, done) => toLinks(links, done, (link) => network.reset(link)),
     setDisk: (name, shape, done) =>

@@ -1,10 +1,12 @@
 import type { LinkShape } from "../../interfaces/control.ts";
 import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts";
-import type { Json, Network, NodeName } from "../../interfaces/node-env.ts";
+import type { Json, Network, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { Rng } from "../../interfaces/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";
+import { LateFrames } from "./late-frames.ts";
+import { LateRequests } from "./late-requests.ts";
 import { below, between, isDrawn } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
@@ -27,6 +29,7 @@ type Encoded = { readonly sent: Json; readonly bytes: Buffer; received: Json | u
 
 /** The network between nodes. */
 export class SimNetwork {
+  readonly lateRequests: LateRequests;
   readonly #engine: Engine;
   readonly #rng: Rng;
   readonly #background: BackgroundFaults["network"];
@@ -37,6 +40,8 @@ export class SimNetwork {
   readonly #reader = createFrameReader();
   /** Caches the last encoded message, because a leader sends the same message to several followers. */
   #encoded: Encoded | null = null;
+  /** Null in a run that never repeats old frames, so that such a run does not pay for keeping them. */
+  #late: LateFrames<SimLink, Json | Encoded> | null = null;
 
   constructor(
     engine: Engine,
@@ -49,6 +54,7 @@ export class SimNetwork {
   ) {
     this.#engine = engine;
     this.#rng = options.rng;
+    this.lateRequests = new LateRequests(engine, options.rng.fork("late-requests"));
     this.#background = options.background;
     this.#codecs = options.codecs;
     for (const from of nodes) {
@@ -84,10 +90,24 @@ export class SimNetwork {
     };
   }
 
+  /** Keeps a sample of the frames from now on, for shapes that repeat them. */
+  keepFrames(): void {
+    this.#late ??= new LateFrames(this.#engine, this.#rng.fork("late"), (link, content) =>
+      this.#engine.queue.add(0, this.#frameOf(link, content, true)),
+    );
+  }
+
+  /** Old frames follow a node's restarts and its changes of role or term. */
+  onTrace(node: SimNode, { kind }: TraceRecord): void {
+    if (this.#late !== null && (kind === "start" || kind === "role")) this.#late.onChange(node);
+  }
+
   /** Sets the shape of a link, or heals it with null. Held frames are released unless the link is still clogged. */
   shape(link: SimLink, shape: LinkShape | null): void {
     const drainNs = (link.shape?.drainMs ?? 0) * 1e6;
     link.shape = shape;
+    if ((shape?.repeatEveryMs ?? 0) > 0) this.keepFrames();
+    this.#late?.onShape(link);
     if (shape?.isClogged === true) return;
     const held = link.held.splice(0);
     const firstNs = held[0]?.heldNs ?? 0;
@@ -110,6 +130,8 @@ export class SimNetwork {
     const { lossPermille, duplicatePermille } = this.#background;
     if (isDrawn(this.#rng, lossPermille)) return;
     const content = this.#codecs ? this.#encode(frame) : frame;
+    // A frame that a clog holds is not kept, because its copy would bypass the clog.
+    if (link.shape?.isClogged !== true && this.#late?.onSend(link, frame, content)) return;
     if (link.shape !== null && this.#losesShaped(link, link.shape, content)) return;
     this.#dispatch(link, content);
     if (isDrawn(this.#rng, duplicatePermille)) this.#dispatch(link, content);
@@ -131,11 +153,16 @@ export class SimNetwork {
   }
 
   #dispatch(link: SimLink, content: Json | Encoded): void {
+    this.#engine.queue.add(this.#delayNs(link), this.#frameOf(link, content, false));
+  }
+
+  #frameOf(link: SimLink, content: Json | Encoded, isOld: boolean): Frame {
     const frame = this.#spare.pop() ?? new Frame(this.#engine, this);
     frame.link = link;
     frame.content = content;
     frame.connection = link.connection;
-    this.#engine.queue.add(this.#delayNs(link), frame);
+    frame.isOld = isOld;
+    return frame;
   }
 
   #delayNs(link: SimLink): number {
@@ -182,6 +209,8 @@ class Frame implements SimEvent {
   link: SimLink | null = null;
   content: Json | Encoded = null;
   connection = 0;
+  /** An old frame was sent while the link was open, so it is already past any later cut, reset or clog. */
+  isOld = false;
   /** When a clog started holding the frame. */
   heldNs = 0;
   readonly #engine: Engine;
@@ -195,9 +224,9 @@ class Frame implements SimEvent {
   fire(): void {
     const link = this.link as SimLink;
     const { incarnation } = link.to;
-    if (link.isCut || this.connection !== link.connection) {
+    if (!this.isOld && (link.isCut || this.connection !== link.connection)) {
       if (!link.isCut) link.from.counters.framesReset += 1;
-    } else if (link.shape?.isClogged === true) {
+    } else if (!this.isOld && link.shape?.isClogged === true) {
       link.from.counters.framesClogged += 1;
       this.heldNs = this.#engine.queue.nowNs;
       link.held.push(this);

@@ -10,7 +10,7 @@ const directions = ["both", "from", "to"] as const;
 /** The parts that differ between the faults that shape their targets' links. */
 export type LinkFault = Pick<Fault, "name" | "summary" | "examples" | "probe" | "judge" | "fit"> & {
   /** The mark of the affected links in the effect. For `cut`, the links are clogged. */
-  readonly mark: "cut" | "slow" | "lossy" | "reset";
+  readonly mark: "cut" | "slow" | "lossy" | "reset" | "late";
   readonly parameters?: Fault["parameters"];
   /** The schemas of the fields that `draw` returns. */
   readonly detail?: Readonly<Record<string, object>>;
@@ -41,7 +41,7 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
 
     resolve(view, written, rng) {
       // A node's counters cannot distinguish two instances.
-      if (mark !== "cut" && view[mark].length > 0) return `links already ${mark}`;
+      if (mark !== "cut" && (view[mark] ?? []).length > 0) return `links already ${mark}`;
       const ends = drawEnds(view, written, rng);
       if (typeof ends === "string") return ends;
       const links = linksOf(view.nodes, ends);
