@@ -1,4 +1,5 @@
 import type { NodeName } from "./node-env.ts";
+import type { Rng } from "./rng.ts";
 
 /** An event that a fault, a script step or a phase waits for. */
 export type Trigger =
@@ -10,7 +11,17 @@ export type Trigger =
   /** The system has acknowledged this many more writes. */
   | { readonly kind: "writes"; readonly count: number }
   /** A node logged a line that matches this regular expression. */
-  | { readonly kind: "log"; readonly pattern: string };
+  | { readonly kind: "log"; readonly pattern: string }
+  | ProtocolTrigger;
+
+/** In the simulator, a node wrote a trace record or sent a message. */
+export type ProtocolTrigger = {
+  readonly kind: "event";
+  /** The kinds of event, or null for any. */
+  readonly events: readonly string[] | null;
+  /** Each kind fires about once in this time. */
+  readonly oncePerMs?: number;
+};
 
 export type RunEvent = {
   /** Where the event happened. For writes, the node that acknowledged the last one, or null if the response names none. */
@@ -19,15 +30,17 @@ export type RunEvent = {
   readonly atNs: number;
   /** The matching log line. */
   readonly line?: string;
+  /** The kind of a protocol event. */
+  readonly kind?: string;
 };
 
 /** The events of a run, on any driver. */
 export type RunEvents = {
   /**
    * Calls `onEvent` for each occurrence from now on, until the returned function is called. Never calls it synchronously, or
-   * in the middle of a simulated node's step.
+   * in the middle of a simulated node's step. `rng` chooses among protocol events.
    */
-  watch(trigger: Trigger, onEvent: (event: RunEvent) => void): () => void;
+  watch(trigger: Trigger, onEvent: (event: RunEvent) => void, rng?: Rng): () => void;
 };
 
 /** What a driver reports about its nodes. Either method may be called in the middle of a simulated node's step. */
@@ -36,4 +49,6 @@ export type NodeListener = {
   onStart(node: NodeName): void;
   /** A line of the node's output, without terminal escape codes and secrets. Real nodes need `BootOptions.followsLogs`. */
   onLog(node: NodeName, line: string): void;
+  /** Only the simulator reports protocol events, and only if this method exists. */
+  onEvent?(node: NodeName, kind: string): void;
 };

@@ -1,3 +1,4 @@
+import { byName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
@@ -16,6 +17,8 @@ import type { Scope } from "./scope.ts";
 
 /** How often a node is tried before it loses its turn. */
 const attemptsMax = 20;
+/** A replay cannot order injections and heals within a nanosecond, so each entry is delayed by its own few nanoseconds. */
+const jitterMaxNs = 9999;
 
 /** Runs an entry of `faults` that has `when` or `each`. Each instance starts only when the previous one is verified as healed. */
 export class EntryRunner {
@@ -25,6 +28,8 @@ export class EntryRunner {
   readonly #rng: Rng;
   readonly #isInTurn: boolean;
   readonly #needsLeader: boolean;
+  /** In the simulator, a triggered fault reads the leader and its evidence from the world. */
+  readonly #isDirect: boolean;
   readonly #baselines: Baselines;
   readonly #unwatch: (() => void)[] = [];
   /** For each injected instance, the node whose turn it was. */
@@ -48,9 +53,11 @@ export class EntryRunner {
     this.#fault = scope.injector.faultCalled(entry.fault);
     this.#rng = rng;
     this.#isInTurn = namesRole(entry.parameters, "each");
+    this.#isDirect = entry.when !== undefined && scope.injector.isDirect(this.#fault);
     this.#needsLeader =
-      namesLeader(entry) ||
-      /leader|follower|transfer/.test(JSON.stringify([entry.fault, entry.parameters]));
+      !this.#isDirect &&
+      (namesLeader(entry) ||
+        /leader|follower|transfer/.test(JSON.stringify([entry.fault, entry.parameters])));
     this.#baselines = new Baselines(scope.injector, scope.options.clock, () => this.#candidates());
     this.#nextNs = scope.firstNs;
   }
@@ -63,7 +70,8 @@ export class EntryRunner {
         this.#leader = node;
       };
       if (this.#needsLeader) this.#unwatch.push(events.watch({ kind: "new leader" }, onLeader));
-      this.#unwatch.push(events.watch(when, (event) => this.#onEvent(when, event)));
+      const onEvent = (event: RunEvent): void => this.#onEvent(when, event);
+      this.#unwatch.push(events.watch(when, onEvent, this.#rng.fork("events")));
     }
     this.#awaitNext();
   }
@@ -85,7 +93,7 @@ export class EntryRunner {
 
   #awaitNext(): void {
     const { when, everyMs } = this.#entry;
-    if (this.#isStopped) return;
+    if (this.#isStopped || this.#isDirect) return;
     if (when !== undefined) this.#baselines.start();
     else if (everyMs !== undefined || this.#count < this.#scope.known.nodes.length)
       this.#at(this.#nextNs, () => this.#takeTurn(1));
@@ -115,17 +123,26 @@ export class EntryRunner {
     if (trigger.kind === "new leader") this.#leader = event.node;
     const { afterMs } = this.#entry;
     const react = (): void => this.#react({ trigger, event }, this.#needsLeader);
-    if (afterMs === undefined) react();
-    // One more nanosecond, because a replay cannot order the injection among the timers that the node set with the event.
-    else this.#at(event.atNs + drawMs(afterMs, this.#rng) * 1e6 + 1, react);
+    if (this.#scope.options.simulated === undefined && afterMs === undefined) react();
+    else {
+      const delayNs = afterMs === undefined ? 0 : drawMs(afterMs, this.#rng) * 1e6;
+      this.#at(
+        Math.max(event.atNs + delayNs, this.#nowNs()) + this.#rng.int(1, jitterMaxNs),
+        react,
+      );
+    }
   }
 
   /** Sends no request, unless the fault needs a leader and the last known one does not serve. */
   #react(cause: Cause, mayLookUp: boolean): void {
     if (this.#isOver()) return;
-    const { known, injector } = this.#scope;
+    const { injector, options } = this.#scope;
     const { node } = cause.event;
-    const view = { ...viewOf({ ...known, effects: injector.begun }, {}), leader: this.#leader };
+    const known = { ...this.#scope.known, effects: injector.begun };
+    const view =
+      options.simulated !== undefined && this.#isDirect
+        ? viewOf(known, byName(known.nodes, options.simulated.state.status))
+        : { ...viewOf(known, {}), leader: this.#leader };
     const isNameless = node === null && namesRole(this.#entry.parameters, "event-node");
     const instance = isNameless ? "the response named no node" : this.#resolve(view, node);
     if (typeof instance !== "string") {
@@ -142,10 +159,11 @@ export class EntryRunner {
     const nowNs = this.#nowNs();
     const id = this.#scope.injector.ids.next(fault);
     const untilNs = Math.min(nowNs + drawMs(forMs, this.#rng) * 1e6, this.#scope.endNs);
-    const start = baseline === undefined ? "probe" : "time";
+    const direct = this.#isDirect;
+    const start = baseline === undefined && !direct ? "probe" : "time";
     this.#baselines.stop();
     this.#obstacle = undefined;
-    const injection = { id, fault: this.#fault, instance, untilNs, cause, baseline };
+    const injection = { id, fault: this.#fault, instance, untilNs, cause, baseline, direct };
     const run = this.#scope.begin({ ...injection, start, atNs: null }, (done) => {
       const node = this.#turn();
       if (done.isInjected) this.#visited.add(node);

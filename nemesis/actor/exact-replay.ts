@@ -4,6 +4,7 @@ import type { SendOrder } from "../admin/admin.ts";
 import type { FaultContext } from "../fault.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
 import type { ScriptStep, SimulatorTiming } from "../plan/nemesis-spec.ts";
+import type { WorldState } from "../probes/state-probe.ts";
 import { faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
 import { atMoment, type FaultRun } from "./fault-run.ts";
 
@@ -20,12 +21,15 @@ export type Recorded = { readonly draws: () => string; readonly isQueued: boolea
 /** What the simulator adds to the nemesis, so that it can replay a run exactly. */
 export type Simulated = {
   readonly seed: number;
+  readonly state: WorldState;
+  /** The requests of triggered faults, which are fast and use no random numbers. */
+  readonly direct: Requests & Recorded;
   /** The requests of one fault. They use the random numbers that `draws` names, and record the ones that they use. */
   readonly open: (draws: string | undefined) => Requests & Recorded;
 };
 
 /** A fault that has started in a simulation. */
-export type Started = Pick<SimulatorTiming, "seed" | "start" | "unreserved"> &
+export type Started = Pick<SimulatorTiming, "seed" | "start" | "unreserved" | "direct"> &
   Recorded & {
     readonly run: Pick<FaultRun, "isHealedByStep" | "begin" | "heal">;
     /** Measured from the start of the nemesis. */
@@ -53,11 +57,16 @@ export function recordedScript(
     .map((step) => {
       const fault = started.get(step.id);
       if (step.action !== "inject" || fault === undefined) return step;
-      const { seed, start, startedNs, run, draws, isQueued, unreserved } = fault;
+      const { seed, start, startedNs, run, draws, isQueued, unreserved, direct } = fault;
       const aheadNs = Math.round(step.atMs * 1e6) - startedNs;
       const heal = run.isHealedByStep ? ({ heal: "step" } as const) : {};
       const queued = isQueued ? { queued: true } : {};
-      const flags = { ...queued, ...(unreserved && { unreserved }), ...heal };
+      const flags = {
+        ...queued,
+        ...(unreserved && { unreserved }),
+        ...(direct && { direct }),
+        ...heal,
+      };
       return { ...step, simulator: { seed, start, aheadNs, ...flags, draws: draws() } };
     });
 }

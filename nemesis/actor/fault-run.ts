@@ -36,6 +36,8 @@ export type FaultRunOptions = ProofOptions & {
   readonly cause?: Cause | undefined;
   /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
   readonly before?: Observation | undefined;
+  /** Whether the baseline is taken at the injection itself, as only the simulator can. */
+  readonly direct?: boolean;
   /** Whether other faults ignore this one until it is injected. */
   readonly unreserved?: boolean;
   /** When the heal begins. If infinite, only `end` or `heal` starts it. */
@@ -108,20 +110,24 @@ export class FaultRun {
     return this.phase === "active" && !this.#isSeen;
   }
 
+  /** Whether its probes are synchronous, and see what other faults hide. */
+  get #readsState(): boolean {
+    return this.#options.direct === true && this.#options.fault.needs !== "orders";
+  }
+
   start(): void {
-    const { atNs, before } = this.#options;
-    if (before !== undefined) {
-      this.#proof.looks.before = before;
-      if (atNs === null) this.#inject();
-    } else if (atNs === null) this.#probeBefore(1);
-    else if (atNs === "told") this.#probeAhead();
-    else {
+    const { atNs, before, direct } = this.#options;
+    if (typeof atNs === "number") {
       this.#dueTimer = atMoment(this.#options.context.clock, atNs, () => {
         // Wait for a probe that is in flight.
         if (!this.#isProbing) this.#inject();
       });
-      this.#probeAhead();
     }
+    if (before !== undefined) this.#proof.looks.before = before;
+    if (before !== undefined || direct === true) {
+      if (atNs === null) this.#inject();
+    } else if (atNs === null) this.#probeBefore(1);
+    else this.#probeAhead();
   }
 
   /** Injects now, or after the probe in flight. Calls `done` when the action completes, as `heal` does. */
@@ -212,6 +218,7 @@ export class FaultRun {
       this.#completeStep();
       return;
     }
+    if (this.#options.direct === true) this.#proof.probeBefore(() => undefined);
     const { targets, detail } = instance;
     const effect = instance.effect as Observation;
     const circumstances = {
@@ -257,6 +264,8 @@ export class FaultRun {
 
   #heal(): void {
     this.#isHealing = true;
+    if (this.#readsState) this.#proof.probeDuring(() => undefined);
+    this.#wasProbed ||= this.#readsState;
     this.#dueTimer?.cancel();
     const lateNs = this.#options.context.clock.now() - (this.#dueNs ?? Number.POSITIVE_INFINITY);
     this.#options.emit("heal", lateNs > 0 ? { id: this.id, lateNs } : { id: this.id });
@@ -289,7 +298,7 @@ export class FaultRun {
       else this.#finish(true);
       return;
     }
-    if (isHidden(left, this.#options.others())) {
+    if (!this.#readsState && isHidden(left, this.#options.others())) {
       this.#again(() => this.#probeAfter(this.#deadlineNs()));
       return;
     }

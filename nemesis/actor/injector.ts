@@ -5,6 +5,7 @@ import type { Fault, Instance, Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
 import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
+import { canBeDirect, provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
@@ -28,7 +29,7 @@ export type Baseline = {
 
 export type Injection = Target &
   Pick<FaultRunOptions, "id" | "atNs" | "untilNs" | "leader" | "cause"> &
-  Pick<SimulatorTiming, "start" | "unreserved"> & {
+  Pick<SimulatorTiming, "start" | "unreserved" | "direct"> & {
     readonly draws?: string | undefined;
     readonly baseline?: Baseline | undefined;
   };
@@ -76,15 +77,23 @@ export class Injector {
     return fault;
   }
 
+  /** Whether this fault needs no baseline when it follows a trigger. */
+  isDirect(fault: Fault): boolean {
+    return this.#options.simulated !== undefined && canBeDirect(fault);
+  }
+
   /** Creates an instance, which the caller starts. */
   add(injection: Injection, onFinished: (run: FaultRun) => void): FaultRun {
     const { start, draws: replayed, baseline, ...given } = injection;
     const { clock, simulated, restartMs } = this.#options;
     const unreserved = given.unreserved ?? baseline !== undefined;
-    const own = baseline?.requests ?? simulated?.open(replayed);
+    const world = given.direct === true ? simulated : undefined;
+    const own = world?.direct ?? baseline?.requests ?? simulated?.open(replayed);
+    const fault = world === undefined ? given.fault : provenByState(given.fault, world.state);
     const run: FaultRun = new FaultRun({
       ...given,
-      ...this.#proofOptions(given.id, given, own),
+      ...this.#proofOptions(given.id, { ...given, fault }, own),
+      direct: world !== undefined,
       before: baseline?.look,
       unreserved,
       restartMs,
@@ -101,7 +110,7 @@ export class Injector {
       const startedNs = (baseline?.startedNs ?? clock.now()) - this.startedNs;
       const { draws, isQueued } = own;
       const timing = { seed: simulated.seed, start, unreserved, startedNs, draws, isQueued };
-      this.started.set(run.id, { run, ...timing });
+      this.started.set(run.id, { run, ...timing, direct: given.direct });
     }
     this.active.add(run);
     return run;

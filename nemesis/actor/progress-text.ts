@@ -37,8 +37,10 @@ export function progressText(
 
 function causeText(trigger: Triggered | undefined): string {
   if (trigger === undefined) return "";
-  const { delayMs, event, node } = trigger;
-  return oneLine(`(${Math.round(delayMs)} ms after ${event}${node === null ? "" : ` on ${node}`})`);
+  const { delayMs, node, kind, event } = trigger;
+  return oneLine(
+    `(${Math.round(delayMs)} ms after ${kind ?? event}${node === null ? "" : ` on ${node}`})`,
+  );
 }
 
 /** `shape=halves`, `n1.offsetMs=-80`. */

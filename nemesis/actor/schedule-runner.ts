@@ -145,8 +145,9 @@ export class ScheduleRunner {
     const start = timing?.start ?? (what.kind === "play" ? "time" : "probe");
     const atNs = start === "step" ? "told" : what.kind === "play" ? this.scope.nsAt(fromMs) : null;
     const untilNs = this.scope.nsAt(timing?.heal === "step" ? Number.POSITIVE_INFINITY : untilMs);
-    const { draws, unreserved } = timing ?? {};
-    this.scope.begin({ id, fault, instance, start, atNs, untilNs, draws, unreserved }, (run) => {
+    const { draws, unreserved, direct } = timing ?? {};
+    const how = { start, atNs, untilNs, draws, unreserved, direct } as const;
+    this.scope.begin({ id, fault, instance, ...how }, (run) => {
       if (run.isEffective) this.#retries.tookEffect(run.fault);
       else this.#retry(planned);
     });

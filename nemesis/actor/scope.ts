@@ -73,7 +73,7 @@ export class Scope {
     id: string,
     fault: string,
     target: Target | string,
-    how: Pick<Injection, "start" | "leader" | "cause" | "baseline">,
+    how: Pick<Injection, "start" | "leader" | "cause" | "baseline" | "direct">,
   ): FaultRun | null {
     const atNs = how.start === "step" ? "told" : null;
     if (typeof target !== "string")

@@ -1,3 +1,4 @@
+import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvent, RunEvents, Trigger } from "../../cluster/interfaces/run-events.ts";
 import { triggerText } from "../plan/triggers.ts";
 
@@ -6,12 +7,14 @@ const keptMax = 100;
 /** Keeps the events that a script waits for, because a step may cause one before the next step begins to wait. */
 export class ScriptEvents {
   readonly #events: RunEvents | undefined;
+  readonly #rng: Rng;
   readonly #kept = new Map<string, RunEvent[]>();
   readonly #unwatch = new Set<() => void>();
   #sinceNs = 0;
   #onEvent: (() => void) | null = null;
 
-  constructor(events: RunEvents | undefined, triggers: readonly Trigger[]) {
+  constructor(events: RunEvents | undefined, triggers: readonly Trigger[], rng: Rng) {
+    this.#rng = rng;
     this.#events = events;
     for (const trigger of triggers) {
       if (trigger.kind === "writes" || this.#kept.has(triggerText(trigger))) continue;
@@ -56,7 +59,7 @@ export class ScriptEvents {
   }
 
   #watch(trigger: Trigger, onEvent: (event: RunEvent) => void): () => void {
-    const unwatch = this.#events?.watch(trigger, onEvent) ?? (() => undefined);
+    const unwatch = this.#events?.watch(trigger, onEvent, this.#rng) ?? (() => undefined);
     this.#unwatch.add(unwatch);
     return unwatch;
   }

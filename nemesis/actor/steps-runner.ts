@@ -45,7 +45,7 @@ export class StepsRunner {
     this.#scope = scope;
     this.#steps = steps;
     this.#rng = rng;
-    this.#events = new ScriptEvents(events, watchedBy(spec));
+    this.#events = new ScriptEvents(events, watchedBy(spec), rng.fork("events"));
     this.#baselines = new Baselines(scope.injector, clock, () => this.#candidates());
     this.#inTurn = injectsIn(steps).filter(({ parameters }) => namesRole(parameters, "each"));
   }
@@ -153,6 +153,7 @@ export class StepsRunner {
       const isReady = cause !== undefined && typeof target !== "string";
       const run = this.#scope.prepare(this.#scope.injector.ids.next(act.id), act.fault, target, {
         start: "step",
+        direct: this.#isDirect(act),
         leader: this.#cast.leader,
         cause: act === reaction ? cause : undefined,
         baseline: isReady
@@ -163,6 +164,13 @@ export class StepsRunner {
     }
   }
 
+  /** A script that waits for a trigger must keep pace with it, so the simulator spares its faults the baseline. */
+  #isDirect({ fault }: Inject): boolean {
+    const { injector } = this.#scope;
+    const hasTrigger = this.#steps.some(({ until }) => typeof until === "object");
+    return hasTrigger && injector.isDirect(injector.faultCalled(fault));
+  }
+
   #resolve({ id, fault, parameters }: Inject, cast: Cast): Target | string {
     const rng = this.#rng.fork(`${id}-${this.#count}`);
     return this.#scope.resolve(fault, withCast(parameters, cast), cast.leader ?? null, rng);
@@ -170,12 +178,15 @@ export class StepsRunner {
 
   /** The instances that the steps after the next event may ask for, whichever node it happens on. */
   #candidates(): Candidate[] {
-    return injectsIn(this.#steps.slice(this.#unprepared)).flatMap((act) =>
-      this.#scope.known.nodes.flatMap((node) => {
-        const target = this.#resolve(act, { ...this.#cast, "event-node": node });
-        return typeof target === "string" ? [] : { ...target, id: act.id };
-      }),
-    );
+    const acts = injectsIn(this.#steps.slice(this.#unprepared));
+    return acts
+      .filter((act) => !this.#isDirect(act))
+      .flatMap((act) =>
+        this.#scope.known.nodes.flatMap((node) => {
+          const target = this.#resolve(act, { ...this.#cast, "event-node": node });
+          return typeof target === "string" ? [] : { ...target, id: act.id };
+        }),
+      );
   }
 
   /** Repeats the script. When the repetition is due, it first heals the faults that the script left active. */

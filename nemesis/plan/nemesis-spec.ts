@@ -46,6 +46,8 @@ export type SimulatorTiming = {
   readonly queued?: boolean;
   /** Whether the probes ran while the fault waited for an event, so that its targets were not reserved. */
   readonly unreserved?: boolean | undefined;
+  /** Whether it had no baseline probe, and took its evidence from the state of the simulator. */
+  readonly direct?: boolean | undefined;
   /** Present if a step of a script healed the fault, without waiting for a probe. */
   readonly heal?: "step";
   /** Which random numbers its requests used, as ranges of positions in the stream. */

@@ -20,6 +20,7 @@ export function watchedBy(spec: NemesisSpec): Trigger[] {
 export function triggerText(trigger: Trigger | "new leader"): string {
   if (typeof trigger === "string") return trigger;
   if (trigger.kind === "log") return `log /${trigger.pattern}/`;
+  if (trigger.kind === "event") return `event ${trigger.events?.join(", ") ?? "any"}`;
   return trigger.kind === "writes" ? `${trigger.count} writes` : trigger.kind;
 }
 
@@ -29,13 +30,14 @@ export function neverFired(trigger: Trigger | "new leader"): string {
 
 /** What an injection that begins at `nowNs` records of its cause. */
 export function triggered(
-  { trigger, event: { node, line, atNs } }: Cause,
+  { trigger, event: { node, line, kind, atNs } }: Cause,
   nowNs: number,
 ): Triggered {
   return {
     event: triggerText(trigger),
     node,
     ...(line !== undefined && { line: line.slice(0, lineLengthMax) }),
+    ...(kind !== undefined && { kind }),
     delayMs: Math.round((nowNs - atNs) / 1e5) / 10,
   };
 }

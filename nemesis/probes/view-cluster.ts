@@ -96,6 +96,8 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
     slow: marked(effects, "slow"),
     lossy: marked(effects, "lossy"),
     reset: marked(effects, "reset"),
+    late: marked(effects, "late"),
+    lateRequests: new Set(marked(effects, "lateRequests")),
     disks: new Set(marked(effects, "disks")),
     throttled: new Set(marked(effects, "throttled")),
     upgraded: new Set(marked(effects, "upgraded")),

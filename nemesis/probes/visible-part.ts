@@ -47,7 +47,7 @@ export function withoutGone(instance: Instance, gone: ReadonlySet<NodeName>): In
   if (gone.size === 0) return instance;
   const effect = withoutNodes(instance.effect, gone);
   const targets = instance.targets.filter((node) => !gone.has(node));
-  const links = [effect.cut, effect.slow, effect.lossy, effect.reset];
+  const links = [effect.cut, effect.slow, effect.lossy, effect.reset, effect.late];
   const kept = links.filter((some) => some !== undefined);
   // A link fault probes its links, whatever its targets are. Every other fault probes its targets.
   const isEmpty = kept.length > 0 ? kept.every((some) => some.length === 0) : targets.length === 0;

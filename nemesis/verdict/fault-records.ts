@@ -50,6 +50,8 @@ export type Triggered = {
   readonly node: string | null;
   /** The start of the matching log line. */
   readonly line?: string;
+  /** The kind of protocol event that fired the trigger. */
+  readonly kind?: string;
   /** The time from the event to the start of the injection. */
   readonly delayMs: number;
 };

@@ -11,7 +11,7 @@ import { checkScript } from "./check-script.ts";
 import { checkSteps, refuseEventNode } from "./check-steps.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { lastingKey } from "./nemesis-schema.ts";
-import { checkTrigger } from "./trigger.ts";
+import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
 export function* checkNemesis(written: unknown, context: NemesisContext): Generator<Diagnostic> {
@@ -31,6 +31,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
   for (const [at, fault] of listIn(faults).entries()) {
     yield* checkFault(mappingIn(fault), ["faults", at], context);
     yield* checkWhen(mappingIn(fault), ["faults", at]);
+    yield* checkEventKinds(mappingIn(fault)["when"], ["faults", at, "when"], context.events);
   }
   yield* checkSequential(written);
   yield* checkScheduleLimits(written, context.durationMs);
@@ -41,6 +42,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     yield* checkSteps(steps);
     for (const [at, step] of steps.entries()) {
       yield* checkFault(step, ["script", at], context, roles);
+      yield* checkEventKinds(step["until"], ["script", at, "until"], context.events);
     }
   } else if (context.isPhase === true) {
     const message = "at: the steps of a phase cannot have fixed times; use after";

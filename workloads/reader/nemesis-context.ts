@@ -19,6 +19,8 @@ export type NemesisContext = {
   readonly versions?: readonly string[];
   /** The protocol steps at which the subject's nodes can crash. Absent if the subject names none. */
   readonly steps?: readonly string[];
+  /** The kinds of protocol event that the subject declares. */
+  readonly events?: readonly string[] | undefined;
 };
 
 /** Takes a workload's unvalidated value, which may be malformed. */
@@ -32,6 +34,7 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),
+    events: (subject as Pick<NemesisContext, "events"> | undefined)?.events,
     faults,
     nodes: typeof nodes === "number" ? nodeNames(nodes) : undefined,
     durationMs: durationIn(duration) ?? phasesDurationMs(workload),

@@ -195,6 +195,7 @@ const simulatorTiming = mapping(
       "Whether the probes began after another fault's requests in the same nanosecond.",
     ),
     unreserved: key(boolean, "Whether the probes ran while the fault waited for an event."),
+    direct: key(boolean, "Whether the evidence came from the state of the simulator."),
     heal: key(oneOf(["step"]), "Present if a script step healed the fault."),
     draws: key(
       { title: "ranges such as 12-19 40-41", type: "string", pattern: "^[0-9 -]*$" },

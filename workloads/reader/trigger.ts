@@ -1,7 +1,9 @@
 import { messageOf } from "porcupine-ts";
 import type { Trigger } from "../../cluster/interfaces/run-events.ts";
-import type { Diagnostic, Path } from "../yaml/diagnostic.ts";
-import { integer, key, mapping, oneOf, type Schema, when } from "../yaml/schema.ts";
+import { orListOf } from "../../nemesis/targets/draw-words.ts";
+import { type Diagnostic, didYouMean, type Path, unexpected } from "../yaml/diagnostic.ts";
+import { duration, integer, key, mapping, oneOf, type Schema, when } from "../yaml/schema.ts";
+import { formatDuration, parseDurationMs } from "../yaml/units.ts";
 import { mappingIn } from "../yaml/yaml-source.ts";
 
 /** A trigger as it is written, after the schema accepted it. */
@@ -10,22 +12,33 @@ export type WrittenTrigger =
   | "restart"
   | "ready"
   | { readonly writes: number }
-  | { readonly log: string };
+  | { readonly log: string }
+  | { readonly event: string | readonly string[]; readonly oncePer?: string };
+
+const eventKind = { title: "a kind of event", type: "string", minLength: 1 };
 
 export const triggerSchema: Schema = {
-  title: "new leader, restart, ready, or a mapping with log or writes",
+  title: "new leader, restart, ready, or a mapping with log, writes or event",
   ...when(
     { type: "object" },
     {
-      ...mapping("a mapping with either log or writes", {
+      ...mapping("a mapping with one of log, writes and event", {
         log: key(
           { title: "a regular expression", type: "string", minLength: 1 },
           "A node logs a line that matches this regular expression.",
         ),
         writes: key(integer(1, 1_000_000_000), "The system acknowledges this many more writes."),
+        event: key(
+          orListOf("any, a kind of event, or a list of kinds", eventKind) as Schema,
+          "Simulator only: a node shows a protocol event, such as `leader`, `vote` or `send installSnapshot`.",
+        ),
+        oncePer: key(
+          duration,
+          "With `event`: each kind of event fires about once in this time, however often it happens. `0s` is every event. Default: `0s` for one kind, and otherwise `10s`.",
+        ),
       }),
       minProperties: 1,
-      maxProperties: 1,
+      ...when({ required: ["event"] }, {}, { maxProperties: 1 }),
     },
     oneOf(["new leader", "restart", "ready"]),
   ),
@@ -33,7 +46,11 @@ export const triggerSchema: Schema = {
 
 /** Takes the unvalidated value. */
 export function* checkTrigger(written: unknown, path: Path): Generator<Diagnostic> {
-  const { log } = mappingIn(written);
+  const { log, writes, event, oncePer } = mappingIn(written);
+  if (event === undefined && oncePer !== undefined)
+    yield { path: [...path, "oncePer"], message: "oncePer: needs event", at: "key" };
+  if (event !== undefined && (log ?? writes) !== undefined)
+    yield { path, message: "expected one of log, writes and event, got several" };
   if (typeof log !== "string") return;
   try {
     new RegExp(log);
@@ -42,8 +59,33 @@ export function* checkTrigger(written: unknown, path: Path): Generator<Diagnosti
   }
 }
 
+/** `kinds` is undefined if the subject is unknown or declares none. Takes the unvalidated value. */
+export function* checkEventKinds(
+  written: unknown,
+  path: Path,
+  kinds: readonly string[] | undefined,
+): Generator<Diagnostic> {
+  const { event } = mappingIn(written);
+  if (kinds === undefined || event === "any") return;
+  for (const [at, kind] of [event].flat().entries()) {
+    if (typeof kind !== "string" || kinds.includes(kind)) continue;
+    const place = [...path, "event", ...(Array.isArray(event) ? [at] : [])];
+    const near = kinds.includes(`send ${kind}`) ? `send ${kind}` : kind;
+    const { message } = unexpected(place, `one of ${kinds.join(", ")}`, kind);
+    yield {
+      path: place,
+      message: message + (near === kind ? didYouMean(kind, kinds) : `; did you mean ${near}?`),
+    };
+  }
+}
+
 export function parseTrigger(written: WrittenTrigger): Trigger {
   if (typeof written === "string") return { kind: written };
+  if ("event" in written) {
+    const { event, oncePer } = written;
+    const period = oncePer !== undefined && { oncePerMs: parseDurationMs(oncePer) };
+    return { kind: "event", events: event === "any" ? null : [event].flat(), ...period };
+  }
   return "log" in written
     ? { kind: "log", pattern: written.log }
     : { kind: "writes", count: written.writes };
@@ -51,5 +93,10 @@ export function parseTrigger(written: WrittenTrigger): Trigger {
 
 export function formatTrigger(trigger: Trigger): WrittenTrigger {
   if (trigger.kind === "log") return { log: trigger.pattern };
+  if (trigger.kind === "event") {
+    const { events, oncePerMs } = trigger;
+    const period = oncePerMs !== undefined && { oncePer: formatDuration(oncePerMs) };
+    return { event: events ?? "any", ...period };
+  }
   return trigger.kind === "writes" ? { writes: trigger.count } : trigger.kind;
 }

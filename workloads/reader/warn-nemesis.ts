@@ -46,7 +46,13 @@ function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Diagnost
 }
 
 /** Faults that are verified by counters, which cannot distinguish two instances. */
-const counted: ReadonlySet<string> = new Set(["slow-links", "lossy-links", "reset"]);
+const counted: ReadonlySet<string> = new Set([
+  "slow-links",
+  "lossy-links",
+  "reset",
+  "late-messages",
+  "late-requests",
+]);
 
 /** Warns about steps that `checkScript` accepts but are probably unintended: faults that do nothing or never run. */
 function* warnScript(

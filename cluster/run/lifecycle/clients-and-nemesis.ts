@@ -1,7 +1,8 @@
-import type { Recorded, Requests } from "../../../nemesis/actor/exact-replay.ts";
+import type { Recorded, Requests, Simulated } from "../../../nemesis/actor/exact-replay.ts";
 import { type Nemesis, startNemesis } from "../../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
+import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import { createGenerator } from "../../../workloads/clients/generator.ts";
@@ -65,13 +66,13 @@ export function createClientsAndNemesis(options: {
   readonly env: ClientEnv;
   /** The environment for the nemesis's requests to nodes. Default: the clients' environment. */
   readonly nemesisEnv?: ClientEnv;
-  /** Simulator only: the environment for the status requests behind triggers. */
-  readonly eventsEnv?: ClientEnv;
+  /** Simulator only: the environment for the requests behind triggers, with the state of the world. */
+  readonly eventsEnv?: ClientEnv & { readonly state: WorldState };
   /** Simulator only: opens the environment for the requests of one fault. */
   readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
   readonly journal: Journal;
 }): ClientsAndNemesis {
-  const { context, control, env, nemesisEnv = env, openFaultEnv, journal } = options;
+  const { context, control, env, nemesisEnv = env, journal } = options;
   const { workload, model, subject, seed } = context;
   const { survivesDataLoss } = subject;
   const rng = createRng(seed);
@@ -89,6 +90,7 @@ export function createClientsAndNemesis(options: {
     clock: env.clock,
     status: requestsOf(subject, options.eventsEnv ?? env).status,
     isSimulated: options.eventsEnv !== undefined,
+    rng: rng.fork("events"),
     needsQuiet: () => nemesis.needsQuiet(),
     onFailure,
   });
@@ -129,13 +131,7 @@ export function createClientsAndNemesis(options: {
     voters: voterNames(workload),
     clock: env.clock,
     ...requestsOf(subject, nemesisEnv, options.runOrder),
-    simulated: openFaultEnv && {
-      seed,
-      open: (draws) => {
-        const own = openFaultEnv(draws);
-        return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
-      },
-    },
+    simulated: simulatedOf(context, options),
     record: ({ f, value }) => {
       // Not in the simulator, where other final reads would change the run of a seed.
       const isReal = control.probeDisk !== undefined;
@@ -145,6 +141,22 @@ export function createClientsAndNemesis(options: {
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
   return { interpreter, nemesis, recorder, events, recoveryMs, survivesDataLoss, failure };
+}
+
+function simulatedOf(
+  { subject, seed }: RunContext,
+  { openFaultEnv, eventsEnv }: Parameters<typeof createClientsAndNemesis>[0],
+): Simulated | undefined {
+  if (openFaultEnv === undefined || eventsEnv === undefined) return undefined;
+  return {
+    seed,
+    state: eventsEnv.state,
+    direct: { ...requestsOf(subject, eventsEnv), draws: () => "", isQueued: false },
+    open: (draws) => {
+      const own = openFaultEnv(draws);
+      return { ...requestsOf(subject, own), draws: own.draws, isQueued: own.isQueued };
+    },
+  };
 }
 
 function clientOpener(

@@ -1,9 +1,11 @@
 import { isReadOnly, type Op } from "porcupine-ts";
 import type { Control } from "../../interfaces/control.ts";
 import type { Clock, NodeName } from "../../interfaces/node-env.ts";
+import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { RunEvent, RunEvents, Trigger } from "../../interfaces/run-events.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
 import { matchLines } from "./match-lines.ts";
+import { sampleEvents } from "./sample-events.ts";
 import { trackLeader } from "./track-leader.ts";
 import { watchRoles } from "./watch-roles.ts";
 
@@ -14,6 +16,8 @@ export type EventOptions = {
   readonly clock: Clock;
   readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
   readonly isSimulated: boolean;
+  /** For the watches that bring no random numbers of their own. */
+  readonly rng?: Rng;
   /** See `Nemesis.needsQuiet`. Never called during `watchEvents` or `watch`. */
   readonly needsQuiet: () => boolean;
   /** Called when a log pattern takes too long. */
@@ -46,6 +50,8 @@ class Events implements EventSource {
   readonly #options: EventOptions;
   readonly #everyMs: number;
   readonly #watchers = new Map<Kind, Set<Watcher>>();
+  /** Protocol events are so frequent that they are sampled before they are collected. */
+  readonly #samplers = new Set<(node: NodeName, kind: string) => void>();
   /** The restarts that no `ready` event has followed yet. */
   readonly #restarts = new Map<NodeName, { isProbed: boolean }>();
   #roles: { stop(): void } | null = null;
@@ -58,15 +64,30 @@ class Events implements EventSource {
     options.control.listen?.({
       onStart: (node) => this.#onStart(node),
       onLog: (node, line) => this.#emit("log", node, line),
+      ...(options.triggers.some(({ kind }) => kind === "event") && {
+        onEvent: (node, kind) => {
+          for (const sample of this.#samplers) sample(node, kind);
+        },
+      }),
     });
     if (options.triggers.some(({ kind }) => kind === "new leader")) this.#followLeader();
   }
 
-  readonly watch: RunEvents["watch"] = (trigger, onEvent) => {
-    const { cancel } = this.#add(trigger.kind, selectorOf(trigger), onEvent);
+  readonly watch: RunEvents["watch"] = (trigger, onEvent, rng = this.#options.rng) => {
+    const { watcher, cancel } = this.#add(trigger.kind, selectorOf(trigger), onEvent);
     if (trigger.kind === "new leader") this.#followLeader();
     if (trigger.kind === "ready") this.#probeRestarted();
-    return cancel;
+    if (trigger.kind !== "event") return cancel;
+    const { clock } = this.#options;
+    const fires = sampleEvents(trigger, clock, rng ?? createRng(0));
+    const sample = (node: NodeName, kind: string): void => {
+      if (fires(kind)) watcher({ node, kind, atNs: clock.now() });
+    };
+    this.#samplers.add(sample);
+    return () => {
+      this.#samplers.delete(sample);
+      cancel();
+    };
   };
 
   readonly onLeader: EventSource["onLeader"] = (onLeader) => {

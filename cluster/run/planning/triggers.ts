@@ -18,8 +18,15 @@ export function checkTriggers(
   workload: Workload,
   subject: RunRequest["subject"],
   source: string,
+  driver = "sim",
 ): void {
   const kinds = triggersOf(workload).map(({ kind }) => kind);
+  if (kinds.includes("event") && driver !== "sim") {
+    const remedy = "program" in subject ? "Use --driver sim, or" : "For a system file, use";
+    throw new InputError(
+      `${source} waits for a protocol event, which only the simulator can see. ${remedy} a \`log\` trigger.`,
+    );
+  }
   if (kinds.includes("log") && "running" in subject) {
     throw new InputError(
       `${source} waits for a log line, but ${subject.name} is an existing cluster, whose output Whitewater cannot read. Use another trigger, or let Whitewater start the nodes.`,

@@ -1,4 +1,5 @@
 import type { Recorded } from "../../../nemesis/actor/exact-replay.ts";
+import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import type { Control, Counters } from "../../interfaces/control.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type {
@@ -23,6 +24,7 @@ import { createRecordImage } from "./disk/record-image.ts";
 import type { Engine } from "./engine.ts";
 import { EventQueue } from "./event-queue.ts";
 import { freezePorts } from "./freeze-ports.ts";
+import type { LateRequests } from "./late-requests.ts";
 import { NemesisDraws } from "./nemesis-draws.ts";
 import { SimNetwork } from "./network.ts";
 import { type OnProtocolEvent, ProtocolEvents } from "./protocol-events.ts";
@@ -64,8 +66,8 @@ export type World = {
   readonly clientEnv: ClientEnv;
   /** For the nemesis. Its requests use separate random numbers, so an extra probe changes nothing for the clients. */
   readonly nemesisEnv: ClientEnv;
-  /** For the status requests behind triggers. They use no random numbers, so a replay can omit them. */
-  readonly eventsEnv: ClientEnv;
+  /** For the requests behind triggers. They use no random numbers, so a replay can omit them. */
+  readonly eventsEnv: ClientEnv & { readonly state: WorldState };
   /** Like `nemesisEnv`, for one fault. It records the random numbers that it uses, and uses `draws` again in a replay. */
   openFaultEnv(draws: string | undefined): ClientEnv & Recorded;
   /** Calls `listener` for every protocol event from now on. */
@@ -88,7 +90,7 @@ class SimWorld<Rules> implements World {
   readonly control: Control;
   readonly clientEnv: ClientEnv;
   readonly nemesisEnv: ClientEnv;
-  readonly eventsEnv: ClientEnv;
+  readonly eventsEnv: World["eventsEnv"];
   readonly openFaultEnv: World["openFaultEnv"];
   readonly #options: WorldOptions<Rules>;
   readonly #config: NodeConfig;
@@ -121,18 +123,20 @@ class SimWorld<Rules> implements World {
       start: (node) => this.#start(node),
       listen: (listener) => {
         this.#listener = listener;
+        if (listener.onEvent !== undefined) this.onEvent(listener.onEvent);
       },
     });
     const clock = trueClock(engine);
-    const openEnv = (rng: Source, delays = background.clients): ClientEnv => ({
+    const openEnv = (rng: Source, delays = background.clients, late?: LateRequests): ClientEnv => ({
       clock,
-      requester: new SimClients(engine, nodes, { rng, background: delays, codecs }),
+      requester: new SimClients(engine, nodes, { rng, background: delays, codecs, late }),
     });
     const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"), this.now);
-    this.clientEnv = openEnv(this.#rng.fork("clients"));
+    this.clientEnv = openEnv(this.#rng.fork("clients"), undefined, this.#network.lateRequests);
     this.nemesisEnv = openEnv(nemesisDraws);
     // The highest number never loses a message.
-    this.eventsEnv = openEnv({ uint32: () => 0xffff_ffff }, { delayMinUs: 100, delayMaxUs: 100 });
+    const steady = openEnv({ uint32: () => 0xffff_ffff }, { delayMinUs: 100, delayMaxUs: 100 });
+    this.eventsEnv = { ...steady, state: this.#openState() };
     this.openFaultEnv = (draws) => {
       const source = nemesisDraws.open(draws);
       return { ...openEnv(source), draws: source.positions, isQueued: source.isQueued };
@@ -190,6 +194,29 @@ class SimWorld<Rules> implements World {
     return exits;
   };
 
+  #openState(): WorldState {
+    return {
+      node: (name) => {
+        const { incarnation } = this.#nodeOf(name);
+        if (incarnation === null) return { process: "down", held: 0 };
+        const awake = incarnation.onRequest === null ? "starting" : "running";
+        const process = incarnation.isPaused ? "paused" : awake;
+        return { process, held: incarnation.deferred.length };
+      },
+      link: ({ from, to }) => {
+        const link = this.#network.link(from, to);
+        const { isCut, shape, stopped } = { stopped: 0, ...link };
+        return { isCut: isCut || shape?.isClogged === true, stopped };
+      },
+      status: (name) => {
+        const { incarnation } = this.#nodeOf(name);
+        if (incarnation === null) return { kind: "refused" };
+        if (incarnation.isPaused || incarnation.onRequest === null) return { kind: "silent" };
+        return { kind: "answers", status: this.#protocol.roles.get(name) ?? {} };
+      },
+    };
+  }
+
   #nodeOf(name: NodeName): SimNode {
     const node = this.#nodes.get(name);
     if (node === undefined) throw new RangeError(`no node ${name} among ${this.#config.nodes}`);
@@ -238,6 +265,7 @@ class SimWorld<Rules> implements World {
       disk,
       randomSeed: () => seeds.uint32(),
       trace: (record) => {
+        this.#network.onTrace(node, record);
         // An error that an observer throws is not the node's error.
         engine.running = null;
         onTrace?.(node.name, inc, record);
