@@ -47,6 +47,8 @@ export async function campaignDrivers(
     existing.set(cluster.name, await driverOfRunning(cluster, own));
   }
   const [first] = existing.values();
-  const driver = startsNone && first ? first : await chooseDriver(flags.driver, flags, onNote);
+  const isSearch = all.every(({ workload }) => workload.search !== undefined);
+  const name = flags.driver === "auto" && isSearch ? "sim" : flags.driver;
+  const driver = startsNone && first ? first : await chooseDriver(name, flags, onNote);
   return { driver, existing };
 }

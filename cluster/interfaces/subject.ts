@@ -196,6 +196,8 @@ export type ThirdPartySystem = ForeignSoftware & {
   readonly systemPath: string;
   /** The image from `--image`, which overrides the system file's image. */
   readonly otherImage?: string;
+  /** The chosen value of each dimension in the system file's `variants`. */
+  readonly variant?: Readonly<Record<string, string>>;
   /** Copies any other files that the system needs into a run's folder. Rejects if a write fails. */
   readonly keepFiles: (runDir: string, otherImage: string | undefined) => Promise<void>;
 };
@@ -225,6 +227,8 @@ export type SubjectFacts = {
   /** Checks the nodes' traces against the Raft invariants. Null if there is nothing to check. */
   readonly checkTraces: CheckTraces | null;
   readonly protocol?: Protocol;
+  /** The kinds of protocol event that a trigger can wait for in the simulator. */
+  readonly events?: readonly string[] | undefined;
   /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
   readonly transactionKeysMax?: number;
   /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */

@@ -4,6 +4,7 @@ import type { BugInfo, OwnSubject } from "../interfaces/subject.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { probeStatus } from "./clients/probe-status.ts";
+import { eventKinds } from "./event-kinds.ts";
 
 /** The exports of a subject's bug files, by family and ID. */
 type Families = {
@@ -22,6 +23,7 @@ export function defineSubject(url: string, definition: Definition): OwnSubject {
     findOptionProblem: () => null,
     status: probeStatus,
     order: null,
+    events: eventKinds[definition.name],
     ...definition,
     programFile: siblingModule(url, "program"),
     bugs: listBugs(url, definition.bugs),

@@ -5,6 +5,8 @@ export const outages: readonly string[] = [
   "crash-point",
   "disk",
   "kill",
+  "late-messages",
+  "late-requests",
   "lose-messages",
   "lossy-links",
   "partition",

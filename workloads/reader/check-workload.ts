@@ -119,7 +119,9 @@ function* checkSubject(
   }
   // If every size is allowed, the schema already reports the limit.
   if (typeof nodes === "number" && nodeCounts.length < nodesMax && !nodeCounts.includes(nodes)) {
-    yield unexpected(["nodes"], `${nodeCounts.join(" or ")} for subject ${name}`, nodes);
+    const isRange = nodeCounts.length > 2 && nodeCounts.every((count, at) => count === at + 1);
+    const sizes = isRange ? `1 to ${nodeCounts.length}` : nodeCounts.join(" or ");
+    yield unexpected(["nodes"], `${sizes} for subject ${name}`, nodes);
   }
 }
 

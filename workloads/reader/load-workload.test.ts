@@ -143,8 +143,8 @@ t.test("a flag replaces a key, and a mistake in it names the flag", async (t) =>
   t.equal(workload.nodes, 3);
   t.equal(workload.durationMs, 20_000);
   t.equal(workload.nemesis.faults[0]?.fault, "partition");
-  t.same(problemsOf(small, { nodes: 4 }), [
-    "--nodes: nodes: expected 3 or 5 or 7 for subject raft-kv, got 4",
+  t.same(problemsOf(small, { nodes: 8 }), [
+    "--nodes: nodes: expected 1 to 7 for subject raft-kv, got 8",
   ]);
   t.match(problemsOf(small, { nemesis: "partition" })[0], /^--nemesis: .*did you mean partitions/);
 });

@@ -1,16 +1,10 @@
 import { dirname, resolve } from "node:path";
 import { withoutKinds } from "../../nemesis/plan/fault-kinds.ts";
-import { drawWorkload } from "../search/draw-workload.ts";
+import { withDrawnKeys } from "../search/read-search.ts";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
-import type { Schema } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
-import {
-  type OnWarning,
-  printWarnings,
-  throwIfAny,
-  WorkloadError,
-} from "../yaml/workload-error.ts";
+import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { checkLoadLimits } from "./check-limits.ts";
@@ -54,6 +48,8 @@ export type LoadOptions = {
   readonly onWarning?: OnWarning;
   /** For a search: the seed whose workload is validated and returned as the example. */
   readonly seed?: number;
+  /** Skips the schema for a file that has already passed it. Compiling the schema takes as long as a simulated run. */
+  readonly matchesSchema?: boolean;
 };
 
 /** Loads and strictly validates a workload file. Throws a `WorkloadError` with every problem in the file. */
@@ -70,7 +66,13 @@ export function loadWorkload(options: LoadOptions): Workload {
   const schema = workloadSchema(registries);
   const flagged = withFlags(written, { ...overrides, subject });
   const isSearch = mappingIn(written.value)["search"] === true;
-  const complete = isSearch ? withDrawnKeys(flagged, schema, options) : flagged;
+  const schemaProblems = ({ value, locate }: YamlSource) =>
+    options.matchesSchema === true
+      ? []
+      : findSchemaProblems(value, schema).map(suggestTemplate).map(locate);
+  // A search's own keys are validated first, because its choices depend on them.
+  if (isSearch) throwIfAny(schemaProblems(resolveAliases(flagged, schema)));
+  const complete = isSearch ? withDrawnKeys(flagged, registries, options.seed ?? 0) : flagged;
   const resolved = resolveAliases(complete, schema);
   const source = withClientsModel(resolved, registries);
   const nemesis = scheduleAt(source, "nemesis", registries);
@@ -79,7 +81,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   const phases = overrides.nemesis === undefined ? phaseSchedules(source, registries, context) : [];
   throwIfAny([
     ...source.problems,
-    ...findSchemaProblems(source.value, schema).map(suggestTemplate).map(source.locate),
+    ...schemaProblems(source),
     ...[...checkWorkload(source.value, registries)].map(source.locate),
     ...[...checkLoadLimits(source.value, registries, isSimulated)].map(source.locate),
     ...[...checkCustomFiles(source.value, dirname(file))].map(source.locate),
@@ -109,27 +111,16 @@ export function loadWorkload(options: LoadOptions): Workload {
 export function workloadOfSeed(workload: Workload, seed: number, registries: Registries): Workload {
   if (workload.search === undefined) return workload;
   const { without, ...source } = workload.search;
-  const { search: _, ...drawn } = loadWorkload({ ...source, registries, seed, isSimulated: true });
+  const { search: _, ...drawn } = loadWorkload({
+    ...source,
+    registries,
+    seed,
+    isSimulated: true,
+    matchesSchema: true,
+  });
   return without === undefined
     ? drawn
     : { ...drawn, nemesis: withoutKinds(drawn.nemesis, new Set(without)) };
-}
-
-/** Adds the keys that a search chooses. The user's keys are validated first, because the choices depend on them. */
-function withDrawnKeys(
-  source: YamlSource,
-  schema: Schema,
-  { registries, seed = 0 }: LoadOptions,
-): YamlSource {
-  const { value, locate } = resolveAliases(source, schema);
-  throwIfAny(findSchemaProblems(value, schema).map(locate));
-  const { search: _, ...given } = mappingIn(value);
-  const subject = registries.subjects.get(String(given["subject"]));
-  if (subject?.search === undefined) {
-    const message = `search: only built-in systems support a search, and ${subject?.name} is not one`;
-    throw new WorkloadError([locate({ path: ["search"], message, at: "key" })]);
-  }
-  return { ...source, value: drawWorkload({ ...subject, search: subject.search }, given, seed) };
 }
 
 /** The subject of the system file that a workload names. The path is relative to the workload's file. */

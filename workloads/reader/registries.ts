@@ -10,6 +10,7 @@ export type RegisteredSubject = Pick<
   | "nodeCounts"
   | "nodesDefault"
   | "search"
+  | "events"
   | "models"
   | "options"
   | "findOptionProblem"

@@ -108,8 +108,8 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
   {
     name: "node count of another subject",
     from: "duration",
-    to: "nodes: 4\nduration",
-    says: "w.yaml:3:8: nodes: expected 3 or 5 or 7 for subject raft-kv, got 4",
+    to: "nodes: 8\nduration",
+    says: "w.yaml:3:8: nodes: expected 1 to 7 for subject raft-kv, got 8",
   },
   {
     name: "clientsMax below clients",

@@ -21,22 +21,44 @@ const range = (fromMs: number, toMs: number): string =>
 
 /** Chooses a few faults and makes them frequent, because faults that are always mixed mask each other (Groce et al. 2012). */
 export function drawSchedule(setting: Setting, rng: Rng): Mapping {
-  const { failoverMs, durationMs } = setting;
-  const tolerated = timedFaults(setting).filter(({ fault }) => setting.faults.includes(fault));
-  const chosen = rng.shuffle(tolerated).slice(0, rng.int(2, 6));
-  const faults = chosen.map((entry) => {
-    const forMs = Math.max(300, failoverMs * rng.pick([0.5, 1, 2, 3]));
-    // Together, the faults leave the clients some time to succeed.
-    const everyMs = Math.max(forMs, (forMs * chosen.length) / rng.pick([1, 2]));
-    const lasting = lastingKey(entry.fault);
-    return {
-      ...entry,
-      every: range(everyMs, everyMs * 1.5),
-      [lasting]: range(lasting === "for" ? forMs / 2 : 0, forMs),
-    };
-  });
-  const quiet = { first: "200ms", last: `${Math.round(Math.min(500, durationMs / 10))}ms` };
-  return { quiet, overlap: true, swarm: true, faults };
+  const isTolerated = ({ fault }: Entry): boolean => setting.faults.includes(fault);
+  const timed = rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, rng.int(2, 6));
+  const faults = [
+    ...timed.map((entry) => withTimes(entry, timed.length, setting, rng)),
+    ...drawLateDeliveries(setting, rng.fork("late")).filter(isTolerated),
+  ];
+  return { quiet: { first: "200ms", last: "200ms" }, overlap: true, swarm: true, faults };
+}
+
+/** A fault either ends before a failover or clearly outlasts it. In between, too few operations succeed to prove anything. */
+function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rng): Entry {
+  const longMs = Math.max(900, failoverMs * 3);
+  // A node needs time to reach a step of its protocol.
+  const forMs = entry.fault === "crash" ? longMs : rng.pick([300, 600, 900, longMs]);
+  // Together, the faults leave the clients some time to succeed.
+  const everyMs = Math.max(forMs * 1.5, (forMs * count) / rng.pick([1, 2]));
+  const key = lastingKey(entry.fault);
+  const lasting = range(key === "for" || forMs > 900 ? forMs * 0.7 : 0, forMs);
+  return { ...entry, every: range(everyMs, everyMs * 1.5), [key]: lasting };
+}
+
+/** These faults last for the whole load, so that the other faults find old messages in flight. */
+function drawLateDeliveries({ voters, durationMs }: Setting, rng: Rng): Entry[] {
+  const messages = {
+    fault: "late-messages",
+    interval: rng.pick(["100ms", "300ms", "1s"]),
+    onChange: rng.pick(["10%", "30%", "100%"]),
+    withhold: rng.pick(["0%", "5%", "30%", "30%"]),
+  };
+  const requests = {
+    fault: "late-requests",
+    chance: rng.pick(["5%", "10%"]),
+    delayUpTo: rng.pick(["500ms", "2s", "5s"]),
+  };
+  return [
+    ...(voters > 1 && rng.chance(1, 2) ? [messages] : []),
+    ...(rng.chance(1, 3) ? [requests] : []),
+  ].map((entry) => ({ ...entry, for: `${durationMs}ms` }));
 }
 
 /** The entries that can take effect in this cluster, without their times. Those that find more bugs are listed twice. */

@@ -15,6 +15,9 @@ import { drawSchedule } from "./draw-schedule.ts";
 
 type Searchable = RegisteredSubject & { readonly search: SearchSpace };
 
+/** A schedule that the user chose was written for the default cluster size, and for a longer run. */
+type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
+
 /** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
 const genericOneIn = 8;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
@@ -22,7 +25,11 @@ const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration"];
 const attemptsMax = 10_000;
 
 /** Completes the keys that the user has `given` to the value of a workload file. The same seed gives the same file. */
-export function drawWorkload(subject: Searchable, given: Mapping, seed: number): Mapping {
+export function drawWorkload(
+  subject: Searchable,
+  { given, hasOwnSchedule }: Fixed,
+  seed: number,
+): Mapping {
   const rng = createRng(seed).fork("search");
   const { search, nodeCounts, models, protocol } = subject;
   const isOpen = Object.keys(given).every((key) => keysOfAnyWorkload.includes(key));
@@ -34,7 +41,9 @@ export function drawWorkload(subject: Searchable, given: Mapping, seed: number):
   const sizes = nodeCounts.flatMap((size) =>
     size >= 3 && size <= 5 ? [size, size, size] : [size],
   );
-  const nodes = nodeCounts.find((size) => size === given["nodes"]) ?? rng.fork("nodes").pick(sizes);
+  const nodes =
+    nodeCounts.find((size) => size === given["nodes"]) ??
+    (hasOwnSchedule ? subject.nodesDefault : rng.fork("nodes").pick(sizes));
   const { options, timing } = drawOptions(subject, nodes, given, rng.fork("options"));
   const { failoverMs, recoveryMs } = timing;
   const supported = Object.keys(models);
@@ -42,7 +51,7 @@ export function drawWorkload(subject: Searchable, given: Mapping, seed: number):
     supported.find((one) => one === given["model"]) ?? drawModel(supported, rng.fork("model"));
   const load = drawLoad(model, rng.fork("load"));
   const drawnMs = Math.min(15_000, Math.max(4000, failoverMs * rng.pick([10, 15, 25])));
-  const durationMs = durationIn(given["duration"]) ?? drawnMs;
+  const durationMs = durationIn(given["duration"]) ?? (hasOwnSchedule ? 30_000 : drawnMs);
   const voters = Number(options["initialVoters"] ?? 0) || nodes;
   const { steps = [], orders = [] } = protocol ?? {};
   const setting = { ...search, nodes, voters, failoverMs, durationMs, steps, orders };

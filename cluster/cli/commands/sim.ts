@@ -1,11 +1,12 @@
 import { availableParallelism } from "node:os";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
+import { defaultMaxVacuousPercent } from "../../../reports/campaign/campaign.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { loadRegistries } from "../../registry/registry.ts";
+import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
 import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
@@ -36,11 +37,16 @@ type SimFlags = {
 const seedsMax = 10_000_000;
 /** A sweep with a higher share of vacuous runs has not tested enough. */
 const vacuousPercentMax = 2;
+/** A search also tries clusters in which some fault cannot take effect. This is the default limit of a campaign. */
+const searchVacuousPercentMax = defaultMaxVacuousPercent;
 const seedsShownMax = 10;
 
 export function declareSim(command: Command): void {
   command
-    .argument("[workload]", "a workload file or a built-in workload", "sim-default")
+    .argument(
+      "[workload]",
+      "a workload file or a built-in workload (default: search-raft-kv, or the search of the system that has --bug)",
+    )
     .option("--seeds <A..B>", "the range of seeds to run, including both ends", "1..100")
     .option("--jobs <count>", "the number of parallel worker threads (default: one per core)")
     .option("--bug <id>", "enable a planted bug; see `whitewater list bugs`")
@@ -55,17 +61,17 @@ export function declareSim(command: Command): void {
       `
 The worst failure determines the exit code: 1 for invalid, 2 for unknown, and 70 for an internal
 error or a seed that is not deterministic. Without a failure, the exit code is 3 if more than ${vacuousPercentMax}%
-of the runs are vacuous, and 0 otherwise.
+of the runs are vacuous (${searchVacuousPercentMax}% in a search), and 0 otherwise.
 
 Example:
   whitewater sim --seeds 1..1000 --jobs 2`,
     )
-    .action(async (workload: string, flags: SimFlags) => {
+    .action(async (workload: string | undefined, flags: SimFlags) => {
       process.exitCode = await simCommand(workload, flags);
     });
 }
 
-async function simCommand(name: string, flags: SimFlags): Promise<number> {
+async function simCommand(given: string | undefined, flags: SimFlags): Promise<number> {
   const output = createOutput({
     json: flags.json === true,
     quiet: flags.quiet === true,
@@ -75,6 +81,7 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
   const count = to - from + 1;
   const jobs = Math.min(jobsOf(flags), count);
   const registries = await loadRegistries();
+  const name = given ?? defaultSearch(flags, registries);
   const { file, text } = await readNamed(name, "workloads");
   const workload = loadWorkload({
     file,
@@ -132,17 +139,26 @@ async function simCommand(name: string, flags: SimFlags): Promise<number> {
     ...(isPartial && { interrupted: true }),
   };
   if (isPartial && interrupt.drainSignal.aborted) codes.push(exitCodes.interrupted);
-  const code = worstExitCode([...codesOf(summary), ...codes]);
-  printTotals(output, summary, count, code);
+  const own = worstExitCode(codesOf(summary, workload.search !== undefined));
+  const code = worstExitCode([own, ...codes]);
+  printTotals(output, summary, count, { verdict: verdictOf(summary, own), code });
   output.json(summary);
   return code;
 }
 
-function codesOf({ runs, verdicts, failures }: SweepSummary): number[] {
+function defaultSearch({ bug = "" }: SimFlags, { subjects }: FullRegistries): string {
+  const owner = [...subjects.values()].find(({ bugs }) =>
+    bugs.some(({ id }) => id === bug.toUpperCase()),
+  );
+  return `search-${owner?.name ?? "raft-kv"}`;
+}
+
+function codesOf({ runs, verdicts, failures }: SweepSummary, isSearch: boolean): number[] {
   const codes = failures.map(({ verdict }) =>
     verdict === "error" ? exitCodes.ourBug : exitCodes[verdict],
   );
-  const isIdle = verdicts.vacuous * 100 > runs * vacuousPercentMax;
+  const isIdle =
+    verdicts.vacuous * 100 > runs * (isSearch ? searchVacuousPercentMax : vacuousPercentMax);
   return [...codes, isIdle ? exitCodes.vacuous : exitCodes.valid];
 }
 
@@ -172,21 +188,26 @@ function printFailure(output: Output, { seed, verdict, sentence, repeat }: Sweep
 }
 
 /** The verdict of the whole sweep, which matches its exit code. */
-function worstOf(summary: SweepSummary): Verdict {
+function verdictOf(summary: SweepSummary, code: number): Verdict {
   if (summary.runs === 0) return "unknown";
   const words: Readonly<Record<number, Verdict>> = { 0: "valid", 1: "invalid", 3: "vacuous" };
-  return words[worstExitCode(codesOf(summary))] ?? "unknown";
+  return words[code] ?? "unknown";
 }
 
-function printTotals(output: Output, summary: SweepSummary, asked: number, code: number): void {
+function printTotals(
+  output: Output,
+  summary: SweepSummary,
+  asked: number,
+  { verdict, code }: { readonly verdict: Verdict; readonly code: number },
+): void {
   const { runs, verdicts, failures, virtualSeconds, wallSeconds, checkSeconds } = summary;
-  const counts = Object.entries(verdicts).flatMap(([verdict, count]) =>
-    count === 0 ? [] : [`${formatCount(count)} ${verdict}`],
+  const counts = Object.entries(verdicts).flatMap(([name, count]) =>
+    count === 0 ? [] : [`${formatCount(count)} ${name}`],
   );
   const share = summary.interrupted === true ? ` of ${formatCount(asked)}, interrupted` : "";
   const total = [`${plural(runs, "run")}${share}`, ...counts].join(", ");
   // With -q, this is the only line. The rows below are then silent.
-  if (output.isTerse) output.verdict(worstOf(summary), total);
+  if (output.isTerse) output.verdict(verdict, total);
   for (const { reason, seeds } of summary.vacuous) {
     const others = seeds.length > 1 ? ` (also ${listSeeds(seeds.slice(1))})` : "";
     output.rows([{ mark: "vacuous", label: `seed ${seeds[0]}`, text: reason + others }]);
@@ -197,7 +218,7 @@ function printTotals(output: Output, summary: SweepSummary, asked: number, code:
   const speed = `${formatCount(summary.speedup)} times real time`;
   const failed = listSeeds(failures.map(({ seed }) => seed));
   output.rows([
-    verdictRow(worstOf(summary), code),
+    verdictRow(verdict, code),
     { label: "Runs", text: total },
     ...(failures.length === 0 ? [] : [{ label: "Failed", text: failed }]),
     { label: "Activity", text: work },

@@ -7,18 +7,8 @@ import { projectRoot } from "../../interfaces/project.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
 import type { Entrant } from "./trials.ts";
 
-/** The generic workloads of each subject. None targets a specific bug. */
-const generic: Readonly<Record<string, readonly string[]>> = {
-  "raft-kv": ["sim-default", "sim-busy", "sim-append", "sim-lease-lock", "sim-members"],
-  kvsrv: ["kvsrv-unreliable", "kvsrv-lock"],
-  "primary-backup": ["primary-backup", "sim-primary-backup"],
-  "two-phase-commit": ["two-phase-commit", "sim-two-phase-commit", "bank"],
-  znodes: ["znodes", "sim-znodes"],
-  gfs: ["gfs", "sim-gfs"],
-};
-
-/** The same on containers and processes, which have fewer faults. */
-const real: typeof generic = {
+/** The workloads of each subject on containers and processes, which cannot run a search. None targets a specific bug. */
+const real: Readonly<Record<string, readonly string[]>> = {
   "raft-kv": ["kv-contended", "append", "lease-lock", "snapshot-kills", "sim-members"],
   kvsrv: ["kvsrv-unreliable", "kvsrv-lock"],
   "primary-backup": ["primary-backup"],
@@ -35,16 +25,21 @@ export async function chooseEntrants(
 ): Promise<{ readonly entrants: readonly Entrant[]; readonly totalBugs: number }> {
   const wanted = ids === null ? null : new Set(ids.map((id) => id.toUpperCase()));
   const entrants: Entrant[] = [];
-  for (const { name, bugs } of registries.subjects.values()) {
+  for (const { name, bugs, search } of registries.subjects.values()) {
     const chosen = bugs.filter(
       ({ id, equivalent }) => equivalent === null && (wanted?.delete(id) ?? true),
     );
     if (chosen.length === 0) continue;
     const workloads = await Promise.all(
-      ((isSimulated ? generic : real)[name] ?? []).map((one) => load(registries, one)),
+      (isSimulated ? [`search-${name}`] : (real[name] ?? [])).map((one) => load(registries, one)),
     );
     if (workloads.length === 0) throw new RangeError(`${name} has bugs but no generic workload`);
-    entrants.push({ subject: name, bugs: chosen, workloads });
+    entrants.push({
+      subject: name,
+      bugs: chosen,
+      workloads,
+      ...(isSimulated && search && { faults: search.faults }),
+    });
   }
   if (wanted !== null && wanted.size > 0) {
     const known = [...registries.subjects.values()].flatMap(({ bugs }) => bugs.map(({ id }) => id));

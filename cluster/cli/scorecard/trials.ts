@@ -14,6 +14,8 @@ export type Entrant = {
   readonly subject: string;
   readonly bugs: readonly BugInfo[];
   readonly workloads: readonly Workload[];
+  /** The types of fault that a search chooses from. Default: those of the workloads' schedules. */
+  readonly faults?: readonly string[];
 };
 
 /** How long one bug or build is run. */
@@ -108,11 +110,11 @@ export async function measureAblation(
   onFamily: (ablation: Ablation) => void,
 ): Promise<Ablation[]> {
   const caught = new Set(scores.filter((score) => score.caught > 0).map(({ id }) => id));
-  const families = new Set(options.entrants.flatMap(({ workloads }) => kindsIn(workloads)));
+  const families = new Set(options.entrants.flatMap(kindsIn));
   const ablations: Ablation[] = [];
   for (const without of [...families].sort()) {
     const entrants = options.entrants
-      .filter(({ workloads }) => kindsIn(workloads).includes(without))
+      .filter((entrant) => kindsIn(entrant).includes(without))
       .map(({ subject, bugs, workloads }) => ({
         subject,
         bugs: bugs.filter(({ id }) => caught.has(id)),
@@ -129,11 +131,13 @@ export async function measureAblation(
   return ablations;
 }
 
-function kindsIn(workloads: readonly Workload[]): string[] {
-  return workloads.flatMap(({ nemesis }) => faultKinds(nemesis));
+function kindsIn({ workloads, faults }: Entrant): readonly string[] {
+  return faults ?? workloads.flatMap(({ nemesis }) => faultKinds(nemesis));
 }
 
 function leaveOut(workload: Workload, without: string): Workload {
+  const { search } = workload;
+  if (search !== undefined) return { ...workload, search: { ...search, without: [without] } };
   return { ...workload, nemesis: withoutKinds(workload.nemesis, new Set([without])) };
 }
 

@@ -4,6 +4,7 @@ name: campaign
 summary: the nightly campaign
 
 # Workload or system files, relative to this file, or built-in workloads (npx whitewater list workloads).
+# With --driver sim, search-raft-kv lets each seed choose the cluster size, options and load.
 workloads: [workload.yaml]
 schedules: [own, partitions, crashes] # npx whitewater list schedules; own is the workload's own schedule
 seeds: { count: 20 } # new random seeds for each campaign, recorded for replay; 1..20 always runs the same ones

@@ -1,6 +1,8 @@
 import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
+import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
+import { outages } from "../tolerated-faults.ts";
 import * as leases from "./bugs/leases.ts";
 import * as persistence from "./bugs/persistence.ts";
 import * as replication from "./bugs/replication.ts";
@@ -23,5 +25,12 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
   program,
   bugs: { leases, persistence, replication },
   options: { snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema },
+  search: {
+    workloads: ["gfs", "sim-gfs"],
+    options: { snapshotEntriesMax: snapshotSizes },
+    faults: [...outages, "crash", "order"],
+    progress: "majority",
+    timing: () => defaultTiming,
+  },
   openClient: (_model, context) => new FileClient(context),
 });

@@ -20,5 +20,13 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
   readsWallClock: false,
   program,
   bugs: { clients, locks, server },
+  search: {
+    workloads: ["kvsrv-unreliable", "kvsrv-lock"],
+    options: {},
+    // It has no disk, so it does not survive a crash.
+    faults: ["clock", "late-requests", "lose-messages", "pause"],
+    progress: "all",
+    timing: () => ({ failoverMs: 300, recoveryMs: 10_000 }),
+  },
   openClient: openKvClient,
 });

@@ -1,6 +1,7 @@
 import type { OwnSubject } from "../../interfaces/subject.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
+import { outages } from "../tolerated-faults.ts";
 import * as elections from "./bugs/elections.ts";
 import * as persistence from "./bugs/persistence.ts";
 import * as reads from "./bugs/reads.ts";
@@ -25,5 +26,13 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
   protocol: { checker: "take-overs", steps, watch: () => new TakeOverWatch() },
   program,
   bugs: { elections, persistence, reads, replication },
+  search: {
+    workloads: ["primary-backup", "sim-primary-backup"],
+    options: {},
+    faults: [...outages, "crash"],
+    // Two nodes are not enough if the remaining server has not yet become the backup.
+    progress: "all",
+    timing: () => ({ failoverMs: 700, recoveryMs: 10_000 }),
+  },
   openClient: openKvClient,
 });

@@ -1,8 +1,14 @@
-import type { SearchSpace } from "../../interfaces/search-space.ts";
+import type { SearchSpace, Timing } from "../../interfaces/search-space.ts";
 import { outages } from "../tolerated-faults.ts";
 import { raftOptionsOf } from "./options.ts";
 
 export const snapshotSizes: readonly number[] = [1, 2, 5, 5, 12, 12, 40, 40, 1000];
+
+/** The timing of a subject that runs Raft with the default timeouts. */
+export const defaultTiming: Timing = {
+  failoverMs: raftOptionsOf({}).electionTimeoutMaxMs,
+  recoveryMs: 20_000,
+};
 
 export const search: SearchSpace = {
   workloads: ["sim-default", "sim-busy", "sim-append", "sim-lease-lock", "sim-members"],

@@ -1,6 +1,9 @@
+import { mapValues } from "../../interfaces/callbacks.ts";
 import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
+import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
+import { outages } from "../tolerated-faults.ts";
 import * as locks from "./bugs/locks.ts";
 import * as outcomes from "./bugs/outcomes.ts";
 import * as persistence from "./bugs/persistence.ts";
@@ -27,5 +30,15 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
     snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema,
   },
   findOptionProblem: findMapProblem,
+  search: {
+    workloads: ["two-phase-commit", "sim-two-phase-commit", "bank"],
+    options: {
+      ...mapValues(mapOptions, () => [0, 2, 4, 4, 4, 6, 12]),
+      snapshotEntriesMax: snapshotSizes,
+    },
+    faults: [...outages, "crash"],
+    progress: "majority",
+    timing: () => defaultTiming,
+  },
   openClient: openTransactionClient,
 });

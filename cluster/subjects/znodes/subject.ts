@@ -1,6 +1,8 @@
 import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
+import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
+import { outages } from "../tolerated-faults.ts";
 import { localReads, logged } from "./api.ts";
 import * as reads from "./bugs/reads.ts";
 import * as sessions from "./bugs/sessions.ts";
@@ -13,12 +15,19 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
   name: "znodes",
   summary:
     "ZooKeeper-style service on Raft with sessions, watches, ephemeral znodes and follower reads",
-  nodeCounts: [3, 5, 7],
+  nodeCounts: [1, 2, 3, 4, 5, 6, 7],
   nodesDefault: 3,
   models: { znodes: [...localReads, ...logged, "move-session", "drop-session"] },
   readsWallClock: false,
   program,
   bugs: { reads, sessions, snapshots },
   options: { snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema },
+  search: {
+    workloads: ["znodes", "sim-znodes"],
+    options: { snapshotEntriesMax: snapshotSizes },
+    faults: outages,
+    progress: "majority",
+    timing: () => defaultTiming,
+  },
   openClient: (_model, context) => new SessionClient(context),
 });
