@@ -70,7 +70,7 @@ export function sumCoverage(counts: readonly CoverageCount[]): CoverageCount[] {
 }
 
 /** The targets. For a fault without targets, the nodes that it cut off, or failing that all affected nodes. */
-function nodesHit({ targets, touched }: FaultBand): string[] {
+export function nodesHit({ targets, touched }: FaultBand): string[] {
   if (targets.length > 0) return [...targets];
   const cut = touched.filter(({ state }) => state === "cut");
   return [...new Set((cut.length > 0 ? cut : touched).map(({ node }) => node))];

@@ -8,6 +8,7 @@ import { leadingCheck } from "../../explanation/run-sentence.ts";
 import type { AssertionResult, RunResult } from "../../result.ts";
 import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
+import type { EventCoverage } from "../event-coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
 import type { HistoryFigures } from "../history-figures.ts";
 
@@ -22,6 +23,8 @@ export type RunDigest = HistoryFigures & {
   /** By kind of fault. */
   readonly faults: Readonly<Record<string, FaultCounts>>;
   readonly coverage: readonly CoverageCount[];
+  /** Present only for simulated runs. */
+  readonly events?: EventCoverage;
   readonly checks: readonly {
     readonly checker: string;
     readonly verdict: Verdict;

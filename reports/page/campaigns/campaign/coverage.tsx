@@ -1,8 +1,10 @@
 import type { VNode } from "preact";
 import { phases } from "../../../campaign/coverage.ts";
 import type { CoverageCell, CoverageGrid } from "../../../campaign/coverage-grid.ts";
-import { formatCount } from "../../../wording/describe.ts";
-import { Section } from "../table.tsx";
+import { marginMs } from "../../../campaign/event-coverage.ts";
+import { reachedInWords, type SystemEvents } from "../../../campaign/unreached-events.ts";
+import { formatCount, plural } from "../../../wording/describe.ts";
+import { Section, Table } from "../table.tsx";
 
 const phaseTitles = { steady: "steady", election: "election", overlap: "other fault" } as const;
 
@@ -70,6 +72,45 @@ export function CoverageSection({ grid }: { grid: CoverageGrid }): VNode | null 
         can count in both.
       </p>
     </Section>
+  );
+}
+
+/** The protocol events that no simulated run reached, at all or together with a fault. */
+export function EventsSection({ systems }: { systems: readonly SystemEvents[] }): VNode | null {
+  if (systems.length === 0) return null;
+  return (
+    <Section id="events" title="Unreached events">
+      {systems.map((system) => (
+        <Unreached key={system.subject} system={system} isOpen={systems.length === 1} />
+      ))}
+      <p class="hint">
+        An event and a fault form a pair if the event happened on an affected node during the fault,
+        or within {marginMs} ms of it. To reach a pair, run more seeds or trigger the fault on that
+        event.
+      </p>
+    </Section>
+  );
+}
+
+function Unreached({ system, isOpen }: { system: SystemEvents; isOpen: boolean }): VNode {
+  const { subject, runs, kinds, pairs } = system;
+  const rows = Object.entries({ "any or none": kinds.unreached, ...pairs.unreached }).filter(
+    ([, events]) => events.length > 0,
+  );
+  const counts = `${subject} reached ${reachedInWords(system)} in ${plural(runs, "run")}`;
+  if (rows.length === 0) return <p>{counts}</p>;
+  return (
+    <details open={isOpen}>
+      <summary>{counts}</summary>
+      <Table head={["Fault", "Events never reached"]}>
+        {rows.map(([fault, events]) => (
+          <tr key={fault}>
+            <th scope="row">{fault}</th>
+            <td>{events.join(", ")}</td>
+          </tr>
+        ))}
+      </Table>
+    </details>
   );
 }
 
