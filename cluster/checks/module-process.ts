@@ -1,12 +1,14 @@
 import { writeFileSync } from "node:fs";
 import { register } from "node:module";
 import { text } from "node:stream/consumers";
+import { setImmediate } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import {
   beginWith,
   checkLinearizable,
   type Model,
   type Op,
+  type Operation,
   pairOperations,
   skipCustom,
   toColumns,
@@ -36,7 +38,10 @@ async function run(job: ModuleJob): Promise<unknown> {
   }
   if (job.onlyLoad) return undefined;
   const operations = [...new Set(operationsByLine(lines).values())];
-  return await exported({ operations, lines, options: job.options });
+  const result = await exported({ operations, lines, options: job.options });
+  // A promise that the checker did not await may have been rejected, which must end this process.
+  await setImmediate();
+  return result;
 }
 
 function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kind: "model" }) {
@@ -51,7 +56,7 @@ function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kin
     ...own,
     name: job.name,
     init: () => frozen(own.init()),
-    step: (state, operation) => frozen(own.step(state, operation)),
+    step: (state, operation) => frozen(checkedStep(own, state, operation)),
   };
   // Pairing keeps only built-in rejections, so the model's own rejections pass through it under such a name.
   const ops = skipCustom(lines, own.functions).map((op) =>
@@ -64,6 +69,31 @@ function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kin
   const shouldStop = (): boolean => performance.now() > 0.8 * job.timeoutMs;
   const budget = { stepsMax: Number.POSITIVE_INFINITY, configurationsMax: 8_000_000, shouldStop };
   return checkLinearizable(beginWith(model, job.initial), toColumns(operations, ops), budget);
+}
+
+const typeGuard = {
+  get: () => {
+    throw new TypeError("a model's operation has no `type`; use `outcome`");
+  },
+};
+
+/** Turns the mistakes with which a model would allow every history into errors. */
+function checkedStep(own: Model, state: unknown, operation: Operation): unknown {
+  if (!("type" in operation)) Reflect.defineProperty(operation, "type", typeGuard);
+  const next = own.step(state, operation);
+  if (next instanceof Promise) {
+    next.catch(() => undefined);
+    throw new TypeError("`step` must not be async");
+  }
+  const isValue = [state, operation.input, operation.output].some(
+    (one) => typeof one === "boolean",
+  );
+  if (typeof next === "boolean" && !isValue) {
+    throw new TypeError(
+      `\`step\` returned ${next}; return the next state, or undefined to reject the operation`,
+    );
+  }
+  return next;
 }
 
 /** The search returns to earlier states, so a `step` that changes one must throw instead of causing a wrong verdict. */

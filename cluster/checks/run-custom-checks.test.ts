@@ -82,15 +82,30 @@ t.test("a model sees its own rejections, and must not change a state", async (t)
       export default defineModel({ rejections: ["busy"], init: () => ({ taken: [] }),\nstep: ${step} });`;
     return runCustomCheck(checkOf("linearizable", { model: write(name, text) }), ops);
   };
-  const [strict, mutating] = await Promise.all([
+  const [strict, mutating, returnsFalse, readsType] = await Promise.all([
     run(
       "strict.mjs",
       `(s, { error, outcome }) => (outcome + error === "refusedbusy" ? undefined : s)`,
     ),
     run("mutating.mjs", "(s, { process }) => (s.taken.push(process), s)"),
+    run("false.mjs", "() => false"),
+    run("type.mjs", `(s, { type }) => (type === "ok" ? undefined : s)`),
   ]);
   t.has(strict, { verdict: "invalid", anomalies: [{ kind: "custom", operation: 3 }] });
-  t.match(mutating, { verdict: "unknown", summary: /not extensible \(at mutating.mjs:3\)$/ });
+  t.match(mutating, {
+    verdict: "unknown",
+    summary: /not extensible \(at mutating.mjs:3\). Return a new/,
+  });
+  t.match(returnsFalse, { verdict: "unknown", summary: /`step` returned false/ });
+  t.match(readsType, { verdict: "unknown", summary: /use `outcome`/ });
+});
+
+t.test("an error in a promise that a checker did not await is not lost", async (t) => {
+  const text = `export default () => ([1].forEach(async () => { throw new Error("late"); }), { verdict: "valid" });`;
+  t.match(await runCustomCheck(checkOf(write("late.mjs", text)), ops), {
+    verdict: "unknown",
+    summary: /late/,
+  });
 });
 
 t.test("a program that fails is unknown, and one that saw no success is vacuous", async (t) => {
@@ -157,11 +172,11 @@ t.test("mistakes in custom checks are reported with line and column", async (t) 
 
 t.test("a run keeps its checks, and trusts them until they change", async (t) => {
   write("tests/a.mjs", 'import { limit } from "../lib/limit.mjs";');
-  write("tests/b.py", "");
+  write("tests/my b.py", "");
   write("tests/.env", "PASSWORD=secret");
   const text = workloadWith(
     "checker: ./a.mjs, options: { a: 1 }, timeout: 5s",
-    "program: python3 b.py .env",
+    'program: python3 "my b.py" .env',
   );
   const workload = load("tests/w.yaml", text);
   const runDir = join(folder, "run");
@@ -175,10 +190,10 @@ t.test("a run keeps its checks, and trusts them until they change", async (t) =>
     },
     {
       checker: "program",
-      options: { program: "python3 b.py .env", cwd: join(runDir, "checks/tests") },
+      options: { program: 'python3 "my b.py" .env', cwd: join(runDir, "checks/tests") },
     },
   ]);
-  t.same(readdirSync(join(runDir, "checks/tests")).sort(), ["a.mjs", "b.py"], "no secrets");
+  t.same(readdirSync(join(runDir, "checks/tests")).sort(), ["a.mjs", "my b.py"], "no secrets");
   const idOf = (one: Workload) => runId("sim", { workload: one, bug: null, seed: 1 });
   t.equal(idOf(load("run/workload.yaml", stored)), idOf(workload), "the id ignores folders");
   t.equal(await isTrustedRun(runDir), false);

@@ -78,11 +78,18 @@ function asCustom(result: CheckResult): CheckResult {
 }
 
 function printedBy({ reply, output, problem }: ProcessEnd): unknown {
-  if (problem !== null) throw failure(problem, output);
+  if (problem !== null) {
+    const isScript = /^could not start \(.*\.\w+: /.test(problem);
+    const remedy = ". Start a script with its interpreter, as in `python3 check.py`";
+    throw failure(isScript ? problem + remedy : problem, output);
+  }
   try {
     return JSON.parse(reply);
   } catch {
-    throw malformed("one JSON object on standard output", reply.trim());
+    const { message } = malformed("one JSON object on standard output", reply.trim());
+    throw new Error(
+      message + (reply.trim().includes("\n") ? ". Print other output to standard error" : ""),
+    );
   }
 }
 
@@ -99,8 +106,19 @@ function replyOf({ reply, output, problem }: ProcessEnd): unknown {
   if (error === undefined) return result;
   const [, place] = /^file:\S*\/(\S+:\d+)$/m.exec(output) ?? [];
   const isUnplaced = error.startsWith("SyntaxError") && !error.includes("(at ");
-  throw new Error(error.slice(0, 1000) + (isUnplaced && place ? ` (at ${place})` : ""));
+  const [, remedy = ""] = remedies.find(([pattern]) => pattern.test(error)) ?? [];
+  throw new Error(error.slice(0, 1000) + (isUnplaced && place ? ` (at ${place})` : "") + remedy);
 }
+
+/** Node's own errors for common mistakes do not say what to do. */
+const remedies: readonly (readonly [RegExp, string])[] = [
+  [
+    /read only property|not extensible|Cannot delete property/,
+    ". Return a new state instead of changing the old one",
+  ],
+  [/Unknown file extension/, ". This version of Node.js cannot load it; compile it to a .mjs file"],
+  [/import statement outside a module|Unexpected token 'export'/, ". Rename the file to .mjs"],
+];
 
 function failure(problem: string, output: string): Error {
   const last = output

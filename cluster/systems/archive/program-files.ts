@@ -1,5 +1,6 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, extname, isAbsolute, join, resolve } from "node:path";
+import { splitWords } from "../../interfaces/split-words.ts";
 import type { System } from "../system.ts";
 
 const sourceEnding = /\.(py|[cm]?[jt]s|go|rb|sh|pl|php|lua|java|exs|clj)$/;
@@ -17,8 +18,8 @@ const installed = /(^|\/)(node_modules|\.?venv)\//;
  * and sources in the folders that those import. The rest of the folder may be unrelated work.
  */
 export function programFiles({ command, folder }: System["programs"][number]): string[] {
-  const named = command
-    .split(/[\s"'=]+/)
+  // The first list has the words inside a quoted script, and the second has paths with spaces.
+  const named = [...command.split(/[\s"'=]+/), ...splitWords(command)]
     .filter((word) => word !== "" && !isAbsolute(word) && !installed.test(word))
     .map((word) => resolve(folder, word));
   const found = named.flatMap((path) => {

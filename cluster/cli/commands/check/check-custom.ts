@@ -24,6 +24,7 @@ export async function customChecksFor(
   check: CheckSpec,
   folder: string | undefined,
   { chosen, isTrusted, initial, timeoutMs, optionsFor }: CheckRequest,
+  output: Output,
 ): Promise<{ readonly custom: CustomCheck[]; readonly hasBuiltIn: boolean }> {
   const named = customCheckOf({ ...check, options: { ...check.options, initial, timeoutMs } });
   if (named !== null) {
@@ -52,6 +53,9 @@ export async function customChecksFor(
     const spec = { checker: String(entry["checker"]), options };
     return customCheckOf(mapPath(spec, (path) => resolve(folder, path))) ?? [];
   });
+  output.note(
+    "using the run's own copies of its custom checks. To use an edited file, pass --model, --checker or --program",
+  );
   const hasBuiltIn = stored.some((one) => one["checker"] === check.checker && !executesCode(one));
   return { custom, hasBuiltIn };
 }
@@ -71,7 +75,8 @@ export async function checkCustom(
   const facts = {
     format: "jsonl",
     lines: ops.length + (truncatedAtLine === null ? 1 : 2),
-    skipped: ops.filter(({ process }) => process === "nemesis").length,
+    // The lines that `--ignore` hides still belong to operations.
+    skipped: ops.filter(({ process, f }) => process === "nemesis" && f !== "ignored").length,
     truncatedAtLine,
     ...source,
     model: null,

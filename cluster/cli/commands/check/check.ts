@@ -85,6 +85,7 @@ export function declareCheck(command: Command): void {
     .option(
       "--program <command>",
       'a program that checks the history, such as "python3 invariant.py"',
+      onlyOne("--program", () => true),
     )
     .option("--trust", "execute the custom checks of a run folder from another machine");
   command
@@ -92,11 +93,13 @@ export function declareCheck(command: Command): void {
     .option(
       "--model <name>",
       "the model to check against: a name from `whitewater list models`, or a file such as ./model.mjs (default: set by the history)",
+      onlyOne("--model", isPath),
     )
     .option("--initial <value>", "the initial value of every key, such as 42, [1,2] or abc")
     .option(
       "--checker <name>",
       "the checker to run: a name from `whitewater list checkers`, or a file such as ./checker.mjs (default: linearizable, or transactions for a history of transactions)",
+      onlyOne("--checker", isPath),
     )
     .option(
       "--consistency <level>",
@@ -275,6 +278,14 @@ function columnsOf({ columns = [] }: CheckFlags): ColumnNames {
 }
 
 /** Collects the values of a repeatable flag. */
+/** A later flag overrides an earlier one, but a custom check must not be dropped silently. */
+function onlyOne(flag: string, isCustom: (value: string) => boolean) {
+  return (value: string, before?: string): string => {
+    if (before === undefined || !(isCustom(before) || isCustom(value))) return value;
+    throw new InputError(`${flag} can be given only once. Run \`check\` for each of them`);
+  };
+}
+
 function listed(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
 }

@@ -83,7 +83,12 @@ async function checkAll(
   if (folder !== undefined || isCustomCheck({ checker, options })) {
     // Loaded lazily, so that checking a plain history starts quickly.
     const { checkCustom, customChecksFor } = await import("./check-custom.ts");
-    const { custom, hasBuiltIn } = await customChecksFor({ checker, options }, folder, request);
+    const { custom, hasBuiltIn } = await customChecksFor(
+      { checker, options },
+      folder,
+      request,
+      output,
+    );
     all.push(...(await checkCustom(custom, file, request, output)));
     if (!hasBuiltIn) return all;
   }
