@@ -6,7 +6,7 @@ import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import type { FaultSpec } from "../plan/nemesis-spec.ts";
 import { drawMs } from "../plan/plan-faults.ts";
 import { namesLeader } from "../plan/sequence.ts";
-import { type Cause, neverFired } from "../plan/triggers.ts";
+import { type Cause, neverFired, oncePerMsOf } from "../plan/triggers.ts";
 import { findLeader, viewCluster, viewOf, wholeView } from "../probes/view-cluster.ts";
 import { namesRole, withCast } from "../targets/roles.ts";
 import { anotherActive } from "./admission.ts";
@@ -19,6 +19,8 @@ import type { Scope } from "./scope.ts";
 const attemptsMax = 20;
 /** A replay cannot order injections and heals within a nanosecond, so each entry is delayed by its own few nanoseconds. */
 const jitterMaxNs = 9999;
+/** An entry that has not taken effect by half-time gets this many more turns, so that bad luck does not make a run vacuous. */
+const eagerness = 20;
 
 /** Runs an entry of `faults` that has `when` or `each`. Each instance starts only when the previous one is verified as healed. */
 export class EntryRunner {
@@ -43,6 +45,7 @@ export class EntryRunner {
   /** The earliest time of the next instance. Infinite from an event until its instance has finished. */
   #nextNs: number;
   #hasFired = false;
+  #hasTakenEffect = false;
   #isStopped = false;
   /** Why the entry did not get further. */
   #obstacle: string | undefined;
@@ -72,6 +75,14 @@ export class EntryRunner {
       if (this.#needsLeader) this.#unwatch.push(events.watch({ kind: "new leader" }, onLeader));
       const onEvent = (event: RunEvent): void => this.#onEvent(when, event);
       this.#unwatch.push(events.watch(when, onEvent, this.#rng.fork("events")));
+      if (when.kind === "event" && oncePerMsOf(when) > 0) {
+        const eager = { ...when, oncePerMs: oncePerMsOf(when) / eagerness };
+        const onMore = (event: RunEvent): void => {
+          const { firstNs, endNs } = this.#scope;
+          if (!this.#hasTakenEffect && event.atNs > (firstNs + endNs) / 2) onEvent(event);
+        };
+        this.#unwatch.push(events.watch(eager, onMore, this.#rng.fork("more events")));
+      }
     }
     this.#awaitNext();
   }
@@ -167,6 +178,7 @@ export class EntryRunner {
     const run = this.#scope.begin({ ...injection, start, atNs: null }, (done) => {
       const node = this.#turn();
       if (done.isInjected) this.#visited.add(node);
+      this.#hasTakenEffect ||= done.isEffective;
       this.#run = null;
       this.#count += 1;
       // Continuing would take down one node after the other.

@@ -3,6 +3,7 @@ import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.t
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { type Cause, triggered } from "../plan/triggers.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
+import { hasStateProof } from "../probes/state-probe.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
@@ -112,7 +113,7 @@ export class FaultRun {
 
   /** Whether its probes are synchronous, and see what other faults hide. */
   get #readsState(): boolean {
-    return this.#options.direct === true && this.#options.fault.needs !== "orders";
+    return this.#options.direct === true && hasStateProof(this.#options.fault);
   }
 
   start(): void {

@@ -5,7 +5,7 @@ import type { Fault, Instance, Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
 import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
-import { canBeDirect, provenByState } from "../probes/state-probe.ts";
+import { hasStateProof, provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
 import { hasConnectedMajority } from "../verdict/connected-majority.ts";
@@ -77,9 +77,10 @@ export class Injector {
     return fault;
   }
 
-  /** Whether this fault needs no baseline when it follows a trigger. */
+  /** Whether this fault needs no baseline when it follows a trigger. An admin command is proven by its result. */
   isDirect(fault: Fault): boolean {
-    return this.#options.simulated !== undefined && canBeDirect(fault);
+    const isProvable = hasStateProof(fault) || fault.needs === "orders";
+    return isProvable && this.#options.simulated !== undefined;
   }
 
   /** Creates an instance, which the caller starts. */

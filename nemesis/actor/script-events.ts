@@ -1,6 +1,5 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvent, RunEvents, Trigger } from "../../cluster/interfaces/run-events.ts";
-import { triggerText } from "../plan/triggers.ts";
 
 const keptMax = 100;
 
@@ -17,9 +16,9 @@ export class ScriptEvents {
     this.#rng = rng;
     this.#events = events;
     for (const trigger of triggers) {
-      if (trigger.kind === "writes" || this.#kept.has(triggerText(trigger))) continue;
+      if (trigger.kind === "writes" || this.#kept.has(JSON.stringify(trigger))) continue;
       const kept: RunEvent[] = [];
-      this.#kept.set(triggerText(trigger), kept);
+      this.#kept.set(JSON.stringify(trigger), kept);
       this.#watch(trigger, (event) => {
         if (kept.push(event) > keptMax) kept.shift();
         this.#onEvent?.();
@@ -39,7 +38,7 @@ export class ScriptEvents {
       this.ignoreBefore(event.atNs);
       done(event);
     };
-    const kept = this.#kept.get(triggerText(trigger));
+    const kept = this.#kept.get(JSON.stringify(trigger));
     if (kept === undefined) {
       const unwatch = this.#watch(trigger, (event) => {
         unwatch();

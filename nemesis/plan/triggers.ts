@@ -1,4 +1,4 @@
-import type { RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
+import type { ProtocolTrigger, RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
 import type { Triggered } from "../verdict/fault-records.ts";
 import { schedulesOf } from "./fault-kinds.ts";
 import type { NemesisSpec } from "./nemesis-spec.ts";
@@ -14,6 +14,11 @@ export function watchedBy(spec: NemesisSpec): Trigger[] {
     ...faults.flatMap(({ when }) => when ?? []),
     ...steps.flatMap(({ until }) => (typeof until === "object" ? until : [])),
   ]);
+}
+
+/** How long each kind of event waits for its next turn, on average. 0 if every event fires. */
+export function oncePerMsOf({ events, oncePerMs }: ProtocolTrigger): number {
+  return oncePerMs ?? (events?.length === 1 ? 0 : 10_000);
 }
 
 /** Such as `ready`, `500 writes` or `log /sending snapshot/`. */

@@ -3,6 +3,7 @@ import { type Link, linkKey } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Fault, Observation } from "../fault.ts";
+import { describeAdminCommands, doneIn } from "./admin-command-probe.ts";
 
 /** `held` counts the messages, timers and disk results that a paused process has not seen yet. */
 export type NodeState = {
@@ -60,17 +61,36 @@ const ofNodes =
     },
   });
 
+/** The next election is not awaited, so that another fault can follow at once. */
+const ofTransfer: Proof = (state) => ({
+  probe({ admin }, { detail }, done) {
+    const probe = state.status(String(detail["from"]));
+    const { role = "stopped", term = 0 } = probe.kind === "answers" ? probe.status : {};
+    done(null, { role, term, orders: admin.orders() });
+  },
+  judge({ targets: [node = ""], detail }, { during }) {
+    const order = doneIn(during, { order: "transfer", node });
+    const hasLeft = during["role"] !== "leader" || during["term"] !== order?.term;
+    return {
+      effective: order === null ? null : hasLeft,
+      healed: true,
+      evidence: () =>
+        `${describeAdminCommands(during)}; simulator: ${detail["from"]} was then ${during["role"]}`,
+    };
+  },
+});
+
 const proofs: ReadonlyMap<string, Proof> = new Map([
   ["partition", ofLinks],
   ["clog", ofLinks],
   ["kill", ofNodes("down")],
   ["power-loss", ofNodes("down")],
   ["pause", ofNodes("paused")],
+  ["transfer", ofTransfer],
 ]);
 
-/** Whether the simulator can inject and verify this fault without a baseline probe. Admin commands are proven by their results. */
-export function canBeDirect({ name, needs }: Fault): boolean {
-  return proofs.has(name) || needs === "orders";
+export function hasStateProof({ name }: Fault): boolean {
+  return proofs.has(name);
 }
 
 /** The same fault, with probes that read the simulator's state and finish synchronously. */

@@ -11,6 +11,7 @@ import { checkLogPatterns } from "./check-log-patterns.ts";
 import { findModel, isCustom } from "./clients-model.ts";
 import { operationsIn, type WrittenOperation } from "./operation-lists.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
+import { checkEventKinds } from "./trigger.ts";
 import { loadKeys } from "./workload-schema.ts";
 
 /**
@@ -27,6 +28,8 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
   yield* checkService(load, registries);
   yield* checkLogPatterns(load);
   if (subject !== undefined) yield* checkSubject(load, subject);
+  for (const [at, { until }] of listIn(load["phases"]).map(mappingIn).entries())
+    yield* checkEventKinds(until, ["phases", at, "until"], subject?.events);
   yield* checkRate(load);
   yield* checkTransactions(load, registries, subject?.transactionKeysMax);
   const durationMs = durationIn(duration);

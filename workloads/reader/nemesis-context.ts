@@ -34,7 +34,7 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),
-    events: (subject as Pick<NemesisContext, "events"> | undefined)?.events,
+    events: subject?.events,
     faults,
     nodes: typeof nodes === "number" ? nodeNames(nodes) : undefined,
     durationMs: durationIn(duration) ?? phasesDurationMs(workload),

@@ -1,8 +1,8 @@
+import { oncePerMsOf } from "../../../nemesis/plan/triggers.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { Rng } from "../../interfaces/rng.ts";
 import type { ProtocolTrigger } from "../../interfaces/run-events.ts";
 
-const oncePerDefaultMs = 10_000;
 /** An event spends only this part of its kind's credit, so that the later events of a burst get turns too. */
 const spent = 1 / 3;
 /** Keeps the chance at one half or less, so that not all entries react to the same rare event. */
@@ -13,12 +13,12 @@ const creditMax = 1.5;
  * uniform sample would be nearly all heartbeats.
  */
 export function sampleEvents(
-  { events, oncePerMs }: ProtocolTrigger,
+  trigger: ProtocolTrigger,
   clock: Clock,
   rng: Rng,
 ): (kind: string) => boolean {
-  if (oncePerMs === undefined && events?.length === 1) return (kind) => kind === events[0];
-  const periodNs = (oncePerMs ?? oncePerDefaultMs) * 1e6;
+  const { events } = trigger;
+  const periodNs = oncePerMsOf(trigger) * 1e6;
   const startNs = clock.now();
   const accounts = new Map<string, { credit: number; atNs: number } | null>();
   return (kind) => {
