@@ -1,4 +1,5 @@
 import t from "tap";
+import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import { type Control, type Done, type Link, linkKey } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { createRng } from "../interfaces/rng.ts";
@@ -7,6 +8,7 @@ import {
   type CorePlan,
   describeAway,
   drawCore,
+  drawEarlyCore,
   isDisturbed,
   isolateCore,
   reunite,
@@ -39,6 +41,20 @@ t.test("if only a bare majority is left, it is the core", async (t) => {
     "n1 was down for good, n5 was heard by them and heard none of them",
   );
   t.equal(describeAway({ ...plan, away: [] }), null);
+});
+
+t.test("an early core is a majority whether or not a membership change took effect", async (t) => {
+  const seven = [...nodes, "n6", "n7"];
+  const records = faultRecords(
+    [{ away: ["n1"] }, { retired: ["n2"] }].map((effect, at) => {
+      return { process: "nemesis", f: "inject", time: 0, value: { id: `fault-${at}`, effect } };
+    }),
+  );
+  for (let seed = 0; seed < 10; seed++) {
+    const { core } = drawEarlyCore(seven, records, createRng(seed));
+    t.match([core.length, core[0], core.includes("n2")], [5, "n1", false]);
+  }
+  t.equal(drawEarlyCore(seven, [], createRng(1)).core.length, 4);
 });
 
 /** Returns the calls that `play` makes on a cluster's control, in order. */

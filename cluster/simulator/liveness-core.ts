@@ -1,3 +1,4 @@
+import type { FaultRecord } from "../../nemesis/verdict/fault-records.ts";
 import { forEach } from "../interfaces/callbacks.ts";
 import type { Control, Done, Link } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
@@ -17,7 +18,19 @@ export type CorePlan = {
   /** The nodes in `away` that have lost their data. They are always stopped permanently. */
   readonly lost: ReadonlySet<NodeName>;
   readonly absence: Absence;
+  /** Whether the nodes in `away` have been excluded since the load ended. */
+  readonly isEarly?: boolean;
 };
+
+/** Returns the nodes that have lost their data, or that a fault removed and has not made voters again. */
+export function neverBack(records: readonly FaultRecord[]): Set<NodeName> {
+  return new Set(
+    records.flatMap(({ effect: { retired = [], away = [] }, injectedAt, healed }) => {
+      const isLeftAway = injectedAt !== null && healed !== true;
+      return isLeftAway ? [...retired, ...away] : retired;
+    }),
+  );
+}
 
 /**
  * Chooses a random core: all eligible nodes in half of the runs, and otherwise at least a majority of the cluster. The nodes
@@ -36,6 +49,27 @@ export function drawCore(
   const core = nodes.filter((node) => drawn.has(node));
   const away = nodes.filter((node) => !drawn.has(node));
   return { core, away, lost, absence: rng.pick(absences) };
+}
+
+/**
+ * Chooses the smallest core that must make progress while faults are still active.
+ *
+ * A node whose membership is changing may or may not be a voter, and different nodes may disagree about it. The core has all
+ * such nodes and a majority of the other voters, so it is a majority of every possible configuration.
+ */
+export function drawEarlyCore(
+  voters: readonly NodeName[],
+  records: readonly FaultRecord[],
+  rng: Rng,
+): CorePlan {
+  const lost = new Set(records.flatMap(({ effect }) => effect.retired ?? []));
+  const changing = [...neverBack(records)].filter((node) => !lost.has(node));
+  const stable = voters.filter((node) => !changing.includes(node));
+  const able = rng.shuffle(stable.filter((node) => !lost.has(node)));
+  const drawn = new Set([...changing, ...able.slice(0, Math.floor(stable.length / 2) + 1)]);
+  const core = voters.filter((node) => drawn.has(node));
+  const away = voters.filter((node) => !drawn.has(node));
+  return { core, away, lost, absence: "cut-off", isEarly: true };
 }
 
 /** Whether any excluded node is running and could disrupt the core. */
@@ -58,10 +92,9 @@ export function isolateCore(plan: CorePlan, control: Control, done: Done): void 
 }
 
 /** Describes the excluded nodes for a report, such as `n4 was cut off from them`. Returns null if there are none. */
-export function describeAway({ away, lost, absence }: CorePlan): string | null {
-  const clauses = away.map(
-    (node) => `${node} ${lost.has(node) ? "was down for good" : absenceClauses[absence]}`,
-  );
+export function describeAway({ away, lost, absence, isEarly }: CorePlan): string | null {
+  const clause = `${absenceClauses[absence]}${isEarly === true ? " when the load ended" : ""}`;
+  const clauses = away.map((node) => `${node} ${lost.has(node) ? "was down for good" : clause}`);
   return clauses.length === 0 ? null : clauses.join(", ");
 }
 

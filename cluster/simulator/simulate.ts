@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Op } from "porcupine-ts";
-import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
+import { faultKinds } from "../../nemesis/plan/fault-kinds.ts";
+import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import { checkOption } from "../../workloads/check-option.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
@@ -8,7 +9,6 @@ import { operationsMax } from "../../workloads/workload.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { Exit } from "../interfaces/exits.ts";
 import { formatCount } from "../interfaces/format-count.ts";
-import type { NodeName } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";
 import { createRng } from "../interfaces/rng.ts";
@@ -20,11 +20,19 @@ import {
   createClientsAndNemesis,
   type RunContext,
 } from "../run/lifecycle/clients-and-nemesis.ts";
-import { demandLiveness } from "../run/lifecycle/demand-liveness.ts";
+import { demandLiveness, healsMajority } from "../run/lifecycle/demand-liveness.ts";
 import { runPhases } from "../run/lifecycle/run-phases.ts";
 import { nodeNames, voterNames } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
-import { describeAway, drawCore, isDisturbed, isolateCore, reunite } from "./liveness-core.ts";
+import {
+  describeAway,
+  drawCore,
+  isDisturbed,
+  isolateCore,
+  neverBack,
+  reunite,
+} from "./liveness-core.ts";
+import { MajorityAlone } from "./majority-alone.ts";
 import { type NodeObserver, type NodeOutput, observeNodes, traceJudgeOf } from "./observe-nodes.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 import { createWorld, type World } from "./world/world.ts";
@@ -93,7 +101,9 @@ export function simulate(simulation: Simulation): Simulated {
   const watch = simulation.subject.protocol?.watch();
   const judge = traceJudgeOf(simulation.subject, watch);
   const observer = observeNodes(nodes, simulation.output, judge);
-  const program = observer.watched(simulation.program);
+  const alone = healsMajority(workload) ? new MajorityAlone(simulation) : null;
+  const watched = observer.watched(simulation.program);
+  const program = alone?.wrap(watched) ?? watched;
   const world = createWorld({
     program,
     rules: program.rules,
@@ -106,9 +116,10 @@ export function simulate(simulation: Simulation): Simulated {
     onLog: observer.onLog,
   });
   observer.begin(world);
+  if (faultKinds(workload.nemesis).includes("late-messages")) world.control.keepFrames?.();
   const ops: Op[] = [];
   const unhealthy = bringUp(simulation, world);
-  const executed = unhealthy === null ? execute(simulation, world, ops) : emptyRun;
+  const executed = unhealthy === null ? execute(simulation, world, ops, alone) : emptyRun;
   const { schedule, droppedArrivals, okOps } = executed;
   return {
     load: {
@@ -164,11 +175,16 @@ type Executed = {
 
 const emptyRun: Executed = { schedule: "", droppedArrivals: 0, okOps: 0 };
 
-function execute(simulation: Simulation, world: World, ops: Op[]): Executed {
+function execute(
+  simulation: Simulation,
+  world: World,
+  ops: Op[],
+  alone: MajorityAlone | null,
+): Executed {
   const { workload, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({
-    context: simulation,
+    context: alone?.context ?? simulation,
     control,
     env,
     nemesisEnv: world.nemesisEnv,
@@ -176,6 +192,7 @@ function execute(simulation: Simulation, world: World, ops: Op[]): Executed {
     openFaultEnv: world.openFaultEnv,
     journal: limitedJournal(simulation, ops),
   });
+  alone?.watch(actors.nemesis, env.clock);
   let isDone = false;
   let isOver = false;
   const phases = runPhases(
@@ -183,8 +200,9 @@ function execute(simulation: Simulation, world: World, ops: Op[]): Executed {
       actors,
       workload,
       clock: env.clock,
+      onLoadEnd: () => alone?.isolate(),
       demandLiveness: (done) =>
-        demandOfCore({ simulation, world, actors, isOver: () => isOver }, done),
+        demandOfCore({ simulation, world, actors, alone, isOver: () => isOver }, done),
       isOver: () => isOver,
       onProgress,
     },
@@ -232,16 +250,6 @@ function limitedJournal(simulation: Simulation, ops: Op[]): Journal {
   };
 }
 
-/** Returns the nodes that have lost their data or could not be made voters again. */
-function neverBack(records: readonly FaultRecord[]): Set<NodeName> {
-  return new Set(
-    records.flatMap(({ effect: { retired = [], away = [] }, injectedAt, healed }) => {
-      const isLeftAway = injectedAt !== null && healed !== true;
-      return isLeftAway ? [...retired, ...away] : retired;
-    }),
-  );
-}
-
 /**
  * Heals a core permanently and requires it to serve, with a stable leader even if other nodes are running. Then the other
  * nodes rejoin.
@@ -251,6 +259,7 @@ function demandOfCore(
     readonly simulation: Simulation;
     readonly world: World;
     readonly actors: ClientsAndNemesis;
+    readonly alone: MajorityAlone | null;
     readonly isOver: () => boolean;
   },
   done: () => void,
@@ -259,9 +268,12 @@ function demandOfCore(
   const { control, clientEnv: env } = of.world;
   const { interpreter, recorder, nemesis } = of.actors;
   const lost = neverBack(nemesis.records());
-  const plan = drawCore(voterNames(workload), lost, createRng(seed).fork("core"));
+  const plan =
+    of.alone?.isolate() ?? drawCore(voterNames(workload), lost, createRng(seed).fork("core"));
   const demand = {
-    core: plan.core,
+    // A node that could not be made a voter again may still be needed for its vote, but it need not catch up.
+    core: plan.core.filter((node) => !lost.has(node)),
+    ...(of.alone !== null && { heal: "majority" as const }),
     others: describeAway(plan),
     subject,
     env,
@@ -271,5 +283,8 @@ function demandOfCore(
     ...(isDisturbed(plan) && { steadyMs }),
     isOver: of.isOver,
   };
-  isolateCore(plan, control, () => demandLiveness(demand, () => reunite(plan, control, done)));
+  isolateCore(plan, control, () => {
+    of.alone?.reconnect();
+    demandLiveness(demand, () => reunite(plan, control, done));
+  });
 }

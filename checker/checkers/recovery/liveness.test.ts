@@ -30,6 +30,15 @@ t.test("a core that elects a leader, writes and catches up in time is live", asy
   t.equal(summary, "caught up in 400 ms (limit 10 s)");
 });
 
+t.test("a run that ignored heal: majority proves nothing about it", async (t) => {
+  const value = { core, writtenMs: 120, caughtUpMs: 400, missing: null };
+  const verdictOf = (seen: object) =>
+    checker.check([line("liveness", seen)], { heal: "majority" }, unbounded).verdict;
+
+  t.equal(verdictOf(value), "unknown");
+  t.equal(verdictOf({ ...value, heal: "majority" }), "valid");
+});
+
 t.test("a missing or late step is invalid, and the result names the step", async (t) => {
   const missed = checker.check([line("liveness", late)], { withinMs: 5000 }, unbounded);
   const slow = { core, writtenMs: 120, caughtUpMs: 5000.4, missing: null };

@@ -12,9 +12,10 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
  * The nemesis line `liveness` in a run's last phase reports milliseconds since the core was healed, or null if the event did
  * not happen: `writtenMs` until a mutation was acknowledged, `caughtUpMs` until there was a leader and every live node had
  * applied its commits, and `tookMs` until the line was written. `missing` describes what was still awaited, and `others`
- * describes how the nodes outside the core were kept away. `deposed` describes how `leader`, which the whole core heard from
- * in `term`, lost its leadership; an isolated node must not cause that (thesis §9.6). The verdict is `unknown` if the run
- * ended before this line, or if a bound was missed while the machine stalled.
+ * describes how the nodes outside the core were kept away. `heal` is `majority` if they were away from the end of the load.
+ * `deposed` describes how `leader`, which the whole core heard from in `term`, lost its leadership; an isolated node must not
+ * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a bound was missed while the
+ * machine stalled.
  */
 export const checker: Checker = {
   name: "liveness",
@@ -26,6 +27,12 @@ export const checker: Checker = {
       default: 10_000,
       description:
         "The time limit from healing a core majority of the nodes until every live node has caught up. Default: `10s`.",
+    },
+    heal: {
+      type: "string",
+      enum: ["all", "majority"],
+      description:
+        "Which nodes are reconnected when the load ends. With `majority`, the other nodes cannot help the core to recover. Only the simulator supports `majority`. Default: `all`.",
     },
   },
   required: [],
@@ -39,12 +46,16 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   if (line === undefined) {
     return { verdict: "unknown", summary: "the run ended before the final heal", anomalies: [] };
   }
-  const { core, writtenMs, caughtUpMs, deposed } = fieldsOf(line.value);
+  const { core, writtenMs, caughtUpMs, deposed, heal } = fieldsOf(line.value);
   const nodes = Array.isArray(core) ? core.join(", ") : "the cluster";
   const isMet = isWithin(writtenMs, withinMs) && isWithin(caughtUpMs, withinMs);
   const stats = { withinMs, writtenMs, caughtUpMs };
   if (isMet && typeof deposed !== "string") {
-    const summary = `caught up in ${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
+    if (options["heal"] === "majority" && heal !== "majority") {
+      const summary = "`heal: majority` is set, but this run reconnected all nodes";
+      return { verdict: "unknown", summary, anomalies: [], stats };
+    }
+    const summary = `${heal === "majority" ? `${nodes} alone ` : ""}caught up in ${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
     return { verdict: "valid", summary, anomalies: [], stats };
   }
   const { summary, ...seen } = isMet

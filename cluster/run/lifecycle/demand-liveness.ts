@@ -1,16 +1,24 @@
 import type { Interpreter } from "../../../workloads/clients/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { Workload } from "../../../workloads/workload.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe, Subject } from "../../interfaces/subject.ts";
 import { probeAll } from "./await-health.ts";
 
 const pollMs = 50;
 
+/** Whether the workload's `liveness` check reconnects only a majority when the load ends. */
+export function healsMajority({ check }: Pick<Workload, "check">): boolean {
+  return check.some((one) => one.checker === "liveness" && one.options["heal"] === "majority");
+}
+
 export type LivenessOptions = {
   /** Nodes that are up and connected to one another. They form at least a majority. */
   readonly core: readonly NodeName[];
   /** Describes how the other nodes are kept out meanwhile. Null or absent if no node is. */
   readonly others?: string | null;
+  /** Set if the other nodes have been kept out since the load ended. */
+  readonly heal?: "majority";
   readonly subject: Pick<Subject, "status">;
   readonly env: ClientEnv;
   readonly interpreter: Pick<Interpreter, "runUntilWritten" | "stop">;
@@ -31,7 +39,7 @@ export type LivenessOptions = {
  * core.
  */
 export function demandLiveness(options: LivenessOptions, done: () => void): void {
-  const { core, others = null, env, interpreter, record, withinMs, isOver } = options;
+  const { core, others = null, heal, env, interpreter, record, withinMs, isOver } = options;
   const { clock } = env;
   const startNs = clock.now();
   let writtenMs: number | null = null;
@@ -53,7 +61,8 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
     lost?: Deposition | null,
   ): void {
     const value = { core, others, writtenMs, caughtUpMs, tookMs: sinceStartMs(), missing };
-    if (!isOver()) record(nemesisLine("liveness", { ...value, deposed: null, ...lost }));
+    if (!isOver())
+      record(nemesisLine("liveness", { ...value, ...(heal && { heal }), deposed: null, ...lost }));
     endOne();
   }
 

@@ -10,6 +10,8 @@ export type PhasesOptions = {
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
   readonly clock: Clock;
+  /** Called when the load has ended, before the faults are healed. */
+  readonly onLoadEnd?: () => void;
   /** The second phase of a run: the healed nodes must serve requests. */
   readonly demandLiveness: (done: () => void) => void;
   /** Whether the run is ending early. */
@@ -47,6 +49,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
 
   function heal(): void {
     isLoading = false;
+    options.onLoadEnd?.();
     endPhases?.();
     onProgress?.("healing all faults");
     nemesis.stop(awaitService);

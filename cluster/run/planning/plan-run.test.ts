@@ -62,6 +62,17 @@ t.test(
   },
 );
 
+t.test("heal: majority needs the simulator, and a subject that any majority can run", async (t) => {
+  const planWith = (subject: string, driver: AnyDriver) => () => {
+    const check = [{ checker: "liveness", options: { heal: "majority" } }];
+    const workload = { ...plan(subject, kill, driver).workload, model: "versioned-kv", check };
+    planRun({ workload, source: "tiny.yaml", flags: {}, registries, driver, seed: 1 });
+  };
+  t.throws(planWith("raft-kv", processDriver()), /only the simulator supports/);
+  t.throws(planWith("primary-backup", simDriver()), /may need all of its nodes/);
+  t.doesNotThrow(planWith("raft-kv", simDriver()));
+});
+
 /** A driver on a kernel that lacks a feature. */
 const incapable: AnyDriver = {
   ...processDriver(),

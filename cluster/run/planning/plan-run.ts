@@ -6,6 +6,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import { modelOf } from "../../../workloads/workload-model.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { healsMajority } from "../lifecycle/demand-liveness.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
 import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
@@ -82,6 +83,7 @@ export function planRun(options: {
   const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
   const resolved = { ...workload, nemesis };
   checkTriggers(resolved, subject, source);
+  if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),
     workload: resolved,
@@ -97,6 +99,21 @@ export function planRun(options: {
     skipReasons: Object.fromEntries([...unsupported].map(([name, { reason }]) => [name, reason])),
     keep: flags.keep === "failed" ? "failed" : flags.keep === true ? "always" : "never",
   };
+}
+
+/** Throws an `InputError` unless the run can require progress from a majority alone. */
+function checkMajorityHeal(subject: Subject, driver: AnyDriver, source: string): void {
+  const what = `${source} sets \`heal: majority\` on the liveness check`;
+  if (driver.name !== "sim") {
+    throw new InputError(
+      `${what}, which only the simulator supports. Remove the option, or use --driver sim with a built-in subject.`,
+    );
+  }
+  if (subject.search?.progress === "all") {
+    throw new InputError(
+      `${what}, but ${subject.name} may need all of its nodes to make progress. Remove the option.`,
+    );
+  }
 }
 
 /** Throws an `InputError` unless the system's nodes can run without containers. */
