@@ -82,7 +82,9 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
 function rateOf(ops: readonly Op[], overMs: unknown): number {
   const ofClients = ops.filter(({ process }) => process !== "nemesis");
   const firstNs = ofClients[0]?.time ?? 0;
-  const lastNs = ofClients.at(-1)?.time ?? 0;
+  // A load with phases ends at its last `phase` line.
+  const end = ops.findLast(({ process, f }) => process === "nemesis" && f === "phase");
+  const lastNs = (end ?? ofClients.at(-1))?.time ?? 0;
   const overNs = typeof overMs === "number" ? overMs * 1e6 : Math.max(1, lastNs - firstNs);
   const begun = ofClients.filter(({ type, time }) => type === "invoke" && time <= firstNs + overNs);
   return Math.round((begun.length / overNs) * 1e9);

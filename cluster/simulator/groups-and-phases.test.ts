@@ -8,12 +8,19 @@ const head = `name: w
 subject: raft-kv
 nodes: 3
 after: { settle: 500ms }
-check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
 `;
 
 /** Returns the result, and each invocation with its group and phase. Invocations after the last phase are left out. */
-function run(text: string) {
-  const plan = createPlan({ workload: load(head + text), bug: null }, registries);
+function run(text: string, checks = "{ checker: stats, okAtLeast: 1 }") {
+  const plan = createPlan(
+    {
+      workload: load(
+        `${head}${text}check: [{ checker: linearizable, model: versioned-kv }, ${checks}]`,
+      ),
+      bug: null,
+    },
+    registries,
+  );
   const { simulated, judged } = simulateAndCheck(plan, 1);
   type Line = { name: string; process: number; node: string };
   const groups = new Map<unknown, Line>();
@@ -108,4 +115,36 @@ phases:
 `);
   t.equal(judged.verdict, "vacuous");
   t.same(judged.vacuousCodes, ["phase:wait", "group:rare"]);
+});
+
+t.test("a phase does not wait for the operations of the phase before it", async (t) => {
+  const { calls } = run(`rate: 50/s
+operations: [{ f: get }]
+phases: [{ name: a, duration: 1s }, { name: b, duration: 1s }]
+nemesis: { faults: [{ fault: pause, nodes: all, for: 2s }] }
+`);
+  t.equal(calls.filter(({ phase, ms }) => phase === "b" && ms < 200).length, 10);
+});
+
+t.test("the final quiet period and the measured rate follow a load that ends early", async (t) => {
+  const { judged, starts } = run(
+    `rate: 50/s
+operations: [{ f: get }, { f: put, version: latest }]
+phases: [{ name: a, until: { writes: 5 } }, { name: b, duration: 3s }, { name: quiet, duration: 2s }]
+nemesis: { quiet: { last: 2s }, faults: [{ fault: pause, nodes: follower, every: 1s, for: 900ms }] }
+`,
+    "{ checker: stats, okAtLeast: 1, rateAtLeast: 49/s }",
+  );
+  t.equal(judged.verdict, "valid", judged.sentence);
+  t.ok(
+    judged.faults.every(({ injectedAt }) => Number(injectedAt) / 1e6 <= Number(starts["quiet"])),
+  );
+});
+
+t.test("service bounds prove nothing if most operations were dropped", async (t) => {
+  const { judged } = run(
+    "duration: 300ms\nclients: 1\nclientsMax: 1\nrate: 5000/s\noperations: [{ f: get }, { f: put }]\n",
+    "{ checker: stats, okAtLeast: 1 }, { checker: service, maxOutage: 1s }",
+  );
+  t.same(judged.vacuousCodes, ["dropped"]);
 });

@@ -1,3 +1,4 @@
+import type { Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 import { formatSchedule } from "../plan/format-schedule.ts";
@@ -21,6 +22,8 @@ export type Nemesis = {
   enterPhase(name: string, durationMs: number): void;
   /** Starts no more faults of the current phase and heals its active ones. Then calls `done`, possibly synchronously. */
   leavePhase(done: () => void): void;
+  /** The load will end sooner than planned, in `leftMs`. The final quiet period of the top-level schedule moves with it. */
+  endEarly(leftMs: number): void;
   /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
   giveUpHealing(): void;
   /** Whether a fault is waiting for client traffic as evidence. Whitewater's status requests would be mistaken for it. */
@@ -49,6 +52,7 @@ class Actor implements Nemesis {
   readonly #unwatch: (() => void) | undefined;
   /** When the schedule ended the load. */
   #endMs: number | undefined;
+  #quietTimer: Timer | undefined;
   #isStopping = false;
 
   constructor(options: NemesisOptions) {
@@ -65,6 +69,7 @@ class Actor implements Nemesis {
     if (!this.#isStopping) this.#waiting.add({ runners, done: () => this.#checkPhases() });
     this.#isStopping = true;
     this.#unwatch?.();
+    this.#quietTimer?.cancel();
     this.#stopAll(runners, done);
   }
 
@@ -77,6 +82,13 @@ class Actor implements Nemesis {
 
   leavePhase(done: () => void): void {
     this.#stopAll([...this.#phases.values()], done);
+  }
+
+  endEarly(leftMs: number): void {
+    const { clock, spec } = this.#options;
+    if (spec.quiet.lastMs === 0 || spec.script !== undefined) return;
+    const stop = (): void => this.#stopAll([this.#whole], () => undefined);
+    this.#quietTimer = clock.setTimer(Math.max(0, leftMs - spec.quiet.lastMs), stop);
   }
 
   giveUpHealing(): void {

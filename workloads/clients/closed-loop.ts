@@ -8,6 +8,9 @@ export type Loop = {
   stop(): void;
 };
 
+/** A loop that can take over the threads of the loop before it, one by one. */
+export type JoinableLoop = Loop & { join(worker: Worker): void };
+
 export type ClosedLoopOptions = {
   readonly workers: Workers;
   /** The participating threads. Each starts an operation when its previous one has finished. */
@@ -16,6 +19,8 @@ export type ClosedLoopOptions = {
   /** Returns a thread's next operation, or `undefined` if there is none left for it. */
   readonly draw: (worker: Worker) => Invocation | undefined;
   readonly onAnswer: (invocation: Invocation, completion: Completion) => void;
+  /** Called when the loop no longer uses a thread. */
+  readonly onFree?: (worker: Worker) => void;
   /** Called once, when nothing is in flight any more. */
   readonly onEnd: () => void;
 };
@@ -25,17 +30,17 @@ const answersPerTurn = 64;
 /** The delay after a failure. Without it, a dead node would get thousands of requests per second. */
 const pauseMs = 10;
 
-export function runClosedLoop(options: ClosedLoopOptions): Loop {
+export function runClosedLoop(options: ClosedLoopOptions): JoinableLoop {
   const { workers, threads, clock, draw, onAnswer, onEnd } = options;
   let isStopped = false;
-  let active = threads.length;
+  let active = 0;
 
   /** A client may respond before `perform` returns, so this loops instead of recursing. */
   function loop(worker: Worker): void {
     for (let answers = 0; answers < answersPerTurn; answers++) {
       const invocation = isStopped ? undefined : draw(worker);
       if (invocation === undefined) {
-        endThread();
+        endThread(worker);
         return;
       }
       if (!answersAtOnce(worker, invocation)) return;
@@ -57,14 +62,21 @@ export function runClosedLoop(options: ClosedLoopOptions): Loop {
     return hasAnswered;
   }
 
-  function endThread(): void {
+  function endThread(worker: Worker): void {
     active -= 1;
+    options.onFree?.(worker);
     if (active === 0) onEnd();
   }
 
-  // Start asynchronously, because a callback of the first operations may want to stop this loop.
-  for (const worker of threads) clock.setTimer(0, () => loop(worker));
+  /** Starts asynchronously, because a callback of the first operations may want to stop this loop. */
+  function join(worker: Worker): void {
+    active += 1;
+    clock.setTimer(0, () => loop(worker));
+  }
+
+  threads.forEach(join);
   return {
+    join,
     stop: () => {
       isStopped = true;
     },

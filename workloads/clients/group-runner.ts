@@ -1,7 +1,7 @@
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { GroupLoad } from "../groups-and-phases.ts";
-import { type Loop, runClosedLoop } from "./closed-loop.ts";
+import { type JoinableLoop, runClosedLoop } from "./closed-loop.ts";
 import type { Generator } from "./generator.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import type { Team, Worker, Workers } from "./workers.ts";
@@ -21,70 +21,86 @@ export type GroupRunnerOptions = {
 /** A load with its start on the clock. It ends after `durationMs`, or earlier when it is replaced. */
 export type TimedLoad = GroupLoad & { readonly startNs: number; readonly durationMs: number };
 
-/** Runs the load of one group of clients, and switches to the load of the next phase. */
+/**
+ * Runs the load of one group of clients. The load of the next phase starts at once, and takes over each thread when its
+ * operation has ended, so that a slow operation does not hold up the others.
+ */
 export class GroupRunner {
   readonly #options: GroupRunnerOptions;
+  /** The regular threads, which have consecutive numbers. Open loops may add more. */
   readonly threads: readonly Worker[];
-  /** The threads that open loops have added. */
-  readonly #extra: Worker[] = [];
-  #wanted: TimedLoad | null = null;
-  #running: TimedLoad | null = null;
-  #loop: Loop | null = null;
+  /** The threads that no loop uses. */
+  readonly #free: Set<Worker>;
+  #threadCount: number;
+  #load: TimedLoad | null = null;
+  #loop: JoinableLoop | null = null;
 
   constructor(options: GroupRunnerOptions) {
     const { team, workers } = options;
     this.#options = options;
     this.threads = Array.from({ length: team.group.clients }, () => workers.add(team));
+    this.#free = new Set(this.threads);
+    this.#threadCount = this.threads.length;
   }
 
   get isIdle(): boolean {
-    return this.#running === null;
+    return this.#load === null && this.#free.size === this.#threadCount;
   }
 
   /** Replaces the load. Null: the group starts no more operations. */
   run(load: TimedLoad | null): void {
-    const previous = this.#wanted;
-    const isClosed = (one: TimedLoad | null): boolean => one !== null && one.rate === undefined;
-    this.#wanted = load;
-    if (this.#running === null) this.#begin();
-    // The threads of a closed loop continue, so that one slow operation does not hold up the others.
-    else if (this.#running === previous && isClosed(previous) && isClosed(load))
-      this.#running = load;
-    else this.#loop?.stop();
+    const previous = this.#loop;
+    this.#load = load;
+    this.#loop = null;
+    previous?.stop();
+    if (load === null) return;
+    this.#loop = this.#start(load);
+    for (const worker of [...this.#free]) this.#release(worker);
   }
 
-  #begin(): void {
+  #start(load: TimedLoad): JoinableLoop {
     const { team, workers, generator, clock, rng, onDropped } = this.#options;
-    const { threads } = this;
-    const load = this.#wanted;
-    this.#running = load;
-    if (load === null) return;
     const { rate, operations, startNs, durationMs } = load;
-    const common = { workers, threads, clock, onEnd: this.#onEnd };
+    const next = (worker: Worker) => generator.next(worker, operations);
+    const end = (): undefined => void (this.#load === load && this.run(null));
+    const common = { workers, clock, onFree: this.#release };
     if (rate === undefined) {
-      this.#loop = runClosedLoop({ ...common, draw: this.#draw, onAnswer: () => undefined });
-      return;
+      const endNs = startNs + durationMs * 1e6;
+      const draw = (worker: Worker) => (clock.now() < endNs ? next(worker) : end());
+      return runClosedLoop({
+        ...common,
+        threads: [],
+        draw,
+        onAnswer: () => undefined,
+        onEnd: () => undefined,
+      });
     }
-    const canAdd = (): boolean => threads.length + this.#extra.length < team.group.clientsMax;
-    this.#loop = runOpenLoop({
+    const addThread = (): Worker | null => {
+      if (this.#threadCount >= team.group.clientsMax) return null;
+      this.#threadCount += 1;
+      return workers.add(team);
+    };
+    const arrivals = { rate, startNs, durationMs, rng, onDropped, draw: next };
+    return runOpenLoop({
       ...common,
-      ...{ rate, startNs, durationMs, rng, onDropped },
-      extra: this.#extra,
-      addThread: () => (canAdd() ? workers.add(team) : null),
-      draw: (worker) => generator.next(worker, operations),
+      ...arrivals,
+      addThread,
+      isRegular: this.#isRegular,
+      onEnd: end,
     });
   }
 
-  readonly #draw = (worker: Worker): ReturnType<Generator["next"]> | undefined => {
-    const { operations, startNs, durationMs } = this.#running as TimedLoad;
-    const { clock, generator } = this.#options;
-    const isOver = clock.now() >= startNs + durationMs * 1e6;
-    return isOver ? undefined : generator.next(worker, operations);
-  };
+  readonly #isRegular = ({ thread }: Worker): boolean =>
+    thread <= (this.threads.at(-1)?.thread ?? -1);
 
-  readonly #onEnd = (): void => {
-    if (this.#wanted === this.#running) this.#wanted = null;
-    this.#begin();
+  /** Gives an idle thread to the current loop, if that loop can use it. */
+  readonly #release = (worker: Worker): void => {
+    if (this.#loop !== null && (this.#load?.rate !== undefined || this.#isRegular(worker))) {
+      this.#free.delete(worker);
+      this.#loop.join(worker);
+      return;
+    }
+    this.#free.add(worker);
     if (this.isIdle) this.#options.onIdle();
   };
 }

@@ -2,15 +2,13 @@ import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
-import type { Loop } from "./closed-loop.ts";
+import type { JoinableLoop } from "./closed-loop.ts";
 import type { Worker, Workers } from "./workers.ts";
 
 export type OpenLoopOptions = {
   readonly workers: Workers;
-  /** The regular threads, which have consecutive numbers. */
-  readonly threads: readonly Worker[];
-  /** The threads that were added when all others were busy. The loop appends to this list. */
-  readonly extra: Worker[];
+  /** False for a thread that was added because all others were busy. */
+  readonly isRegular: (worker: Worker) => boolean;
   /** Returns null if no more threads are allowed. */
   readonly addThread: () => Worker | null;
   readonly draw: (worker: Worker) => Invocation;
@@ -23,6 +21,8 @@ export type OpenLoopOptions = {
   readonly rng: Rng;
   /** Called when an arrival finds all threads busy. */
   readonly onDropped: () => void;
+  /** After `stop`: called for each thread, as soon as it is idle. */
+  readonly onFree: (worker: Worker) => void;
   /** Called once and never synchronously from the start, when the duration has passed and nothing is in flight any more. */
   readonly onEnd: () => void;
 };
@@ -32,14 +32,14 @@ export type OpenLoopOptions = {
  *
  * The regular client that has been idle longest takes an arrival, so that what the threads have seen stays fresh. If all are
  * busy, an extra thread takes it, and a new one starts if necessary. An arrival that the machine is late for starts
- * immediately, and its history line records the intended time.
+ * immediately, and its history line records the intended time. The loop has no threads until they join it.
  */
-export function runOpenLoop(options: OpenLoopOptions): Loop {
-  const { workers, threads, extra, clock, rate, startNs, durationMs, onEnd } = options;
+export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
+  const { workers, clock, rate, startNs, durationMs, onEnd } = options;
   const intervalStartNs = intervalStarts(rate, durationMs);
-  const lastRegular = threads.at(-1)?.thread ?? -1;
-  const idle: Worker[] = [...threads];
-  const idleBeyond: Worker[] = [...extra];
+  const idle: Worker[] = [];
+  const idleBeyond: Worker[] = [];
+  let isStopped = false;
   let arrivalsMax = Math.round((durationMs * (rate.from + rate.to)) / 2000);
   let arrivals = 0;
   let intendedNs = drawArrival();
@@ -70,7 +70,7 @@ export function runOpenLoop(options: OpenLoopOptions): Loop {
   }
 
   function begin(atNs: number): void {
-    const worker = idle.shift() ?? idleBeyond.shift() ?? addWorker();
+    const worker = idle.shift() ?? idleBeyond.shift() ?? options.addThread();
     if (worker === null) {
       options.onDropped();
       return;
@@ -81,14 +81,13 @@ export function runOpenLoop(options: OpenLoopOptions): Loop {
 
   function onDone(worker: Worker): void {
     active -= 1;
-    (worker.thread <= lastRegular ? idle : idleBeyond).push(worker);
+    join(worker);
     endIfIdle();
   }
 
-  function addWorker(): Worker | null {
-    const worker = options.addThread();
-    if (worker !== null) extra.push(worker);
-    return worker;
+  function join(worker: Worker): void {
+    if (isStopped) options.onFree(worker);
+    else (options.isRegular(worker) ? idle : idleBeyond).push(worker);
   }
 
   function endIfIdle(): void {
@@ -100,10 +99,13 @@ export function runOpenLoop(options: OpenLoopOptions): Loop {
   if (intendedNs === null) timer = clock.setTimer(0, endIfIdle);
   else waitForArrival();
   return {
+    join,
     stop: () => {
+      isStopped = true;
       arrivalsMax = 0;
       intendedNs = null;
       timer?.cancel();
+      for (const worker of [...idle.splice(0), ...idleBeyond.splice(0)]) options.onFree(worker);
       endIfIdle();
     },
   };

@@ -40,6 +40,10 @@ export function runLoadPhases(options: LoadPhasesOptions): () => void {
     }
     const { name, durationMs, until } = phase;
     onProgress?.(`phase ${name} (${at + 1} of ${phases.length})`);
+    const rest = phases.slice(at);
+    if (phases[at - 1]?.until !== undefined && rest.every((one) => one.until === undefined)) {
+      nemesis.endEarly(rest.reduce((ms, one) => ms + one.durationMs, 0));
+    }
     const endNs = clock.now() + durationMs * 1e6;
     const timer = clock.setTimer(durationMs, () => enter(at + 1, until && { timedOut: name }));
     const unwatch = until && events.watch(until, () => enter(at + 1));

@@ -2,12 +2,27 @@ import { isServed, type Op } from "porcupine-ts";
 import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
+import { formatCount } from "../../interfaces/format-count.ts";
 import type { PhaseLine } from "../lifecycle/run-load-phases.ts";
+import type { Load } from "../run-request.ts";
 import type { VacuousReason } from "./vacuous-reasons.ts";
 
 /** The groups and phases that did not do what the workload asks for. */
-export function incompleteLoad(workload: Workload, ops: readonly Op[]): VacuousReason[] {
-  return [...missedPhases(workload, ops), ...unservedGroups(workload, ops)];
+export function incompleteLoad(workload: Workload, load: Load): VacuousReason[] {
+  return [
+    ...missedPhases(workload, load.ops),
+    ...unservedGroups(workload, load.ops),
+    ...mostlyDropped(workload, load),
+  ];
+}
+
+/** Dropped operations are not in the history, so the `service` check cannot count them. */
+function mostlyDropped({ check }: Workload, { ops, droppedArrivals }: Load): VacuousReason[] {
+  if (droppedArrivals === 0 || !check.some(({ checker }) => checker === "service")) return [];
+  const sent = ops.filter(({ intended }) => intended !== undefined).length;
+  if (droppedArrivals <= sent) return [];
+  const text = `the \`service\` check saw only ${formatCount(sent)} of ${formatCount(sent + droppedArrivals)} operations, because all clients were busy`;
+  return [{ code: "dropped", text: `${text}. Raise \`clientsMax\`, or lower \`rate\`` }];
 }
 
 function valuesOf<Value>(ops: readonly Op[], name: string): Value[] {

@@ -134,10 +134,11 @@ export function judge(options: JudgeOptions): Judged {
 
 /** Only the part of the run before `safeUntilNs` counts as evidence. */
 function whyVacuous(
-  { workload, load: { ops, records }, isRealCluster }: JudgeOptions,
+  { workload, load, isRealCluster }: JudgeOptions,
   safeUntilNs: number,
   noFailover: readonly string[],
 ): VacuousReason[] {
+  const { ops, records } = load;
   const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
   const promised = records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs);
   const reasons = vacuousReasons({
@@ -152,7 +153,7 @@ function whyVacuous(
   });
   if (isWhole) {
     const unread = unreadAfterPowerLoss(workload, ops, records);
-    return [...incompleteLoad(workload, ops), ...reasons, ...unread];
+    return [...incompleteLoad(workload, load), ...reasons, ...unread];
   }
   // A simulated run is one of many, and its summary says where its claim ends.
   const hasTested = promised.some(({ effective }) => effective === true);

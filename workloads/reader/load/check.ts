@@ -28,6 +28,14 @@ export function* checkGroupsAndPhases(
   }
   for (const [at, phase] of phases.entries())
     yield* checkPhase(phase, ["phases", at], workload, groups);
+  yield* checkUnused(workload, [], phases);
+  for (const [at, group] of groups.entries()) {
+    yield* checkUnused(
+      group,
+      ["groups", at],
+      phases.filter((phase) => listIn(phase["groups"] ?? [group["name"]]).includes(group["name"])),
+    );
+  }
   yield* checkPhaseOptions(workload, phases);
 }
 
@@ -101,6 +109,17 @@ function* checkGroupOperations(
   }
 }
 
+function* checkUnused(
+  owner: Mapping,
+  path: Path,
+  phases: readonly Mapping[],
+): Generator<Diagnostic> {
+  if (!("operations" in owner) || phases.length === 0) return;
+  if (!phases.every((phase) => "operations" in phase)) return;
+  const message = "operations: these never run, because every phase has its own";
+  yield { path: [...path, "operations"], message, at: "key" };
+}
+
 function* checkPhase(
   phase: Mapping,
   path: Path,
@@ -113,6 +132,9 @@ function* checkPhase(
     yield { path, message: `${label} cannot end; add duration or until` };
   } else if (/^0/.test(String(duration)) && phaseDurationMs(phase) === 0) {
     yield unexpected([...path, "duration"], "more than 0s", duration);
+  }
+  if (duration === undefined && until !== undefined && String(phase["rate"]).includes("..")) {
+    yield { path: [...path, "rate"], message: "rate: a ramp needs a duration" };
   }
   yield* checkTrigger(until, [...path, "until"]);
   const names = namesOf(groups);

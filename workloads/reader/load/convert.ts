@@ -45,7 +45,12 @@ export function parseGroupsAndPhases(written: WrittenGroupsAndPhases, clients: C
   const operations = parseOperations(written) ?? [];
   if (written.groups === undefined && written.phases === undefined)
     return { ...clients, operations };
-  const groups = written.groups?.map((group) => parseGroup(group, clients.route, operations));
+  const isReplaced = ({ name }: WrittenGroup): boolean =>
+    written.phases?.every((phase) => phase.operations || phase.groups?.includes(name) === false) ===
+    true;
+  const groups = written.groups?.map((group) =>
+    parseGroup(group, clients.route, isReplaced(group) ? [] : operations),
+  );
   // Without groups, each phase keeps a copy, because the workload's `operations` becomes the list of all of them.
   const phases = written.phases?.map((phase) => parsePhase(phase, groups ? undefined : operations));
   const all = groups ?? groupsOf({ ...clients, operations });
@@ -143,17 +148,21 @@ export function phasesDurationMs(written: unknown): number | undefined {
 }
 
 /**
- * Applies `--duration` or a campaign's `duration` to an unvalidated workload with phases, which keep their proportions. Returns
- * null if it has no phases, or the duration is malformed.
+ * Applies `--duration` or a campaign's `duration` to an unvalidated workload with phases. The phases of fixed length keep their
+ * proportions. The limit of a phase with `until` changes only if all phases have one. Returns null if there are no phases, or
+ * the duration is malformed.
  */
 export function scaledPhases(written: unknown, duration: unknown): Mapping[] | null {
-  const [wantedMs, totalMs] = [durationIn(duration), phasesDurationMs(written)];
+  const phases = listIn(mappingIn(written)["phases"]).map(mappingIn);
+  const fixed = phases.filter((phase) => !("until" in phase));
+  const scaled = fixed.length > 0 ? fixed : phases;
+  const [wantedMs, totalMs] = [durationIn(duration), phasesDurationMs({ phases: scaled })];
   if (!wantedMs || !totalMs) return null;
-  return listIn(mappingIn(written)["phases"]).map((value) => {
-    const phase = mappingIn(value);
+  return phases.map((phase) => {
     const ms = phaseDurationMs(phase);
     // A phase with a mistake stays as it is, so that validation reports it.
-    if (ms === 0 || !("duration" in phase || "until" in phase)) return phase;
+    if (!scaled.includes(phase) || ms === 0 || !("duration" in phase || "until" in phase))
+      return phase;
     return { ...phase, duration: formatDuration(Math.ceil((ms * wantedMs) / totalMs)) };
   });
 }

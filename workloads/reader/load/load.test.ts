@@ -31,11 +31,11 @@ t.test("a run's workload.yaml loads as the same workload", async (t) => {
   }
 });
 
-t.test("--duration scales the phases", async (t) => {
+t.test("--duration scales the phases of fixed length", async (t) => {
   const scaled = load(head + both + phases, { duration: "8s" });
   t.same(
     scaled.phases?.map(({ durationMs }) => durationMs),
-    [6000, 2000],
+    [60_000, 8000],
   );
 });
 
@@ -64,6 +64,10 @@ t.test("mistakes are reported with their line and column", async (t) => {
       "5:5: group writers runs in no phase",
     [`${gets}phases: [{ name: a, duration: 10h, rate: 1000/s }]`]:
       "5:1: phases: the load has about 36,000,000",
+    [`${gets}phases: [{ name: a, until: ready, rate: 1/s..9/s }]`]:
+      "5:41: rate: a ramp needs a duration",
+    [`${gets}phases: [{ name: a, duration: 1s, operations: [{ f: put }] }]`]:
+      "4:1: operations: these never run",
     "": "1:1: missing key operations: expected a list of operations",
   };
   for (const [text, problem] of Object.entries(cases)) {
