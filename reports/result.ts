@@ -132,6 +132,8 @@ export type RunResult = {
   /** The subject's options, including all defaults. */
   readonly options: Readonly<Record<string, number | boolean>>;
   readonly seed: Count;
+  /** The value of each dimension, if the system file has `variants`. */
+  readonly variant?: Readonly<Record<string, string>>;
   /** The id of the planted bug. Null for the correct build. */
   readonly bug: string | null;
   /** ISO 8601. */

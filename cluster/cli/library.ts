@@ -18,6 +18,8 @@ export type RunOptions = {
   readonly driver?: "auto" | "docker" | "process" | "sim";
   /** Size of the cluster; default: the workload's. */
   readonly nodes?: number;
+  /** A variant of the system file, e.g. `reads=serializable,nodes=5`; default: the first value of each dimension. */
+  readonly variant?: string;
   /** A schedule by name, or its file; default: the workload's. */
   readonly nemesis?: string;
   /** Length of the load, e.g. `20s`; default: the workload's. */

@@ -18,6 +18,7 @@ import { chooseDriver, driverOfRunning, onThisMachine } from "./choose-driver.ts
 import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
 import { parseInteger, readNamed, seedMax } from "./terminal/inputs.ts";
 import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
+import { withVariant } from "./with-variant.ts";
 
 /** The flags of a run, as the user typed them. */
 export type RunFlags = PlanFlags & {
@@ -38,7 +39,8 @@ export async function prepareRun(
   typed: RunFlags,
   { drainSignal, abortSignal, onProgress, onNote }: RunWatcher,
 ): Promise<RunRequest> {
-  const { file, text, registries, flags, isWritten } = await readWorkload(name, typed, onNote);
+  const read = await readWorkload(name, typed, onNote);
+  const { file, text, registries, flags, isWritten } = withVariant(name, read);
   const overrides = overridesOf(flags);
   const onWarning = isWritten ? onNote : () => undefined;
   const isSimulated = flags.driver === "sim";

@@ -1,9 +1,13 @@
 import { join } from "node:path";
+import { stringify } from "yaml";
 import { type Campaign, loadCampaign } from "../../workloads/reader/load-campaign.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
+import { defaultWorkload } from "../systems/default-workload.ts";
+import { readAllVariants } from "../systems/read-system.ts";
+import { systemSubject } from "../systems/system-subject.ts";
 import type { NamedFile } from "./terminal/inputs.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
 import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
@@ -36,10 +40,23 @@ export async function readCampaign(
     systems.set(name, { file, text: added.text });
     registries = added.registries;
   }
-  const read = { ...context, registries, workloads: texts, systems };
+  const variants = readVariants(registries);
+  const read = { ...context, registries, workloads: texts, systems, variants };
   const campaign = loadCampaign({ ...named, ...read, ...asked });
   rejectUnknownBugs(campaign, registries);
-  return { campaign, registries };
+  return { campaign, registries: { ...registries, variants } };
+}
+
+/** Reads all variants now, so that nothing boots if one is invalid, and later changes to the files have no effect. */
+function readVariants({ systemFiles = new Map(), models }: WithSystems) {
+  return [...systemFiles.keys()]
+    .flatMap((file) => readAllVariants(file, models))
+    .flatMap((system) => {
+      if (system.variants === undefined) return [];
+      const { dimensions, chosen: variant } = system.variants;
+      const text = stringify(defaultWorkload(system));
+      return { dimensions, variant, subject: systemSubject(system), text };
+    });
 }
 
 /** Rejects only bugs that no subject has. A bug of one subject is skipped on the others. */

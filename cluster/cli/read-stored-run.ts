@@ -26,7 +26,7 @@ export async function readStoredRun(
   registries: WithSystems,
   onNote: (line: string) => void,
 ): Promise<StoredRun> {
-  const { driver, seed, bug, provenance } = await readResult(runDir);
+  const { driver, seed, bug, provenance, variant } = await readResult(runDir);
   const flags = {
     driver: driver === "running" ? "auto" : driver,
     seed: String(seed),
@@ -36,7 +36,7 @@ export async function readStoredRun(
   const { system: original } = mappingIn(parseYamlSource(file, text).value);
   if (typeof original !== "string") return { file, text, registries, flags };
 
-  const { system, otherImage } = readArchivedSystem(runDir, registries.models);
+  const { system, otherImage } = readArchivedSystem(runDir, registries.models, variant);
   for (const { path } of system.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
     onNote(

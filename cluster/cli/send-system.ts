@@ -8,7 +8,7 @@ import { sendFolder } from "../run/queue/folders-in-redis.ts";
 import type { Redis } from "../run/queue/open-redis.ts";
 import type { QueuedRun, SentSystem } from "../run/queue/queued-run.ts";
 import { folderOfAll } from "../systems/archive/copy-system.ts";
-import { readSystem } from "../systems/read-system.ts";
+import { readAllVariants } from "../systems/read-system.ts";
 import { addSystem, type WithSystems } from "./with-system.ts";
 
 /** The size limit of one system's compressed files. */
@@ -40,8 +40,9 @@ export async function sendSystems(
   const sent = new Map<string, Omit<SentSystem, "isWorkload">>();
   for (const [file, name] of systemFiles) {
     if (!executed.has(name)) continue;
-    const { sources, software } = readSystem(file, models);
-    if ("containers" in software && software.containers.topology !== undefined) {
+    const variants = readAllVariants(file, models);
+    const sources = [...new Set(variants.flatMap((variant) => variant.sources))];
+    if (variants.some(({ software }) => "containers" in software && software.containers.topology)) {
       const message = `cannot send ${file} to the workers, because its Compose file depends on this machine's environment and Git checkout. Run the campaign without --queue, or replace \`compose\` with \`image\` and \`command\` in the system file`;
       throw new InputError(message);
     }
@@ -70,7 +71,7 @@ export function withSentSystem(
   folder: string,
 ): WithSystems {
   if (system === undefined) return builtIn;
-  const { registries } = addSystem(join(folder, system.path), builtIn);
+  const { registries } = addSystem(join(folder, system.path), builtIn, undefined, cell.variant);
   const { subject: name } = cell.workload;
   const subject = registries.subjects.get(name);
   if (subject === undefined || !("systemPath" in subject)) {

@@ -3,7 +3,9 @@ import { stringify } from "yaml";
 import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
+import type { Variant } from "../interfaces/variants.ts";
 import type { FullRegistries } from "../registry/registry.ts";
+import type { CampaignRunOptions } from "../run/campaign/plan-campaign.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { defaultWorkload } from "../systems/default-workload.ts";
 import { readSystem } from "../systems/read-system.ts";
@@ -12,7 +14,8 @@ import type { NamedFile } from "./terminal/inputs.ts";
 
 /** The registries, including the stores that system files describe. */
 export type WithSystems = Omit<FullRegistries, "subjects"> &
-  Pick<Registries, "subjects" | "systemFiles">;
+  Pick<Registries, "subjects" | "systemFiles"> &
+  Pick<CampaignRunOptions["registries"], "variants">;
 
 /** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the subjects. */
 export function withSystem(
@@ -39,8 +42,9 @@ export function addSystem(
   path: string,
   registries: WithSystems,
   onWarning?: OnWarning,
+  variant?: Variant,
 ): { readonly text: string; readonly registries: WithSystems } {
-  const system = readSystem(path, registries.models, onWarning);
+  const system = readSystem(path, registries.models, onWarning, undefined, variant);
   const { subjects, systemFiles = new Map<string, string>() } = registries;
   for (const [file, name] of systemFiles) {
     if (name !== system.name || file === resolve(path)) continue;

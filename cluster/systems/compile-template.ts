@@ -42,9 +42,13 @@ const sandbox = createContext(Object.freeze({ ...helpers }));
 
 /**
  * Compiles a template whose expressions may use `names`. `$${` produces `${`, and `$NAME` is left for the shell. Throws a
- * `TemplateError` if an expression is not valid JavaScript or uses another name.
+ * `TemplateError` if an expression is not valid JavaScript or uses another name. `variant` has the values of the system's variant.
  */
-export function compileTemplate(text: string, names: readonly string[]): Template {
+export function compileTemplate(
+  text: string,
+  names: readonly string[],
+  variant?: object,
+): Template {
   const parts: (string | Template)[] = [];
   let literal = "";
   let at = 0;
@@ -53,8 +57,13 @@ export function compileTemplate(text: string, names: readonly string[]): Templat
       literal += "${";
       at += 3;
     } else if (text.startsWith("${", at)) {
-      const { value, end } = compileExpression(text, at + 2, names);
-      parts.push(literal, value);
+      const { value, end } = compileExpression(
+        text,
+        at + 2,
+        variant ? [...names, "variant"] : names,
+      );
+      if (variant) checkDimensions(text.slice(at, end), at, Object.keys(variant));
+      parts.push(literal, variant ? (values) => value({ ...values, variant }) : value);
       literal = "";
       at = end;
     } else {
@@ -69,6 +78,14 @@ export function compileTemplate(text: string, names: readonly string[]): Templat
   }
   return (values) =>
     parts.map((part) => (typeof part === "string" ? part : String(part(values)))).join("");
+}
+
+/** A misspelled dimension would silently become `undefined`. */
+function checkDimensions(expression: string, offset: number, known: readonly string[]): void {
+  for (const [use, name = ""] of expression.matchAll(/(?<![\w.])variant\.(\w+)/g)) {
+    if (known.includes(name)) continue;
+    throw new TemplateError(`unknown \`${use}\`; \`variants\` has ${known.join(", ")}`, offset);
+  }
 }
 
 /** Compiles the expression at `start`, and returns the position after its `}`. */

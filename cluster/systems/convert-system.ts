@@ -59,6 +59,8 @@ type Context = {
   readonly placeOf: System["placeOf"];
   /** Receives each mistake in a template, pattern or path. */
   readonly report: (finding: Diagnostic) => void;
+  /** The `variant` object of templates. */
+  readonly variant?: object | undefined;
 };
 
 /** The result is usable only if `report` received no mistake. `compose` is null if the system file defines what the nodes run. */
@@ -118,7 +120,7 @@ class Converter {
   text(source: string | number | boolean, names: readonly string[], path: Path): Template {
     for (const problem of secretProblems(String(source))) this.#report(path, problem);
     try {
-      return compileTemplate(String(source), names);
+      return compileTemplate(String(source), names, this.#context.variant);
     } catch (error) {
       if (!(error instanceof TemplateError)) throw error;
       this.#report(path, error.message);

@@ -7,7 +7,13 @@ import { resolveAliases } from "../../workloads/yaml/aliases.ts";
 import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import type { Schema } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
-import { type OnWarning, printWarnings, throwIfAny } from "../../workloads/yaml/workload-error.ts";
+import {
+  type OnWarning,
+  type Problem,
+  printWarnings,
+  throwIfAny,
+  WorkloadError,
+} from "../../workloads/yaml/workload-error.ts";
 import {
   isMapping,
   type Mapping,
@@ -16,6 +22,7 @@ import {
   type YamlSource,
 } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { allVariants, type Variant } from "../interfaces/variants.ts";
 import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
@@ -31,6 +38,7 @@ import type { SystemConfig, VersionConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
+import { chooseVariant } from "./variants.ts";
 import { checkVersions } from "./versions.ts";
 import { warnCertificates } from "./warn-certificates.ts";
 
@@ -42,16 +50,16 @@ const extendsMax = 10;
 /**
  * Reads a system file and the files that it extends. Throws a `WorkloadError` with all their problems, and passes on file
  * system errors. `onWarning` receives settings that are valid but probably unintended. For a copy stored with a run, `kept`
- * holds that run's variables.
+ * holds that run's variables. Dimensions that `variant` omits have their default value.
  */
 export function readSystem(
   path: string,
   models: ModelFunctions,
   onWarning?: OnWarning,
   kept?: System["variables"],
+  variant: Variant = {},
 ): System {
-  const source = readExtended(path);
-  throwIfAny(source.problems);
+  const { source, chosen } = readVariant(path, variant);
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
   const written = source.value as SystemConfig;
   throwIfAny([...checkCompose(written)].map(source.locate));
@@ -76,7 +84,8 @@ export function readSystem(
     return `${file}:${line}:${column}`;
   };
   const report = (finding: Diagnostic): number => problems.push(finding);
-  const system = convertSystem(written, resolve(path), { folderOf, placeOf, report, compose });
+  const context = { folderOf, placeOf, report, compose, variant: chosen?.values };
+  const system = convertSystem(written, resolve(path), context);
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
   const text = textToKeep(written);
   const isWhole = text === stringify(written);
@@ -102,6 +111,7 @@ export function readSystem(
   ];
   return {
     ...system,
+    ...(chosen && { variants: { dimensions: chosen.dimensions, chosen: chosen.variant } }),
     checks,
     placeOf,
     text,
@@ -111,6 +121,49 @@ export function readSystem(
     needsFiles: !isWhole || sources.length > source.files.length || programs.length > 0,
     variables: compose?.variables ?? new Map(),
   };
+}
+
+/** Reads every variant of a system file, starting with the default. Throws a `WorkloadError` with the problems of all variants. */
+export function readAllVariants(
+  path: string,
+  models: ModelFunctions,
+  onWarning?: OnWarning,
+): [System, ...System[]] {
+  const warnings = new Set<string>();
+  const read = (variant?: Variant): System =>
+    readSystem(path, models, (warning) => warnings.add(warning), undefined, variant);
+  const first = read();
+  // A mistake in one value appears in many combinations.
+  const problems = new Map<string, Problem>();
+  const others = allVariants(first.variants?.dimensions ?? {})
+    .slice(1)
+    .flatMap((variant) => {
+      try {
+        return [read(variant)];
+      } catch (error) {
+        if (!(error instanceof WorkloadError)) throw error;
+        for (const problem of error.problems) problems.set(JSON.stringify(problem), problem);
+        return [];
+      }
+    });
+  throwIfAny([...problems.values()]);
+  for (const warning of warnings) onWarning?.(warning);
+  return [first, ...others];
+}
+
+/** Merges the chosen values over the file, as if each were a file that extends it. */
+function readVariant(path: string, asked: Variant) {
+  const whole = readExtended(path);
+  throwIfAny(whole.problems);
+  const chosen = chooseVariant(whole, asked);
+  if (chosen === null) return { source: whole, chosen };
+  let value = mappingIn(whole.value);
+  for (const { keys } of chosen.parts) value = inherit(value, keys);
+  const locate: YamlSource["locate"] = (finding) => {
+    const part = chosen.parts.findLast(({ keys }) => has(keys, finding.path));
+    return whole.locate({ ...finding, path: part?.placeOf(finding.path) ?? finding.path });
+  };
+  return { source: { ...whole, value: { ...value, variants: chosen.narrowed }, locate }, chosen };
 }
 
 /** The files that are copied into the nodes, in any version. */

@@ -59,6 +59,8 @@ export type SystemConfig = {
   >;
   readonly data?: DataConfig;
   readonly versions?: Readonly<Record<string, VersionConfig>>;
+  /** Only the chosen values, which are already merged into the other keys. */
+  readonly variants?: Readonly<Record<string, unknown>>;
   readonly nodes?: number | readonly string[];
   readonly port: number;
   readonly commands?: Readonly<Record<string, string>>;

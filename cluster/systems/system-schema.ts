@@ -21,6 +21,7 @@ import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { readyTimeoutDefault } from "./ready.ts";
 import { timeoutsSchema } from "./timeouts.ts";
+import { variantsSchema } from "./variants.ts";
 import { versionsSchema } from "./versions.ts";
 
 const text: Schema = { title: "a string", type: "string" };
@@ -240,6 +241,7 @@ const dataAndVersions: KeySchemas = {
     versionsSchema(software),
     "Other images or configurations by name. The `upgrade` fault restarts nodes into them. Not available for an existing cluster.",
   ),
+  variants: variantsSchema,
 };
 
 /** How clients send operations and interpret the responses. */

@@ -54,6 +54,7 @@ export function systemSubject(system: System): Subject {
     allowsRestartAll: system.allowsRestartAll,
     hidesLeader: system.leader === null && system.client.kind !== "program",
     ...(system.ready !== null && { ready: system.ready }),
+    ...(system.variants && { variant: system.variants.chosen }),
     systemText: system.text,
     systemPath: system.needsFiles ? system.file : "./system.yaml",
     keepFiles: async (runDir, otherImage) => {

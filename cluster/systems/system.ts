@@ -5,6 +5,7 @@ import type { ForeignSoftware } from "../interfaces/control.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
 import type { ReadyProbe } from "../interfaces/ready.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
+import type { Dimensions, Variant } from "../interfaces/variants.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Template } from "./compile-template.ts";
 
@@ -92,6 +93,8 @@ export type System = {
   readonly variables: ReadonlyMap<string, string>;
   /** The location of a value, such as `system.yaml:16:3`. */
   readonly placeOf: (path: Path) => string;
+  /** Absent if the file has no `variants`. */
+  readonly variants?: { readonly dimensions: Dimensions; readonly chosen: Variant };
   readonly nodesDefault: number;
   /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];

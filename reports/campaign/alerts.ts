@@ -10,6 +10,7 @@ import {
 } from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
 import { untestedInWords } from "./untested-assertions.ts";
+import { untestedVariantsInWords } from "./variants.ts";
 
 /** A notice that is shown above everything else about a campaign. */
 export type CampaignAlerts = {
@@ -25,7 +26,7 @@ const datesMax = 4;
  * are missing or proved nothing. Otherwise, how many passed in a row. `earlier` is in time order.
  */
 export function alertsOf(
-  result: Evidence & Pick<CampaignResult, "startedAt">,
+  result: Evidence & Pick<CampaignResult, "startedAt" | "variants">,
   earlier: readonly Pick<CampaignSummary, "startedAt" | "counts" | "isBlind" | "verdict">[],
 ): CampaignAlerts[] {
   const alarms = [
@@ -34,7 +35,11 @@ export function alertsOf(
     ...lostCampaigns(result, earlier),
   ];
   const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
-  const untested = [...durabilityInWords(result), ...untestedInWords(result)].map((text) => ({
+  const untested = [
+    ...durabilityInWords(result),
+    ...untestedInWords(result),
+    ...untestedVariantsInWords(result),
+  ].map((text) => ({
     text,
     isAlarm: false,
   }));

@@ -11,6 +11,8 @@ export type CampaignResult = {
   readonly durationMs: number;
   /** The planned cells. Absent in files from earlier versions. */
   readonly planned?: readonly PlannedCell[];
+  /** The values of each dimension, for each system that has `variants`. */
+  readonly variants?: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;
   /** The users' notes on findings when the campaign started. Absent if there was no findings file. */
   readonly notes?: Notes;
   /** The noted findings that do not fail the campaign. Absent if no baseline was given. */
@@ -66,6 +68,8 @@ export type CampaignRun = {
   readonly workload: string;
   readonly schedule: string;
   readonly seed: number;
+  /** The value of each dimension, if the system file has `variants`. */
+  readonly variant?: Readonly<Record<string, string>>;
   readonly verdict: Verdict;
   readonly sentence: string;
   /** Relative to the campaign's folder, or null if the run left no folder. */

@@ -5,6 +5,7 @@ import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
 import { startingPoint } from "../campaign/starting-point.ts";
+import { variantsOfFinding, variantValues } from "../campaign/variants.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -37,6 +38,7 @@ export function formatCampaignMarkdown(
   const verdict = campaignVerdict(campaign);
   const findings = campaignFindings(campaign, earlier);
   const first = startingPoint(campaign, findings);
+  const values = variantValues(campaign);
   const head: Block[] = [
     heading(1, text(`${verdictMarks[verdict]} ${verdict}: campaign ${campaign.name}`)),
     ...alertsOf(campaign, earlier).map((one) =>
@@ -47,6 +49,10 @@ export function formatCampaignMarkdown(
     ),
     paragraph(strong(changesInWords(findings, { result: campaign, earlier }))),
     ...(first === null ? [] : [paragraph(text(`Start with ${first.run}: ${first.sentence}`))]),
+    ...findings.flatMap(({ name }) => {
+      const rates = variantsOfFinding(values, name).join("; ");
+      return rates === "" ? [] : [paragraph(text(`Variants of ${name}: ${rates}.`))];
+    }),
     ...buildsInWords(campaign).map((sentence) => paragraph(text(sentence))),
   ];
   return compose([head, ...worstFirst.flatMap((outcome) => group(outcome, cases))], {

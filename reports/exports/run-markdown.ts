@@ -8,6 +8,7 @@ import { formatCount, formatMoment, plural, withClients } from "../wording/descr
 import { exercisedLines } from "../wording/exercised.ts";
 import { faultEvidence } from "../wording/fault-evidence.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
+import { withVariantName } from "../wording/variant.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { anomalyBlocks } from "./anomaly-blocks.ts";
 import {
@@ -87,7 +88,7 @@ function verdict(result: RunResult): Block[] {
   const { ok, fail, info } = result.operations;
   const planted = result.bug === null ? "" : ` with planted bug ${result.bug}`;
   const facts = [
-    `${result.subject}${planted}`,
+    `${withVariantName(result.subject, result.variant)}${planted}`,
     `${plural(result.nodes.length, "node")} on ${result.driver}`,
     `seed ${result.seed}`,
     `${formatCount(ok + fail + info)} operations in ${(result.durationMs / 1000).toFixed(1)} s`,

@@ -8,6 +8,7 @@ import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import { classOf } from "../explanation/classify.ts";
 import { leadingCheck } from "../explanation/run-sentence.ts";
 import type { RunResult } from "../result.ts";
+import { withVariantName } from "../wording/variant.ts";
 
 /** A run or a campaign as a test suite, with one case per run. */
 export type Suite = {
@@ -58,7 +59,7 @@ export function suiteOfRun(
     cases: [
       {
         group: workload,
-        name: `${subject}${planted} on ${driver}, seed ${seed}`,
+        name: `${withVariantName(subject, result.variant)}${planted} on ${driver}, seed ${seed}`,
         outcome,
         anomaly,
         message: outcome === "environment" ? `${environment}` : result.sentence,

@@ -7,6 +7,7 @@ import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
 import { formatCount, plural, printable } from "../wording/describe.ts";
 import { escapeHtml } from "../wording/escape-html.ts";
+import { withVariantName } from "../wording/variant.ts";
 import { plainPage } from "./plain-page.ts";
 import { reportPage, verdictHeader } from "./report-page.ts";
 
@@ -46,7 +47,7 @@ function header(result: RunResult, { evidence }: ViewModel): string {
   const { ok, fail, info } = result.operations;
   const facts = [
     `workload ${result.workload}`,
-    `subject ${result.subject}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
+    `subject ${withVariantName(result.subject, result.variant)}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
     `${plural(result.nodes.length, "node")}, ${result.driver}`,
     `seed ${result.seed}`,
     `${formatCount(ok + fail + info)} operations in ${(result.durationMs / 1000).toFixed(1)} s`,

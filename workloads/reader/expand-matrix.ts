@@ -1,3 +1,4 @@
+import type { Variant } from "../../cluster/interfaces/variants.ts";
 import type { Workload } from "../workload.ts";
 import type { ImageConfig } from "./image.ts";
 import type { RawKeep } from "./keep.ts";
@@ -25,7 +26,7 @@ export type RawCampaign = {
 };
 
 /** One run of the matrix. */
-export type CampaignRun = Variant & {
+export type CampaignRun = Setup & {
   readonly workload: Workload;
   /** The workload as the campaign names it, since two files may use one workload name. For a system file, its name. */
   readonly name: string;
@@ -37,6 +38,8 @@ export type CampaignRun = Variant & {
   readonly bug: string | null;
   /** Overrides the image in the system file. */
   readonly image?: CampaignImage;
+  /** The values that the seed chose, if the system file has `variants`. */
+  readonly variant?: Variant;
   readonly seed: number;
 };
 
@@ -48,7 +51,7 @@ export type CampaignImage = {
 };
 
 /** A schedule as the campaign names it (`own` is the workload's schedule), and the overrides of the workload's keys. */
-export type Variant = {
+export type Setup = {
   readonly schedule: string;
   /** The system as the campaign names it. Absent if the subject is not one of `systems`. */
   readonly system?: string | undefined;
@@ -59,13 +62,13 @@ export type Variant = {
 export const runsMax = 100_000;
 
 /** Combines each subject and system with each schedule. The maps hold the paths of files next to the campaign. */
-export function variantsOf(
+export function setupsOf(
   { subjects = [], systems = [], schedules = ["own"], duration }: RawCampaign,
   files: {
     readonly schedules: ReadonlyMap<string, string>;
     readonly systems: ReadonlyMap<string, { readonly file: string }>;
   },
-): Variant[] {
+): Setup[] {
   const tested = [
     ...subjects.map((subject) => ({ subject })),
     ...systems.map((system) => ({ system, subject: files.systems.get(system)?.file })),

@@ -1,4 +1,5 @@
 import { dirname, join, resolve } from "node:path";
+import type { Dimensions, Variant } from "../../cluster/interfaces/variants.ts";
 import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { parseDurationMs } from "../yaml/units.ts";
@@ -9,15 +10,16 @@ import {
   type CampaignRun,
   type RawCampaign,
   runsMax,
+  type Setup,
   seedsOf,
-  type Variant,
-  variantsOf,
+  setupsOf,
 } from "./expand-matrix.ts";
 import { findOtherKind } from "./file-kind.ts";
 import { imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";
 import { loadWorkload, withOverrides } from "./load-workload.ts";
-import type { Registries } from "./registries.ts";
+import type { RegisteredSubject, Registries } from "./registries.ts";
+import { sampleVariants, type VariantSampler } from "./sample-variants.ts";
 import { suggestTemplate } from "./suggest-template.ts";
 import { type Canary, takeCanaries } from "./take-canaries.ts";
 
@@ -32,8 +34,18 @@ export type CampaignContext = {
   readonly scheduleFiles?: ReadonlyMap<string, string>;
   /** Each system's file and the text of its default workload, by the name that the campaign uses. */
   readonly systems?: ReadonlyMap<string, { readonly file: string; readonly text: string }>;
+  /** Every variant of the systems that have `variants`. The other fields describe the default variants. */
+  readonly variants?: readonly SystemVariant[];
   /** Called once for each workload setting that is valid but probably unintended. */
   readonly onWarning?: OnWarning;
+};
+
+export type SystemVariant = {
+  readonly dimensions: Dimensions;
+  readonly variant: Variant;
+  readonly subject: RegisteredSubject;
+  /** The text of its default workload. */
+  readonly text: string;
 };
 
 export type Campaign = {
@@ -50,6 +62,10 @@ export type Campaign = {
    * these seeds, so that catching them does not depend on luck.
    */
   readonly freshSeeds?: number;
+  /** Present if a system has `variants`. Gives a run another seed, and with it the variant that this seed chooses. */
+  readonly withSeed?: VariantSampler["withSeed"];
+  /** The dimensions of each tested system that has `variants`. */
+  readonly variants?: Readonly<Record<string, Dimensions>>;
   readonly maxVacuousPercent?: number;
   /** The bugs that the campaign must detect. Their runs are not in `runs`. */
   readonly canaries: readonly Canary[];
@@ -83,7 +99,7 @@ export function loadCampaign(
     const problem = unexpected(["budget"], "more than 0s", raw.budget);
     throw new WorkloadError([source.locate(problem)]);
   }
-  const combinations = loadCombinations(raw, options, source);
+  const { combinations, withSeed } = loadVariants(raw, options, source);
   if (raw.images !== undefined && combinations.every(({ image }) => image === undefined)) {
     const message =
       "images: applies only to system files, but this campaign has none; add one to systems";
@@ -98,6 +114,9 @@ export function loadCampaign(
     const expected = `${freshSeeds === null ? "an ascending range" : "a count"} that gives at most ${runsMax} runs`;
     throw new WorkloadError([source.locate(unexpected(["seeds"], expected, raw.seeds))]);
   }
+  const variants = (options.variants ?? [])
+    .filter(({ subject }) => tested.some(({ workload }) => workload.subject === subject.name))
+    .map(({ subject, dimensions }) => [subject.name, dimensions]);
   return {
     name: raw.name,
     summary: raw.summary ?? "",
@@ -105,7 +124,8 @@ export function loadCampaign(
     ...(raw.keep === undefined ? {} : { keep: convertKeep(raw.keep) }),
     ...(freshSeeds !== null && { freshSeeds }),
     ...(raw.maxVacuous !== undefined && { maxVacuousPercent: Number.parseFloat(raw.maxVacuous) }),
-    runs: seeds.flatMap((seed) => tested.map((combination) => ({ ...combination, seed }))),
+    ...(variants.length > 0 && { withSeed, variants: Object.fromEntries(variants) }),
+    runs: seeds.flatMap((seed) => tested.map((combination) => withSeed(combination, seed))),
     canaries,
     addresses: { ...(raw.ping === undefined ? {} : { ping: raw.ping }), ...raw.notify },
   };
@@ -143,7 +163,7 @@ const defaultWorkload = "default";
  */
 function resolveEntry(
   entry: string,
-  { system, overrides, ...variant }: Variant,
+  { system, overrides, ...setup }: Setup,
   { registries, workloads, workloadFiles, systems }: CampaignContext,
 ) {
   const isDefault = systems !== undefined && systems.size > 0 && entry === defaultWorkload;
@@ -158,15 +178,15 @@ function resolveEntry(
     file: path ?? `workloads/${entry}.yaml`,
     text: own?.text ?? workloads.get(entry) ?? "",
     isWritten: systemName === undefined,
-    resolved: { ...variant, ...shown, system, overrides: replaced },
+    resolved: { ...setup, ...shown, system, overrides: replaced },
   };
 }
 
-/** Yields all variants of a workload. A default workload also gets the system's schedules, unless the campaign lists some. */
-function* resolveVariants(entry: string, raw: RawCampaign, context: CampaignContext) {
+/** Yields a workload with each subject and schedule. A default workload also gets the system's schedules, unless the campaign lists some. */
+function* resolveSetups(entry: string, raw: RawCampaign, context: CampaignContext) {
   const { registries, scheduleFiles = new Map(), systems = new Map() } = context;
-  for (const variant of variantsOf(raw, { schedules: scheduleFiles, systems })) {
-    const found = resolveEntry(entry, variant, context);
+  for (const setup of setupsOf(raw, { schedules: scheduleFiles, systems })) {
+    const found = resolveEntry(entry, setup, context);
     if (found === null) continue;
     yield found;
     const { resolved, isWritten } = found;
@@ -192,10 +212,37 @@ function imagesOf(
   });
 }
 
+/** A variant can change the workloads of its system, such as their size and default faults, so they are loaded once for each. */
+function loadVariants(
+  raw: RawCampaign,
+  context: CampaignContext & { readonly file: string },
+  source: YamlSource,
+): VariantSampler {
+  const { registries, variants = [] } = context;
+  const defaultOf = (name: string) => variants.find(({ subject }) => subject.name === name);
+  const first = loadCombinations(raw, context, source).map((cell) => {
+    const { variant } = defaultOf(cell.workload.subject) ?? {};
+    return variant === undefined ? cell : { ...cell, variant };
+  });
+  const others = variants
+    .filter((one) => one !== defaultOf(one.subject.name))
+    .flatMap((one) => {
+      const { subject, variant } = one;
+      const subjects = new Map([...registries.subjects, [subject.name, subject]]);
+      const own = { ...context, registries: { ...registries, subjects }, onWarning: () => {} };
+      return loadCombinations(raw, own, source, one)
+        .filter(({ workload }) => workload.subject === subject.name)
+        .map((cell) => ({ ...cell, variant }));
+    });
+  const sizes = new Map(variants.map(({ variant, subject }) => [variant, subject.nodesDefault]));
+  return sampleVariants(first, others, ({ variant = {} }) => sizes.get(variant));
+}
+
 function loadCombinations(
   raw: RawCampaign,
   context: CampaignContext & { readonly file: string },
   source: YamlSource,
+  other?: SystemVariant,
 ): Omit<CampaignRun, "seed">[] {
   const { registries, onWarning = () => undefined } = context;
   // Deduplicate by text, because a mistake in a workload appears under every schedule.
@@ -206,12 +253,12 @@ function loadCombinations(
   const combinations: Omit<CampaignRun, "seed">[] = [];
   const warnings = new Set<string>();
   for (const [at, name] of raw.workloads.entries()) {
-    for (const { file, text, resolved, isWritten } of resolveVariants(name, raw, context)) {
+    for (const { file, text, resolved, isWritten } of resolveSetups(name, raw, context)) {
       const { schedule, overrides } = resolved;
       try {
         const workload = loadWorkload({
           file,
-          text,
+          text: !isWritten && other?.subject.name === resolved.name ? other.text : text,
           registries,
           overrides,
           ...(isWritten && { onWarning: (warning) => warnings.add(warning) }),
@@ -224,7 +271,8 @@ function loadCombinations(
         );
       } catch (error) {
         if (!(error instanceof WorkloadError)) throw error;
-        const message = `workloads: cannot run ${name} with schedule ${schedule}; see the errors below`;
+        const values = Object.entries(other?.variant ?? {}).map((pair) => `, ${pair.join("=")}`);
+        const message = `workloads: cannot run ${name} with schedule ${schedule}${values.join("")}; see the errors below`;
         const place = source.locate({ path: ["workloads", at], message });
         for (const problem of [place, ...error.problems]) {
           problems.set(JSON.stringify(problem), problem);

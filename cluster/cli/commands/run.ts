@@ -25,6 +25,7 @@ import {
   verboseFlag,
   visiblePath,
 } from "../terminal/output.ts";
+import { variantFlag } from "../with-variant.ts";
 
 type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 
@@ -44,6 +45,7 @@ export function declareRun(command: Command): void {
     )
     .option(...driverFlag, "auto")
     .option("--nodes <count>", "the number of nodes (default: set by the workload)")
+    .option(...variantFlag)
     .option(
       "--nemesis <schedule>",
       "the fault schedule: a built-in schedule or a file, such as RUN_DIR/schedule.yaml (default: set by the workload)",

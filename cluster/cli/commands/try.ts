@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { type Command, Option } from "commander";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { formatVariant } from "../../../reports/wording/variant.ts";
 import { customModel } from "../../../workloads/workload-model.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
@@ -14,17 +15,25 @@ import { whileAllLive } from "../../run/lifecycle/ended-early.ts";
 import { findSavedLogs, withSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { nodeNames } from "../../run/planning/node-names.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
+import { shellWord } from "../../run/planning/shell-word.ts";
 import { readSystem } from "../../systems/read-system.ts";
 import type { System } from "../../systems/system.ts";
 import { checkSystem, systemSubject } from "../../systems/system-subject.ts";
+import { parseVariant } from "../../systems/variants.ts";
 import { driverOfRunning } from "../choose-driver.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
+import { variantFlag } from "../with-variant.ts";
 
-type TryFlags = { readonly driver?: string; readonly out?: string; readonly verbose?: boolean };
+type TryFlags = {
+  readonly driver?: string;
+  readonly out?: string;
+  readonly verbose?: boolean;
+  readonly variant?: string;
+};
 
 type Trial = {
   readonly run: string;
@@ -42,6 +51,7 @@ export function declareTry(command: Command): void {
         "process",
       ]),
     )
+    .option(...variantFlag)
     .option("--out <folder>", `where the logs are saved (default: ${runsFolder()}/try-TIME)`)
     .option(...verboseFlag)
     .addHelpText(
@@ -61,7 +71,9 @@ Example:
 async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<number> {
   const output = createOutput({ json: false, verbose: flags.verbose === true, ...process });
   const { models } = await loadRegistries();
-  const system = readSystem(file, models, output.note);
+  const system = readSystem(file, models, output.note, undefined, parseVariant(flags.variant));
+  const variant = formatVariant(system.variants?.chosen);
+  if (variant !== "") output.note(`trying variant ${variant}`);
   const driver = await driverOf(system, flags);
   const run = `try-${timestamp(new Date())}`;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
@@ -75,7 +87,8 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     const sent = await trySystem(system, driver, trial);
     const logs = findSavedLogs(runDir);
     if (logs !== null) output.say(logsLine(logs));
-    output.say(`${describeTrial(system, sent)} Next: whitewater run ${file}`);
+    const flag = flags.variant === undefined ? "" : ` --variant ${shellWord(variant)}`;
+    output.say(`${describeTrial(system, sent)} Next: whitewater run ${file}${flag}`);
     return exitCodes.valid;
   } catch (error) {
     if (!interrupt.drainSignal.aborted) throw withSavedLogs(error, runDir);

@@ -6,7 +6,7 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { type OnWarning, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
-import { readSystem } from "../../systems/read-system.ts";
+import { readAllVariants } from "../../systems/read-system.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -86,9 +86,11 @@ const readers: Readonly<
   },
   campaign: async (named, registries, onWarning) => {
     const { runs, ...campaign } = (await readCampaign(named, registries, { onWarning })).campaign;
-    const cells = runs.map(({ name, workload: { subject }, schedule, bug, image, seed }) => {
-      return { workload: name, subject, schedule, bug, image: image?.name, seed };
-    });
+    const cells = runs.map(
+      ({ name, workload: { subject }, schedule, bug, image, seed, variant }) => {
+        return { workload: name, subject, schedule, bug, image: image?.name, seed, variant };
+      },
+    );
     return {
       description: sentence(plural(runs.length, "run"), campaign.summary),
       value: { ...campaign, runs: cells },
@@ -104,7 +106,7 @@ const readers: Readonly<
     return { description, value: schedule };
   },
   system: async ({ file }, { models }, onWarning) => {
-    const system = readSystem(file, models, onWarning);
+    const [system, ...others] = readAllVariants(file, models, onWarning);
     const { name, summary, nodesDefault, software, model, promise } = system;
     const place =
       "running" in software
@@ -114,9 +116,20 @@ const readers: Readonly<
             nodes: nodesDefault,
             port: software.containers.port,
           };
+    const variants = others.length === 0 ? "" : `, ${others.length + 1} variants`;
     return {
-      description: sentence(`${name} with ${plural(nodesDefault, "node")}, ${model}`, summary),
-      value: { system: name, summary, ...place, model, promise },
+      description: sentence(
+        `${name} with ${plural(nodesDefault, "node")}, ${model}${variants}`,
+        summary,
+      ),
+      value: {
+        system: name,
+        summary,
+        ...place,
+        model,
+        promise,
+        variants: system.variants?.dimensions,
+      },
     };
   },
 };

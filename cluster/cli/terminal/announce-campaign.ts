@@ -18,10 +18,12 @@ import { campaignFindings } from "../../../reports/campaign/findings/campaign-fi
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnownRun, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
 import { untestedAssertions } from "../../../reports/campaign/untested-assertions.ts";
+import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
+import { withVariantName } from "../../../reports/wording/variant.ts";
 import { exitCodes, worstExitCode } from "./exit-code.ts";
 import { writeGitHubAnnotations } from "./github.ts";
 import { type Row, verbatimRow, verdictRow } from "./layout.ts";
@@ -122,11 +124,17 @@ function exitCodeOf({ result, codes, nothingRan }: EndedCampaign): number {
 function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[] {
   const invalid = result.runs.filter(({ verdict }) => verdict === "invalid");
   const found = all.filter(({ runsNow }) => runsNow > 0);
+  const values = variantValues(result);
   const rows = found.slice(0, findingsShownMax).flatMap(({ name, state, runsNow, note }, at) => {
     const change = state === "new" ? ", new" : state === "back" ? ", regression" : "";
     const text = `${name} (${plural(runsNow, "run")}${change})${note ? `: ${note}` : ""}`;
     const example = invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
-    return [{ label: `Finding ${at + 1}`, text }, ...(example ? runRows("Example", example) : [])];
+    const variants = variantsOfFinding(values, name).map((text) => ({ label: "Variants", text }));
+    return [
+      { label: `Finding ${at + 1}`, text },
+      ...variants,
+      ...(example ? runRows("Example", example) : []),
+    ];
   });
   const more = found.length - findingsShownMax;
   if (more > 0) rows.push({ label: "", text: `The report has ${plural(more, "more finding")}.` });
@@ -148,7 +156,10 @@ function vacuousRows(runs: readonly CampaignRun[]): Row[] {
 /** Ends with a blank row. */
 function runRows(label: string, run: CampaignRun): Row[] {
   return [
-    { label, text: `${run.workload}, seed ${run.seed}: ${run.sentence.split("\n", 1)[0]}` },
+    {
+      label,
+      text: `${withVariantName(run.workload, run.variant)}, seed ${run.seed}: ${run.sentence.split("\n", 1)[0]}`,
+    },
     ...(run.digest === undefined ? [] : [verbatimRow("Reproduce", run.digest.repeat)]),
     { label: "", text: "" },
   ];

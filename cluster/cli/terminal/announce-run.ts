@@ -26,6 +26,7 @@ import {
   withClients,
 } from "../../../reports/wording/describe.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
+import { withVariantName } from "../../../reports/wording/variant.ts";
 import { models } from "../../../workloads/models.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { marks, type Row, verbatimRow } from "./layout.ts";
@@ -43,7 +44,8 @@ export async function announceRun(
 ): Promise<void> {
   if (output.isTerse) return output.verdict(result.verdict, result.sentence);
   const { workload, subject, bug, nodes, driver, seed, checks } = result;
-  const system = bug === null ? subject : `${subject} with planted bug ${bug}`;
+  const system =
+    bug === null ? withVariantName(subject, result.variant) : `${subject} with planted bug ${bug}`;
   const size = plural(nodes.length, "node");
   output.paragraph(`${workload} · ${system} · ${size} · ${driver} driver · seed ${seed}`);
   // After a disk error the files may be incomplete, and that must not hide the verdict.

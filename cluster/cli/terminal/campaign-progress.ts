@@ -9,7 +9,7 @@ import { anomalyClassOf, cellName } from "../../../reports/campaign/cells.ts";
 import { classes, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import { plannedCells, runLabel } from "../../run/campaign/campaign-records.ts";
+import { cellNameOf, runLabel } from "../../run/campaign/campaign-records.ts";
 import type { CampaignRequest } from "../../run/campaign/run-campaign.ts";
 import { marks } from "./layout.ts";
 import type { Output } from "./output.ts";
@@ -28,8 +28,8 @@ export function campaignProgress(
 ): Listeners & { close(): void } {
   const total = campaign.runs.length;
   const seed = campaign.runs.reduce((max, run) => Math.max(max, run.seed), 0);
-  const width = plannedCells(campaign.runs).reduce(
-    (max, cell) => Math.max(max, runLabel(cell, seed).length),
+  const width = campaign.runs.reduce(
+    (max, cell) => Math.max(max, runLabel(cellNameOf(cell), seed, cell.variant).length),
     0,
   );
   const deadlineMs = now() + budgetMs - (before?.spentMs ?? 0);
@@ -88,7 +88,7 @@ export function campaignProgress(
 export function runLine(run: CampaignRun, place = "", width = 0): string {
   const mark = { ...marks, environment: "!", skipped: "–" }[outcomeOf(run)];
   const [result] = resultOf(run).split("\n", 1);
-  return `  ${mark} ${place}${runLabel(cellName(run), run.seed).padEnd(width)}  ${result}`;
+  return `  ${mark} ${place}${runLabel(cellName(run), run.seed, run.variant).padEnd(width)}  ${result}`;
 }
 
 function resultOf(run: CampaignRun): string {

@@ -2,6 +2,7 @@ import type { CampaignRun, CellName, PlannedCell } from "../../../reports/campai
 import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
+import { effectiveVariant } from "../../interfaces/variants.ts";
 
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
@@ -39,6 +40,7 @@ function emptyRun(cell: Cell, driver: string): CampaignRun {
     ...cellNameOf(cell),
     driver,
     seed: cell.seed,
+    ...(cell.variant && { variant: effectiveVariant(cell.variant, cell.workload.nodes) }),
     verdict: "unknown",
     sentence: "",
     runDir: null,
@@ -66,8 +68,12 @@ export function pairKey(cell: Cell): string {
 export function runLabel(
   { workload, subject, schedule, bug, image }: CellName,
   seed: number,
+  variant: Cell["variant"] = {},
 ): string {
-  const fields = Object.entries({ subject, schedule, seed, bug, image });
+  const fields = [
+    ...Object.entries({ subject, schedule, seed, bug, image }),
+    ...Object.entries(variant),
+  ];
   return [
     workload,
     ...fields.flatMap(([name, value]) => (value == null ? [] : `${name}=${value}`)),

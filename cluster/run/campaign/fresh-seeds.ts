@@ -11,12 +11,12 @@ export type FolderCampaign = Campaign & Pick<CampaignResult, "shard" | "seeds">;
  * positions of the matrix, whatever the seeds are.
  */
 export function withFreshSeeds(campaign: FolderCampaign, recorded?: string): FolderCampaign {
-  const { freshSeeds: count, runs } = campaign;
+  const { freshSeeds: count, runs, withSeed = (run, seed) => ({ ...run, seed }) } = campaign;
   if (count === undefined) return campaign;
   const first = recorded === undefined ? randomInt(2 ** 32 - count) : Number.parseInt(recorded, 10);
   return {
     ...campaign,
     seeds: `${first}..${first + count - 1}`,
-    runs: runs.map((run) => ({ ...run, seed: first + run.seed - 1 })),
+    runs: runs.map((run) => withSeed(run, first + run.seed - 1)),
   };
 }

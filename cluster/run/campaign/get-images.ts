@@ -2,7 +2,7 @@ import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { withImage } from "../planning/with-image.ts";
-import type { CampaignRunOptions } from "./plan-campaign.ts";
+import { type CampaignRunOptions, registriesOf } from "./plan-campaign.ts";
 
 /**
  * Fetches or builds the images of a campaign's systems before the first run. Throws a `ClusterError` if a compared image is
@@ -14,10 +14,13 @@ export async function getImages(
   progress: Parameters<NonNullable<Driver["getImages"]>>[1],
 ): Promise<void> {
   if (!("boot" in driver)) return;
-  const tested = new Map(runs.map((run) => [`${run.workload.subject} ${run.image?.source}`, run]));
+  const keyOf = ({ workload, image, variant }: Campaign["runs"][number]): string =>
+    JSON.stringify([workload.subject, image?.source, variant]);
+  const tested = new Map(runs.map((run) => [keyOf(run), run]));
   const missing: ClusterError[] = [];
-  for (const { workload, image } of tested.values()) {
-    const subject = registries.subjects.get(workload.subject);
+  for (const run of tested.values()) {
+    const { workload, image } = run;
+    const subject = registriesOf(run, registries).subjects.get(workload.subject);
     if (subject === undefined || !("containers" in subject)) continue;
     const { containers } = image === undefined ? subject : withImage(subject, image.source);
     try {

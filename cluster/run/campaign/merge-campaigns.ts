@@ -50,6 +50,7 @@ export async function mergeCampaigns(
   // Folders that record no shard have no index to be listed by.
   const unfinished = merged ? undefined : parts.find(({ result }) => isUnfinished(result));
   const maxVacuousPercent = parts[0]?.result.maxVacuousPercent;
+  const variants = Object.assign({}, ...parts.map(({ result }) => result.variants));
   const run = `${name}-${timestamp(new Date())}`;
   const folder = await createRunDir(out === undefined ? { run } : { run, out });
   const results: CampaignResult[] = [];
@@ -66,6 +67,7 @@ export async function mergeCampaigns(
     ...(merged !== undefined && { merged }),
     ...(unfinished !== undefined && { stopped: `${unfinished.folder} is unfinished` }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
+    ...(Object.keys(variants).length > 0 && { variants }),
     planned: mergePlanned(results),
     ...known,
     runs: results.flatMap(({ runs }) => runs),

@@ -44,7 +44,7 @@ export type CampaignRecord = {
 
 export async function openRecord(
   folder: string,
-  { name, runs: cells, seeds, shard, maxVacuousPercent }: FolderCampaign,
+  { name, runs: cells, seeds, shard, maxVacuousPercent, variants }: FolderCampaign,
   known: {
     readonly before: ResumeState | null;
     readonly notes: Notes;
@@ -79,6 +79,7 @@ export async function openRecord(
     ...(shard !== undefined && { shard }),
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(stopped !== undefined && { stopped }),
+    ...(variants !== undefined && { variants }),
     planned,
     notes,
     baseline,

@@ -1,9 +1,13 @@
+import { isDeepStrictEqual } from "node:util";
 import type { PlannedCell } from "../../../reports/campaign/campaign.ts";
 import { cellKey } from "../../../reports/campaign/cells.ts";
+import { formatVariant } from "../../../reports/wording/variant.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Canary } from "../../../workloads/reader/take-canaries.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import type { Variant } from "../../interfaces/variants.ts";
 import { findByName } from "../planning/find-by-name.ts";
 import { planRun, type Registries, type RunPlan } from "../planning/plan-run.ts";
 import type { PlanFlags } from "../planning/repeat-command.ts";
@@ -15,7 +19,10 @@ export type CampaignRunOptions = {
   readonly driver: AnyDriver;
   /** The drivers of existing clusters, by subject. They replace `driver` for those subjects. */
   readonly existing?: ReadonlyMap<string, AnyDriver>;
-  readonly registries: Registries;
+  readonly registries: Registries & {
+    /** The subject of every variant of the systems that have `variants`. */
+    readonly variants?: readonly { readonly variant: Variant; readonly subject: Subject }[];
+  };
   /** Command-line flags, which apply to all runs. */
   readonly flags: PlanFlags;
   /** The number of parallel runs. */
@@ -116,13 +123,23 @@ function estimateMs(cell: Cell, means: CampaignRunOptions): number {
   return name === "sim" ? loadMs / simulatedSpeed : loadMs + overheadMs;
 }
 
+/** Replaces the cell's system with its variant. A worker has no `variants`, because it reads only the variant of its run. */
+export function registriesOf(cell: Cell, all: CampaignRunOptions["registries"]): Registries {
+  const { subject } =
+    all.variants?.find(
+      (one) =>
+        one.subject.name === cell.workload.subject && isDeepStrictEqual(one.variant, cell.variant),
+    ) ?? {};
+  return subject ? { ...all, subjects: new Map([...all.subjects, [subject.name, subject]]) } : all;
+}
+
 /** Throws an `InputError` if the driver does not support this run. */
 export function planCell(
   cell: Cell,
   means: Pick<CampaignRunOptions, "registries" | "driver" | "existing" | "flags">,
 ): RunPlan {
   const { workload, source, overrides, bug, image, seed } = cell;
-  const { registries } = means;
+  const registries = registriesOf(cell, means.registries);
   const driver = driverOf(cell, means);
   const subject = findByName("subject", workload.subject, registries.subjects);
   if ("running" in subject && driver.name !== "running") {
@@ -139,6 +156,7 @@ export function planCell(
     ...means.flags,
     ...overrides,
     bug: bug ?? undefined,
+    ...(cell.variant && { variant: formatVariant(cell.variant) }),
     ...(image === undefined ? {} : { image: image.source }),
   };
   return planRun({ workload, source, flags, registries, driver, seed });

@@ -87,7 +87,16 @@ function fromLedger(runs: readonly CampaignRun[], campaign: FolderCampaign): Cam
   if (runs.length === 0) return null;
   const [startedAt = new Date().toISOString()] = runs.flatMap((run) => run.startedAt ?? []).sort();
   const planned = plannedCells(campaign.runs);
-  return { whitewater: 1, name: campaign.name, startedAt, durationMs: 0, planned, runs };
+  const { name, variants } = campaign;
+  return {
+    whitewater: 1,
+    name,
+    startedAt,
+    durationMs: 0,
+    planned,
+    runs,
+    ...(variants && { variants }),
+  };
 }
 
 /** Why the stored campaign cannot continue as this one; null if it can. */
@@ -107,6 +116,10 @@ export function whyDifferent(
     isDeepStrictEqual(found.planned, plannedCells(campaign.runs)) &&
     runs.every((run) => drivers.has(runKey(run)));
   if (!isSame) return `it contains campaign ${found.name}, which has a different matrix`;
+  // The order of the dimensions matters too, because it determines which variant a seed chooses.
+  if (JSON.stringify(found.variants) !== JSON.stringify(campaign.variants)) {
+    return "the `variants` of its systems have changed";
+  }
   const other = runs.find((run) => run.driver !== drivers.get(runKey(run)));
   return other === undefined ? null : `its runs used --driver ${other.driver}`;
 }

@@ -265,6 +265,6 @@ function labelled(
   return {
     // The progress line has little space.
     onProgress: (line) => onProgress(`${cell.name} seed=${cell.seed}: ${line}`),
-    onNote: (line) => onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: ${line}`),
+    onNote: (line) => onNote(`    ${runLabel(cellNameOf(cell), cell.seed, cell.variant)}: ${line}`),
   };
 }

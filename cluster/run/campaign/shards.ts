@@ -39,9 +39,16 @@ export function shardOf(campaign: Campaign, shard: string | undefined): FolderCa
 }
 
 /** Covers the matrix, the seeds as written and the workloads' contents, but no path that differs between machines. */
-function fingerprintOf({ runs, canaries, freshSeeds, maxVacuousPercent }: Campaign): string {
+function fingerprintOf({
+  runs,
+  canaries,
+  freshSeeds,
+  maxVacuousPercent,
+  variants,
+}: Campaign): string {
   const hash = createHash("sha256");
   hash.update(JSON.stringify([freshSeeds, maxVacuousPercent, canaries.map(({ name }) => name)]));
+  if (variants !== undefined) hash.update(JSON.stringify(variants));
   for (const run of runs) hash.update(JSON.stringify([cellNameOf(run), run.seed]));
   for (const workload of new Set(runs.map((run) => run.workload))) {
     hash.update(JSON.stringify(withoutFolders(workload)));

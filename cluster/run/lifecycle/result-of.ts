@@ -1,5 +1,6 @@
 import type { Exercised, RunResult } from "../../../reports/result.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
+import { effectiveVariant } from "../../interfaces/variants.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { Judged } from "../verdict/judged.ts";
@@ -31,6 +32,7 @@ export async function resultOf(
 ): Promise<RunResult> {
   const { workload, subject } = plan;
   const { clockErrorNs: errorNs } = of;
+  const variant = isThirdParty(subject) ? subject.variant : undefined;
   const { vacuousCodes: _, ...judged } = of.judged;
   return {
     whitewater: 1,
@@ -39,6 +41,7 @@ export async function resultOf(
     ...(judged.exercised && { exercised: withPlannedSkips(judged.exercised, plan) }),
     workload: workload.name,
     subject: subject.name,
+    ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
     driver: plan.driver.name,
     nodes: of.nodes,
     options: workload.options,

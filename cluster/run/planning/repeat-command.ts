@@ -6,6 +6,7 @@ import { shellWord } from "./shell-word.ts";
 export type PlanFlags = {
   readonly subject?: string | undefined;
   readonly nodes?: string;
+  readonly variant?: string;
   readonly nemesis?: string | undefined;
   readonly duration?: string | undefined;
   readonly bug?: string | undefined;
@@ -14,6 +15,17 @@ export type PlanFlags = {
   readonly keep?: boolean | "failed";
   readonly skipUnsupported?: boolean;
 };
+
+const valueFlags = [
+  "subject",
+  "variant",
+  "nodes",
+  "nemesis",
+  "duration",
+  "bug",
+  "image",
+  "base",
+] as const;
 
 /** The POSIX shell command that reproduces the run with this seed from the user's current folder. */
 export function repeatCommand(options: {
@@ -27,7 +39,7 @@ export function repeatCommand(options: {
   const words = ["run", options.source];
   // For an existing cluster, the system file gives the location.
   if (options.driver.name !== "running") words.push("--driver", options.driver.name);
-  for (const flag of ["subject", "nodes", "nemesis", "duration", "bug", "image", "base"] as const) {
+  for (const flag of valueFlags) {
     const value = flags[flag];
     if (value !== undefined) words.push(`--${flag}`, value);
   }

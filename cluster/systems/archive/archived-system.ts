@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { InputError } from "../../interfaces/errors.ts";
+import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
 import { copySystem, type SystemCopy } from "./copy-system.ts";
@@ -73,6 +74,7 @@ export async function writeCopy(
 export function readArchivedSystem(
   runDir: string,
   models: ModelFunctions,
+  variant?: Variant,
 ): { readonly system: System; readonly otherImage: string | null } {
   if (!existsSync(join(runDir, contentsFile))) {
     return { system: readSystem(join(runDir, plainFile), models), otherImage: null };
@@ -88,7 +90,7 @@ export function readArchivedSystem(
     ([name, value]) => [name, value ?? process.env[name] ?? ""] as const,
   );
   const file = join(folder, contents.systemFile);
-  const system = readSystem(file, models, undefined, new Map(variables));
+  const system = readSystem(file, models, undefined, new Map(variables), variant);
   return { system, otherImage: contents.otherImage };
 }
 

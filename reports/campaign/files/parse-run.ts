@@ -33,6 +33,8 @@ export function parseRun(value: unknown): CampaignRun | null {
   if (!isRun) return null;
   const { digest, bug, ...run } = value;
   for (const name of optionalTexts) if (!isText(run[name])) delete run[name];
+  const { variant } = run;
+  if (!isRecord(variant) || !Object.values(variant).every(isText)) delete run["variant"];
   const parsed = parseDigest(digest);
   return {
     ...(run as CampaignRun),

@@ -105,6 +105,7 @@ function parseCampaign(value: unknown): CampaignResult | null {
     runs: value.runs.flatMap((run) => parseRun(run) ?? []),
     ...canariesIn(value),
     ...detailsIn(value),
+    ...variantsIn(value),
   };
 }
 
@@ -124,6 +125,12 @@ function detailsIn({ seeds, maxVacuousPercent, stopped, shard, merged }: Unread)
     ...(shard && isSplit(shard) && isNumber(shard.index) && { shard }),
     ...(merged && isSplit(merged) && lists.every((list) => isListOf(list, isNumber)) && { merged }),
   };
+}
+
+function variantsIn({ variants }: Unread): Pick<CampaignResult, "variants"> {
+  const isSystem = (dimensions: unknown): boolean =>
+    isRecord(dimensions) && Object.values(dimensions).every((values) => isListOf(values, isText));
+  return isRecord(variants) && Object.values(variants).every(isSystem) ? { variants } : {};
 }
 
 /** Returns an empty object if the campaign had no canaries. */

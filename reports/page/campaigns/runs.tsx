@@ -13,6 +13,7 @@ import { mayBe } from "../../campaign/findings/name-finding.ts";
 import { type AnomalyClass, classes, withAnomalyName } from "../../explanation/anomaly-classes.ts";
 import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
+import { withVariantName } from "../../wording/variant.ts";
 import type { HashProps, HashState } from "./hash-state.ts";
 import { OutcomeChip, outcomeMarks } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
@@ -99,10 +100,14 @@ export function findRuns(runs: readonly CampaignRun[], state: HashState): Placed
     .filter(({ run }) => hasWords(textOf(run), state));
 }
 
+function subjectOf(run: CampaignRun): string {
+  return withVariantName(subjectName(cellName(run)), run.variant);
+}
+
 function textOf(run: CampaignRun): string {
   const { workload, schedule, seed, sentence, skipped, environment } = run;
   const shown = run.digest?.symptoms.map((one) => classes[one.class].title) ?? [];
-  return [workload, schedule, subjectName(cellName(run)), seed, sentence, skipped, environment]
+  return [workload, schedule, subjectOf(run), seed, sentence, skipped, environment]
     .concat(scheduleName(schedule), shown, findingsIn(run))
     .join(" ");
 }
@@ -202,7 +207,7 @@ function columnsOf(options: {
       by: ({ run }) => run.workload,
       show: ({ run }) => runLink(run),
     },
-    { id: "subject", title: "Subject", by: ({ run }) => subjectName(cellName(run)) },
+    { id: "subject", title: "Subject", by: ({ run }) => subjectOf(run) },
     { id: "schedule", title: "Schedule", by: ({ run }) => scheduleName(run.schedule) },
     { id: "seed", title: "Seed", isNumber: true, by: ({ run }) => run.seed },
     {

@@ -9,6 +9,7 @@ import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
 import { campaignFindings } from "../../../campaign/findings/campaign-findings.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
 import { untestedAssertions } from "../../../campaign/untested-assertions.ts";
+import { variantValues } from "../../../campaign/variants.ts";
 import { campaignHeader } from "../../../html/campaign-header.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
 import { ComparisonSection } from "../comparison.tsx";
@@ -23,6 +24,7 @@ import { FlakySection, SlowSection } from "./cells.tsx";
 import { CoverageSection } from "./coverage.tsx";
 import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
+import { VariantsSection } from "./variants.tsx";
 
 /** The page of a campaign. */
 export function CampaignApp({ data }: { data: CampaignData }): VNode {
@@ -41,6 +43,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       overNights: [...cellsOverCampaigns(nights).values()],
       coverage: coverageGrid(runs),
       assertions: untestedAssertions(result),
+      variants: variantValues(result),
       builds: compareBuilds(result),
     };
   }, [runs]);
@@ -71,10 +74,12 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       {now !== null && <StatusPanel now={now} connection={connection} />}
       <FindingsSection
         findings={analysis.findings}
+        variants={analysis.variants}
         nights={analysis.nights.length}
         chosen={state["finding"] ?? null}
         onChoose={(name) => change({ finding: name ?? "" })}
       />
+      <VariantsSection values={analysis.variants} />
       <BuildsSection comparisons={analysis.builds} />
       <GridSection grid={analysis.grid} chosen={state["cell"] ?? null} onChoose={chooseCell} />
       <RunsSection runs={runs} state={state} onChange={change} />

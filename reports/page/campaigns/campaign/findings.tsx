@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
 import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
 import type { NotedFinding } from "../../../campaign/findings/notes.ts";
+import { type VariantValue, variantsOfFinding } from "../../../campaign/variants.ts";
 import { type AnomalyClass, classes } from "../../../explanation/anomaly-classes.ts";
 import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
@@ -10,6 +11,7 @@ import { numeric, Section, Table } from "../table.tsx";
 /** The main findings of runs, across all campaigns that the page knows. */
 export function FindingsSection(props: {
   readonly findings: readonly NotedFinding[];
+  readonly variants: readonly VariantValue[];
   readonly nights: number;
   readonly chosen: string | null;
   readonly onChoose: (name: string | null) => void;
@@ -37,6 +39,11 @@ export function FindingsSection(props: {
           <tr key={finding.name} class={isSeen(finding) ? undefined : "past"}>
             <th scope="row">
               <FindingCell finding={finding} chosen={chosen} onChoose={onChoose} />
+              {variantsOfFinding(props.variants, finding.name).map((rates) => (
+                <p key={rates} class="hint">
+                  {rates}
+                </p>
+              ))}
             </th>
             <td>{finding.name.split(", ", 1)[0]}</td>
             <td class="number">{formatCount(finding.runsNow)}</td>

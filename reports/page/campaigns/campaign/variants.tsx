@@ -1,0 +1,28 @@
+import type { VNode } from "preact";
+import type { VariantValue } from "../../../campaign/variants.ts";
+import { formatCount } from "../../../wording/describe.ts";
+import { numeric, Section, Table } from "../table.tsx";
+
+/** How often each value in the systems' `variants` ran, and how often it led to a finding. */
+export function VariantsSection({ values }: { values: readonly VariantValue[] }): VNode | null {
+  if (values.length === 0) return null;
+  const tested = values.filter(({ conclusive }) => conclusive.length > 0).length;
+  const counts = ["Runs", "Conclusive", "Invalid"].map((title) => numeric(title));
+  return (
+    <Section id="variants" title="Variants" note={`${tested} of ${values.length} values tested`}>
+      <Table head={["System", "Value", ...counts]}>
+        {values.map(({ subject, dimension, value, runs, conclusive }) => (
+          <tr key={`${subject} ${dimension} ${value}`}>
+            <td>{subject}</td>
+            <th scope="row">{`${dimension}=${value}`}</th>
+            <td class="number">{runs.length === 0 ? "never ran" : formatCount(runs.length)}</td>
+            <td class="number">{formatCount(conclusive.length)}</td>
+            <td class="number">
+              {formatCount(runs.filter(({ verdict }) => verdict === "invalid").length)}
+            </td>
+          </tr>
+        ))}
+      </Table>
+    </Section>
+  );
+}
