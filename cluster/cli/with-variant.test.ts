@@ -179,7 +179,7 @@ t.test("a workload that sets its nodes runs only on the variants of that size", 
   const folder = t.testdir({
     "store.yaml": `${base}variants: { nodes: [3, 5] }`,
     "five.yaml":
-      "{ name: five, system: store.yaml, nodes: 5, operations: [{ f: get }, { f: put }], check: [{ checker: stats }] }",
+      "{ name: five, system: store.yaml, nodes: 5, model: kv, operations: [{ f: get }, { f: put }], check: [{ checker: stats }] }",
   });
   const { campaign } = await campaignIn(folder, "workloads: [five.yaml], seeds: 1..2");
   t.same(
