@@ -33,6 +33,10 @@ export const fault: Fault = {
       description:
         "Whether the nodes stay `removed` during the fault, or each rejoins at once as a `learner`. Default: chosen at random.",
     },
+    handover: {
+      type: "boolean",
+      description: "Whether a leader transfers leadership before it is removed. Default: `true`.",
+    },
   },
   required: [],
 
@@ -43,17 +47,19 @@ export const fault: Fault = {
     const spare = spareCount(view);
     if (spare <= 0) return "too few voters would remain";
     const targets = chosen.length <= spare ? chosen : rng.shuffle(chosen).slice(0, spare);
-    return { targets, detail: { as: standing }, effect: { away: targets } };
+    const detail = { as: standing, ...(parameters["handover"] === false && { handover: false }) };
+    return { targets, detail, effect: { away: targets } };
   },
 
-  detail: () => ({ as: { enum: standings } }),
+  detail: () => ({ as: { enum: standings }, handover: { type: "boolean" } }),
 
   effectOf: ({ targets }) => ({ away: targets }),
 
   /** A change that cannot be made is not an injection failure. The probes report that it did not happen. */
   inject(context, instance, done) {
+    const handsOver = instance.detail["handover"] !== false;
     const change = (node: string, next: Done): void =>
-      changeMember(context, node, wantedOf(instance), () => next(null));
+      changeMember(context, node, wantedOf(instance), () => next(null), handsOver);
     forEach(instance.targets, change, done);
   },
 

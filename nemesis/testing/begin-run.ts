@@ -115,4 +115,6 @@ export const everything: FaultSpec[] = [
   entry("throttle-cpu", {}, [17_000, 2000]),
   entry("limit-memory", {}, [18_000, 2000]),
   entry("upgrade", { to: "next", nodes: "random" }, [19_000, 2000]),
+  entry("late-messages", {}, [20_000, 2000]),
+  entry("late-requests", {}, [21_000, 2000]),
 ];

@@ -8,8 +8,10 @@ import type { SimNode } from "./sim-node.ts";
 /** About one frame of each type is kept in this time. A uniform sample would be nearly all heartbeats. */
 const keepEveryNs = 1e9;
 const keptPerTypeMax = 4;
-/** Without a limit, the old heartbeats of a dead leader could prevent an election forever. */
-const repeatsMax = 5;
+/** A link repeats each type at most this often on average. Otherwise, a dead leader's heartbeats could prevent elections. */
+const restNs = 1e9;
+/** Repeats that follow a change may borrow this much from later ones, because changes come in bursts. */
+const borrowNs = 2 * restNs;
 /** Senders retry, so a withheld frame matters only if its retries are withheld too. */
 const withholdMaxNs = 1e9;
 /** How soon after a change of its receiver a frame arrives. */
@@ -17,13 +19,12 @@ const soonMaxNs = 200e6;
 
 type ShapedLink = { readonly from: SimNode; readonly to: SimNode; shape: LinkShape | null };
 
-type Kept<Content> = { readonly content: Content; repeats: number };
-
 /** The old frames of one type on one link. */
 type Sample<Content> = {
-  readonly kept: Kept<Content>[];
+  readonly kept: Content[];
   lastSentNs: number;
   withheldUntilNs: number;
+  restsUntilNs: number;
 };
 
 /**
@@ -52,7 +53,7 @@ export class LateFrames<Link extends ShapedLink, Content> {
     if (below(this.#rng, keepEveryNs) < nowNs - sample.lastSentNs) {
       const { kept } = sample;
       const at = kept.length < keptPerTypeMax ? kept.length : below(this.#rng, keptPerTypeMax);
-      kept[at] = { content, repeats: 0 };
+      kept[at] = content;
       if (nowNs >= sample.withheldUntilNs && isDrawn(this.#rng, withholdPermille))
         sample.withheldUntilNs = nowNs + 1 + below(this.#rng, withholdMaxNs);
     }
@@ -77,7 +78,7 @@ export class LateFrames<Link extends ShapedLink, Content> {
       if (link.to !== node) continue;
       for (const sample of this.#samplesOn(link)) {
         if (isDrawn(this.#rng, link.shape?.onChangePermille ?? 0))
-          addCall(this.#engine, this.#soonNs(), () => this.#repeat(link, sample));
+          addCall(this.#engine, this.#soonNs(), () => this.#repeat(link, sample, borrowNs));
       }
     }
   }
@@ -86,22 +87,20 @@ export class LateFrames<Link extends ShapedLink, Content> {
     const repeat = (): void => {
       const samples = this.#samplesOn(link);
       const sample = samples[below(this.#rng, samples.length)];
-      if (sample !== undefined) this.#repeat(link, sample);
+      if (sample !== undefined) this.#repeat(link, sample, 0);
       const everyMs = link.shape?.repeatEveryMs ?? 0;
       this.#repeatAtRandom(link, (everyMs / 2) * 1e6 + everyMs * below(this.#rng, 1e6));
     };
     this.#active.set(link, addCall(this.#engine, afterNs, repeat));
   }
 
-  #repeat(link: Link, { kept }: Sample<Content>): void {
-    // A node that is down receives nothing, so the frame is saved for its restart.
+  #repeat(link: Link, sample: Sample<Content>, earlyNs: number): void {
+    const { nowNs } = this.#engine.queue;
+    if (nowNs + earlyNs < sample.restsUntilNs) return;
     if (!this.#active.has(link) || link.to.incarnation === null) return;
-    const at = below(this.#rng, kept.length);
-    const old = kept[at];
-    if (old === undefined) return;
-    if (++old.repeats === repeatsMax) kept.splice(at, 1);
+    sample.restsUntilNs = Math.max(nowNs, sample.restsUntilNs) + restNs;
     link.from.counters.framesRepeated += 1;
-    this.#deliver(link, old.content);
+    this.#deliver(link, sample.kept[below(this.#rng, sample.kept.length)] as Content);
   }
 
   /** Each order of magnitude is about as likely, because the windows after a change last from microseconds to a heartbeat. */
@@ -110,14 +109,15 @@ export class LateFrames<Link extends ShapedLink, Content> {
   }
 
   #samplesOn(link: Link): Sample<Content>[] {
-    return [...(this.#samples.get(link)?.values() ?? [])].filter(({ kept }) => kept.length > 0);
+    return [...(this.#samples.get(link)?.values() ?? [])];
   }
 
   #sampleOf(link: Link, type: Json): Sample<Content> {
     const samples = this.#samples.get(link) ?? new Map<Json, Sample<Content>>();
     let sample = samples.get(type);
     if (sample === undefined) {
-      sample = { kept: [], lastSentNs: Number.NEGATIVE_INFINITY, withheldUntilNs: 0 };
+      // The first frame of a type is always kept, so no sample stays empty.
+      sample = { kept: [], lastSentNs: -keepEveryNs, withheldUntilNs: 0, restsUntilNs: 0 };
       this.#samples.set(link, samples.set(type, sample));
     }
     return sample;
