@@ -2,6 +2,10 @@ import t, { type Test } from "tap";
 import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { load, problemsOf } from "../../workloads/testing/small-workload.ts";
+import { createRng } from "../interfaces/rng.ts";
+import { sampleEvents } from "../run/lifecycle/sample-events.ts";
+import { checkTriggers } from "../run/planning/triggers.ts";
+import { subject } from "../subjects/raft-kv/subject.ts";
 import { judgeSimulated } from "./check-simulated.ts";
 import { createPlan, drawSimulation } from "./sim-plan.ts";
 import { simulate } from "./simulate.ts";
@@ -83,6 +87,66 @@ t.test("a script sees the events that its previous step caused", async (t) => {
     { id: "again-1", targets: ["n2"], effective: true, trigger: { event: "restart", delayMs: 0 } },
     { id: "pause-1", trigger: { event: "5 writes" } },
   ]);
+});
+
+t.test("faults of a few milliseconds follow protocol events, and are proven", async (t) => {
+  const when = "when: { event: any, oncePer: 3s }, after: 0ms..2ms";
+  const faults = [
+    "fault: kill, nodes: event-node, restartAfter: 3ms",
+    "fault: power-loss, nodes: event-node, restartAfter: 3ms",
+    "fault: pause, nodes: event-node, for: 3ms",
+    "fault: clog, nodes: event-node, for: 3ms",
+    "fault: partition, shape: isolate, nodes: event-node, for: 3ms",
+  ].map((entry) => `{ ${entry}, ${when} }`);
+  const { injected } = repeatable(t, lasting("4s", `overlap: true, faults: [${faults}]`));
+  const proven = injected.filter(({ effective }) => effective);
+  t.equal(new Set(proven.map(({ fault }) => fault)).size, 5);
+  const isOff = ({ targets, trigger, injectedAt, healedAt }: (typeof injected)[number]): boolean =>
+    targets[0] !== trigger?.node ||
+    Number(trigger?.delayMs) > 2 ||
+    Number(healedAt) - Number(injectedAt) > 3e6;
+  t.same(injected.filter(isOff), []);
+});
+
+t.test("a triggered fault that changed nothing is not effective", async (t) => {
+  // Followers send nothing to each other.
+  const script = `{ fault: transfer, to: n1 }, { until: { event: commit } },
+    { after: 500ms, fault: clog, from: n2, to: n3 }, { after: 200ms, heal: clog }`;
+  const { injected, judged } = simulated(lasting("2s", `script: [${script}]`));
+  t.match(injected.at(-1), { fault: "clog", effective: null, evidence: /cut links: 0$/ });
+  t.ok(judged.vacuousCodes?.includes("no-effect:clog"));
+});
+
+t.test("a leader can lose and regain its role within one election timeout", async (t) => {
+  const faults = `{ fault: transfer, for: 1ms, when: { event: commit }, every: 1h },
+    { fault: transfer, for: 1ms, when: { event: deposed }, after: 20ms, to: event-node, every: 1h }`;
+  const { injected, turns } = repeatable(t, lasting("1s", `faults: [${faults}]`));
+  t.match(injected, [{ effective: true }, { effective: true, trigger: { kind: "deposed" } }]);
+  const own = turns[String(injected[0]?.detail["from"])] ?? [];
+  const regained = own.findLast(({ role }) => role === "leader");
+  const afterNs = Number(regained?.at) - Number(injected[0]?.injectedAt);
+  t.ok(afterNs > 0 && afterNs < 100e6);
+});
+
+t.test("a rare kind of event gets about as many turns as a common one", async (t) => {
+  let nowNs = 0;
+  const trigger = { kind: "event", events: ["rare", "common"], oncePerMs: 1000 } as const;
+  const fires = sampleEvents(trigger, { now: () => nowNs }, createRng(1));
+  const turns = { rare: 0, common: 0, other: 0 };
+  for (let ms = 1; ms <= 300_000; ms += 1, nowNs += 1e6) {
+    const kind = ms % 300 === 0 ? "rare" : ms % 2 === 0 ? "common" : "other";
+    if (fires(kind)) turns[kind] += 1;
+  }
+  t.same(
+    [turns.rare, turns.common, turns.other].map((count) => Math.round(count / 100)),
+    [3, 3, 0],
+  );
+});
+
+t.test("only the simulator accepts protocol events", async (t) => {
+  const workload = load(`${head}nemesis: { script: [{ until: { event: any } }] }`);
+  t.doesNotThrow(() => checkTriggers(workload, subject, "w.yaml", "sim"));
+  t.throws(() => checkTriggers(workload, subject, "w.yaml", "docker"), /Use --driver sim/);
 });
 
 const rolling = "faults: [{ fault: kill, nodes: each, restartAfter: 500ms }]";
@@ -167,6 +231,11 @@ t.test("mistakes are refused at their position", async (t) => {
     [phase(`faults: [{ ${kill}, nodes: n9 }]`), /10:84: nodes: expected/],
     [phase("faults: [{ fault: kill }]"), /10:44: missing key restartAfter/],
     [phase("faults: partition"), /10:43: .*partitions/],
+    [`nemesis: { faults: [{ ${kill}, when: { event: [vote, leadr] } }] }`, /10:76: .*mean leader/],
+    ["nemesis: { script: [{ until: { event: preVote } }] }", /10:39: .*mean send preVote\?/],
+    [phase("until: { event: votes }"), /10:51: event: .*mean vote\?/],
+    [phase("until: { writes: 1, event: vote }"), /expected one of log, writes and event/],
+    [phase("until: { oncePer: 1s }"), /10:44: oncePer: needs event/],
     [phase("faults: [], script: []"), /expected faults or script, got both/],
   ] as const) {
     const problems = problemsOf(head + text);

@@ -14,7 +14,7 @@ const creditMax = 1.5;
  */
 export function sampleEvents(
   trigger: ProtocolTrigger,
-  clock: Clock,
+  clock: Pick<Clock, "now">,
   rng: Rng,
 ): (kind: string) => boolean {
   const { events } = trigger;

@@ -22,6 +22,8 @@ export type SimLink = {
   readonly held: Frame[];
   /** The arrival time of the last frame that an ordered shape delayed, in simulated nanoseconds. */
   orderedUntilNs: number;
+  /** How many frames a cut has dropped or a clog has held. */
+  stopped: number;
 };
 
 /** An encoded message, with its decoded value cached for all receivers. */
@@ -126,7 +128,10 @@ export class SimNetwork {
   }
 
   #send(link: SimLink, frame: Json): void {
-    if (link.isCut) return;
+    if (link.isCut) {
+      link.stopped += 1;
+      return;
+    }
     const { lossPermille, duplicatePermille } = this.#background;
     if (isDrawn(this.#rng, lossPermille)) return;
     const content = this.#codecs ? this.#encode(frame) : frame;
@@ -225,9 +230,11 @@ class Frame implements SimEvent {
     const link = this.link as SimLink;
     const { incarnation } = link.to;
     if (!this.isOld && (link.isCut || this.connection !== link.connection)) {
-      if (!link.isCut) link.from.counters.framesReset += 1;
+      if (link.isCut) link.stopped += 1;
+      else link.from.counters.framesReset += 1;
     } else if (!this.isOld && link.shape?.isClogged === true) {
       link.from.counters.framesClogged += 1;
+      link.stopped += 1;
       this.heldNs = this.#engine.queue.nowNs;
       link.held.push(this);
       return;
@@ -254,5 +261,14 @@ function linkTo(links: readonly SimLink[], to: NodeName): SimLink | null {
 }
 
 function createLink(from: SimNode, to: SimNode): SimLink {
-  return { from, to, isCut: false, shape: null, connection: 0, held: [], orderedUntilNs: 0 };
+  return {
+    from,
+    to,
+    isCut: false,
+    shape: null,
+    connection: 0,
+    held: [],
+    orderedUntilNs: 0,
+    stopped: 0,
+  };
 }

@@ -204,8 +204,7 @@ class SimWorld<Rules> implements World {
         return { process, held: incarnation.deferred.length };
       },
       link: ({ from, to }) => {
-        const link = this.#network.link(from, to);
-        const { isCut, shape, stopped } = { stopped: 0, ...link };
+        const { isCut, shape, stopped } = this.#network.link(from, to);
         return { isCut: isCut || shape?.isClogged === true, stopped };
       },
       status: (name) => {
