@@ -210,6 +210,17 @@ t.test("a phase that ends before its fault makes the run vacuous", async (t) => 
   t.match(judged.vacuous[0], "the phase two ended without any kill fault");
 });
 
+t.test("one entry or step of a phase does not stand in for another", async (t) => {
+  const kill = "fault: kill, nodes: follower, restartAfter: 100ms";
+  for (const keys of [
+    `until: { writes: 15 }, duration: 1h, faults: [{ ${kill}, every: 300ms }, { ${kill} }]`,
+    "duration: 900ms, script: [{ fault: kill }, { after: 9s, fault: kill, id: late }]",
+  ]) {
+    const { judged } = simulated(`phases: [{ name: a, ${keys} }]`);
+    t.match(judged.vacuous[0], "the phase a ended before it began", keys);
+  }
+});
+
 t.test("mistakes are refused at their position", async (t) => {
   const kill = "fault: kill, restartAfter: 1s";
   const phase = (keys: string): string => `phases: [{ name: a, duration: 5s, ${keys} }]`;

@@ -140,12 +140,12 @@ class Actor implements Nemesis {
   /** A fault of one phase does not stand in for the same type of fault in another. */
   #checkPhases(): void {
     for (const { name, schedule } of this.#options.spec.phases ?? []) {
-      for (const fault of this.#phases.get(name)?.scope.missingKinds() ?? faultKinds(schedule))
-        this.#whole.scope.unmet(
-          fault,
-          "phase",
-          `the phase ${name} ended without any ${fault} fault`,
-        );
+      const scope = this.#phases.get(name)?.scope;
+      const missing = scope?.missingKinds() ?? faultKinds(schedule);
+      for (const fault of new Set([...missing, ...(scope?.cutShort ?? [])])) {
+        const when = missing.includes(fault) ? `without any ${fault} fault` : "before it began";
+        this.#whole.scope.unmet(fault, "phase", `the phase ${name} ended ${when}`);
+      }
     }
   }
 }

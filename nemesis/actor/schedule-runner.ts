@@ -27,6 +27,8 @@ export class ScheduleRunner {
   /** The timers of planned faults that have not begun. */
   readonly #timers = new Set<Timer>();
   readonly #runners: Runner[];
+  /** The fault types of the entries that have had no turn, by their parameters. */
+  readonly #untried = new Map<Draw["parameters"], string>();
   #isStopping = false;
 
   constructor(scope: Scope, endLoad: () => void) {
@@ -35,6 +37,7 @@ export class ScheduleRunner {
     this.scope = scope;
     this.#retries = new RetryPlanner(injector.ids, durationMs - spec.quiet.lastMs);
     for (const planned of planFaults({ ...options, ids: injector.ids })) {
+      if (planned.what.kind === "draw") this.#untried.set(planned.what.parameters, planned.fault);
       const attempt = (): void => this.#attempt(planned);
       const queue = (): void => this.#later(0, attempt);
       const timing = this.#timingOf(planned);
@@ -57,6 +60,7 @@ export class ScheduleRunner {
     this.#isStopping = true;
     for (const timer of this.#timers) timer.cancel();
     this.#timers.clear();
+    for (const fault of this.#untried.values()) this.scope.cutShort.add(fault);
     for (const runner of this.#runners) runner.stop();
     this.scope.active.endAll();
   }
@@ -124,6 +128,7 @@ export class ScheduleRunner {
     const { known, options, admission } = this.scope;
     viewCluster(known, options, (view) => {
       if (this.#isStopping) return;
+      this.#untried.delete(what.parameters);
       const instance = admission.resolve(fault, view, what);
       const endsMs = Math.max(planned.untilMs, planned.fromMs + patienceMs);
       if (typeof instance !== "string") this.#begin(planned, fault, instance);

@@ -22,6 +22,8 @@ export class Scope {
   readonly startedNs: number;
   readonly firstNs: number;
   readonly endNs: number;
+  /** The types of the entries and steps whose first turn had not come when the schedule stopped. */
+  readonly cutShort: Set<string> = new Set();
   /** The fault types that were injected, or recorded as unmet. */
   readonly #accounted = new Set<string>();
   readonly #onFinished: () => void;

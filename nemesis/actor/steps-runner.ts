@@ -37,6 +37,8 @@ export class StepsRunner {
   #cast: Cast = {};
   /** The first step whose fault is not prepared yet. */
   #unprepared = 0;
+  /** How many steps have had their turn at least once. */
+  #reached = 0;
   #isWaiting = false;
   #obstacle: string | undefined;
 
@@ -87,6 +89,9 @@ export class StepsRunner {
       if (missed.length === 0)
         injector.emit("skip", { id: injector.ids.next("until"), fault: "until", reason });
     }
+    if (reason === undefined)
+      for (const { fault } of injectsIn(this.#steps.slice(this.#reached)))
+        this.#scope.cutShort.add(fault);
     this.#noteTurn();
     const [first] = this.#inTurn;
     const obstacle =
@@ -101,9 +106,10 @@ export class StepsRunner {
       return;
     }
     const act = (): void =>
-      this.#after(drawMs(step.afterMs, this.#rng), () =>
-        this.#act(step.act, () => this.#runStep(at + 1)),
-      );
+      this.#after(drawMs(step.afterMs, this.#rng), () => {
+        this.#reached = Math.max(this.#reached, at + 1);
+        this.#act(step.act, () => this.#runStep(at + 1));
+      });
     const proceed = (node: NodeName | null, cause?: Cause): void => {
       const { "event-node": _, ...others } = this.#cast;
       this.#cast = node === null ? others : { ...others, "event-node": node };
