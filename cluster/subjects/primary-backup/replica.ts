@@ -182,9 +182,8 @@ export class Replica {
   }
 
   #receive(from: NodeName, frame: Frame): void {
-    // After a restart, the other server's view may be older than the state on this node's disk.
-    const isPast = this.view === null && "view" in frame && frame.view.number < this.#since;
-    if (isPast && from !== this.#setup.nodes[0]) return;
+    // After a restart, a view may be older than the state on this node's disk. Even the arbiter's message may be late.
+    if (this.view === null && "view" in frame && frame.view.number < this.#since) return;
     switch (frame.type) {
       case "view":
         this.#learn(frame.view);
@@ -216,7 +215,7 @@ export class Replica {
       // In a view from before a restart, other nodes may have more than this disk kept, so start a new view.
       const isOwn =
         this.#role === "primary" ||
-        proposed?.number === view.number ||
+        (proposed?.number === view.number && proposed.since === view.since) ||
         this.#setup.rules.mayResume();
       if (!isOwn) {
         this.#proposeAlone(view);

@@ -1,18 +1,17 @@
 import type { BugRepro } from "../../../interfaces/bug-repro.ts";
 import { get, put, readWithoutN2, withBackup } from "./repro-scripts.ts";
 
-/** n3 takes over and writes. Then the arbiter and n2 restart. */
-export const P9: BugRepro = withBackup((stage) => {
-  stage.kill("n2");
-  stage.leads("n3");
-  stage.ok(put(stage, "n3", "second", 1));
-  stage.kill("n1");
-  stage.start("n1");
-  stage.cut(["n2"], ["n3"]);
-  stage.start("n2");
-  stage.run(500);
-  stage.settle(get(stage, "n2"));
-});
+/** The arbiter restarts. Then n2 fails, and n3 asks to take over. */
+export const P9: BugRepro = {
+  ...withBackup((stage) => {
+    stage.kill("n1");
+    stage.start("n1");
+    stage.kill("n2");
+    const hasTakenOver = stage.until(() => stage.role("n3") === "leader", 5000);
+    stage.demand(hasTakenOver, "the backup did not take over");
+  }),
+  shows: "liveness",
+};
 
 /** n3 loses power before a put is on its disk. Then n2 loses power. */
 export const P10: BugRepro = withBackup((stage) => {

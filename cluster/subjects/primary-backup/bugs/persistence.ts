@@ -5,8 +5,8 @@ import type { Rules } from "../program.ts";
 /** After a restart, the arbiter knows only the initial view. */
 export const P9: Bug<Rules> = {
   breaks: "the arbiter does not persist the view",
-  clientMaySee: "split brain with stale reads and lost writes",
-  shownBy: "fail over to the second server, then restart the arbiter and the first server",
+  clientMaySee: "an outage, because no failover succeeds",
+  shownBy: "restart the arbiter, then kill the primary",
   plant: plantRule("arbiter", "keep", (_disk, _view, done) => done(null)),
 };
 
