@@ -31,6 +31,7 @@ export type Setup = {
   readonly duration?: string;
   /** Operations per second. Default: the workload's. */
   readonly rate?: number;
+  readonly recordsMessages?: boolean;
 };
 
 export type Run = Simulated & { readonly vacuousCodes: () => readonly string[] | undefined };
@@ -41,6 +42,7 @@ export function run({
   schedule,
   duration,
   rate,
+  recordsMessages,
 }: Setup): Run {
   const given = new Map([...registries.schedules, ["given", schedule ?? ""]]);
   const options = {
@@ -52,7 +54,7 @@ export function run({
     { workload: { ...workload, ...(rate && { ratePerSecond: rate }) }, bug: null },
     registries,
   );
-  const output = { trace: () => undefined };
+  const output = { trace: () => undefined, ...(recordsMessages && { message: () => undefined }) };
   const simulated = simulate(drawSimulation(plan, seed, { output, onProgress: null }));
   return { ...simulated, vacuousCodes: () => judgeSimulated(plan, simulated).vacuousCodes };
 }
