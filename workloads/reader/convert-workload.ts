@@ -115,6 +115,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     nemesis,
     after,
     check,
+    search: _,
     ...asWritten
   } = workload;
   return stringify({

@@ -9,6 +9,8 @@ export type Setting = Pick<SearchSpace, "faults" | "progress"> & {
   readonly voters: number;
   readonly failoverMs: number;
   readonly durationMs: number;
+  /** Whether the nodes take a snapshot every few operations. */
+  readonly snapshotsOften: boolean;
   /** The subject's protocol steps and admin commands. */
   readonly steps: readonly string[];
   readonly orders: readonly string[];
@@ -16,15 +18,29 @@ export type Setting = Pick<SearchSpace, "faults" | "progress"> & {
 
 type Entry = Mapping & { readonly fault: string };
 
+/** Injected once, because the node never comes back. */
+const corruption: Entry = {
+  fault: "disk",
+  kind: ["rot", "lost-writes", "misdirected-writes"],
+  chance: "30%..50%",
+  for: "600ms..900ms",
+};
+
 const range = (fromMs: number, toMs: number): string =>
   `${Math.round(fromMs)}ms..${Math.round(toMs)}ms`;
 
 /** Chooses a few faults and makes them frequent, because faults that are always mixed mask each other (Groce et al. 2012). */
-export function drawSchedule(setting: Setting, rng: Rng): Mapping {
+export function drawSchedule(setting: Setting, triggered: readonly Entry[], rng: Rng): Mapping {
   const isTolerated = ({ fault }: Entry): boolean => setting.faults.includes(fault);
-  const timed = rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, rng.int(2, 6));
+  const { voters, progress } = setting;
+  const hasTriggers = triggered.length > 0;
+  const count = hasTriggers ? rng.int(1, 3) : rng.int(2, 6);
+  const timed = rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
+  const losesNode = progress === "majority" && voters > 2 && rng.chance(1, 8);
   const faults = [
-    ...timed.map((entry) => withTimes(entry, timed.length, setting, rng)),
+    ...timed.map((entry) => withTimes(entry, count + (hasTriggers ? 2 : 0), setting, rng)),
+    ...triggered,
+    ...(losesNode ? [corruption] : []),
     ...drawLateDeliveries(setting, rng.fork("late")).filter(isTolerated),
   ];
   return { quiet: { first: "200ms", last: "200ms" }, overlap: true, swarm: true, faults };
@@ -62,7 +78,8 @@ function drawLateDeliveries({ voters, durationMs }: Setting, rng: Rng): Entry[] 
 }
 
 /** The entries that can take effect in this cluster, without their times. Those that find more bugs are listed twice. */
-function timedFaults({ nodes, voters, failoverMs, steps, orders }: Setting): Entry[] {
+function timedFaults(setting: Setting): Entry[] {
+  const { nodes, voters, failoverMs, snapshotsOften, steps, orders } = setting;
   const some = ["leader", "leader", "random", ...(voters > 2 ? ["minority"] : [])];
   const many = [...some, "majority", "all"];
   const local: Entry[] = [
@@ -72,6 +89,9 @@ function timedFaults({ nodes, voters, failoverMs, steps, orders }: Setting): Ent
     { fault: "power-loss", nodes: some },
     { fault: "pause", nodes: some },
     { fault: "crash-point", nodes: "leader", point: ["before-append", "after-append"] },
+    ...(snapshotsOften
+      ? [{ fault: "crash-point", point: ["before-replace", "after-replace"] }]
+      : []),
     { fault: "disk", nodes: some, kind: "slow", slowBy: range(5, failoverMs / 4) },
     {
       fault: "disk",

@@ -2,7 +2,6 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
-import { InputError } from "../../cluster/interfaces/errors.ts";
 import type { NodeOptions } from "../../cluster/interfaces/program.ts";
 import { projectRoot } from "../../cluster/interfaces/project.ts";
 import { createRng, type Rng } from "../../cluster/interfaces/rng.ts";
@@ -12,6 +11,7 @@ import { durationIn } from "../yaml/units.ts";
 import { type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { drawLoad, drawModel } from "./draw-load.ts";
 import { drawSchedule } from "./draw-schedule.ts";
+import { drawTriggers } from "./draw-triggers.ts";
 
 type Searchable = RegisteredSubject & { readonly search: SearchSpace };
 
@@ -24,12 +24,12 @@ const genericOneIn = 8;
 const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration"];
 const attemptsMax = 10_000;
 
-/** Completes the keys that the user has `given` to the value of a workload file. The same seed gives the same file. */
+/** Completes the keys that the user has `given` to the value of a workload file. Returns null if the given options never work. */
 export function drawWorkload(
   subject: Searchable,
   { given, hasOwnSchedule }: Fixed,
   seed: number,
-): Mapping {
+): Mapping | null {
   const rng = createRng(seed).fork("search");
   const { search, nodeCounts, models, protocol } = subject;
   const isOpen = Object.keys(given).every((key) => keysOfAnyWorkload.includes(key));
@@ -44,7 +44,9 @@ export function drawWorkload(
   const nodes =
     nodeCounts.find((size) => size === given["nodes"]) ??
     (hasOwnSchedule ? subject.nodesDefault : rng.fork("nodes").pick(sizes));
-  const { options, timing } = drawOptions(subject, nodes, given, rng.fork("options"));
+  const chosen = drawOptions(subject, nodes, given, rng.fork("options"));
+  if (chosen === null) return null;
+  const { options, timing } = chosen;
   const { failoverMs, recoveryMs } = timing;
   const supported = Object.keys(models);
   const model =
@@ -54,19 +56,26 @@ export function drawWorkload(
   const durationMs = durationIn(given["duration"]) ?? (hasOwnSchedule ? 30_000 : drawnMs);
   const voters = Number(options["initialVoters"] ?? 0) || nodes;
   const { steps = [], orders = [] } = protocol ?? {};
-  const setting = { ...search, nodes, voters, failoverMs, durationMs, steps, orders };
+  const snapshotsOften = Number(options["snapshotEntriesMax"]) <= 5;
+  const cluster = { nodes, voters, snapshotsOften, steps, orders };
+  const setting = { ...search, ...cluster, failoverMs, durationMs };
+  const { events = [] } = subject;
+  const hasTriggers = events.length > 1 && rng.fork("kind").chance(2, 3);
+  const triggered = hasTriggers ? drawTriggers(setting, events, rng.fork("triggers")) : [];
+  const healsMajority =
+    search.progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
   const within = `${recoveryMs}ms`;
   return {
     nodes,
     ...load,
     duration: `${durationMs}ms`,
     timeout: `${Math.max(300, failoverMs * rng.pick([1, 2, 3]))}ms`,
-    nemesis: drawSchedule(setting, rng.fork("schedule")),
+    nemesis: drawSchedule(setting, triggered, rng.fork("schedule")),
     after: { settle: `${failoverMs * 2}ms` },
     check: [
       ...load.check,
       { checker: "recovery", within },
-      { checker: "liveness", within },
+      { checker: "liveness", within, ...(healsMajority && { heal: "majority" }) },
       { checker: "stats", okAtLeast: 10 },
     ],
     ...given,
@@ -76,7 +85,7 @@ export function drawWorkload(
 
 /** Chooses each option independently, until they fit each other and the user's options. */
 function drawOptions(
-  { name, search, findOptionProblem }: Searchable,
+  { search, findOptionProblem }: Searchable,
   nodes: number,
   given: Mapping,
   rng: Rng,
@@ -87,7 +96,5 @@ function drawOptions(
     const timing = findOptionProblem(options) === null ? search.timing(options, nodes) : null;
     if (timing !== null) return { options, timing };
   }
-  throw new InputError(
-    `the search found no options of ${name} that work with ${JSON.stringify(fixed)} on ${nodes} nodes. Set fewer options, or set nodes`,
-  );
+  return null;
 }

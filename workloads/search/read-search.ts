@@ -34,5 +34,9 @@ export function withDrawnKeys(
     { given, hasOwnSchedule },
     seed,
   );
-  return { ...source, value };
+  if (value !== null) return { ...source, value };
+  throw reject(
+    "options",
+    `${subject.name} promises no progress with these options and those that seed ${seed} can choose. Set fewer options, or set nodes and the related options too`,
+  );
 }

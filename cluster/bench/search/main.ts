@@ -4,6 +4,7 @@
 //
 //   npm run bench:search -- [--runs 1000] [--only U01,U02] [--searches 1] [--checkout DIR] [--out FILE] [--reveal]
 //
+// With --catalogue, it measures the bugs of `whitewater list bugs` instead, such as --only M14,M51.
 // Results are appended to --out, by commit. The same command resumes them, also with a higher --runs. Uses one core.
 import { execFileSync } from "node:child_process";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -12,8 +13,9 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
 import { projectRoot } from "../../interfaces/project.ts";
-import { openSearch } from "./planted-copy.ts";
-import { type UnseenBug, unseenBugs } from "./unseen-bugs.ts";
+import { loadSubjects } from "../../registry/subjects.ts";
+import { openSearch, type SoughtBug } from "./planted-copy.ts";
+import { unseenBugs } from "./unseen-bugs.ts";
 
 /** The totals of one search so far. A later line in the file replaces an earlier line. */
 type Progress = Record<"commit" | "id" | "subject", string> &
@@ -31,14 +33,20 @@ const { values: flags } = parseArgs({
     searches: { type: "string", default: "1" },
     checkout: { type: "string", default: projectRoot },
     out: { type: "string", default: join(projectRoot, ".build", "search.jsonl") },
+    catalogue: { type: "boolean", default: false },
     reveal: { type: "boolean", default: false },
   },
 });
 const runsMax = parseInteger("--runs", flags.runs, 1, seedsPerSearch);
 const searches = parseInteger("--searches", flags.searches, 1, 1000);
-const bugs = (flags.only?.split(",") ?? unseenBugs.map(({ id }) => id)).map((id) => {
-  const bug = unseenBugs.find((one) => one.id === id.toUpperCase());
-  if (bug === undefined) throw new Error(`--only must list IDs such as U01,U02, got ${id}`);
+const known: readonly SoughtBug[] = flags.catalogue
+  ? (await loadSubjects()).flatMap(({ name: subject, bugs }) =>
+      bugs.flatMap(({ id, equivalent }) => (equivalent === null ? { id, subject } : [])),
+    )
+  : unseenBugs;
+const bugs = (flags.only?.split(",") ?? known.map(({ id }) => id)).map((id) => {
+  const bug = known.find((one) => one.id === id.toUpperCase());
+  if (bug === undefined) throw new Error(`--only must list IDs such as ${known[0]?.id}, got ${id}`);
   return bug;
 });
 const checkout = resolve(flags.checkout);
@@ -55,7 +63,7 @@ const stored = readFileSync(flags.out, { encoding: "utf8", flag: "a+" })
   .split("\n")
   .flatMap((line): Progress[] => (line === "" ? [] : [JSON.parse(line)]));
 
-async function measure(bug: UnseenBug, firstSeed: number): Promise<Progress> {
+async function measure(bug: SoughtBug, firstSeed: number): Promise<Progress> {
   const { id, subject } = bug;
   const counts = { runs: 0, cpuSeconds: 0, vacuous: 0, unknown: 0, errors: 0 };
   const start = stored.findLast(
@@ -87,7 +95,7 @@ function lastSeed({ firstSeed, runs }: Progress): number {
 }
 
 /** Repeats one run, and returns its verdict and sentence. */
-async function repeat(subject: string, seed: number, bug: UnseenBug | null): Promise<string> {
+async function repeat(subject: string, seed: number, bug: SoughtBug | null): Promise<string> {
   let text = "";
   await search({ subject, bug, first: seed, runsMax: 1 }, (result) => {
     text = "error" in result ? result.error : `${result.verdict}: ${result.sentence}`;
@@ -116,7 +124,7 @@ for (const bug of bugs) {
   const notes = [...new Set(caught.flatMap(({ caughtBy }) => caughtBy ?? []))];
   const errors = all.reduce((sum, one) => sum + one.errors, 0);
   if (errors > 0) notes.push(`internal errors: ${errors}`);
-  const columns = [bug.id, bug.subject.padEnd(16), count.padStart(5), cpu.padStart(7)];
+  const columns = [bug.id.padEnd(3), bug.subject.padEnd(16), count.padStart(5), cpu.padStart(7)];
   console.log(
     [...columns, `${caught.length}/${searches}`.padStart(6), notes.join(", ")].join("  "),
   );

@@ -6,9 +6,12 @@ import { transformSync } from "esbuild";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
 import { type UnseenBug, withBug } from "./unseen-bugs.ts";
 
+/** An unseen bug, or a bug of the catalogue, which every build already contains. */
+export type SoughtBug = UnseenBug | Pick<UnseenBug, "id" | "subject">;
+
 /** Runs the seeds from `first` onwards until one is invalid. Reports the CPU time since the search started. */
 export type Search = (
-  task: { subject: string; bug: UnseenBug | null; first: number; runsMax: number },
+  task: { subject: string; bug: SoughtBug | null; first: number; runsMax: number },
   onResult: (result: SeedResult, cpuSeconds: number) => void,
 ) => Promise<void>;
 
@@ -39,11 +42,11 @@ export async function openSearch(checkout: string, copy: string): Promise<Search
     if (entrant === undefined) throw new Error(`${checkout} has no search for ${subject}`);
     const proof = join(copy, "loaded");
     rmSync(proof, { force: true });
-    const undo = bug === null ? null : plant(copy, bug, proof);
+    const undo = bug !== null && "file" in bug ? plant(copy, bug, proof) : null;
     await bundleThreads(join(copy, "dist"));
     const before = process.cpuUsage();
     const report = (result: SeedResult): void => {
-      if (bug !== null && !existsSync(proof)) throw new Error(`${bug.id} was not loaded`);
+      if (undo !== null && !existsSync(proof)) throw new Error(`${bug?.id} was not loaded`);
       const { user, system } = process.cpuUsage(before);
       onResult(result, (user + system) / 1e6);
     };
@@ -55,7 +58,7 @@ export async function openSearch(checkout: string, copy: string): Promise<Search
       return simulateInWorkers({ ...options, jobs: 1, seedsAtATime: 1, onResult: both });
     });
     await runTrials(
-      { ...entrant, bug: null },
+      { ...entrant, bug: undo === null ? (bug?.id ?? null) : null },
       { first, step: 1 },
       { ...limits, runsMax, stopsWhenCaught: true, onError: () => undefined },
     );

@@ -107,9 +107,7 @@ t.test("an ablation names the bugs that are not detected without a family of fau
   const stops = new Set<boolean | undefined>();
   const runTrials: RunTrials = async ({ workloads, bug }, { first }, { stopsWhenCaught }) => {
     if (bug !== null) stops.add(stopsWhenCaught);
-    const isKilled = workloads.some(({ nemesis }) =>
-      nemesis.faults.some(({ fault }) => fault === "kill"),
-    );
+    const isKilled = workloads.some(({ search }) => search?.without?.includes("kill") !== true);
     const isCaught = bug !== null && (bug !== "M20" || isKilled);
     const verdict = isCaught ? "invalid" : "valid";
     return Array.from({ length: 20 }, (_, at) => trial(first + at, verdict));
@@ -125,9 +123,7 @@ t.test("an ablation names the bugs that are not detected without a family of fau
 t.test("an ablation runs nothing for a fault family that a subject's schedules lack", async (t) => {
   const { entrants } = await chooseEntrants(await loadRegistries(), ["M20", "K1"], true);
   const without = (name: string): boolean =>
-    entrants.some(({ workloads }) =>
-      workloads.every(({ nemesis }) => nemesis.faults.every(({ fault }) => fault !== name)),
-    );
+    entrants.some(({ faults }) => faults?.includes(name) === false);
   t.ok(without("membership"), "the single server has no members to change");
   const executed: (string | null)[] = [];
   const options = {
