@@ -3,7 +3,7 @@ import { join } from "node:path";
 import t, { type Test } from "tap";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import { isThirdParty } from "../interfaces/subject.ts";
-import { allVariants, effectiveVariant } from "../interfaces/variants.ts";
+import { allVariants, effectiveVariant, type Variant } from "../interfaces/variants.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { plannedCells, skippedRun } from "../run/campaign/campaign-records.ts";
 import { withFreshSeeds } from "../run/campaign/fresh-seeds.ts";
@@ -52,10 +52,20 @@ function fileWith(t: Test, text: string): string {
 t.test("the order of variants covers each combination once, and each value early", async (t) => {
   const all = allVariants({ a: [..."12"], b: [..."1234"], c: [..."123"], d: [..."12"] });
   t.equal(new Set(all.map((one) => JSON.stringify(one))).size, 48);
+  const seen = (some: readonly Variant[], ...names: string[]): number =>
+    new Set(some.map((one) => names.map((name) => one[name]).join())).size;
   t.same(
-    all.slice(0, 4).map((one) => Object.values(one).join("")),
-    ["1111", "2222", "1331", "2412"],
+    [..."abcd"].map((name) => seen(all.slice(0, 4), name)),
+    [2, 4, 3, 2],
   );
+
+  const names = [..."abcdef"];
+  const early = allVariants(Object.fromEntries(names.map((name) => [name, ["on", "off"]]))).slice(
+    0,
+    12,
+  );
+  const tied = names.flatMap((a) => names.filter((b) => a < b && seen(early, a, b) < 4));
+  t.same(tied, [], "no two dimensions always change together");
 });
 
 t.test(

@@ -5,24 +5,27 @@ export type Dimensions = Readonly<Record<string, readonly string[]>>;
 export type Variant = Readonly<Record<string, string>>;
 
 /**
- * Every combination of values, starting with the default. All dimensions advance at once, so that even the first few
- * combinations give each value about equal turns.
+ * Every combination of values, starting with the default. Each next one has the values with the fewest turns so far, and among
+ * those the rarest pairs of values. A short campaign then covers all values, and can show which dimension a finding depends on.
  */
 export function allVariants(dimensions: Dimensions): Variant[] {
-  let variants: Variant[] = [{}];
+  let all: Variant[] = [{}];
   for (const [name, values] of Object.entries(dimensions)) {
-    const earlier = variants;
-    let shift = -1;
-    variants = Array.from({ length: earlier.length * values.length }, (_, at) => {
-      // Both lists start over together, so the pairs would repeat without a shift.
-      if (at % earlier.length === 0 && at % values.length === 0) shift++;
-      return {
-        ...earlier[at % earlier.length],
-        [name]: values[(at + shift) % values.length] ?? "",
-      };
-    });
+    all = all.flatMap((variant) => values.map((value) => ({ ...variant, [name]: value })));
   }
-  return variants;
+  const left = all.map((variant) => ({ variant, turns: 0, pairs: 0 }));
+  const ordered: Variant[] = [];
+  for (let next = left.shift(); next !== undefined; next = left.shift()) {
+    const chosen = Object.entries(next.variant);
+    ordered.push(next.variant);
+    for (const other of left) {
+      const shared = chosen.filter(([name, value]) => other.variant[name] === value).length;
+      other.turns += shared;
+      other.pairs += (shared * (shared - 1)) / 2;
+    }
+    left.sort((a, b) => a.turns - b.turns || a.pairs - b.pairs);
+  }
+  return ordered;
 }
 
 /** A workload or `--nodes` can override the number of nodes. The run then must not count as a test of the variant's number. */
