@@ -20,10 +20,15 @@ t.test("every invariant has a trace that breaks it", async (t) => {
 
 for (const { invariant, name, broken, says, near } of cases) {
   t.test(`${invariant}: ${name}`, async (t) => {
-    const found = broken(new Story(three)).invariants.violations();
+    // The other stories choose their voters freely, to reach states that correct votes would prevent.
+    const foundIn = (story: Story) =>
+      story.invariants
+        .violations()
+        .filter((one) => one.invariant !== "vote-up-to-date" || invariant === one.invariant);
+    const found = foundIn(broken(new Story(three)));
     t.match(found[0], { invariant, sentence: says });
     t.ok((found[0]?.context.length ?? 0) > 0, "with what led to it");
-    t.same(near(new Story(three)).invariants.violations(), [], "nearly, and correct");
+    t.same(foundIn(near(new Story(three))), [], "nearly, and correct");
   });
 }
 

@@ -11,10 +11,10 @@ import type { NodeView } from "./invariants/node-view.ts";
 import { onApply, onCommit } from "./invariants/rules/commit-rules.ts";
 import { onRole, onTerm, onVote } from "./invariants/rules/election-rules.ts";
 import { onAppend, onTruncate } from "./invariants/rules/log-rules.ts";
-import { onConfig } from "./invariants/rules/member-rules.ts";
+import { checkMembers, onConfig } from "./invariants/rules/member-rules.ts";
 import { onPersisted } from "./invariants/rules/persist-rules.ts";
-import { onSnapshot } from "./invariants/rules/snapshot-rules.ts";
-import { onStart } from "./invariants/rules/start-rules.ts";
+import { onRestored, onSnapshot } from "./invariants/rules/snapshot-rules.ts";
+import { inspectDisk, onStart, type StartRecord } from "./invariants/rules/start-rules.ts";
 import type { Violation } from "./invariants/violation.ts";
 
 export { type Invariant, invariants, type Violation } from "./invariants/violation.ts";
@@ -26,6 +26,8 @@ export type Invariants = {
   missing(node: NodeName): void;
   /** Declares that a fault destroyed durable data on this node's disk, which voids its earlier promises. */
   forgive(node: NodeName): void;
+  /** Takes what the node would find on its disk after a power loss now, or the reason why it could not start. */
+  inspectDisk(node: NodeName, found: StartRecord | string): void;
   /** Returns the first violations, in order. The very first includes the records that led to it. */
   violations(): readonly Violation[];
   /** Returns all violations, by invariant and in order. Beyond 8,192 for one invariant, returns an even sample. */
@@ -44,6 +46,7 @@ const rulesOf: ReadonlyMap<string, Rule> = new Map<string, Rule>([
   ["commit", onCommit],
   ["config", onConfig],
   ["persisted", onPersisted],
+  ["restored", onRestored],
   ["role", onRole],
   ["snapshot", onSnapshot],
   ["start", onStart],
@@ -73,11 +76,17 @@ export function createInvariants(nodes: readonly NodeName[]): Invariants {
       if (inc !== node.incarnation && record.kind !== "start") missing(name);
       node.incarnation = inc;
       rulesOf.get(record.kind)?.(view, node, record as never);
+      // No step of the node is partly traced at these records.
+      if (record.kind === "persisted" || record.kind === "status") checkMembers(view, node);
     },
     missing,
     forgive: (name) => {
       const node = view.node(name);
       if (node !== undefined) node.isForgiven = true;
+    },
+    inspectDisk: (name, found) => {
+      const node = view.node(name);
+      if (node !== undefined) inspectDisk(view, node, found);
     },
     violations: () => book.violations,
     sample: () => [...book.samples.values()].flatMap((one) => one.kept()),

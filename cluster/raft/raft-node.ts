@@ -187,6 +187,7 @@ class Running<Reply> {
     this.#machine = machine;
     this.raft = raft;
     this.#tracer = trace === "none" ? null : createTracer(env, raft, trace === "hashed");
+    if (raft.snapshot !== null) this.#tracer?.onRestored(() => machine.snapshot());
     this.#wal = createWalWriter(env, raft.rules, (sequence) => this.#onDurable(sequence));
     this.#arm();
     this.#traceStatus();
@@ -246,6 +247,7 @@ class Running<Reply> {
       case "restore":
         this.#env.log(`installing snapshot at index ${effect.snapshot.lastIncludedIndex}`);
         this.#machine.restore(effect.snapshot.data);
+        this.#tracer?.onRestored(() => this.#machine.snapshot());
         break;
       case "serveRead":
       case "transferred":

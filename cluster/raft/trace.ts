@@ -13,6 +13,8 @@ export type Tracer = {
   onStep(persist: Persist | null): void;
   /** Traces the entries that the state machine applied, with a digest of each reply. */
   onApplied(executions: readonly Execution[], replies: readonly number[]): void;
+  /** Traces the state that the state machine has after it was restored from the latest snapshot. */
+  onRestored(state: () => string | (() => string)): void;
   status(): void;
 };
 
@@ -26,12 +28,13 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
   let durableSequence = raft.durable.sequence;
 
   let configuration = raft.configuration;
-  traceConfiguration();
+  const { known, options } = raft;
+  traceConfiguration({ initial: known.slice(0, options.initialVoters || known.length) });
 
-  function traceConfiguration(): void {
+  function traceConfiguration(more?: { readonly initial: readonly NodeName[] }): void {
     configuration = raft.configuration;
     const { index, members } = configuration;
-    env.trace({ kind: "config", term: raft.currentTerm, index, ...members });
+    env.trace({ kind: "config", term: raft.currentTerm, index, ...members, ...more });
   }
 
   function onState(): void {
@@ -94,6 +97,12 @@ export function createTracer(env: NodeEnv, raft: Raft, isHashed: boolean): Trace
       const index = first.index + executions.length - 1;
       env.trace({ kind: "apply", term, index, count: executions.length, hashes, replies });
     },
+    onRestored: (state) => {
+      if (!isHashed) return;
+      const text = state();
+      const hash = hashSnapshot(typeof text === "string" ? text : text());
+      env.trace({ kind: "restored", term, index: raft.log.snapshotIndex, hash });
+    },
     status: () => {
       const { lastApplied } = raft;
       env.trace({ kind: "status", term, role, leader, commitIndex, lastApplied });
@@ -121,9 +130,15 @@ function traceAppend(
   const allHashes = isHashed ? entries.map((entry, at) => hashEntry(first + at, entry)) : undefined;
   for (let from = 0, to = 0; from < entries.length; from = to) {
     const { term } = entries[from] as Entry;
-    while (to < entries.length && entries[to]?.term === term) to += 1;
+    let memberships: Json[] | undefined;
+    for (; to < entries.length && entries[to]?.term === term; to++) {
+      const { members } = entries[to] as Entry;
+      if (members !== undefined)
+        memberships = [...(memberships ?? []), { index: first + to, ...members }];
+    }
     const hashes = to - from === entries.length ? allHashes : allHashes?.slice(from, to);
-    env.trace({ kind: "append", term, index: first + to - 1, count: to - from, hashes });
+    const record = { kind: "append", term, index: first + to - 1, count: to - from, hashes };
+    env.trace(memberships === undefined ? record : { ...record, memberships });
   }
 }
 

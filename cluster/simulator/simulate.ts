@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Op } from "porcupine-ts";
 import { faultKinds } from "../../nemesis/plan/fault-kinds.ts";
 import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
+import type { Burst } from "../../reports/campaign/event-coverage.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import { checkOption } from "../../workloads/check-option.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
@@ -13,6 +14,7 @@ import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
+import { withShadowDisk } from "../raft/invariants/shadow-disk.ts";
 import type { Invariants } from "../raft/invariants.ts";
 import { awaitHealth } from "../run/lifecycle/await-health.ts";
 import {
@@ -24,6 +26,7 @@ import { demandLiveness, healsMajority } from "../run/lifecycle/demand-liveness.
 import { runPhases } from "../run/lifecycle/run-phases.ts";
 import { nodeNames, voterNames } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
+import { followEvents } from "./follow-events.ts";
 import {
   describeAway,
   drawCore,
@@ -71,6 +74,7 @@ export type Simulated = {
   readonly lives: Lives;
   readonly logs: NodeObserver["logs"];
   readonly turns: NodeObserver["turns"];
+  readonly bursts: readonly Burst[];
 };
 
 export type SimulatedStats = {
@@ -102,7 +106,9 @@ export function simulate(simulation: Simulation): Simulated {
   const judge = traceJudgeOf(simulation.subject, watch);
   const observer = observeNodes(nodes, simulation.output, judge);
   const alone = healsMajority(workload) ? new MajorityAlone(simulation) : null;
-  const watched = observer.watched(simulation.program);
+  const watched = observer.watched(
+    judge === "raft" ? inspected(simulation.program, observer.invariants) : simulation.program,
+  );
   const program = alone?.wrap(watched) ?? watched;
   const world = createWorld({
     program,
@@ -116,6 +122,7 @@ export function simulate(simulation: Simulation): Simulated {
     onLog: observer.onLog,
   });
   observer.begin(world);
+  const bursts = followEvents(world);
   if (faultKinds(workload.nemesis).includes("late-messages")) world.control.keepFrames?.();
   const ops: Op[] = [];
   const unhealthy = bringUp(simulation, world);
@@ -144,6 +151,14 @@ export function simulate(simulation: Simulation): Simulated {
     lives: observer.lives,
     logs: observer.logs,
     turns: observer.turns,
+    bursts,
+  };
+}
+
+function inspected(program: NodeProgram<unknown>, invariants: Invariants): NodeProgram<unknown> {
+  return {
+    ...program,
+    start: (env, config, rules) => program.start(withShadowDisk(env, invariants), config, rules),
   };
 }
 

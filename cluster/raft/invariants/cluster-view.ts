@@ -2,6 +2,7 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Index, Term } from "../core/persistent-state.ts";
 import { Elections } from "./elections.ts";
 import { EntryTable } from "./entry-table.ts";
+import { Memberships } from "./memberships.ts";
 import { NodeView } from "./node-view.ts";
 import { Book } from "./violation-log.ts";
 
@@ -9,6 +10,7 @@ import { Book } from "./violation-log.ts";
 export class ClusterView {
   readonly book: Book = new Book();
   readonly entries: EntryTable = new EntryTable();
+  readonly memberships: Memberships = new Memberships(this.entries);
   readonly elections: Elections;
   readonly nodes: readonly NodeView[];
   /** The highest index that any node is known to have committed. */
@@ -17,8 +19,7 @@ export class ClusterView {
   isPartial = false;
 
   constructor(names: readonly NodeName[]) {
-    this.nodes = names.map((name, id) => new NodeView(name, id));
-    for (const node of this.nodes) node.voters = this.nodes;
+    this.nodes = names.map((name, id) => new NodeView(name, id, names));
     this.elections = new Elections(names.length);
   }
 
@@ -60,6 +61,7 @@ export class ClusterView {
       base = Math.min(base, node.log.base, node.lastApplied);
       term = Math.min(term, node.term, node.durableTerm);
     }
+    this.memberships.settle();
     this.entries.forget(base);
     this.elections.forgetBelow(term);
   }

@@ -11,6 +11,9 @@ export type Elected = {
 /** A lower bound on what the leaders of a term have committed. */
 type Committed = { readonly term: Term; index: Index; entryTerm: Term };
 
+/** The last entry of a log. */
+export type LogEnd = { readonly index: Index; readonly term: Term };
+
 const noneElected: readonly Elected[] = [];
 
 /** The durable votes, leaders and commits of each term. Terms that all nodes have left are discarded. */
@@ -19,6 +22,8 @@ export class Elections {
   /** For each term and voter: the candidate's node number plus 1, or 0 for no vote. */
   readonly #votes = new Map<Term, Uint8Array>();
   readonly #elected = new Map<Term, Elected>();
+  /** For each term and candidate: where its log ended when it asked for votes. */
+  readonly #candidates = new Map<Term, LogEnd[]>();
   #latestTerm: Term = 0;
   #committed: Committed[] = [];
   #forgottenBelow: Term = 0;
@@ -42,6 +47,16 @@ export class Elections {
   voteOf(term: Term, voter: number): number | null {
     const vote = this.#votes.get(term)?.[voter] ?? 0;
     return vote === 0 ? null : vote - 1;
+  }
+
+  run(term: Term, candidate: number, end: LogEnd): void {
+    const ends = this.#candidates.get(term) ?? [];
+    ends[candidate] = end;
+    this.#candidates.set(term, ends);
+  }
+
+  logEndOf(term: Term, candidate: number): LogEnd | undefined {
+    return this.#candidates.get(term)?.[candidate];
   }
 
   leaderOf(term: Term): number | null {
@@ -87,6 +102,7 @@ export class Elections {
     this.#forgottenBelow = term;
     for (const old of this.#votes.keys()) if (old < term) this.#votes.delete(old);
     for (const old of this.#elected.keys()) if (old < term) this.#elected.delete(old);
+    for (const old of this.#candidates.keys()) if (old < term) this.#candidates.delete(old);
     const furthest = this.committedBefore(term);
     this.#committed = this.#committed.filter((one) => one.term >= term || one === furthest);
   }

@@ -1,6 +1,7 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Index, Term } from "../core/persistent-state.ts";
 import type { Role } from "../core/raft-state.ts";
+import type { Membership } from "./memberships.ts";
 import { TermLog } from "./term-log.ts";
 
 /** A digest of the state machine after entry `index`, as it was written to disk. */
@@ -20,10 +21,11 @@ export class NodeView {
 
   term: Term = 0;
   role: Role = "follower";
-  /** The voters according to this node. The default is all nodes. */
-  voters: readonly NodeView[] = [];
-  /** The index of the entry that lists the voters, or 0 for the initial configuration. */
-  configIndex: Index = 0;
+  /** The members that the node says it uses. The default is all nodes. */
+  claimed: Membership;
+  /** Caches `votersOf`. */
+  voters: readonly NodeView[] | null = null;
+  areMembersChecked = true;
   /** The latest vote of this incarnation, and the term it is for. */
   votedIn: Term = 0;
   votedFor: NodeName | null = null;
@@ -34,6 +36,8 @@ export class NodeView {
   lastApplied: Index = 0;
   /** Its latest snapshots, the newest first. */
   snapshots: readonly SavedState[] = [];
+  /** The hash of the snapshot that its log follows. */
+  snapshotHash: number | undefined;
 
   durableTerm: Term = 0;
   durableVote: NodeName | null = null;
@@ -41,9 +45,16 @@ export class NodeView {
   /** The term of the entry at `durableIndex`. */
   durableLastTerm: Term = 0;
 
-  constructor(name: NodeName, id: number) {
+  constructor(name: NodeName, id: number, nodes: readonly NodeName[]) {
     this.name = name;
     this.id = id;
+    this.claimed = { index: 0, voters: nodes, learners: [] };
+  }
+
+  /** Call it when `claimed` changes, or the log may have gained or lost a membership entry. */
+  recheckMembers(): void {
+    this.voters = null;
+    this.areMembersChecked = false;
   }
 
   /** Whether the entry is definitely not in the log. Compacted and untraced entries count as present. */

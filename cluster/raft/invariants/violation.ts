@@ -8,6 +8,8 @@ export const invariants = {
     "a leader needs votes from a majority, and those votes must be on disk (Raft paper, figure 2, Candidates, §5.2)",
   "one-vote":
     "a node votes at most once per term, even across restarts (Raft paper, figure 2, RequestVote, §5.2)",
+  "vote-up-to-date":
+    "a node votes only for a candidate whose log is at least as up to date as its own (Raft paper, figure 2, RequestVote, §5.4.1)",
   "term-monotone":
     "a node's term never decreases, even across restarts (Raft paper, figure 2, currentTerm, §5.1)",
   "leader-append-only":
@@ -23,7 +25,9 @@ export const invariants = {
   "commit-own-term":
     "a leader counts replicas only to commit entries of its own term (Raft paper, figure 2, Leaders, §5.4.2)",
   "members-one-by-one":
-    "a leader changes the membership only after the previous change and an entry of its own term are committed (Ongaro's thesis §4.1, and his 2015 correction)",
+    "a leader changes one voter at a time, and only after the previous change and an entry of its own term are committed (Ongaro's thesis §4.1, and his 2015 correction)",
+  "members-from-log":
+    "a node uses the latest membership in its log, whether or not it is committed (Ongaro's thesis §4.1)",
   "commit-monotone":
     "a commit index never decreases while a node is up (Raft paper, figure 2, commitIndex)",
   "committed-kept": "no log loses a committed entry (Raft paper §5.4)",

@@ -94,6 +94,28 @@ export class Story {
     return this.append(leader, term);
   }
 
+  /** Like `config`, after a start. From now on, the trace shows the members in each entry. */
+  boot(node: NodeName, voters: readonly NodeName[]): this {
+    const { term } = this.#of(node);
+    return this.say(node, {
+      kind: "config",
+      term,
+      index: 0,
+      voters,
+      learners: [],
+      initial: voters,
+    });
+  }
+
+  /** Appends a membership entry. The node does not use it until `config` says so. */
+  appendMembers(node: NodeName, term: number, voters: readonly NodeName[]): this {
+    const told = this.#of(node);
+    const index = told.last + 1;
+    Object.assign(told, { last: index, lastTerm: term });
+    const entry = { hashes: [hashAt(index, term)], memberships: [{ index, voters, learners: [] }] };
+    return this.say(node, { kind: "append", term, index, count: 1, ...entry });
+  }
+
   append(node: NodeName, term: number, count = 1, hash?: number): this {
     const told = this.#of(node);
     const first = told.last + 1;

@@ -82,7 +82,7 @@ export function planRun(options: {
   }
   const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
   const resolved = { ...workload, nemesis };
-  checkTriggers(resolved, subject, source);
+  checkTriggers(resolved, subject, source, driver.name);
   if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),

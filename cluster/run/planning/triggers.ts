@@ -18,7 +18,7 @@ export function checkTriggers(
   workload: Workload,
   subject: RunRequest["subject"],
   source: string,
-  driver = "sim",
+  driver: string,
 ): void {
   const kinds = triggersOf(workload).map(({ kind }) => kind);
   if (kinds.includes("event") && driver !== "sim") {

@@ -57,7 +57,7 @@ t.test("M28 violates no invariant, and only clients see its stale read", async (
 
 const shown: readonly (readonly [name: string, broken: Partial<RaftRules>, as: Invariant[]])[] = [
   ["any vote is free", { isVoteFree: () => true }, ["one-vote", "election-safety"]],
-  ["any log is up to date", { isUpToDate: () => true }, ["leader-completeness", "committed-kept"]],
+  ["any log is up to date", { isUpToDate: () => true }, ["vote-up-to-date"]],
   [
     "the previous term is not compared",
     { matchesLog: (log, { prevLogIndex }) => prevLogIndex <= log.lastIndex },
@@ -77,6 +77,35 @@ for (const [name, broken, as] of shown) {
     t.ok((first?.context.length ?? 0) > 0, "with what led to it");
   });
 }
+
+t.test("a disk that would not survive a power loss is found without one", async (t) => {
+  const { nemesis } = loadBuiltIn("sim-default", {}, (text) =>
+    text.replace(/^nemesis: .*$/m, "nemesis: none"),
+  );
+  const plan = createPlan(
+    { workload: { ...workload, nemesis, durationMs: 2000 }, bug: null },
+    registries,
+  );
+  const correct = plan.program as NodeProgram<Rules>;
+  const firstWith = (broken: Partial<RaftRules>): Violation | undefined => {
+    const rules: Rules = { ...correct.rules, raft: { ...correct.rules.raft, ...broken } };
+    const program = { ...correct, rules } as NodeProgram<unknown>;
+    const simulation = drawSimulation({ ...plan, program }, 1, { onProgress: null });
+    return simulate(simulation).invariants.violations()[0];
+  };
+  t.match(firstWith({ savedHardState: (state) => ({ ...state, votedFor: null }) }), {
+    sentence: /would restart after a power loss and forget that it had voted/,
+  });
+  t.match(
+    firstWith({
+      compactionOrder: () => ["log", "snapshot"],
+      isSnapshotDue: (raft) => raft.lastApplied > raft.log.snapshotIndex,
+    }),
+    {
+      sentence: /could not restart after a power loss at this moment .*but the snapshot ends at 0/,
+    },
+  );
+});
 
 t.test("M20: a leader applies uncommitted entries", async (t) => {
   t.match(runner("M20")(0)[0], { invariant: "apply-order" });

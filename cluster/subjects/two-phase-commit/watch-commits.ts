@@ -8,6 +8,7 @@ import type { Group, TransactionRecord } from "./messages.ts";
 const invariantTexts = {
   "all-or-nothing":
     "a transaction takes effect at all of its sites or at none, as the coordinator decided",
+  "all-vote-yes": "the coordinator decides to commit only if every site voted yes",
   "durable-decision": "the decision to commit is durable before any site receives it",
   "doubt-ends": "a site that voted yes learns the outcome within 3 s after all faults are healed",
 } as const;
@@ -74,7 +75,7 @@ export function watchCommits(): ProtocolWatch {
         );
         if (doubts.length > 0) open += 1;
         else if (seen.some(({ event }) => event === "decided")) committed += 1;
-        const wrong = findSplit(seen) ?? (stuck && stillInDoubt(stuck));
+        const wrong = findSplit(seen) ?? findMissingVote(seen) ?? (stuck && stillInDoubt(stuck));
         if (wrong === undefined) continue;
         const { culprit, ...told } = wrong;
         breaches.push({
@@ -115,6 +116,20 @@ function findSplit(seen: readonly Seen[]): Wrong | undefined {
         culprit: dropped,
         observed: `${site} unilaterally aborted a transaction after voting yes, ${what}`,
       };
+}
+
+/** Finds a decision to commit although a site voted no, or applied the transaction without having voted. */
+function findMissingVote(seen: readonly Seen[]): Wrong | undefined {
+  const culprit = seen.find(({ event }) => event === "decided");
+  const hasVoted = (site: Group): boolean =>
+    seen.some(({ group, event }) => group === site && event === "prepared");
+  const site = seen.find(
+    ({ group, event }) => event === "refused" || (event === "committed" && !hasVoted(group)),
+  );
+  if (culprit === undefined || site === undefined) return undefined;
+  const what = site.event === "refused" ? "voted no" : "had not voted";
+  const observed = `the coordinator decided to commit a transaction, although site ${site.group} ${what}`;
+  return { promise: "all-vote-yes", culprit, observed };
 }
 
 function stillInDoubt(culprit: Seen): Wrong {

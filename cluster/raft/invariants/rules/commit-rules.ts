@@ -3,6 +3,7 @@ import type { ClusterView } from "../cluster-view.ts";
 import type { Applied } from "../entry-table.ts";
 import type { NodeView } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
+import { votersOf } from "./member-rules.ts";
 
 export function onCommit(
   view: ClusterView,
@@ -65,7 +66,8 @@ function onLeaderCommit(view: ClusterView, node: NodeView, index: Index): void {
 
 function checkMajority(view: ClusterView, node: NodeView, index: Index, entryTerm: Term): void {
   if (view.isPartial) return;
-  const { name, term, voters } = node;
+  const { name, term } = node;
+  const voters = votersOf(view, node);
   let count = 0;
   for (const holder of voters) {
     if (holder.isForgiven || !holder.lacksOnDisk(index, entryTerm)) count += 1;

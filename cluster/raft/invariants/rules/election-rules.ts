@@ -3,6 +3,8 @@ import type { Term } from "../../core/persistent-state.ts";
 import type { Role } from "../../core/raft-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView, Vote } from "../node-view.ts";
+import { unknownTerm } from "../term-log.ts";
+import { votersOf } from "./member-rules.ts";
 
 export type RoleRecord = {
   readonly term: Term;
@@ -56,7 +58,8 @@ function onElected(view: ClusterView, node: NodeView): void {
 /** A vote counts only once it is on disk. Otherwise, a crash would let the node vote twice. */
 function checkMajority(view: ClusterView, node: NodeView): void {
   if (view.isPartial) return;
-  const { name, term, voters } = node;
+  const { name, term } = node;
+  const voters = votersOf(view, node);
   const granted = voters.filter(
     (voter) => voter.isForgiven || view.elections.voteOf(term, voter.id) === node.id,
   );
@@ -88,6 +91,21 @@ export function onVote(view: ClusterView, node: NodeView, vote: Vote): void {
   node.votedIn = term;
   node.votedFor = votedFor;
   node.unsavedVotes.push(vote);
+  checkUpToDate(view, node, vote);
+}
+
+/** A wrong vote breaks `leader-completeness` only if it decides an election and the missing entry is committed. */
+function checkUpToDate(view: ClusterView, node: NodeView, { term, votedFor }: Vote): void {
+  const { name, log } = node;
+  const own = { index: log.last, term: log.termAt(log.last) };
+  const candidate = view.node(votedFor);
+  if (candidate === node) view.elections.run(term, node.id, own);
+  if (candidate === undefined || view.isPartial || candidate.isForgiven || node.isForgiven) return;
+  const other = view.elections.logEndOf(term, candidate.id);
+  if (other === undefined || other.term === unknownTerm) return;
+  if (other.term === own.term ? other.index >= own.index : other.term > own.term) return;
+  const sentence = `${name} voted for ${votedFor} in term ${term}, although ${votedFor}'s log ended with index ${other.index} of term ${other.term} and its own with index ${own.index} of term ${own.term}.`;
+  view.book.report("vote-up-to-date", [name, votedFor], { term }, sentence);
 }
 
 /** Handles a vote that is on disk. No later incarnation may cast a different vote in that term. */

@@ -1,21 +1,26 @@
 import type { Index, Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
+import type { Membership } from "../memberships.ts";
 import type { NodeView } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
+import { onMemberEntries } from "./member-rules.ts";
 
 /** Entries of one term that a node appended to its log. `index` is the index of the last entry. */
 export type AppendRecord = {
   readonly term: Term;
   readonly index: Index;
   readonly hashes: readonly number[];
+  /** Absent if no entry changes the membership. */
+  readonly memberships?: readonly Membership[];
 };
 
 export function onAppend(view: ClusterView, node: NodeView, record: AppendRecord): void {
-  const { term, index, hashes } = record;
+  const { term, index, hashes, memberships } = record;
   const { log } = node;
   const first = index - hashes.length + 1;
   if (first !== log.last + 1) onGap(view, node, first);
   if (node.role === "leader" && term !== node.term) reportForeign(view, node, index, term);
+  if (memberships !== undefined) onMemberEntries(view, node, term, memberships);
   let previous = log.termAt(first - 1);
   for (let at = 0; at < hashes.length; at++) {
     const match = view.entries.note(first + at, term, previous, hashes[at] ?? 0, node.id);
@@ -88,6 +93,7 @@ export function onTruncate(
     view.book.report("committed-kept", [name], { term: committed, index }, sentence);
   }
   log.cutAfter(index - 1);
+  node.recheckMembers();
   if (node.durableIndex >= index) {
     node.durableIndex = index - 1;
     node.durableLastTerm = log.termAt(index - 1);

@@ -1,6 +1,6 @@
 import type { Index, Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
-import type { NodeView } from "../node-view.ts";
+import type { NodeView, SavedState } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
 
 /** The state after entry `index`, which replaces the log up to there. It is the node's own snapshot or its leader's. */
@@ -38,9 +38,22 @@ export function onSnapshot(view: ClusterView, node: NodeView, record: SnapshotRe
     view.book.report("equal-state", [name, otherName], { index }, sentence);
   }
   node.snapshots = [{ index, hash }, ...node.snapshots.slice(0, snapshotsMax - 1)];
+  node.snapshotHash = hash;
   cutLog(view, node, record);
+  node.recheckMembers();
   node.commitIndex = Math.max(node.commitIndex, index);
   node.lastApplied = Math.max(node.lastApplied, index);
+}
+
+/** Checks the state that the state machine serializes directly after it was restored from a snapshot. */
+export function onRestored(
+  view: ClusterView,
+  { name, snapshotHash, isPartial }: NodeView,
+  { index, hash }: SavedState,
+): void {
+  if (isPartial || hash === snapshotHash) return;
+  const sentence = `${name} restored the snapshot at index ${index}, but its state then differed from that snapshot.`;
+  view.book.report("equal-state", [name], { index }, sentence);
 }
 
 /** Keeps a log that continues the snapshot, and discards a log that conflicts with it. */

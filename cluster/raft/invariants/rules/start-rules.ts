@@ -3,6 +3,7 @@ import type { Index, Term } from "../../core/persistent-state.ts";
 import type { ClusterView } from "../cluster-view.ts";
 import type { NodeView } from "../node-view.ts";
 import { unknownTerm } from "../term-log.ts";
+import type { Book } from "../violation-log.ts";
 import { onDurableVote } from "./election-rules.ts";
 
 /** What a node found on its disk. */
@@ -21,7 +22,7 @@ export type StartRecord = {
 export function onStart(view: ClusterView, node: NodeView, record: StartRecord): void {
   const { term, votedFor, lastLogIndex } = record;
   if (!node.isPartial && !node.isForgiven) {
-    checkDisk(view, node, record);
+    checkDisk(view, node, record, "started", view.book.report.bind(view.book));
     checkState(view, node, record);
   }
 
@@ -39,33 +40,58 @@ export function onStart(view: ClusterView, node: NodeView, record: StartRecord):
   node.durableLastTerm = record.lastLogTerm;
   node.commitIndex = record.snapshotIndex;
   node.lastApplied = record.snapshotIndex;
+  node.snapshotHash = record.hash;
+  node.recheckMembers();
 }
 
-function checkDisk(view: ClusterView, node: NodeView, record: StartRecord): void {
+/** Checks what a running node would find after a power loss. A string is the reason why it could not start. */
+export function inspectDisk(view: ClusterView, node: NodeView, found: StartRecord | string): void {
+  if (node.isPartial || node.isForgiven) return;
+  const { book } = view;
+  const report: Book["report"] = (...violation) => {
+    // Reports expect the last record of a violation's context to show it.
+    const fields = typeof found === "string" ? { error: found } : found;
+    book.see(node.name, node.incarnation, { kind: "disk", ...fields }, book.timeNs);
+    book.report(...violation);
+  };
+  if (typeof found !== "string")
+    checkDisk(view, node, found, "would restart after a power loss", report);
+  else {
+    const sentence = `${node.name} could not restart after a power loss at this moment (${found}).`;
+    report("durability", [node.name], {}, sentence);
+  }
+}
+
+function checkDisk(
+  view: ClusterView,
+  node: NodeView,
+  record: StartRecord,
+  started: "started" | "would restart after a power loss",
+  report: Book["report"],
+): void {
   const { name, durableTerm, durableVote, durableIndex, durableLastTerm } = node;
   const { term, votedFor, lastLogIndex } = record;
   const say = (sentence: string, place: { term?: Term; index?: Index }): void =>
-    view.book.report("durability", [name], place, sentence);
+    report("durability", [name], place, sentence);
   if (term < durableTerm) {
-    const sentence = `${name} started in term ${term}, but had term ${durableTerm} on disk.`;
-    view.book.report("term-monotone", [name], { term }, sentence);
+    const sentence = `${name} ${started} in term ${term}, but had term ${durableTerm} on disk.`;
+    report("term-monotone", [name], { term }, sentence);
   }
   if (term === durableTerm && durableVote !== null && votedFor !== durableVote) {
-    say(`${name} restarted and forgot that it had voted for ${durableVote} in term ${term}.`, {
-      term,
-    });
+    const forgot = started === "started" ? "restarted and forgot" : `${started} and forget`;
+    say(`${name} ${forgot} that it had voted for ${durableVote} in term ${term}.`, { term });
   }
   if (lastLogIndex < durableIndex) {
-    const sentence = `${name} started with a log that ends at index ${lastLogIndex}, but had index ${durableIndex} on disk.`;
+    const sentence = `${name} ${started} with a log that ends at index ${lastLogIndex}, but had index ${durableIndex} on disk.`;
     say(sentence, { index: durableIndex });
     return;
   }
   const found = view.termInLog({ index: lastLogIndex, term: record.lastLogTerm }, durableIndex);
   if (found === null && !view.isPartial) {
-    const sentence = `${name} started with a log that ends with index ${lastLogIndex} of term ${record.lastLogTerm}, which no node had written.`;
+    const sentence = `${name} ${started} with a log that ends with index ${lastLogIndex} of term ${record.lastLogTerm}, which no node had written.`;
     say(sentence, { index: lastLogIndex });
   } else if (found !== null && found >= 0 && durableLastTerm >= 0 && found !== durableLastTerm) {
-    const sentence = `${name} started with an entry of term ${found} at index ${durableIndex}, but had an entry of term ${durableLastTerm} on disk.`;
+    const sentence = `${name} ${started} with an entry of term ${found} at index ${durableIndex}, but had an entry of term ${durableLastTerm} on disk.`;
     say(sentence, { index: durableIndex });
   }
 }

@@ -14,6 +14,13 @@ function votedDuringWrite(story: Story): Story {
 
 export const elections: readonly Case[] = [
   {
+    invariant: "vote-up-to-date",
+    name: "a vote for a candidate with a shorter log, although the missing entry is not committed",
+    broken: (story) => settled(story).replicate("n1", ["n2"]).elect("n3", 2, ["n2"]),
+    says: /^n2 voted for n3 in term 2, although n3's log ended with index 1 of term 1 and its own with index 2/,
+    near: (story) => settled(story).replicate("n1", ["n2"]).elect("n2", 2, ["n3"]),
+  },
+  {
     invariant: "election-safety",
     name: "two leaders of one term, whoever voted for them",
     broken: (story) => story.elect("n1", 1, ["n2"]).role("n3", "leader", 1, "n3"),

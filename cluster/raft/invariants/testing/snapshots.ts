@@ -22,6 +22,15 @@ function snapshotTwice(story: Story): Story {
 export const snapshots: readonly Case[] = [
   {
     invariant: "equal-state",
+    name: "a state machine restores a different state than the snapshot has",
+    broken: (story) =>
+      settled(story).snapshot("n2", 1, 1, 7).say("n2", { kind: "restored", index: 1, hash: 8 }),
+    says: /^n2 restored the snapshot at index 1, but its state then differed/,
+    near: (story) =>
+      settled(story).snapshot("n2", 1, 1, 7).say("n2", { kind: "restored", index: 1, hash: 7 }),
+  },
+  {
+    invariant: "equal-state",
     name: "two states at one index",
     broken: (story) => executed(story).snapshot("n1", 1, 1, 77).snapshot("n2", 1, 1, 78),
     says: /^n2 and n1 had different snapshots at index 1\.$/,
