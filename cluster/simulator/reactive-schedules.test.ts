@@ -117,6 +117,18 @@ t.test("a triggered fault that changed nothing is not effective", async (t) => {
   t.ok(judged.vacuousCodes?.includes("no-effect:clog"));
 });
 
+t.test("only a swarm may leave out an entry, and only if another took effect", async (t) => {
+  const kill = (event: string) =>
+    `{ fault: kill, when: { event: ${event} }, restartAfter: 1ms, every: 1h }`;
+  const idle = "{ fault: pause, when: { event: truncate }, for: 1ms }";
+  const verdicts = [
+    `swarm: true, faults: [${kill("commit")}, ${idle}]`,
+    `faults: [${kill("commit")}, ${idle}]`,
+    `swarm: true, faults: [${kill("truncate")}, ${idle}]`,
+  ].map((nemesis) => simulated(lasting("900ms", nemesis)).judged.verdict);
+  t.same(verdicts, ["valid", "vacuous", "vacuous"]);
+});
+
 t.test("a leader can lose and regain its role within one election timeout", async (t) => {
   const faults = `{ fault: transfer, for: 1ms, when: { event: commit }, every: 1h },
     { fault: transfer, for: 1ms, when: { event: deposed }, after: 20ms, to: event-node, every: 1h }`;

@@ -10,10 +10,10 @@ const raft: readonly string[] = [
 
 /** The kinds of protocol event of each built-in subject, as `ProtocolEvents` names them. */
 export const eventKinds: Readonly<Record<string, readonly string[]>> = {
-  kvsrv: ["start"],
-  "raft-kv": [...raft, "send timeoutNow"],
+  kvsrv: [],
+  "raft-kv": [...raft, "restored", "send timeoutNow"],
   "primary-backup": [
-    ..."start follower candidate leader deposed view lead apply answer".split(" "),
+    ..."start follower leader deposed view lead apply answer".split(" "),
     ...sent("look propose view join state operations received"),
   ],
   "two-phase-commit": [

@@ -71,7 +71,11 @@ export function* checkEventKinds(
     if (typeof kind !== "string" || kinds.includes(kind)) continue;
     const place = [...path, "event", ...(Array.isArray(event) ? [at] : [])];
     const near = kinds.includes(`send ${kind}`) ? `send ${kind}` : kind;
-    const { message } = unexpected(place, `one of ${kinds.join(", ")}`, kind);
+    const { message } = unexpected(
+      place,
+      kinds.length > 0 ? `one of ${kinds.join(", ")}` : "a subject that has protocol events",
+      kind,
+    );
     yield {
       path: place,
       message: message + (near === kind ? didYouMean(kind, kinds) : `; did you mean ${near}?`),

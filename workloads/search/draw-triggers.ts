@@ -9,13 +9,17 @@ const ms = (value: number): string => `${Math.max(1, Math.round(value))}ms`;
 
 /** Chooses a few faults that follow protocol events. `kinds` are the subject's kinds of event. */
 export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rng): Entry[] {
-  const { failoverMs, faults } = setting;
+  const { failoverMs, faults, voters } = setting;
+  if (kinds.length === 0) return [];
   const tolerated = reactions(setting).filter(({ fault }) => faults.includes(fault));
-  const chosen = rng.shuffle(tolerated).slice(0, rng.int(2, 4));
-  const count = Math.ceil(kinds.length / rng.pick([1, 2]));
+  const isPossible = ({ fault, on }: Link): boolean => faults.includes(fault) && kinds.includes(on);
+  const possible = chains(setting).filter((links) => links.every(isPossible));
+  const chain = possible.length > 0 && rng.chance(1, 2) ? rng.pick(possible) : [];
+  const chosen = rng.shuffle(tolerated).slice(0, chain.length > 0 ? rng.int(0, 2) : rng.int(2, 4));
+  const count = Math.ceil(kinds.length / (voters === 1 ? 1 : rng.pick([1, 2, 3])));
   const event = count === kinds.length ? "any" : rng.shuffle(kinds).slice(0, count);
   const pace = rng.pick([0.5, 1, 2]);
-  return chosen.map((entry) => {
+  const sampled = chosen.map((entry) => {
     const forMs = failoverMs * rng.pick([0.02, 0.3, 1, 2, 3]);
     // Together, the entries fire about once in `pace` failovers, if half of the kinds happen all the time.
     const oncePer = ms((pace * failoverMs * chosen.length * count) / 4);
@@ -26,6 +30,57 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
       [lastingKey(entry.fault)]: `1ms..${ms(forMs)}`,
     };
   });
+  return [...chain.map((link) => entryOf(link, failoverMs)), ...sampled];
+}
+
+/** One fault of a chain. Its times are in failovers. */
+type Link = Entry & {
+  readonly on: string;
+  readonly oncePer: number;
+  readonly within: number;
+  readonly lasts: readonly [number, number];
+};
+
+function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: number): Entry {
+  return {
+    ...entry,
+    when: { event: on, oncePer: ms(oncePer * failoverMs) },
+    after: `0ms..${Math.round(within * failoverMs)}ms`,
+    [lastingKey(entry.fault)]: lasts.map((part) => ms(part * failoverMs)).join(".."),
+  };
+}
+
+/** Each fault of a chain causes the event that the next one waits for. Independent entries rarely line up like this. */
+function chains({ nodes, voters }: Setting): Link[][] {
+  const shape = nodes > 3 ? "leader-in-minority" : "isolate-leader";
+  const depose = {
+    fault: "partition",
+    shape,
+    on: "apply",
+    oncePer: 2,
+    within: 0,
+    lasts: [1.5, 2.5],
+  } as const;
+  const soon = { oncePer: 0.2, within: 0.05, lasts: [0, 0.1] } as const;
+  const self = { ...soon, nodes: "event-node" };
+  const back = { ...soon, fault: "transfer", to: "event-node" };
+  const crash: Link = { ...self, fault: "power-loss", on: "apply", oncePer: 3, within: 0 };
+  // A node crashes again while it recovers, or the leader fails before that node has caught up.
+  const local: Link[][] = [[crash, { ...self, fault: "power-loss", on: "start" }]];
+  if (voters === 1) return local;
+  return [
+    ...local,
+    [crash, { ...depose, ...soon, on: "start", lasts: [1.5, 2.5] }],
+    // A leader regains its role, with or without its old entries.
+    [depose, { ...back, on: "truncate", oncePer: 0 }, { ...back, on: "deposed" }],
+    [
+      { ...back, to: "follower", on: "commit", oncePer: 2 },
+      { ...back, on: "deposed" },
+    ],
+    // A new leader fails before it has established itself.
+    [depose, { ...self, fault: "power-loss", on: "leader" }],
+    [depose, { ...self, fault: "partition", shape: "isolate", on: "leader", lasts: [1, 2] }],
+  ];
 }
 
 function reactions({ nodes, voters }: Setting): Entry[] {
@@ -40,7 +95,12 @@ function reactions({ nodes, voters }: Setting): Entry[] {
     { fault: "partition", shape: "isolate", nodes: "event-node" },
     { fault: "partition", shape: nodes > 3 ? "leader-in-minority" : "isolate-leader" },
     { fault: "clog", nodes: "event-node" },
+    { fault: "clog", from: "event-node", to: ["follower", "leader"] },
     { fault: "transfer", to: ["event-node", "follower"] },
-    ...(voters > 2 ? [{ fault: "membership", nodes: ["event-node", "random"] }] : []),
+    ...(voters > 2 ? [true, false] : []).map((handover) => ({
+      fault: "membership",
+      nodes: ["event-node", "leader"],
+      handover,
+    })),
   ];
 }

@@ -144,6 +144,7 @@ function whyVacuous(
   const reasons = vacuousReasons({
     noFailover,
     isSequential: hasSequence(workload.nemesis),
+    isSwarm: workload.nemesis.swarm === true && workload.nemesis.phases === undefined,
     ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
     records: promised,
     kinds: isWhole ? kindsRequested(workload.nemesis, records) : kindsIn(promised),

@@ -23,6 +23,8 @@ export type VacuousOptions = {
   readonly noFailover?: readonly string[];
   /** A sequential schedule assesses faults on the leader by the failover, not by successful operations. */
   readonly isSequential?: boolean;
+  /** Whether the schedule omits entries at random. */
+  readonly isSwarm?: boolean;
 };
 
 const reads: ReadonlySet<string> = new Set(["get", "read"]);
@@ -42,15 +44,18 @@ export function vacuousReasons(options: VacuousOptions): VacuousReason[] {
   const windows = windowsOf(options);
   const outages = outagesOf(options, windows);
   const run = { ...options, windows, outages, calls: pairCalls(options.ops) };
+  // A swarm promises no particular fault, and one that follows events cannot plan for each entry to find a target.
+  const isMixed =
+    options.isSwarm === true &&
+    run.records.some(({ trigger, effective }) => trigger?.kind !== undefined && effective);
   // The first reason is printed with the verdict, so causes go before their consequences.
   const reasons = [
     ...(failedWithoutFaults(run) ? tooFewOk(run) : []),
     ...(options.noFailover ?? []).map((text) => reason("no-failover", text)),
-    ...neverHappened(run.records),
-    ...neverBegun(run),
-    ...neverEffective(run),
+    ...neverHappened(run.records.filter(({ unmet }) => !isMixed || unmet !== "trigger")),
+    ...(isMixed ? [] : [...neverBegun(run), ...neverEffective(run)]),
     ...notSeen(run),
-    ...triggeredInVain(run.records),
+    ...(isMixed ? [] : triggeredInVain(run.records)),
     ...noOperations(run),
     ...tooFewUnderKind(run),
     ...noneAfterOutage(run),
