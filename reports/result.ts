@@ -34,6 +34,8 @@ export type FaultResult = {
     readonly slow?: readonly LinkResult[];
     readonly lossy?: readonly LinkResult[];
     readonly reset?: readonly LinkResult[];
+    readonly late?: readonly LinkResult[];
+    readonly lateRequests?: readonly string[];
     readonly disks?: readonly string[];
     readonly retired?: readonly string[];
     readonly forgets?: readonly string[];

@@ -39,6 +39,7 @@ export type NodeEffect = {
     | "slow"
     | "lossy"
     | "reset"
+    | "late"
     | "disk"
     | "throttled"
     | "low memory"
@@ -137,6 +138,12 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
     ...ends(effect.slow).map((node) => touch(node, "slow", "had slow links")),
     ...ends(effect.lossy).map((node) => touch(node, "lossy", "had packet loss")),
     ...ends(effect.reset).map((node) => touch(node, "reset", "had its connections reset")),
+    ...others((effect.late ?? []).map(({ to }) => to)).map((node) =>
+      touch(node, "late", "received old messages"),
+    ),
+    ...(effect.lateRequests ?? []).map((node) =>
+      touch(node, "late", "received late client requests"),
+    ),
     ...(effect.retired ?? []).map((node) => ({
       ...touch(node, "retired", "was permanently down"),
       // A node that cannot know what its disk lost keeps running until the heal.

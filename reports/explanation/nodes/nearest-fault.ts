@@ -9,7 +9,7 @@ const afterNs = 2e9;
 const ranks: readonly (readonly NodeEffect["state"][])[] = [
   ["cut", "paused", "down", "retired"],
   ["partly-cut", "away", "disk", "upgraded", "low memory", "throttled"],
-  ["lossy", "reset", "slow", "skewed"],
+  ["late", "lossy", "reset", "slow", "skewed"],
 ];
 
 export type NearFault = {

@@ -264,7 +264,7 @@ function faultRecords(
 
 /** Faults on other nodes affect this node at most through slow or lost messages. */
 function isGrave({ state }: FaultBand["touched"][number]): boolean {
-  return !["slow", "lossy", "partly-cut"].includes(state);
+  return !["slow", "lossy", "late", "partly-cut"].includes(state);
 }
 
 /** The stamp fields of a trace line, which are shown elsewhere. */

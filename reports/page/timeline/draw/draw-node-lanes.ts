@@ -18,7 +18,7 @@ const atBottom: ReadonlySet<string> = new Set([
   "low memory",
   "upgraded",
 ]);
-const onLinks: ReadonlySet<string> = new Set(["slow", "lossy", "reset", "partly-cut"]);
+const onLinks: ReadonlySet<string> = new Set(["slow", "lossy", "reset", "late", "partly-cut"]);
 /** States in which the node has no process. */
 const isGone: ReadonlySet<string> = new Set(["down", "retired", "exited"]);
 
