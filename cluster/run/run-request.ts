@@ -2,6 +2,7 @@ import type { HistoryHeader, Op } from "porcupine-ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { RoleTurns } from "../../reports/campaign/coverage.ts";
+import type { EventCoverage } from "../../reports/campaign/event-coverage.ts";
 import type { HistoryFigures } from "../../reports/campaign/history-figures.ts";
 import type { CheckerResult, RunResult } from "../../reports/result.ts";
 import type { Workload } from "../../workloads/workload.ts";
@@ -93,6 +94,7 @@ export type InMemoryResult = Pick<RunResult, "nodes" | "durationMs" | "provenanc
   readonly judged: Judged;
   readonly figures: HistoryFigures;
   readonly turns: RoleTurns;
+  readonly events?: EventCoverage;
 };
 
 export type AnyDriver = Driver | Simulator;

@@ -48,11 +48,12 @@ export function unreachedEvents(runs: readonly EventCoverage[]): UnreachedEvents
   };
 }
 
-/** One entry for each system that the campaign simulated. */
+/** One entry for each system that the campaign simulated and that has protocol events. */
 export function eventsBySystem({ runs }: Pick<CampaignResult, "runs">): SystemEvents[] {
   const simulated = runs.flatMap((run) => {
     const { events } = run.digest ?? {};
-    return events === undefined ? [] : { subject: cellName(run).subject, events };
+    if (events === undefined || events.reached.length + events.unreached.length === 0) return [];
+    return { subject: cellName(run).subject, events };
   });
   return groupBy(simulated, ({ subject }) => subject).map((own) => ({
     subject: own[0].subject,

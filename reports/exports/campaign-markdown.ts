@@ -5,6 +5,7 @@ import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
 import { startingPoint } from "../campaign/starting-point.ts";
+import { eventsInWords } from "../campaign/unreached-events.ts";
 import { variantsOfFinding, variantValues } from "../campaign/variants.ts";
 import { classes } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
@@ -54,6 +55,7 @@ export function formatCampaignMarkdown(
       return rates === "" ? [] : [paragraph(text(`Variants of ${name}: ${rates}.`))];
     }),
     ...buildsInWords(campaign).map((sentence) => paragraph(text(sentence))),
+    ...eventsInWords(campaign).map((sentence) => paragraph(text(sentence))),
   ];
   return compose([head, ...worstFirst.flatMap((outcome) => group(outcome, cases))], {
     bytesMax,

@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { defaultMaxVacuousPercent } from "../../../reports/campaign/campaign.ts";
+import { unreachedInWords } from "../../../reports/campaign/unreached-events.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
@@ -40,6 +41,7 @@ const vacuousPercentMax = 2;
 /** A search also tries clusters in which some fault cannot take effect. This is the default limit of a campaign. */
 const searchVacuousPercentMax = defaultMaxVacuousPercent;
 const seedsShownMax = 10;
+const faultsShownMax = 5;
 
 export function declareSim(command: Command): void {
   command
@@ -217,11 +219,13 @@ function printTotals(
   const simulated = `${formatCount(Math.round(virtualSeconds))} s simulated in ${wallSeconds.toFixed(1)} s`;
   const speed = `${formatCount(summary.speedup)} times real time`;
   const failed = listSeeds(failures.map(({ seed }) => seed));
+  const coverage = unreachedInWords(summary.coverage, faultsShownMax).join("\n");
   output.rows([
     verdictRow(verdict, code),
     { label: "Runs", text: total },
     ...(failures.length === 0 ? [] : [{ label: "Failed", text: failed }]),
     { label: "Activity", text: work },
+    ...(summary.coverage.kinds.total === 0 ? [] : [{ label: "Coverage", text: coverage }]),
     { label: "Time", text: `${simulated} (${speed}), checked in ${checkSeconds.toFixed(1)} s` },
   ]);
 }

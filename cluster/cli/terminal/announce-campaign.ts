@@ -17,6 +17,7 @@ import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
 import { campaignFindings } from "../../../reports/campaign/findings/campaign-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnownRun, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
+import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
 import { untestedAssertions } from "../../../reports/campaign/untested-assertions.ts";
 import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
@@ -68,6 +69,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     ...findingRows(result, all),
     ...vacuousRows(vacuousRuns(result).runs),
     ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
+    ...eventsInWords(result).map((text) => ({ label: "Coverage", text })),
     // Warnings are next to the verdict that they qualify, where a long list of findings cannot push them off the screen.
     ...news.map(({ text, isAlarm }) => ({ label: isAlarm ? "WARNING" : "Note", text })),
     verdictRow(verdict, code),
@@ -101,7 +103,9 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const details = { vacuous: vacuousJson(result), seeds, shard, merged, stopped, nothingRan };
   const systems = untestedAssertions(result);
   const assertions = systems.length === 0 ? undefined : systems;
-  output.json({ ...summary, ...details, assertions, index, junit, canaries, runs });
+  const simulated = eventsBySystem(result);
+  const coverage = simulated.length === 0 ? undefined : simulated;
+  output.json({ ...summary, ...details, assertions, coverage, index, junit, canaries, runs });
   if (nothingRan !== "finished") {
     writeGitHubAnnotations(suite, formatCampaignMarkdown(result, undefined, earlier), output);
   }

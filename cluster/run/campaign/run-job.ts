@@ -84,7 +84,9 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
       isShort ? unwritten : { ...unwritten, run: { ...unwritten.run, environment } };
     try {
       const written = await runWithFiles(request, cell, plan);
-      if (written.run.interrupted !== true || written.run.verdict === "invalid") return written;
+      if (written.run.interrupted !== true || written.run.verdict === "invalid") {
+        return withEventsOf(unwritten.run, written);
+      }
     } catch (error) {
       await dropIfFull(request, error);
       if (!isInterruption(error)) {
@@ -106,6 +108,12 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
     const durationMs = Math.round(performance.now() - startMs);
     return { run: failedRun(cell, driver.name, { reason, durationMs }), end: { error } };
   }
+}
+
+/** A run's files do not record its protocol events. */
+function withEventsOf({ digest }: CampaignRun, { run, end }: JobResult): JobResult {
+  if (digest?.events === undefined || run.digest === undefined) return { run, end };
+  return { run: { ...run, digest: { ...run.digest, events: digest.events } }, end };
 }
 
 /** On a full disk, a run's partial files would leave no space for the campaign's files. */
@@ -130,14 +138,14 @@ async function simulateInMemory(
 ): Promise<JobResult | null> {
   if (thread === null) return null;
   const startedAt = new Date();
-  const { figures, turns, ...outcome } = await thread.execute({ ...plan, drainSignal });
+  const { figures, turns, events, ...outcome } = await thread.execute({ ...plan, drainSignal });
   const result = await resultOf(plan, {
     ...outcome,
     startedAt,
     interrupted: false,
     clockErrorNs: 0,
   });
-  const digest = digestOf({ result, figures, turns });
+  const digest = { ...digestOf({ result, figures, turns }), ...(events && { events }) };
   return { run: { ...finishedRun(cell, driver.name, result), digest }, end: { result } };
 }
 

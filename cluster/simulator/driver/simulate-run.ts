@@ -1,11 +1,13 @@
 import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
+import { eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
 import { createFigureReader } from "../../../reports/campaign/history-figures.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts";
 import { voterNames } from "../../run/planning/node-names.ts";
 import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
+import { eventKinds } from "../../subjects/event-kinds.ts";
 import { checkSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
@@ -54,10 +56,12 @@ export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
 /** Simulates and checks one run once, without writing any files. Its seed reproduces the run when needed. */
 export function simulateInMemory(plan: SimPlan, seed: number): InMemoryResult {
   const { simulated, judged } = simulateAndCheck(plan, seed);
-  const { load, turns } = simulated;
+  const { load, turns, bursts } = simulated;
   const reader = createFigureReader();
   for (const op of load.ops) reader.push(op);
-  return { judged, nodes: load.nodes, ...figuresOf(simulated), figures: reader.figures(), turns };
+  const figures = reader.figures();
+  const events = eventCoverageOf(eventKinds[plan.workload.subject] ?? [], bursts, load.records);
+  return { judged, nodes: load.nodes, ...figuresOf(simulated), figures, turns, events };
 }
 
 /** Returns the run's duration in virtual time, and its provenance. */

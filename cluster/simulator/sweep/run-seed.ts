@@ -1,6 +1,8 @@
 import { formatOp, type Verdict } from "porcupine-ts";
+import { type EventCoverage, eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { countOutcomes } from "../../run/verdict/judge.ts";
+import { eventKinds } from "../../subjects/event-kinds.ts";
 import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
 import { Comparison, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";
@@ -20,6 +22,7 @@ export type SeedOutcome = {
   readonly opsChecked: number;
   /** For each kind of fault, how many instances were injected and how many had an observed effect. */
   readonly faults: Readonly<Record<string, FaultCount>>;
+  readonly events: EventCoverage;
   /** Wall-clock milliseconds for the simulation with its invariant checks, and for the history checks. */
   readonly simulationMs: number;
   readonly checkMs: number;
@@ -58,6 +61,7 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
   const isFailure = verdict === "invalid" || verdict === "unknown";
   if (repeats === "all" || (repeats === "failures" && isFailure)) verify(plan, seed, simulated);
   const { ok, fail, info } = countOutcomes(judgedOps(plan.workload, simulated));
+  const kinds = eventKinds[plan.workload.subject] ?? [];
   return {
     seed,
     verdict,
@@ -67,6 +71,7 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
     stats: simulated.stats,
     opsChecked: ok + fail + info,
     faults: countFaults(simulated),
+    events: eventCoverageOf(kinds, simulated.bursts, simulated.load.records),
     simulationMs,
     checkMs,
   };

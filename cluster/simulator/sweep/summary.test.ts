@@ -12,6 +12,7 @@ function outcomeOf(seed: number, more: Partial<SeedOutcome>): SeedOutcome {
     stats: { virtualNs: 30e9, events: 1000, okOps: 100, elections: 3 },
     opsChecked: 120,
     faults: {},
+    events: { reached: [], unreached: [], met: {} },
     simulationMs: 20,
     checkMs: 5,
     ...more,

@@ -1,4 +1,8 @@
 import type { Verdict } from "porcupine-ts";
+import {
+  type UnreachedEvents,
+  unreachedEvents,
+} from "../../../reports/campaign/unreached-events.ts";
 import type { FaultCount, SeedOutcome, SeedResult } from "./run-seed.ts";
 
 export type SweepFailure = {
@@ -34,6 +38,7 @@ export type SweepSummary = {
   readonly opsChecked: number;
   readonly elections: number;
   readonly faults: Readonly<Record<string, FaultCount & { readonly runs: number }>>;
+  readonly coverage: UnreachedEvents;
   readonly jobs: number;
   readonly verdicts: Readonly<Record<Verdict | "error", number>>;
   readonly failures: readonly SweepFailure[];
@@ -67,6 +72,7 @@ export function summarize(
     opsChecked: sum(({ opsChecked }) => opsChecked),
     elections: sum(({ stats }) => stats.elections),
     faults: sumFaults(finished),
+    coverage: unreachedEvents(finished.map(({ events }) => events)),
     jobs,
     verdicts,
     failures: all.flatMap((outcome) => failureOf(outcome, repeat)),

@@ -1,6 +1,7 @@
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
 import { isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
+import { isEventCoverage } from "../event-coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
 import type { AssertionDigest, RunDigest } from "./digest.ts";
 
@@ -45,7 +46,7 @@ export function parseRun(value: unknown): CampaignRun | null {
 
 function parseDigest(value: unknown): RunDigest | null {
   if (!isRecord(value)) return null;
-  const { signatures, symptoms = signatures, assertions, ...digest } = value;
+  const { signatures, symptoms = signatures, assertions, events, ...digest } = value;
   const { nodes, coverage, checks, faults, options, provenance } = digest;
   const isDigest =
     [symptoms, nodes, coverage, checks].every(Array.isArray) &&
@@ -61,6 +62,7 @@ function parseDigest(value: unknown): RunDigest | null {
     ...(digest as Omit<RunDigest, "symptoms">),
     symptoms: parsed.length > 0 ? parsed : failed,
     ...(isAssertionDigest(assertions) && { assertions }),
+    ...(isEventCoverage(events) && { events }),
   };
 }
 

@@ -8,6 +8,7 @@ import { coverageGrid } from "../../../campaign/coverage-grid.ts";
 import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
 import { campaignFindings } from "../../../campaign/findings/campaign-findings.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
+import { eventsBySystem } from "../../../campaign/unreached-events.ts";
 import { untestedAssertions } from "../../../campaign/untested-assertions.ts";
 import { variantValues } from "../../../campaign/variants.ts";
 import { campaignHeader } from "../../../html/campaign-header.ts";
@@ -21,7 +22,7 @@ import { TrendSection } from "../trend.tsx";
 import { AssertionsSection } from "./assertions.tsx";
 import { BuildsSection } from "./builds.tsx";
 import { FlakySection, SlowSection } from "./cells.tsx";
-import { CoverageSection } from "./coverage.tsx";
+import { CoverageSection, EventsSection } from "./coverage.tsx";
 import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
 import { VariantsSection } from "./variants.tsx";
@@ -42,6 +43,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       findings: findings.filter((finding) => finding.runs > 0),
       overNights: [...cellsOverCampaigns(nights).values()],
       coverage: coverageGrid(runs),
+      events: eventsBySystem(result),
       assertions: untestedAssertions(result),
       variants: variantValues(result),
       builds: compareBuilds(result),
@@ -92,6 +94,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
         <SlowSection cells={analysis.cells} onChoose={chooseCell} />
       </div>
       <AssertionsSection systems={analysis.assertions} />
+      <EventsSection systems={analysis.events} />
       <CoverageSection grid={analysis.coverage} />
     </main>
   );

@@ -94,9 +94,10 @@ export function EventsSection({ systems }: { systems: readonly SystemEvents[] })
 
 function Unreached({ system, isOpen }: { system: SystemEvents; isOpen: boolean }): VNode {
   const { subject, runs, kinds, pairs } = system;
-  const rows = Object.entries({ "any or none": kinds.unreached, ...pairs.unreached }).filter(
-    ([, events]) => events.length > 0,
-  );
+  const rows = Object.entries({
+    "with or without faults": kinds.unreached,
+    ...pairs.unreached,
+  }).filter(([, events]) => events.length > 0);
   const counts = `${subject} reached ${reachedInWords(system)} in ${plural(runs, "run")}`;
   if (rows.length === 0) return <p>{counts}</p>;
   return (
