@@ -14,7 +14,7 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
   const tolerated = reactions(setting).filter(({ fault }) => faults.includes(fault));
   const isPossible = ({ fault, on }: Link): boolean => faults.includes(fault) && kinds.includes(on);
   const possible = chains(setting).filter((links) => links.every(isPossible));
-  const chain = possible.length > 0 && rng.chance(1, 2) ? rng.pick(possible) : [];
+  const chain = possible.length > 0 && rng.chance(2, 3) ? rng.pick(possible) : [];
   const chosen = rng.shuffle(tolerated).slice(0, chain.length > 0 ? rng.int(0, 2) : rng.int(2, 4));
   const count = Math.ceil(kinds.length / (voters === 1 ? 1 : rng.pick([1, 2, 3])));
   const event = count === kinds.length ? "any" : rng.shuffle(kinds).slice(0, count);
@@ -65,6 +65,7 @@ function chains({ nodes, voters }: Setting): Link[][] {
   const self = { ...soon, nodes: "event-node" };
   const back = { ...soon, fault: "transfer", to: "event-node" };
   const crash: Link = { ...self, fault: "power-loss", on: "apply", oncePer: 3, within: 0 };
+  const comeback = [depose, { ...back, on: "truncate", oncePer: 0 }, { ...back, on: "deposed" }];
   // A node crashes again while it recovers, or the leader fails before that node has caught up.
   const local: Link[][] = [[crash, { ...self, fault: "power-loss", on: "start" }]];
   if (voters === 1) return local;
@@ -72,13 +73,23 @@ function chains({ nodes, voters }: Setting): Link[][] {
     ...local,
     [crash, { ...depose, ...soon, on: "start", lasts: [1.5, 2.5] }],
     // A leader regains its role, with or without its old entries.
-    [depose, { ...back, on: "truncate", oncePer: 0 }, { ...back, on: "deposed" }],
+    comeback,
+    comeback,
     [
       { ...back, to: "follower", on: "commit", oncePer: 2 },
       { ...back, on: "deposed" },
     ],
+    // A leader does not learn that it has been replaced.
+    [
+      { ...back, to: "follower", on: "commit", oncePer: 1 },
+      { ...depose, shape: "isolate-leader", on: "candidate", oncePer: 0, lasts: [0.5, 1] },
+    ],
     // A new leader fails before it has established itself.
     [depose, { ...self, fault: "power-loss", on: "leader" }],
+    [
+      depose,
+      { ...soon, fault: "kill", nodes: "majority", on: "leader", within: 0.3, lasts: [0, 1] },
+    ],
     [depose, { ...self, fault: "partition", shape: "isolate", on: "leader", lasts: [1, 2] }],
   ];
 }
