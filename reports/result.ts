@@ -65,6 +65,8 @@ export type FaultResult = {
     readonly event: string;
     readonly node: string | null;
     readonly line?: string;
+    /** The kind of protocol event that fired the trigger. */
+    readonly kind?: string;
     readonly delayMs: number;
   };
   /** Why the fault was not injected. Null if it was. */

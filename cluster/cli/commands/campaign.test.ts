@@ -69,6 +69,7 @@ duration: 10s
     t.equal(second.run, digest?.run, `${command}\n${again.stderr}`);
     t.equal(second.sentence, sentence);
   }
+  t.match(result.coverage, [{ subject: "raft-kv", runs: 2 }], "runs with a folder count too");
   const own = runs.find(({ schedule }) => schedule === "own");
   t.match(result.findings, [
     {

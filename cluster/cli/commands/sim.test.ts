@@ -53,6 +53,8 @@ t.test("a sweep's totals do not depend on the number of workers", async (t) => {
   t.ok(summary.virtualSeconds > 2 * 5);
   t.ok(summary.okOps > 2 * 20 && summary.opsChecked >= summary.okOps);
   t.ok(summary.events > summary.okOps && summary.elections >= 2);
+  t.ok(summary.coverage.pairs.reached > 0);
+  t.ok(summary.coverage.kinds.unreached.includes("send timeoutNow"));
   const { jobs, wallSeconds, checkSeconds, speedup, ...same } = JSON.parse(two.stdout);
   t.match(summary, same);
   t.same([jobs, typeof wallSeconds], [2, "number"]);
