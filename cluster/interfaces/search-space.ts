@@ -1,6 +1,6 @@
 import type { NodeOptions } from "./program.ts";
 
-/** The configurations in which a built-in subject keeps its promises. A search chooses only from these and from `nodeCounts`. */
+/** The configurations in which a built-in subject must be correct and live. A search chooses only from these and from `nodeCounts`. */
 export type SearchSpace = {
   /** Built-in workloads that target no specific bug. Some seeds run one of them unchanged. */
   readonly workloads: readonly string[];
@@ -10,6 +10,8 @@ export type SearchSpace = {
   readonly faults: readonly string[];
   /** The nodes that must be running and connected for the subject to make progress. */
   readonly progress: "majority" | "all";
+  /** The most concurrent operations under which the subject guarantees progress, if it has such a limit. */
+  readonly clientsMax?: number;
   /** How quickly the subject promises to recover with these options, or null if it promises no progress with them. */
   timing(options: NodeOptions, nodes: number): Timing | null;
 };

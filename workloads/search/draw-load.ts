@@ -8,6 +8,8 @@ type Load = {
   readonly rates: readonly number[];
   readonly keys: readonly number[];
   readonly rotateAfterOps: number;
+  /** The time that the checks need after the faults. */
+  readonly settle?: string;
 };
 
 const weighted = (weights: Readonly<Record<string, number>>) =>
@@ -88,6 +90,7 @@ const loads: Readonly<Record<string, Load>> = {
     rates: [30, 60],
     keys: [1, 3, 5],
     rotateAfterOps: 150,
+    settle: "5s",
   },
 };
 
@@ -99,14 +102,18 @@ export function drawModel(models: readonly string[], rng: Rng): string {
 }
 
 /** Chooses the keys of a workload file that describe the clients, and the checks of the model. */
-export function drawLoad(model: string, rng: Rng): Mapping & Pick<Load, "check"> {
+export function drawLoad(
+  model: string,
+  clientsMax: number,
+  rng: Rng,
+): Mapping & Pick<Load, "check"> {
   const load = loads[model];
   if (load === undefined) throw new RangeError(`a search has no load for the model ${model}`);
-  const { operations, check, rates, keys, rotateAfterOps } = load;
+  const { operations, check, rates, keys, rotateAfterOps, settle } = load;
   return {
     model,
-    clients: rng.pick([2, 5, 10, 10, 20]),
-    clientsMax: 100,
+    clients: Math.min(clientsMax, rng.pick([3, 5, 10, 10, 20])),
+    clientsMax,
     route: rng.pick(["pinned", "pinned", "follow", "leader", "random"]),
     rate: `${rng.pick(rates)}/s`,
     keys: {
@@ -115,6 +122,7 @@ export function drawLoad(model: string, rng: Rng): Mapping & Pick<Load, "check">
       ...(rotateAfterOps > 0 && { rotateAfterOps }),
     },
     operations: operations.map((one) => ({ ...one, weight: one.weight * rng.pick([1, 2, 2, 4]) })),
+    ...(settle !== undefined && { after: { settle } }),
     check,
   };
 }

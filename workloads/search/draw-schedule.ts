@@ -30,29 +30,47 @@ const range = (fromMs: number, toMs: number): string =>
   `${Math.round(fromMs)}ms..${Math.round(toMs)}ms`;
 
 /** Chooses a few faults and makes them frequent, because faults that are always mixed mask each other (Groce et al. 2012). */
-export function drawSchedule(setting: Setting, triggered: readonly Entry[], rng: Rng): Mapping {
+export function drawSchedule(
+  setting: Setting,
+  triggered: readonly Entry[],
+  rng: Rng,
+): Mapping & { readonly faults: readonly Entry[] } {
   const isTolerated = ({ fault }: Entry): boolean => setting.faults.includes(fault);
   const { voters, progress } = setting;
-  const hasTriggers = triggered.length > 0;
-  const count = hasTriggers ? rng.int(1, 3) : rng.int(2, 6);
+  // One or two voters stop at every fault, so they get fewer.
+  const most = voters > 2 ? 6 : 3;
+  const reactions = triggered.slice(0, most - 1);
+  const count = rng.int(reactions.length > 0 ? 1 : 2, Math.max(1, most - reactions.length));
   const timed = rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
-  const losesNode = progress === "majority" && voters > 2 && rng.chance(1, 8);
+  // Removed voters, corrupted replicas and lost nodes all use up the same redundancy.
+  const isWeakened = [...timed, ...reactions].some(({ fault }) =>
+    ["membership", "order"].includes(fault),
+  );
+  const losesNode = progress === "majority" && voters > 2 && !isWeakened && rng.chance(1, 8);
   const faults = [
-    ...timed.map((entry) => withTimes(entry, count + (hasTriggers ? 2 : 0), setting, rng)),
-    ...triggered,
+    ...timed.map((entry) =>
+      withTimes(entry, (count + reactions.length) * (voters > 2 ? 1 : 2), setting, rng),
+    ),
+    ...reactions,
     ...(losesNode ? [corruption] : []),
     ...drawLateDeliveries(setting, rng.fork("late")).filter(isTolerated),
   ];
-  return { quiet: { first: "200ms", last: "200ms" }, overlap: true, swarm: true, faults };
+  return {
+    quiet: { first: `${Math.round(setting.failoverMs / 2)}ms`, last: "200ms" },
+    overlap: true,
+    swarm: true,
+    faults,
+  };
 }
 
 /** A fault either ends before a failover or clearly outlasts it. In between, too few operations succeed to prove anything. */
 function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rng): Entry {
   const longMs = Math.max(900, failoverMs * 3);
-  // A node needs time to reach a step of its protocol.
-  const forMs = entry.fault === "crash" ? longMs : rng.pick([300, 600, 900, longMs]);
+  // A node needs time to reach a step of its protocol, and a cluster to change its members.
+  const isSlow = entry.fault === "crash" || (entry.fault === "membership" && rng.chance(1, 2));
+  const forMs = isSlow ? longMs : rng.pick([300, 600, 900, longMs]);
   // Together, the faults leave the clients some time to succeed.
-  const everyMs = Math.max(forMs * 1.5, (forMs * count) / rng.pick([1, 2]));
+  const everyMs = Math.max(forMs * 1.5, (Math.max(forMs, failoverMs) * count) / rng.pick([1, 2]));
   const key = lastingKey(entry.fault);
   const lasting = range(key === "for" || forMs > 900 ? forMs * 0.7 : 0, forMs);
   return { ...entry, every: range(everyMs, everyMs * 1.5), [key]: lasting };
@@ -80,7 +98,8 @@ function drawLateDeliveries({ voters, durationMs }: Setting, rng: Rng): Entry[] 
 /** The entries that can take effect in this cluster, without their times. Those that find more bugs are listed twice. */
 function timedFaults(setting: Setting): Entry[] {
   const { nodes, voters, failoverMs, snapshotsOften, steps, orders } = setting;
-  const some = ["leader", "leader", "random", ...(voters > 2 ? ["minority"] : [])];
+  const leader = voters === 1 ? "n1" : "leader";
+  const some = [leader, leader, "random", ...(voters > 2 ? ["minority"] : [])];
   const many = [...some, "majority", "all"];
   const local: Entry[] = [
     { fault: "kill", nodes: some },
@@ -88,14 +107,14 @@ function timedFaults(setting: Setting): Entry[] {
     { fault: "power-loss", nodes: many },
     { fault: "power-loss", nodes: some },
     { fault: "pause", nodes: some },
-    { fault: "crash-point", nodes: "leader", point: ["before-append", "after-append"] },
+    { fault: "crash-point", nodes: leader, point: ["before-append", "after-append"] },
     ...(snapshotsOften
       ? [{ fault: "crash-point", point: ["before-replace", "after-replace"] }]
       : []),
     { fault: "disk", nodes: some, kind: "slow", slowBy: range(5, failoverMs / 4) },
     {
       fault: "disk",
-      nodes: "leader",
+      nodes: [leader, leader, "random"],
       kind: ["full", "write-errors", "read-errors"],
       chance: "50%",
     },
@@ -119,9 +138,10 @@ function timedFaults(setting: Setting): Entry[] {
     { fault: "partition", shape: ofLeader },
     { fault: "partition", shape: shapes },
     ...(steps.length > 0
-      ? [1, 2, 3].map(() => ({ fault: "crash", nodes: "all", step: steps }))
+      ? [1, 2, 3].map(() => ({ fault: "crash", nodes: ["leader", "all", "all"], step: steps }))
       : []),
-    ...orders.map((order) => ({ fault: "order", order })),
+    // A command may destroy data, so it always targets the same node.
+    ...orders.map((order) => ({ fault: "order", order, nodes: "n2" })),
   ];
   if (voters === 1) return [...local, ...linked];
   const replicated: Entry[] = [
@@ -132,7 +152,9 @@ function timedFaults(setting: Setting): Entry[] {
     { fault: "reset", nodes: ["leader", "all"] },
     { fault: "transfer" },
     { fault: "transfer" },
-    ...(voters > 2 ? [1, 2, 3].map(() => ({ fault: "membership", nodes: some })) : []),
+    ...(voters > 2
+      ? [true, true, false].map((handover) => ({ fault: "membership", nodes: some, handover }))
+      : []),
   ];
   return [...local, ...linked, ...replicated];
 }

@@ -51,27 +51,32 @@ export function drawWorkload(
   const supported = Object.keys(models);
   const model =
     supported.find((one) => one === given["model"]) ?? drawModel(supported, rng.fork("model"));
-  const load = drawLoad(model, rng.fork("load"));
-  const drawnMs = Math.min(15_000, Math.max(4000, failoverMs * rng.pick([10, 15, 25])));
+  const load = drawLoad(model, search.clientsMax ?? 200, rng.fork("load"));
+  const drawnMs = Math.max(rng.pick([8000, 12_000]), failoverMs * 12);
   const durationMs = durationIn(given["duration"]) ?? (hasOwnSchedule ? 30_000 : drawnMs);
   const voters = Number(options["initialVoters"] ?? 0) || nodes;
   const { steps = [], orders = [] } = protocol ?? {};
   const snapshotsOften = Number(options["snapshotEntriesMax"]) <= 5;
   const cluster = { nodes, voters, snapshotsOften, steps, orders };
-  const setting = { ...search, ...cluster, failoverMs, durationMs };
+  // A membership change must leave a majority of all nodes as voters.
+  const faults = search.faults.filter((fault) => fault !== "membership" || voters - 1 > nodes / 2);
+  const setting = { ...search, ...cluster, faults, failoverMs, durationMs };
   const { events = [] } = subject;
   const hasTriggers = events.length > 1 && rng.fork("kind").chance(2, 3);
   const triggered = hasTriggers ? drawTriggers(setting, events, rng.fork("triggers")) : [];
+  const nemesis = drawSchedule(setting, triggered, rng.fork("schedule"));
+  // The only replica that a majority has may be the one that a command has corrupted.
+  const hasCommands = nemesis.faults.some(({ fault }) => fault === "order");
   const healsMajority =
-    search.progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
+    !hasCommands && search.progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
   const within = `${recoveryMs}ms`;
   return {
     nodes,
+    after: { settle: `${failoverMs * 2}ms` },
     ...load,
     duration: `${durationMs}ms`,
-    timeout: `${Math.max(300, failoverMs * rng.pick([1, 2, 3]))}ms`,
-    nemesis: drawSchedule(setting, triggered, rng.fork("schedule")),
-    after: { settle: `${failoverMs * 2}ms` },
+    timeout: `${rng.pick([300, 600, 900, 900, Math.max(900, failoverMs * 2)])}ms`,
+    nemesis,
     check: [
       ...load.check,
       { checker: "recovery", within },

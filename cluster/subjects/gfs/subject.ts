@@ -28,6 +28,7 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
   search: {
     workloads: ["gfs", "sim-gfs"],
     options: { snapshotEntriesMax: snapshotSizes },
+    // `flip-bit` is tolerated on one node. On several nodes, it can corrupt every replica of a chunk.
     faults: [...outages, "crash", "order"],
     progress: "majority",
     timing: () => defaultTiming,

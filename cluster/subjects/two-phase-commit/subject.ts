@@ -37,8 +37,11 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
       snapshotEntriesMax: snapshotSizes,
     },
     faults: [...outages, "crash"],
+    // With a longer queue on a hot key, each transaction gets its locks just before the coordinator gives up on it.
+    clientsMax: 12,
     progress: "majority",
-    timing: () => defaultTiming,
+    // A transaction needs a leader in up to four groups.
+    timing: () => ({ ...defaultTiming, failoverMs: 2000 }),
   },
   openClient: openTransactionClient,
 });
