@@ -36,7 +36,12 @@ function simulated(text: string, schedule?: string) {
   const plan = createPlan({ workload, bug: null }, registries);
   const progress: string[] = [];
   const onProgress = (line: string) => progress.push(line);
-  const run = simulate(drawSimulation(plan, 1, { output: { trace: () => undefined }, onProgress }));
+  // A replay records no messages, which must make no difference.
+  const output = {
+    trace: () => undefined,
+    ...(schedule === undefined && { message: () => undefined }),
+  };
+  const run = simulate(drawSimulation(plan, 1, { output, onProgress }));
   const injected = run.load.records.filter(({ injectedAt }) => injectedAt !== null);
   return { ...run, workload, progress, injected, judged: judgeSimulated(plan, run) };
 }
@@ -101,6 +106,10 @@ t.test("faults of a few milliseconds follow protocol events, and are proven", as
   const { injected } = repeatable(t, lasting("4s", `overlap: true, faults: [${faults}]`));
   const proven = injected.filter(({ effective }) => effective);
   t.equal(new Set(proven.map(({ fault }) => fault)).size, 5);
+  t.ok(
+    proven.some(({ trigger }) => trigger?.kind === "send appendEntries"),
+    "also when messages are recorded",
+  );
   const isOff = ({ targets, trigger, injectedAt, healedAt }: (typeof injected)[number]): boolean =>
     targets[0] !== trigger?.node ||
     Number(trigger?.delayMs) > 2 ||

@@ -33,7 +33,9 @@ export class ProtocolEvents {
       send: (to, frame) => {
         network.send(to, frame);
         if (this.listeners.length === 0) return;
-        const type = (frame as { readonly type?: Json } | null)?.type;
+        // `recordMessages` sends `[id, frame]`, and recording must not change a run.
+        const inner = Array.isArray(frame) ? frame[1] : frame;
+        const type = (inner as { readonly type?: Json } | null)?.type;
         const kind = this.#sendKinds.get(type);
         if (kind === undefined) this.#sendKinds.set(type, `send ${type}`);
         this.#emit(node, kind ?? `send ${type}`);
