@@ -5,8 +5,8 @@ export function formatVariant(variant: Readonly<Record<string, string>> = {}): s
     .join(",");
 }
 
-/** `etcd (reads=serializable,nodes=5)`. */
+/** `etcd (reads=serializable, nodes=5)`. The spaces let a table cell wrap. */
 export function withVariantName(name: string, variant?: Readonly<Record<string, string>>): string {
   const text = formatVariant(variant);
-  return text === "" ? name : `${name} (${text})`;
+  return text === "" ? name : `${name} (${text.replaceAll(",", ", ")})`;
 }
