@@ -46,6 +46,8 @@ export class Stream {
   }
 
   confirm(index: number, sentMs: number, nowMs: number): void {
+    // An acknowledgement of an earlier stream does not show that the state of this one has arrived.
+    if (this.received < 0 && index < this.#first - 1) return;
     this.heardMs = nowMs;
     this.#followerMs = Math.max(this.#followerMs, sentMs);
     if (index <= this.received) return;
