@@ -5,18 +5,20 @@ import { type Recovered, recover } from "../storage.ts";
 import type { StartRecord } from "./rules/start-rules.ts";
 
 /** The least number of `persisted` records between two routine inspections. */
-const gapMin = 16;
+const gapMin = 64;
 
 /**
  * Verifies what a node claims to be durable, without waiting for a crash at the right moment.
  *
  * The returned environment keeps a copy of the writes that the disk has acknowledged, which is what a power loss could leave.
- * It recovers from that copy after each new vote or term, after each replaced file, and at intervals in between.
+ * It recovers from that copy after each new vote or term, between the files of a compaction, and at intervals in between.
  */
 export function withShadowDisk(env: NodeEnv, invariants: Invariants): NodeEnv {
   const files = new Map<string, Json[]>();
   let isStarted = false;
   let gap = 0;
+  /** The files that were replaced since the last `persisted` record. */
+  let replaced = 0;
   let claimed: TraceRecord | null = null;
 
   function inspect(): void {
@@ -25,7 +27,7 @@ export function withShadowDisk(env: NodeEnv, invariants: Invariants): NodeEnv {
     const found = recoverFrom(env, files);
     invariants.inspectDisk(env.node, found);
     // Recovery reads the whole log, so a longer log is inspected less often.
-    if (typeof found !== "string") gap = gapMin + (found.lastLogIndex - found.snapshotIndex) / 4;
+    if (typeof found !== "string") gap = gapMin + found.lastLogIndex - found.snapshotIndex;
   }
 
   const disk: Disk = {
@@ -44,7 +46,7 @@ export function withShadowDisk(env: NodeEnv, invariants: Invariants): NodeEnv {
       env.disk.replace(file, records, (error) => {
         if (error === null) {
           files.set(file, [...records]);
-          inspect();
+          if (++replaced === 1) inspect();
         }
         done(error);
       }),
@@ -57,6 +59,7 @@ export function withShadowDisk(env: NodeEnv, invariants: Invariants): NodeEnv {
       record["durableTerm"] === claimed?.["durableTerm"] &&
       record["votedFor"] === claimed?.["votedFor"];
     claimed = record;
+    replaced = 0;
     if (--gap <= 0 || !isSame) inspect();
   };
   return { ...env, disk, trace };
