@@ -39,7 +39,11 @@ export function drawSchedule(
   const { voters, progress } = setting;
   // One or two voters stop at every fault, so they get fewer.
   const most = voters > 2 ? 6 : 3;
-  const reactions = triggered.slice(0, most - 1);
+  // After a slow failover, a fault of a second or two sees no successful operation, which makes the run vacuous.
+  const isBrief = setting.failoverMs > 1500 && rng.chance(2, 3);
+  const reactions = triggered
+    .slice(0, most - 1)
+    .map((entry) => (isBrief ? { ...entry, [lastingKey(entry.fault)]: "1ms..900ms" } : entry));
   const count = rng.int(reactions.length > 0 ? 1 : 2, Math.max(1, most - reactions.length));
   const timed = rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
   // Removed voters, corrupted replicas and lost nodes all use up the same redundancy.

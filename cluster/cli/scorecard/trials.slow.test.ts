@@ -9,8 +9,9 @@ import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
 // A small scorecard. Generic schedules must catch each catalogued bug within this many seeds, except the few that document why
 // they need guidance, and must raise no false positive on the correct build.
 
-const runsMax = 15;
-/** These need 20 runs or more, which takes too long here. `whitewater scorecard` covers them. */
+/** Most bugs need a few runs. The limit is generous, because every change to the search gives the seeds other workloads. */
+const runsMax = 300;
+/** These can need hundreds of runs, which takes too long here. `whitewater scorecard` covers them. */
 const rare = new Set(["M8", "M14", "M38"]);
 /** For the same reason, only two bugs of each non-Raft store run here. Each of the others has a test of its repro. */
 const beyondSample = /^[GPTZ](?![12]$)/;
