@@ -22,6 +22,8 @@ export class ChunkWatch implements ProtocolWatch {
   /** For each chunk, the first node that acted as primary in its highest version. */
   readonly #primaries = new Map<number, Acted>();
   readonly #holders = new Map<number, Map<NodeName, Held>>();
+  /** When a replica of each chunk was last dropped. */
+  readonly #droppedAt = new Map<number, number>();
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
@@ -36,8 +38,10 @@ export class ChunkWatch implements ProtocolWatch {
     if (kind === "asked") this.#askedAt.set(node, time);
     else if (kind === "primary") this.#onPrimary(id, { node, version, time });
     else if (kind === "chunk") this.#holdersOf(id).set(node, { version, isSound: true, time });
-    else if (kind === "dropped") this.#holdersOf(id).delete(node);
-    else if (kind === "holds") this.#onStart(node, chunks, time);
+    else if (kind === "dropped") {
+      this.#holdersOf(id).delete(node);
+      this.#droppedAt.set(id, time);
+    } else if (kind === "holds") this.#onStart(node, chunks, time);
     else if (kind === "flipped") {
       this.#flips += 1;
       this.#holdersOf(id).set(node, {
@@ -99,6 +103,8 @@ export class ChunkWatch implements ProtocolWatch {
       // Skip chunks that changed recently, because their repair may still be in progress.
       if (isKnown !== first?.chunks.includes(id) || held.some(({ time }) => time > first.time))
         continue;
+      // The file may have been deleted after the last round.
+      if (isKnown && (this.#droppedAt.get(id) ?? 0) > last.time) continue;
       const newest = Math.max(...held.map(({ version }) => version));
       const sound = held.filter(({ version, isSound }) => isSound && version === newest).length;
       if (isKnown ? sound >= replicaCount : held.length === 0) continue;
