@@ -11,6 +11,7 @@ export type Setting = Pick<SearchSpace, "faults" | "progress"> & {
   readonly durationMs: number;
   /** Whether the nodes take a snapshot every few operations. */
   readonly snapshotsOften: boolean;
+  readonly hasLeases: boolean;
   /** The subject's protocol steps and admin commands. */
   readonly steps: readonly string[];
   readonly orders: readonly string[];
@@ -25,6 +26,13 @@ const corruption: Entry = {
   chance: "30%..50%",
   for: "600ms..900ms",
 };
+
+/** A lease matters only while its holder is cut off. Independent choices rarely combine that with a transfer or clock skew. */
+const leaseFaults: readonly Entry[] = [
+  { fault: "partition", shape: "isolate-leader" },
+  { fault: "transfer" },
+  { fault: "clock", nodes: ["leader", "all"], offset: "-90s..90s", rate: "0.5..2" },
+];
 
 const range = (fromMs: number, toMs: number): string =>
   `${Math.round(fromMs)}ms..${Math.round(toMs)}ms`;
@@ -45,7 +53,10 @@ export function drawSchedule(
     .slice(0, most - 1)
     .map((entry) => (isBrief ? { ...entry, [lastingKey(entry.fault)]: "1ms..900ms" } : entry));
   const count = rng.int(reactions.length > 0 ? 1 : 2, Math.max(1, most - reactions.length));
-  const timed = rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
+  const testsLeases = setting.hasLeases && voters > 2 && rng.fork("leases").chance(1, 3);
+  const timed = testsLeases
+    ? leaseFaults
+    : rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
   // Removed voters, corrupted replicas and lost nodes all use up the same redundancy.
   const isWeakened = [...timed, ...reactions].some(({ fault }) =>
     ["membership", "order"].includes(fault),

@@ -57,7 +57,8 @@ export function drawWorkload(
   const voters = Number(options["initialVoters"] ?? 0) || nodes;
   const { steps = [], orders = [] } = protocol ?? {};
   const snapshotsOften = Number(options["snapshotEntriesMax"]) <= 5;
-  const cluster = { nodes, voters, snapshotsOften, steps, orders };
+  const hasLeases = options["leaseReads"] === true;
+  const cluster = { nodes, voters, snapshotsOften, hasLeases, steps, orders };
   // A membership change must leave a majority of all nodes as voters.
   const faults = search.faults.filter((fault) => fault !== "membership" || voters - 1 > nodes / 2);
   const setting = { ...search, ...cluster, faults, failoverMs, durationMs };
