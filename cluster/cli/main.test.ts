@@ -68,7 +68,7 @@ t.test("bad input is rejected with 64, and the error says what was expected", as
     { args: ["run", at("model.yaml")], says: /versioned-vk.*versioned-kv/ },
     { args: ["run", at("tiny.yaml"), "--subject", "raft-vk"], says: /raft-vk.*raft-kv/ },
     { args: ["run", at("tiny.yaml"), "--bug", "M999", "--driver", "process"], says: /M20.*M999/ },
-    { args: ["run", at("tiny.yaml"), "--nodes", "4"], says: /--nodes.*4/ },
+    { args: ["run", at("tiny.yaml"), "--nodes", "8"], says: /--nodes.*8/ },
     { args: ["run", at("tiny.yaml"), "--seed", "x"], says: /--seed takes a whole number.*x/ },
     { args: ["run", at("tiny.yaml"), "--driver", "cloud"], says: /docker, process, sim.*cloud/ },
     { args: ["run", at("tiny.yaml"), "--duration", "fast"], says: /--duration.*fast/ },
