@@ -21,5 +21,5 @@ export type CustomOperation = {
 
 export type CustomOperations = ReadonlyMap<string, CustomOperation>;
 
-/** The fields that tell a reader of the history what a custom operation does, without the system file. */
+/** The fields that describe a custom operation in the history, so that reading it needs no system file. */
 export type CustomFields = Pick<Op, "custom" | "rejected">;

@@ -42,7 +42,7 @@ t.test("sizes and distributions that cannot work are refused with their position
   ];
   for (const [text, expected] of cases) t.match(problemsOf(text), [expected]);
   const phase = (rate: number) =>
-    `phases: [{ name: a, duration: 10s, rate: ${rate}/s, operations: [${put}] }]`;
+    `phases: [{ name: a, duration: 10s, rate: ${rate}/s, operations: [${put}] }, { name: b, duration: 1s }]`;
   t.match(problemsOf(workload("{ f: get }", phase(50))), [/^w.yaml:2:\d+: size: .* about 500MB/]);
   t.same(problemsOf(workload("{ f: get }", phase(5))), []);
 

@@ -10,7 +10,7 @@ export function loggedErrorOf({ detail, nodes: [node = ""] = [] }: Anomaly): Log
   return detail?.kind === "log" ? { ...detail, node } : null;
 }
 
-/** `at 8.52 s, n1 logged: panic: ...`. The line is shortened, so that the summary has room for the fault. */
+/** `at 8.52 s, n1 logged: panic: ...`. The line is shortened, so that the fault also fits in the summary. */
 export function logClaim(anomaly: Anomaly): string {
   const { observed = "", time } = anomaly;
   const claim = truncated(observed, 200);
