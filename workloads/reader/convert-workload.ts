@@ -70,23 +70,27 @@ export function parseWorkload(
   });
   const own = written.model === undefined ? {} : { model: written.model };
   const model = modelOf({ ...own, check });
+  const { operations, ratePerSecond, ...groups } = parseGroupsAndPhases(written, {
+    clients,
+    clientsMax: clientsMax ?? clients * 10,
+    route,
+    ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
+  });
+  // The order of the keys is part of a simulated run's id.
   return {
     name: written.name,
     summary: written.summary ?? "",
     subject: written.subject,
     nodes,
     options: withDefaults(written.options, subject?.options ?? {}),
-    ...parseGroupsAndPhases(written, {
-      clients,
-      clientsMax: clientsMax ?? clients * 10,
-      route,
-      ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
-    }),
+    ...groups,
     durationMs,
     ...(endsWithSchedule && { endsWithSchedule }),
+    ...(ratePerSecond !== undefined && { ratePerSecond }),
     timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),
+    operations,
     nemesis,
     after: {
       heal: true,
