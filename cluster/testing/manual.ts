@@ -8,8 +8,8 @@ type Block = { readonly language: string; readonly title?: string; readonly text
 
 export const fence: RegExp = /^( *)```(\w*)(?: title="([^"]+)")?\n(.*?)^\1```$/gms;
 
-/** Commands that need Docker or Redis, or that run until they are stopped. */
-const needsMore = /^(serve|clean|worker|merge whitewater)|system\.yaml|--queue/;
+/** Commands that need Docker, Redis or the user's own history, or that run until they are stopped. */
+const needsMore = /^(serve|clean|worker|merge whitewater)|system\.yaml|history\.edn|--queue/;
 
 export function blocksOf(page: string): Block[] {
   const blocks = [...readFileSync(join(projectRoot, page), "utf8").matchAll(fence)];
