@@ -49,6 +49,8 @@ export type Workload = {
     readonly readEveryKey: boolean;
   };
   readonly check: readonly CheckSpec[];
+  /** In the simulator, whether each link and client has its own random stream. Absent: `shared`. */
+  readonly randomStreams?: "shared" | "separate";
   /** Present if each seed chooses its own workload. The other fields are then only an example: call `workloadOfSeed`. */
   readonly search?: Search;
 };

@@ -118,6 +118,7 @@ export function simulate(simulation: Simulation): Simulated {
     seed,
     background,
     codecs,
+    separatesStreams: workload.randomStreams === "separate",
     onTrace: observer.onTrace,
     onLog: observer.onLog,
   });
@@ -202,6 +203,7 @@ function execute(
     context: alone?.context ?? simulation,
     control,
     env,
+    openClientEnv: world.openClientEnv,
     nemesisEnv: world.nemesisEnv,
     eventsEnv: world.eventsEnv,
     openFaultEnv: world.openFaultEnv,

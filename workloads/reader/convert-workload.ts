@@ -20,7 +20,7 @@ import { afterKeys, loadKeys } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name" | "subject"> &
-  Partial<Pick<Workload, "summary" | "nodes" | "options" | "model">> &
+  Partial<Pick<Workload, "summary" | "nodes" | "options" | "model" | "randomStreams">> &
   Partial<WrittenLoad> &
   WrittenGroupsAndPhases & {
     readonly keys?: Partial<Workload["keys"]>;
@@ -100,6 +100,7 @@ export function parseWorkload(
         hasFinalReads(model, subject?.models[model], subject?.customOperations),
     },
     check,
+    ...(written.randomStreams === "separate" && { randomStreams: "separate" }),
   };
 }
 

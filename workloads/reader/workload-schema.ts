@@ -61,6 +61,10 @@ export function workloadSchema(registries: Registries): Schema {
       boolean,
       "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. Only for built-in systems in the simulator. Default: `false`.",
     ),
+    randomStreams: key(
+      { enum: ["shared", "separate"] },
+      "In the simulator, `separate` gives each link and client its own random stream, so that a failure is more likely to survive a change of the schedule. The same seed gives a different run for each value. Default: `shared`, or `separate` in a search.",
+    ),
     nodes: key(
       integer(1, nodesMax),
       "The number of nodes, which are named `n1`, `n2` and so on. The system must support this cluster size. Default: set by the system.",

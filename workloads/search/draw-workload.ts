@@ -21,8 +21,9 @@ type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
 /** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
 const genericOneIn = 8;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
-const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration"];
+const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration", "randomStreams"];
 const attemptsMax = 10_000;
+const randomStreams = "separate";
 
 /** Completes the keys that the user has `given` to the value of a workload file. Returns null if the given options never work. */
 export function drawWorkload(
@@ -35,7 +36,7 @@ export function drawWorkload(
   const isOpen = Object.keys(given).every((key) => keysOfAnyWorkload.includes(key));
   if (isOpen && rng.fork("generic").chance(1, genericOneIn)) {
     const file = join(projectRoot, "workloads", `${rng.pick(search.workloads)}.yaml`);
-    return { ...parse(readFileSync(file, "utf8")), ...given };
+    return { ...parse(readFileSync(file, "utf8")), randomStreams, ...given };
   }
   // The smallest clusters reach special cases, but most protocol bugs need at least three nodes.
   const sizes = nodeCounts.flatMap((size) =>
@@ -73,6 +74,7 @@ export function drawWorkload(
   const within = `${recoveryMs}ms`;
   return {
     nodes,
+    randomStreams,
     after: { settle: `${failoverMs * 2}ms` },
     ...load,
     duration: `${durationMs}ms`,

@@ -64,6 +64,8 @@ export function createClientsAndNemesis(options: {
   /** Absent: no system file describes the nodes. */
   readonly runOrder?: RunScript;
   readonly env: ClientEnv;
+  /** Simulator only: the environment of each client. Default: `env`. */
+  readonly openClientEnv?: (process: number) => ClientEnv;
   /** The environment for the nemesis's requests to nodes. Default: the clients' environment. */
   readonly nemesisEnv?: ClientEnv;
   /** Simulator only: the environment for the requests behind triggers, with the state of the world. */
@@ -114,7 +116,7 @@ export function createClientsAndNemesis(options: {
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
-    openClient: clientOpener(context, env, control.nodes),
+    openClient: clientOpener(context, options.openClientEnv ?? (() => env), control.nodes),
     record: recorder.record,
   });
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
@@ -161,12 +163,12 @@ function simulatedOf(
 
 function clientOpener(
   { workload, model, subject, bug, seed }: RunContext,
-  env: ClientEnv,
+  envOf: (process: number) => ClientEnv,
   nodes: Control["nodes"],
 ): WorkersOptions["openClient"] {
   const open = bug?.openClient ?? subject.openClient;
   return (process, thread, timeoutMs, { group: { route }, home }) => {
-    const place = { env, nodes, process, thread, home, route, timeoutMs };
+    const place = { env: envOf(process), nodes, process, thread, home, route, timeoutMs };
     const client = openObserved(open, model, { ...place, seed: `${seed}/client/${process}` });
     return withSizedValues(client, workload.operations, model);
   };

@@ -28,6 +28,7 @@ export function createEchoWorld(
     readonly seed?: number;
     readonly background?: Partial<BackgroundFaults>;
     readonly codecs?: boolean;
+    readonly separatesStreams?: boolean;
   } = {},
 ): EchoWorld {
   const traced: string[] = [];
@@ -39,6 +40,7 @@ export function createEchoWorld(
     seed: options.seed ?? 1,
     background: { ...calm, ...options.background },
     codecs: options.codecs ?? false,
+    separatesStreams: options.separatesStreams ?? false,
     onTrace: (node: NodeName, inc: number, record: TraceRecord) =>
       traced.push(`${world.now()} ${node} ${inc} ${JSON.stringify(record)}`),
   });

@@ -1,6 +1,6 @@
 import t, { type Test } from "tap";
 import { type Counter, type LinkShape, plainLink } from "../../interfaces/control.ts";
-import { createEchoWorld, type EchoWorld } from "../testing/echo-world.ts";
+import { createEchoWorld, type EchoWorld, echo } from "../testing/echo-world.ts";
 import { calm } from "./background-faults.ts";
 
 const link = { from: "n1", to: "n2" };
@@ -171,3 +171,23 @@ t.test(
     t.notOk(Object.values(one.world.counters("n1")).some((count) => count > 0));
   },
 );
+
+t.test("with separate streams, other traffic does not change a link or a client", async (t) => {
+  const observe = (separatesStreams: boolean, extraFrames: number) => {
+    const one = createEchoWorld({ separatesStreams });
+    for (const text of texts.slice(0, extraFrames)) one.send(back, text);
+    shape(one, { lossPermille: 500 });
+    sendAll(one);
+    one.runMs(100);
+    const startNs = one.world.now();
+    let roundTripNs = 0;
+    one.world.openClientEnv(0).requester.request("n1", echo, 100, () => {
+      roundTripNs = one.world.now() - startNs;
+    });
+    one.runMs(100);
+    return { delivered: sorted(one.heard(link)), roundTripNs };
+  };
+  t.same(observe(true, 3), observe(true, 0));
+  t.notSame(observe(false, 3).delivered, observe(false, 0).delivered);
+  t.not(observe(false, 3).roundTripNs, observe(false, 0).roundTripNs);
+});

@@ -14,6 +14,7 @@ import type { Incarnation, SimNode } from "./sim-node.ts";
 export type SimLink = {
   readonly from: SimNode;
   readonly to: SimNode;
+  readonly rng: Rng;
   isCut: boolean;
   shape: LinkShape | null;
   /** Increases with each reset. Frames from an earlier connection never arrive. */
@@ -52,6 +53,7 @@ export class SimNetwork {
       readonly rng: Rng;
       readonly background: BackgroundFaults["network"];
       readonly codecs: boolean;
+      readonly separatesStreams?: boolean | undefined;
     },
   ) {
     this.#engine = engine;
@@ -59,11 +61,14 @@ export class SimNetwork {
     this.lateRequests = new LateRequests(engine, options.rng.fork("late-requests"));
     this.#background = options.background;
     this.#codecs = options.codecs;
+    const { rng, separatesStreams } = options;
     for (const from of nodes) {
       const others = nodes.filter((to) => to !== from);
       this.#links.set(
         from.name,
-        others.map((to) => createLink(from, to)),
+        others.map((to) =>
+          createLink(from, to, separatesStreams ? rng.fork(`${from.name}>${to.name}`) : rng),
+        ),
       );
     }
   }
@@ -133,24 +138,24 @@ export class SimNetwork {
       return;
     }
     const { lossPermille, duplicatePermille } = this.#background;
-    if (isDrawn(this.#rng, lossPermille)) return;
+    if (isDrawn(link.rng, lossPermille)) return;
     const content = this.#codecs ? this.#encode(frame) : frame;
     // A frame that a clog holds is not kept, because its copy would bypass the clog.
     if (link.shape?.isClogged !== true && this.#late?.onSend(link, frame, content)) return;
     if (link.shape !== null && this.#losesShaped(link, link.shape, content)) return;
     this.#dispatch(link, content);
-    if (isDrawn(this.#rng, duplicatePermille)) this.#dispatch(link, content);
+    if (isDrawn(link.rng, duplicatePermille)) this.#dispatch(link, content);
   }
 
   /** Applies a link's loss and duplication, but not its delay, to a frame. Returns whether the frame is lost. */
   #losesShaped(link: SimLink, shape: LinkShape, content: Json | Encoded): boolean {
     const { counters } = link.from;
     if (shape.lossPermille > 0 || shape.duplicatePermille > 0) counters.framesRisked += 1;
-    if (isDrawn(this.#rng, shape.lossPermille)) {
+    if (isDrawn(link.rng, shape.lossPermille)) {
       counters.framesLost += 1;
       return true;
     }
-    if (isDrawn(this.#rng, shape.duplicatePermille)) {
+    if (isDrawn(link.rng, shape.duplicatePermille)) {
       counters.framesDuplicated += 1;
       this.#dispatch(link, content);
     }
@@ -173,10 +178,10 @@ export class SimNetwork {
   #delayNs(link: SimLink): number {
     const { shape, from } = link;
     const { delayMinUs, delayMaxUs, slowPermille, slowMaxUs } = this.#background;
-    let ns = between(this.#rng, delayMinUs * 1000, delayMaxUs * 1000);
-    if (isDrawn(this.#rng, slowPermille)) ns += below(this.#rng, slowMaxUs * 1000);
+    let ns = between(link.rng, delayMinUs * 1000, delayMaxUs * 1000);
+    if (isDrawn(link.rng, slowPermille)) ns += below(link.rng, slowMaxUs * 1000);
     if (shape !== null && shape.delayMaxMs > 0) {
-      ns += between(this.#rng, shape.delayMinMs * 1e6, shape.delayMaxMs * 1e6);
+      ns += between(link.rng, shape.delayMinMs * 1e6, shape.delayMaxMs * 1e6);
       from.counters.framesDelayed += 1;
       if (shape.isOrdered) {
         const nowNs = this.#engine.queue.nowNs;
@@ -260,10 +265,11 @@ function linkTo(links: readonly SimLink[], to: NodeName): SimLink | null {
   return null;
 }
 
-function createLink(from: SimNode, to: SimNode): SimLink {
+function createLink(from: SimNode, to: SimNode, rng: Rng): SimLink {
   return {
     from,
     to,
+    rng,
     isCut: false,
     shape: null,
     connection: 0,

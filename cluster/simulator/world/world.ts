@@ -41,6 +41,8 @@ export type WorldOptions<Rules> = {
   readonly background: BackgroundFaults;
   /** Whether frames, records and bodies go through their real encodings, and are damaged at the byte level. */
   readonly codecs: boolean;
+  /** Whether each link and client has its own random stream, so that extra traffic on one does not change the delays of others. */
+  readonly separatesStreams?: boolean;
   /** Whether frames and records are frozen, so that code that modifies one throws at that point. */
   readonly freezes?: boolean;
   /** Receives the record itself rather than a copy, and must not modify it. */
@@ -64,6 +66,8 @@ export type World = {
   events(): number;
   readonly control: Control;
   readonly clientEnv: ClientEnv;
+  /** Returns the environment of one client of the load. */
+  openClientEnv(process: number): ClientEnv;
   /** For the nemesis. Its requests use separate random numbers, so an extra probe changes nothing for the clients. */
   readonly nemesisEnv: ClientEnv;
   /** For the requests behind triggers. They use no random numbers, so a replay can omit them. */
@@ -89,6 +93,7 @@ export function createWorld<Rules>(options: WorldOptions<Rules>): World {
 class SimWorld<Rules> implements World {
   readonly control: Control;
   readonly clientEnv: ClientEnv;
+  readonly openClientEnv: World["openClientEnv"];
   readonly nemesisEnv: ClientEnv;
   readonly eventsEnv: World["eventsEnv"];
   readonly openFaultEnv: World["openFaultEnv"];
@@ -103,7 +108,7 @@ class SimWorld<Rules> implements World {
   #listener: NodeListener | null = null;
 
   constructor(options: WorldOptions<Rules>) {
-    const { nodes: names, background, codecs } = options;
+    const { nodes: names, background, codecs, separatesStreams } = options;
     this.#options = options;
     this.#config = { nodes: names, options: options.options };
     this.#rng = createRng(options.seed).fork("world");
@@ -115,6 +120,7 @@ class SimWorld<Rules> implements World {
       rng: this.#rng.fork("network"),
       background: background.network,
       codecs,
+      separatesStreams,
     });
     this.control = createControl({
       engine,
@@ -132,7 +138,11 @@ class SimWorld<Rules> implements World {
       requester: new SimClients(engine, nodes, { rng, background: delays, codecs, late }),
     });
     const nemesisDraws = new NemesisDraws(this.#rng.fork("nemesis"), this.now);
-    this.clientEnv = openEnv(this.#rng.fork("clients"), undefined, this.#network.lateRequests);
+    const openClientEnv = (label: string): ClientEnv =>
+      openEnv(this.#rng.fork(label), undefined, this.#network.lateRequests);
+    this.clientEnv = openClientEnv("clients");
+    this.openClientEnv = (process) =>
+      separatesStreams ? openClientEnv(`clients/${process}`) : this.clientEnv;
     this.nemesisEnv = openEnv(nemesisDraws);
     // The highest number never loses a message.
     const steady = openEnv({ uint32: () => 0xffff_ffff }, { delayMinUs: 100, delayMaxUs: 100 });
