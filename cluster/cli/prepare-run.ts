@@ -33,11 +33,15 @@ export type RunWatcher = Pick<RunRequest, "drainSignal" | "abortSignal" | "onPro
   readonly onNote: (line: string) => void;
 };
 
-/** Reads the named files and creates the run's folder. Throws an `InputError` or a `ClusterError`. */
+/**
+ * Reads the named files and creates the run's folder. `otherText` replaces the contents of the workload file. Throws an
+ * `InputError` or a `ClusterError`.
+ */
 export async function prepareRun(
   name: string,
   typed: RunFlags,
   { drainSignal, abortSignal, onProgress, onNote }: RunWatcher,
+  otherText?: string,
 ): Promise<RunRequest> {
   const read = await readWorkload(name, typed, onNote);
   const { file, text, registries, flags, isWritten } = withVariant(name, read);
@@ -48,7 +52,7 @@ export async function prepareRun(
     flags.seed === undefined ? randomInt(seedMax) : parseInteger("--seed", flags.seed, 0, seedMax);
   const workload = loadWorkload({
     file,
-    text,
+    text: otherText ?? text,
     registries,
     overrides,
     isSimulated,

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { createInterface } from "node:readline";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
@@ -13,6 +14,11 @@ const inertKeys: ReadonlySet<string> = new Set(
   `system summary port data model consistency delivery order survives failover restartAll timeouts
    headers operations leader fail tryNextNode`.split(/\s+/),
 );
+
+export const trustFlag = [
+  "--trust",
+  "run the commands in a run folder from another machine without asking for confirmation",
+] as const;
 
 type Reviewer = {
   readonly warn: (text: string) => void;
@@ -47,6 +53,29 @@ export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<
   if (ask === undefined) return;
   if (!(await ask("Run them?"))) throw new InputError(`${name} was not run: you did not confirm`);
   await trustRun(name);
+}
+
+/** Like `reviewRun`, and asks for confirmation if there is a terminal. */
+export function reviewOnTerminal(
+  name: string,
+  warn: Reviewer["warn"],
+  signal: AbortSignal,
+): Promise<void> {
+  const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
+  return reviewRun(name, { warn, ...(isTerminal && { ask: (text) => confirm(text, signal) }) });
+}
+
+/** Asks a yes-or-no question on the terminal. The end of the input, or an aborted signal, means no. */
+async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
+  process.stderr.write(`${question} [y/N] `);
+  // Not in raw mode, so that Ctrl-C stays a signal.
+  const lines = createInterface({ input: process.stdin, terminal: false, signal });
+  try {
+    for await (const line of lines) return /^y(es)?$/i.test(line.trim());
+    return false;
+  } finally {
+    lines.close();
+  }
 }
 
 function systemLines(file: string, otherImage: string | null): string[] {

@@ -1,6 +1,5 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import type { Command } from "commander";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
@@ -10,7 +9,7 @@ import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
 import { executeRun, removalOf } from "../execute-run.ts";
 import { prepareRun, type RunFlags } from "../prepare-run.ts";
-import { reviewRun } from "../review-run.ts";
+import { reviewOnTerminal, trustFlag } from "../review-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
@@ -70,10 +69,7 @@ export function declareRun(command: Command): void {
       "--skip-unsupported",
       "skip and list the faults that the driver or the system does not support",
     )
-    .option(
-      "--trust",
-      "run the commands in a run folder from another machine without asking for confirmation",
-    )
+    .option(...trustFlag)
     .option(...quietFlag)
     .option(...verboseFlag)
     .option("--json", "print the result as JSON")
@@ -106,11 +102,7 @@ export async function runCommand(
   const output = createOutput(flags);
   const interrupt = watchInterrupts(output.warn);
   try {
-    if (flags.trust !== true) {
-      const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
-      const ask = (question: string) => confirm(question, interrupt.drainSignal);
-      await reviewRun(name, { warn: output.warn, ...(isTerminal && { ask }) });
-    }
+    if (flags.trust !== true) await reviewOnTerminal(name, output.warn, interrupt.drainSignal);
     const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
     const prepared = await prepareRun(name, flags, watcher);
     const request = withDetails(amend(prepared), output);
@@ -149,18 +141,5 @@ function printKept(output: Output, run: string, nodes: readonly KeptNode[]): voi
   output.warn(`The cluster is still running. To remove it, run: ${removalOf(run)}`);
   for (const { node, address, look } of nodes) {
     output.warn(`  ${node}  ${address ?? "exited"}  ${look}`);
-  }
-}
-
-/** Asks a yes-or-no question on the terminal. The end of the input, or an aborted signal, means no. */
-async function confirm(question: string, signal: AbortSignal): Promise<boolean> {
-  process.stderr.write(`${question} [y/N] `);
-  // Not in raw mode, so that Ctrl-C stays a signal.
-  const lines = createInterface({ input: process.stdin, terminal: false, signal });
-  try {
-    for await (const line of lines) return /^y(es)?$/i.test(line.trim());
-    return false;
-  } finally {
-    lines.close();
   }
 }

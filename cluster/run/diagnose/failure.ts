@@ -1,0 +1,91 @@
+import { existsSync, statSync } from "node:fs";
+import { readFile } from "node:fs/promises";
+import { dirname, join, resolve } from "node:path";
+import { namesIn } from "../../../reports/campaign/cells.ts";
+import { symptomsOf } from "../../../reports/campaign/files/digest.ts";
+import { leadingAnomaly } from "../../../reports/explanation/classify.ts";
+import { readTable } from "../../../reports/operations/read-table.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { readResult } from "../../../reports/store/run-folder.ts";
+import { throwIfAny } from "../../../workloads/yaml/workload-error.ts";
+import {
+  listIn,
+  type Mapping,
+  mappingIn,
+  parseYamlSource,
+} from "../../../workloads/yaml/yaml-source.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
+
+/** A stored run that found an anomaly. */
+export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> & {
+  /** An absolute path. The paths in `workload` are relative to it. */
+  readonly runDir: string;
+  readonly result: RunResult;
+  /** The value of the run's `workload.yaml`. */
+  readonly workload: Mapping;
+  /** The faults as they were injected, as a value for `nemesis`. Empty if the run has no `schedule.yaml`. */
+  readonly schedule: Mapping;
+  /** The digest of the nodes' image. Null unless a system file ran in Docker. */
+  readonly image: string | null;
+  /** When the first anomaly showed, on the clock of `result.faults`. Null if none has a time. */
+  readonly anomalyNs: number | null;
+  /** The name that a campaign gives this finding. */
+  readonly kind: string;
+};
+
+/** `run` is a run's folder, or a file in it. Throws an `InputError` unless the run is invalid, or `E_RUN_DIR`. */
+export async function openFailure(run: string): Promise<Failure> {
+  const isFile = existsSync(run) && statSync(run).isFile();
+  const runDir = resolve(isFile && existsSync(join(run, "../result.json")) ? dirname(run) : run);
+  if (existsSync(join(runDir, "campaign.json"))) {
+    throw new InputError(`${run} is a campaign. Pass the folder of one of its invalid runs.`);
+  }
+  const result = await readResult(runDir);
+  const [kind] = kindsOf(result);
+  if (result.verdict !== "invalid" || kind === undefined) {
+    throw new InputError(
+      `${run} found no anomaly: its verdict is ${result.verdict}. Pass the folder of an invalid run.`,
+    );
+  }
+  const workload = await readMapping(join(runDir, "workload.yaml"));
+  if (workload === null) throw new InputError(`${run} has no workload.yaml, so it cannot be run`);
+  const { seed, driver, bug, provenance } = result;
+  return {
+    ...{ runDir, result, workload, seed, driver, bug, kind },
+    schedule: (await readMapping(join(runDir, "schedule.yaml"))) ?? {},
+    image: provenance[imageFact(theNodes)] ?? null,
+    anomalyNs: await firstAnomalyNs(runDir, result),
+  };
+}
+
+/** The names of a run's findings, with the one closest to the cause first. */
+export function kindsOf(result: Pick<RunResult, "subject" | "bug" | "checks">): string[] {
+  return namesIn(result, symptomsOf(result));
+}
+
+/** The workload with the recorded faults, which include those of its phases. */
+export function withRecordedFaults({ workload, schedule }: Failure): Mapping {
+  const phases = listIn(workload["phases"]).map((phase) => {
+    const { faults: _faults, script: _script, ...load } = mappingIn(phase);
+    return load;
+  });
+  return { ...workload, ...(phases.length > 0 && { phases }), nemesis: schedule };
+}
+
+async function readMapping(file: string): Promise<Mapping | null> {
+  if (!existsSync(file)) return null;
+  const { value, problems } = parseYamlSource(file, await readFile(file, "utf8"));
+  throwIfAny(problems);
+  return mappingIn(value);
+}
+
+async function firstAnomalyNs(runDir: string, result: RunResult): Promise<number | null> {
+  const [kind] = kindsOf(result);
+  const history = join(runDir, "history.jsonl");
+  const check = result.checks.find((one) => kindsOf({ ...result, checks: [one] })[0] === kind);
+  const { time, operation } = (check && leadingAnomaly(check)) ?? {};
+  if (time !== undefined || operation === undefined || !existsSync(history)) return time ?? null;
+  const found = (await readTable(history)).find(operation);
+  return found?.return ?? found?.call ?? null;
+}
