@@ -51,6 +51,8 @@ export type Occurrence = {
   readonly seed: number;
   readonly runDir: string | null;
   readonly sentence: string;
+  /** What this run tested. Absent in files of earlier versions. */
+  readonly version?: string | null;
 };
 
 const sentenceCharactersMax = 300;
@@ -81,10 +83,22 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const { seed, runDir } = run;
     const sentence = run.sentence.slice(0, sentenceCharactersMax);
     const key = JSON.stringify([cell, symptoms]);
-    const before = alike.get(key) ?? { cell, symptoms, seed, runDir, sentence, count: 0 };
+    const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };
+    const before = alike.get(key) ?? { ...first, count: 0 };
     alike.set(key, { ...before, count: before.count + 1 });
   }
   return [...alike.values()];
+}
+
+/** `7.0.15, redis:7 sha256:0123456789ab`: the output of the system's `version` command, and its image or program. */
+function testedVersion({ digest, driver }: CampaignRun): string | null {
+  const { version, system, program, whitewater, commit } = digest?.provenance ?? {};
+  const known = [version?.trim().split("\n", 1)[0]?.slice(0, 100), system ?? program];
+  const tested = known.filter(Boolean).join(", ");
+  if (tested !== "") return tested.replaceAll(/(sha256:\w{12})\w+/g, "$1");
+  // Whitewater's version identifies a built-in system, but says nothing about an existing cluster.
+  const own = commit === "not a git checkout" ? whitewater : commit;
+  return own === undefined || driver === "running" ? null : `Whitewater ${own}`;
 }
 
 /** The system's image or program, or failing that the Whitewater commit. */

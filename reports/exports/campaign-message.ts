@@ -5,7 +5,11 @@ import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { subjectName } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { runTitle } from "../campaign/evidence-gaps.ts";
-import { campaignFindings } from "../campaign/findings/campaign-findings.ts";
+import {
+  campaignFindings,
+  type GoneFinding,
+  goneFindings,
+} from "../campaign/findings/campaign-findings.ts";
 import type { NotedFinding } from "../campaign/findings/notes.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
@@ -23,6 +27,9 @@ export type CampaignMessage = {
   readonly news: readonly string[];
   /** New findings and regressions, each listed once with an example run. */
   readonly findings: readonly NewFinding[];
+  readonly gone: readonly GoneFinding[];
+  /** Present if the campaign file sets `reportUrl`. */
+  readonly reportUrl?: string;
   /** The runs that proved nothing: `kv, own, raft-kv, seed 3`. */
   readonly vacuousRuns: readonly string[];
 };
@@ -54,6 +61,7 @@ export function campaignMessage(
     sentence: countsInWords(result) || "nothing was run",
     news: alertsOf(result, earlier).map(({ text }) => text),
     findings: newFindings(result, earlier),
+    gone: goneFindings(result, earlier),
     vacuousRuns: vacuousRuns(result).runs.map(runTitle),
   };
 }
@@ -79,7 +87,8 @@ function newsOf({ state, note, runsNow }: NotedFinding, isFirst: boolean): "new"
 
 /** The message in the format of Slack and compatible webhooks: `text` with Slack's markup. */
 export function slackMessage(message: CampaignMessage): { readonly text: string } {
-  const { campaign, verdict, sentence, news, findings } = message;
+  const { campaign, verdict, sentence, news, findings, gone, reportUrl } = message;
+  const moreGone = gone.length - findingsMax;
   const more = findings.length - findingsMax;
   const lines = [
     `*${verdict}*: campaign ${escapeSlack(campaign)}: ${escapeSlack(sentence)}`,
@@ -94,6 +103,12 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
           : [`   \`${escapeSlack(pasteable(finding.repeat, "`"))}\``]),
       ]),
     ...(more > 0 ? [`and ${plural(more, "more new finding")}`] : []),
+    ...gone.slice(0, findingsMax).map(({ name, validRuns, lastSeenAt }) => {
+      const since = `${plural(validRuns, "valid run")} since ${lastSeenAt.slice(0, 10)}`;
+      return `• gone: *${escapeSlack(name)}* (not seen in ${since})`;
+    }),
+    ...(moreGone > 0 ? [`and ${plural(moreGone, "more finding")} gone`] : []),
+    ...(reportUrl ? [`<${escapeSlack(reportUrl).replaceAll("|", "%7C")}|Open the report>`] : []),
   ];
   return { text: lines.join("\n") };
 }

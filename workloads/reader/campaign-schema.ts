@@ -19,6 +19,18 @@ const address: Schema = {
   pattern: "^(https?://|\\$\\{secret\\.\\w+\\})",
 };
 
+const ping = key(
+  address,
+  `A heartbeat URL for a monitor such as healthchecks.io. Whitewater sends it a POST request at the end, unless the campaign was vacuous, missed a canary or stopped early. \`\${secret.NAME}\` inserts an environment variable.`,
+);
+
+const reportUrl: Schema = {
+  title: `a URL that begins with https:// or http://, and has no placeholders except \${folder}, \${env.NAME} and \${secret.NAME}`,
+  description: `The URL at which you publish the campaign's report. Notifications link to it. \`\${folder}\` inserts the name of the campaign's folder, and \`\${env.NAME}\` inserts an environment variable.`,
+  type: "string",
+  pattern: "^(?=https?://|\\$\\{(env|secret)\\.)(?!.*\\$\\{(?!(folder|(env|secret)\\.\\w+)\\}))",
+};
+
 const images: Schema = {
   title: "a list of at least two different images",
   description:
@@ -116,10 +128,7 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
       minProperties: 1,
       additionalProperties: { enum: ["invalid"] },
     },
-    ping: key(
-      address,
-      `A heartbeat URL for a monitor such as healthchecks.io. Whitewater sends it a POST request at the end, unless the campaign was vacuous, missed a canary or stopped early. \`\${secret.NAME}\` inserts an environment variable.`,
-    ),
+    ping,
     notify: {
       ...mapping("a mapping with slack or json, each a URL", {
         slack: key(address, "The URL of a Slack or Mattermost incoming webhook."),
@@ -131,6 +140,7 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
       description: "Webhooks that receive the verdict and the new findings of every campaign.",
       minProperties: 1,
     },
+    reportUrl,
     keep: keepSchema,
   };
   const title = "a campaign: a mapping with at least name, workloads and seeds";

@@ -22,6 +22,7 @@ export type RawCampaign = {
   readonly expect?: Readonly<Record<string, "invalid">>;
   readonly ping?: string;
   readonly notify?: { readonly slack?: string; readonly json?: string };
+  readonly reportUrl?: string;
   readonly keep?: RawKeep;
 };
 

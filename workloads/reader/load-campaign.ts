@@ -73,7 +73,8 @@ export type Campaign = {
   readonly addresses: Addresses;
 };
 
-export type Addresses = Pick<RawCampaign, "ping"> & NonNullable<RawCampaign["notify"]>;
+export type Addresses = Pick<RawCampaign, "ping" | "reportUrl"> &
+  NonNullable<RawCampaign["notify"]>;
 
 /**
  * Loads and strictly validates a campaign file and all its workloads, so that nothing boots for an invalid matrix. Throws a
@@ -127,7 +128,11 @@ export function loadCampaign(
     ...(variants.length > 0 && { withSeed, variants: Object.fromEntries(variants) }),
     runs: seeds.flatMap((seed) => tested.map((combination) => withSeed(combination, seed))),
     canaries,
-    addresses: { ...(raw.ping === undefined ? {} : { ping: raw.ping }), ...raw.notify },
+    addresses: {
+      ...(raw.ping === undefined ? {} : { ping: raw.ping }),
+      ...raw.notify,
+      ...(raw.reportUrl === undefined ? {} : { reportUrl: raw.reportUrl }),
+    },
   };
 }
 

@@ -220,7 +220,7 @@ async function executeCampaign(
     const codes = errorCodesOf(played, drainSignal.aborted);
     const ended = { ...played, codes, ...(isIdle && ({ nothingRan } as const)) };
     const code = announceCampaign(output, folder, ended);
-    const outcome = { ...played, problems: problemsOf(folder, played) };
+    const outcome = { ...played, folder, problems: problemsOf(folder, played) };
     // The start that ran the campaign has already sent its result.
     if (!isIdle)
       await sendNotifications(addresses, outcome, { signal: abortSignal, onWarning: output.warn });

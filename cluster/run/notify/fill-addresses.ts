@@ -4,11 +4,11 @@ import { addSecret } from "../../interfaces/secrets.ts";
 /** The notification URLs of a campaign. An entry is absent if it is not configured or not usable. */
 export type FilledAddresses = { readonly [name in keyof Addresses]?: URL };
 
-const secret = /\$\{secret\.(\w+)\}/g;
+const variable = /\$\{(secret|env)\.(\w+)\}/g;
 
 /**
- * Replaces `${secret.NAME}` with environment variables. An unusable address is reported and skipped, because a campaign is
- * worth running even without notifications. No message contains an address, which is itself a secret.
+ * Replaces `${secret.NAME}` and `${env.NAME}` with environment variables. An unusable address is reported and skipped, because a
+ * campaign is worth running even without notifications. No message contains an address, which is itself a secret.
  */
 export function fillAddresses(
   addresses: Addresses,
@@ -17,10 +17,13 @@ export function fillAddresses(
 ): FilledAddresses {
   const filled: { -readonly [name in keyof Addresses]?: URL } = {};
   for (const [key, written] of Object.entries(addresses)) {
-    const names = [...written.matchAll(secret)].map(([, name = ""]) => name);
-    const missing = names.filter((name) => !environment[name]);
-    for (const name of names) addSecret(environment[name] ?? "");
-    const text = written.replace(secret, (_, name) => environment[name] ?? "");
+    const missing: string[] = [];
+    const text = written.replace(variable, (_, kind, name) => {
+      const value = environment[name] ?? "";
+      if (value === "") missing.push(name);
+      if (kind === "secret") addSecret(value);
+      return value;
+    });
     const label = labels[key as keyof Addresses];
     if (missing.length > 0) {
       onWarning(`${label} is disabled: set ${missing.join(", ")} in the environment`);
@@ -38,4 +41,5 @@ export const labels: Readonly<Record<keyof Addresses, string>> = {
   ping: "ping",
   slack: "notify.slack",
   json: "notify.json",
+  reportUrl: "reportUrl",
 };

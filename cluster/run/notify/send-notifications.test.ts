@@ -1,8 +1,9 @@
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import type { AddressInfo } from "node:net";
 import t, { type Test } from "tap";
-import type { CampaignResult } from "../../../reports/campaign/campaign.ts";
+import type { CampaignResult, CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { summaryOf } from "../../../reports/campaign/campaign-summary.ts";
+import { campaignMessage, slackMessage } from "../../../reports/exports/campaign-message.ts";
 import { syntheticCampaign } from "../../../reports/testing/synthetic-campaign.ts";
 import { fillAddresses } from "./fill-addresses.ts";
 import { postJson } from "./post-json.ts";
@@ -39,7 +40,11 @@ async function tell(
   const warnings: string[] = [];
   const onWarning = (line: string): number => warnings.push(line);
   const filled = fillAddresses(addresses, { SECRET: secret }, onWarning);
-  const executed = { result, earlier: earlier.map((one) => summaryOf(one, "../")) };
+  const executed = {
+    result,
+    folder: "/runs/night 2",
+    earlier: earlier.map((one) => summaryOf(one, "../")),
+  };
   await sendNotifications(filled, executed, { signal, onWarning, waitsMs: [1, 1] });
   return warnings;
 }
@@ -66,6 +71,49 @@ t.test("each address is notified in its own format, with the new findings", asyn
   heard.length = 0;
   await tell({ json: addresses.json }, { result: second, earlier: [first] });
   t.match(heard, [{ body: { verdict: "invalid", findings: [] } }], "known findings are not new");
+});
+
+t.test("a notification links to the report", async (t) => {
+  const { heard, host } = await listen(t);
+  const reportUrl = `http://${host}/\${env.SECRET}/\${folder}/index.html?a=1&b=\${folder}`;
+
+  await tell(
+    { slack: `http://${host}/slack`, json: `http://${host}/json`, reportUrl },
+    { secret: "7" },
+  );
+
+  const link = `http://${host}/7/night%202/index.html?a=1&b=night%202`;
+  t.match(
+    heard.sort((a, b) => a.path.localeCompare(b.path)),
+    [
+      { body: { reportUrl: link } },
+      { body: { text: `<${link.replace("&", "&amp;")}|Open the report>` } },
+    ],
+  );
+  t.equal(heard.length, 2, "nothing is posted to the report's URL");
+});
+
+t.test("a finding is announced as gone only after enough runs of the same system", async (t) => {
+  const found = first.runs.find(({ verdict }) => verdict === "invalid") as CampaignRun;
+  const before = [summaryOf({ ...first, runs: [found, found] }, "../")];
+  const after = (count: number, change: Partial<CampaignRun> = {}, more = {}) => {
+    const runs = Array.from({ length: count }, () => ({
+      ...found,
+      verdict: "valid" as const,
+      ...change,
+    }));
+    return campaignMessage({ ...second, runs, ...more }, before);
+  };
+
+  t.match(
+    slackMessage(after(9)).text,
+    /• gone: .*M28.* \(not seen in 9 valid runs since 2026-12-01\)/,
+  );
+  t.match(after(9, { image: "v2" }).gone, [{ validRuns: 9, lastSeenAt: first.startedAt }]);
+  t.same(after(1).gone, [], "too few runs");
+  t.same(after(9, { verdict: "vacuous" }).gone, []);
+  t.same(after(9, { bug: null }).gone, [], "the planted bug was not tested again");
+  t.same(after(9, {}, { canaries: [{ name: "M20", runs: [] }] }).gone, [], "a missed canary");
 });
 
 t.test("text from a history cannot trigger a Slack mention", async (t) => {

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { messageOf } from "porcupine-ts";
 import {
   type CampaignResult,
@@ -21,6 +22,8 @@ export async function sendNotifications(
   campaignEnd: {
     readonly result: CampaignResult;
     readonly earlier: readonly CampaignSummary[];
+    /** The campaign's folder. Its name replaces `${folder}` in `reportUrl`. */
+    readonly folder?: string;
     /** The runs of this start, if the campaign was resumed. */
     readonly ranNow?: readonly CampaignRun[];
     /** Sentences about errors that the result does not record, such as unwritten reports. */
@@ -33,22 +36,30 @@ export async function sendNotifications(
     readonly waitsMs?: readonly number[];
   },
 ): Promise<void> {
-  const { result, earlier, ranNow = result.runs, problems = [] } = campaignEnd;
+  const { result, earlier, ranNow = result.runs, problems = [], folder = "" } = campaignEnd;
+  const { reportUrl: template, ...webhooks } = addresses;
+  // Parsing the URL has encoded the braces in its path.
+  const placeholder = /\$(\{|%7B)folder(\}|%7D)/g;
+  const reportUrl = template?.href.replace(placeholder, encodeURIComponent(basename(folder)));
   const summary = campaignMessage(result, earlier);
-  const message = { ...summary, news: [...problems, ...summary.news] };
+  const message = {
+    ...summary,
+    news: [...problems, ...summary.news],
+    ...(reportUrl && { reportUrl }),
+  };
   const { campaign, verdict, sentence } = message;
   const bodies = {
     ping: { campaign, verdict, sentence },
     slack: slackMessage(message),
     json: message,
   };
-  const { ping, ...always } = addresses;
+  const { ping, ...always } = webhooks;
   const reason = whyNoPing(result, ranNow);
   if (ping !== undefined && reason !== null) options.onWarning(`ping was not sent: ${reason}`);
-  const recipients: FilledAddresses = reason === null ? addresses : always;
+  const recipients: FilledAddresses = reason === null ? webhooks : always;
   await Promise.all(
     Object.entries(recipients).map(async ([key, address]) => {
-      const name = key as keyof FilledAddresses;
+      const name = key as keyof typeof webhooks;
       try {
         await postJson(address, bodies[name], options);
       } catch (error) {

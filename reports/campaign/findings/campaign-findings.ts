@@ -1,6 +1,7 @@
 import { plural } from "../../wording/describe.ts";
-import type { CampaignResult } from "../campaign.ts";
+import type { CampaignResult, CellName } from "../campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
+import { cellKey } from "../cells.ts";
 import { some } from "../evidence-gaps.ts";
 import { slowdowns, slowdownsInWords } from "../slower-campaign.ts";
 import { type Finding, findingsOver } from "./findings-over.ts";
@@ -16,6 +17,39 @@ export function campaignFindings(
 ): NotedFinding[] {
   const findings = findingsOver([...earlier, summaryOf(result, "")]);
   return withNotes(findings, result.notes ?? {}).sort((a, b) => order[a.state] - order[b.state]);
+}
+
+export type GoneFinding = {
+  readonly name: string;
+  /** The start of the last campaign that saw it (ISO 8601). */
+  readonly lastSeenAt: string;
+  /** The valid runs of its cells since then. */
+  readonly validRuns: number;
+};
+
+/**
+ * The findings that this campaign has shown to be gone. Another image of the same system counts as a new test. Removing a
+ * planted bug from the matrix does not.
+ */
+export function goneFindings(
+  result: CampaignResult,
+  earlier: readonly CampaignSummary[],
+): GoneFinding[] {
+  const campaigns = [...earlier, summaryOf(result, "")];
+  const inAnyImage = ({ image: _, ...cell }: CellName): string => cellKey(cell);
+  return campaignFindings(result, earlier).flatMap(({ name, runs, goneSince, cells, last }) => {
+    if (runs === 0 || goneSince !== result.startedAt) return [];
+    const own = campaigns
+      .flatMap((campaign) => campaign.cells.map((cell) => cell.name))
+      .filter((cell) => cellKey(cell) in cells)
+      .map(inAnyImage);
+    const valid = campaigns
+      .filter(({ startedAt, isBlind }) => startedAt > last.startedAt && !isBlind)
+      .map((campaign) => campaign.cells.filter((cell) => own.includes(inAnyImage(cell.name))))
+      .map((tested) => tested.reduce((sum, { counts }) => sum + (counts.valid ?? 0), 0));
+    const validRuns = valid.reduce((sum, count) => sum + count, 0);
+    return valid.at(-1) ? [{ name, lastSeenAt: last.startedAt, validRuns }] : [];
+  });
 }
 
 const shownMax = 3;

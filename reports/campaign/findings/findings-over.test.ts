@@ -1,4 +1,5 @@
 import t from "tap";
+import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { summaryOf } from "../campaign-summary.ts";
 import type { RunDigest } from "../files/digest.ts";
@@ -57,6 +58,22 @@ t.test("first seen, last seen, rate and version cover all campaigns", async (t) 
     last: { startedAt: /11-03/, version: "Whitewater v3" },
   });
   t.same(finding && rateOf(finding), { seen: 3, runs: 9 }, "nights before it came do not count");
+});
+
+t.test("first seen names the version and image of the run that showed the finding", async (t) => {
+  const campaign = syntheticCampaign({ startedAt: "2026-11-01T01:00:00.000Z", seeds: 1 });
+  const versionWith = (provenance: Record<string, string>, driver = "docker") => {
+    const runs = campaign.runs.map((run) =>
+      run.verdict === "invalid" && run.digest
+        ? { ...run, driver, digest: { ...run.digest, provenance } }
+        : run,
+    );
+    return findingsOver([summaryOf({ ...campaign, runs }, "")])[0]?.first.version;
+  };
+  const system = `redis:7 sha256:${"ab".repeat(32)}`;
+  t.equal(versionWith({ version: "7.0.15\nmore", system }), "7.0.15, redis:7 sha256:abababababab");
+  t.equal(versionWith({ whitewater: "1.2.0", commit: "not a git checkout" }), "Whitewater 1.2.0");
+  t.equal(versionWith({ commit: "abc" }, "running"), null);
 });
 
 t.test("a finding is gone only when its absence is statistically significant", async (t) => {

@@ -106,8 +106,10 @@ function afterCampaign(
   const after = new Map<string, Finding>();
   const seen = seenIn(night, fullNames);
   const valid = validRuns(night);
+  // A campaign that missed its canary is no evidence that a finding is gone.
+  const evidence: ValidRuns = night.isBlind ? new Map() : valid;
   for (const [name, finding] of known) {
-    if (!seen.has(name)) after.set(name, withoutIt(finding, night, valid));
+    if (!seen.has(name)) after.set(name, withoutIt(finding, night, evidence));
   }
   for (const [name, looks] of seen) {
     const before = known.get(name);
@@ -204,7 +206,9 @@ function unseen(
 }
 
 function seenAt({ base, startedAt, version }: CampaignSummary, run: Occurrence): SeenAt {
-  return { base, startedAt, version, run };
+  // The campaign's version describes its first run, which may have tested another system or image.
+  const tested = run.version === undefined ? (run.cell.image ?? version) : run.version;
+  return { base, startedAt, version: tested, run };
 }
 
 function withLooks(

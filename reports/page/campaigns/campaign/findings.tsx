@@ -128,9 +128,7 @@ function Rate({ finding }: { finding: NotedFinding }): VNode {
 }
 
 function Seen({ seen }: { seen: SeenAt }): VNode {
-  const { base, startedAt, run } = seen;
-  // In a campaign that compares images, the campaign's version identifies only one of them.
-  const version = run.cell.image ?? seen.version;
+  const { base, startedAt, run, version } = seen;
   const text = `${run.cell.workload}, seed ${run.seed}`;
   return (
     <>
@@ -143,11 +141,7 @@ function Seen({ seen }: { seen: SeenAt }): VNode {
           <small>{text}</small>
         </a>
       )}
-      {version !== null && (
-        <small class="version" title={version}>
-          {version}
-        </small>
-      )}
+      {version !== null && <small class="version">{version}</small>}
     </>
   );
 }
