@@ -86,6 +86,18 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import("./commands/report.ts")).declareReport,
   },
   {
+    call: "repro <run-dir>",
+    description: "run a failure again, and measure how often it recurs",
+    manual: "cluster/docs/reproduce.md",
+    load: async () => (await import("./commands/repro.ts")).declareRepro,
+  },
+  {
+    call: "bisect <run-dir>",
+    description: "find the first of several Docker images that has a failure",
+    manual: "cluster/docs/reproduce.md",
+    load: async () => (await import("./commands/bisect.ts")).declareBisect,
+  },
+  {
     call: "serve",
     description: "browse runs and campaigns in a local web server",
     manual: "reports/docs/campaign-report.md",

@@ -34,16 +34,16 @@ export type RunWatcher = Pick<RunRequest, "drainSignal" | "abortSignal" | "onPro
 };
 
 /**
- * Reads the named files and creates the run's folder. `otherText` replaces the contents of the workload file. Throws an
+ * Reads the named files and creates the run's folder. `change` varies a stored run. Throws an
  * `InputError` or a `ClusterError`.
  */
 export async function prepareRun(
   name: string,
   typed: RunFlags,
   { drainSignal, abortSignal, onProgress, onNote }: RunWatcher,
-  otherText?: string,
+  change: { readonly text?: string; readonly isCurrent?: boolean } = {},
 ): Promise<RunRequest> {
-  const read = await readWorkload(name, typed, onNote);
+  const read = await readWorkload(name, typed, onNote, change.isCurrent);
   const { file, text, registries, flags, isWritten } = withVariant(name, read);
   const overrides = overridesOf(flags);
   const onWarning = isWritten ? onNote : () => undefined;
@@ -52,7 +52,7 @@ export async function prepareRun(
     flags.seed === undefined ? randomInt(seedMax) : parseInteger("--seed", flags.seed, 0, seedMax);
   const workload = loadWorkload({
     file,
-    text: otherText ?? text,
+    text: change.text ?? text,
     registries,
     overrides,
     isSimulated,
@@ -102,7 +102,12 @@ function warnOnce(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
 }
 
 /** Reads the workload of a file, a system file or an earlier run. `isWritten`: the user wrote it, and gets its warnings. */
-async function readWorkload(name: string, flags: RunFlags, onNote: RunWatcher["onNote"]) {
+async function readWorkload(
+  name: string,
+  flags: RunFlags,
+  onNote: RunWatcher["onNote"],
+  isCurrent = false,
+) {
   const loaded = await withScheduleFile(await loadRegistries(), flags.nemesis);
   const { subject = "" } = flags;
   const isFile = /\.ya?ml$/.test(subject);
@@ -113,7 +118,7 @@ async function readWorkload(name: string, flags: RunFlags, onNote: RunWatcher["o
         `${name} is a stored run, which includes its system. To run its workload on another system: ${other}`,
       );
     }
-    const stored = await readStoredRun(name, loaded, onNote);
+    const stored = await readStoredRun(name, loaded, onNote, isCurrent);
     const driver = flags.driver === "auto" ? stored.flags.driver : flags.driver;
     return { ...stored, flags: { ...stored.flags, ...flags, driver }, isWritten: false };
   }

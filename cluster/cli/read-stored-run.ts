@@ -1,10 +1,12 @@
-import { existsSync } from "node:fs";
-import { join, resolve, sep } from "node:path";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { isAbsolute, join, resolve, sep } from "node:path";
 import { readResult } from "../../reports/store/run-folder.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import { InputError } from "../interfaces/errors.ts";
 import { withImagesOfRun } from "../interfaces/planned-images.ts";
 import { withImage } from "../run/planning/with-image.ts";
-import { readArchivedSystem } from "../systems/archive/archived-system.ts";
+import { findArchivedSystem, readArchivedSystem } from "../systems/archive/archived-system.ts";
+import { readSystem } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./terminal/inputs.ts";
 import type { WithSystems } from "./with-system.ts";
@@ -20,13 +22,17 @@ export function isStoredRun(name: string): boolean {
   return existsSync(join(name, "result.json")) && findBuiltIn(name, "workloads") === undefined;
 }
 
-/** Reads a run from its folder alone, in order to repeat it. Throws an `InputError` or `E_RUN_DIR`. */
+/**
+ * Reads a run from its folder alone, in order to repeat it. With `isCurrent`, the system comes from the user's files instead.
+ * Throws an `InputError` or `E_RUN_DIR`.
+ */
 export async function readStoredRun(
   runDir: string,
   registries: WithSystems,
   onNote: (line: string) => void,
+  isCurrent = false,
 ): Promise<StoredRun> {
-  const { driver, seed, bug, provenance, variant } = await readResult(runDir);
+  const { driver, seed, bug, provenance, variant, subject: name } = await readResult(runDir);
   const flags = {
     driver: driver === "running" ? "auto" : driver,
     seed: String(seed),
@@ -36,19 +42,60 @@ export async function readStoredRun(
   const { system: original } = mappingIn(parseYamlSource(file, text).value);
   if (typeof original !== "string") return { file, text, registries, flags };
 
-  const { system, otherImage } = readArchivedSystem(runDir, registries.models, variant);
-  for (const { path } of system.parts) {
+  const own = isAbsolute(original) ? findOwnSystem(original, name, runDir) : undefined;
+  const { system, otherImage } =
+    isCurrent && isAbsolute(original)
+      ? {
+          ...findArchivedSystem(runDir),
+          system: readSystem(
+            own ?? missing(original),
+            registries.models,
+            undefined,
+            undefined,
+            variant,
+          ),
+        }
+      : readArchivedSystem(runDir, registries.models, variant);
+  if (isCurrent) onNote(`using the system file ${system.file}`);
+  for (const { path } of isCurrent ? [] : system.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
     onNote(
       `warning: the run refers to ${path} by its absolute path, so Whitewater reads its current contents`,
     );
   }
-  let subject = systemSubject(system);
+  // The new run refers to the user's file too, so that it can be repeated with that.
+  let subject = { ...systemSubject(system), ...(own !== undefined && { systemPath: own }) };
   if ("containers" in subject) {
     const executed = otherImage === null ? subject : withImage(subject, otherImage);
-    subject = { ...executed, containers: withImagesOfRun(executed.containers, provenance) };
+    subject = {
+      ...executed,
+      containers: withImagesOfRun(executed.containers, isCurrent ? {} : provenance),
+    };
   }
   const subjects = new Map([...registries.subjects, [system.name, subject]]);
   const systemFiles = new Map([[resolve(runDir, original), system.name]]);
   return { file, text, flags, registries: { ...registries, subjects, systemFiles } };
+}
+
+/**
+ * The user's copy of a run's system file. The run may come from another checkout, such as CI's, so each tail of the recorded
+ * path is tried in the working directory first.
+ */
+function findOwnSystem(recorded: string, name: string, runDir: string): string | undefined {
+  const parts = recorded.split(sep).slice(1);
+  return [...parts.map((_, at) => resolve(...parts.slice(at))), recorded].find((file) => {
+    if (file.startsWith(resolve(runDir) + sep)) return false;
+    try {
+      const text = statSync(file).isFile() && readFileSync(file, "utf8");
+      return text && (mappingIn(parseYamlSource(file, text).value)["system"] ?? name) === name;
+    } catch {
+      return false;
+    }
+  });
+}
+
+function missing(file: string): never {
+  throw new InputError(
+    `cannot find the run's system file ${file}, or a copy in this folder. To build only the image, use --image "{ build: FOLDER }"`,
+  );
 }

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
-import { type Failure, openFailure } from "../run/diagnose/failure.ts";
-import { judgeTrial, type Trial } from "../run/diagnose/trial.ts";
+import { type Failure, openFailure, readAnomalyNs } from "../run/diagnose/failure.ts";
+import { judgeTrial, type Trial, type TrialResult } from "../run/diagnose/trial.ts";
 import { executeRun } from "./execute-run.ts";
 import { prepareRun, type RunWatcher } from "./prepare-run.ts";
 import { reviewOnTerminal } from "./review-run.ts";
@@ -23,8 +23,19 @@ export async function openReviewed(
   return failure;
 }
 
+export type TrialOptions = {
+  /** Tests the user's system file as it is now, with its images rebuilt, instead of the run's copy. */
+  readonly isCurrent?: boolean;
+  /** Receives the folder of each finished run before it is removed. */
+  readonly onFinished?: (runDir: string, result: TrialResult) => Promise<void>;
+};
+
 /** Runs candidates as `whitewater run RUN_DIR` would: with the run's own system, variant, images, driver and bug. */
-export function storedTrial(failure: Failure, watcher: RunWatcher): Trial {
+export function storedTrial(
+  failure: Failure,
+  watcher: RunWatcher,
+  { isCurrent = false, onFinished }: TrialOptions = {},
+): Trial {
   const noted = new Set<string>();
   const onNote = (line: string): void => {
     if (!noted.has(line)) watcher.onNote(line);
@@ -35,9 +46,17 @@ export function storedTrial(failure: Failure, watcher: RunWatcher): Trial {
     const flags = { driver: "auto", seed: `${seed}`, out, ...(image !== undefined && { image }) };
     try {
       const text = stringify(workload, { aliasDuplicateObjects: false });
-      const request = await prepareRun(pathOf(failure), flags, { ...watcher, onNote }, text);
+      const request = await prepareRun(
+        pathOf(failure),
+        flags,
+        { ...watcher, onNote },
+        { text, isCurrent },
+      );
       const { result } = await executeRun({ ...request, onViolation: () => undefined }, flags);
-      return judgeTrial(failure, result);
+      const judged = judgeTrial(failure, result);
+      await onFinished?.(out, judged);
+      if (judged.outcome !== "same") return judged;
+      return { ...judged, anomalyNs: await readAnomalyNs(out, result) };
     } catch (error) {
       const isInternal = errorExitCode(error) === exitCodes.ourBug;
       if (isInternal && !watcher.drainSignal.aborted) throw error;

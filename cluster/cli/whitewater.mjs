@@ -16,7 +16,8 @@ if (existsSync(new URL("../build/build.mjs", import.meta.url))) {
     if (isStale()) await build();
   } catch (error) {
     process.stderr.write(`error: the build failed: ${error.message}\n`);
-    process.exit(70);
+    // 125 makes `git bisect run` skip this commit.
+    process.exit(process.argv[2] === "repro" ? 125 : 70);
   }
 }
 const { main } = await import("../../dist/cluster/cli/main.js");

@@ -1,6 +1,7 @@
 import { existsSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import type { Anomaly } from "porcupine-ts";
 import { namesIn } from "../../../reports/campaign/cells.ts";
 import { symptomsOf } from "../../../reports/campaign/files/digest.ts";
 import { leadingAnomaly } from "../../../reports/explanation/classify.ts";
@@ -55,7 +56,7 @@ export async function openFailure(run: string): Promise<Failure> {
     ...{ runDir, result, workload, seed, driver, bug, kind },
     schedule: (await readMapping(join(runDir, "schedule.yaml"))) ?? {},
     image: provenance[imageFact(theNodes)] ?? null,
-    anomalyNs: await firstAnomalyNs(runDir, result),
+    anomalyNs: await readAnomalyNs(runDir, result),
   };
 }
 
@@ -80,11 +81,18 @@ async function readMapping(file: string): Promise<Mapping | null> {
   return mappingIn(value);
 }
 
-async function firstAnomalyNs(runDir: string, result: RunResult): Promise<number | null> {
+/** The anomaly that gives a run its name. It has a `time`, or the index of an `operation`. */
+export function namingAnomaly(
+  result: Pick<RunResult, "subject" | "bug" | "checks">,
+): Anomaly | null {
   const [kind] = kindsOf(result);
-  const history = join(runDir, "history.jsonl");
   const check = result.checks.find((one) => kindsOf({ ...result, checks: [one] })[0] === kind);
-  const { time, operation } = (check && leadingAnomaly(check)) ?? {};
+  return check === undefined ? null : leadingAnomaly(check);
+}
+
+export async function readAnomalyNs(runDir: string, result: RunResult): Promise<number | null> {
+  const history = join(runDir, "history.jsonl");
+  const { time, operation } = namingAnomaly(result) ?? {};
   if (time !== undefined || operation === undefined || !existsSync(history)) return time ?? null;
   const found = (await readTable(history)).find(operation);
   return found?.return ?? found?.call ?? null;

@@ -21,6 +21,8 @@ export type TrialResult = {
   readonly reason: string;
   /** Absent if the run did not finish. */
   readonly result?: RunResult;
+  /** For `same`, if the trial knows it: as in `Failure`. */
+  readonly anomalyNs?: number | null;
   /** Why the run did not finish: an impossible candidate, an environment failure or Ctrl-C. */
   readonly error?: unknown;
 };

@@ -1,0 +1,272 @@
+import { isAbsolute } from "node:path";
+import type { Command } from "commander";
+import { messageOf } from "porcupine-ts";
+import { plural } from "../../../reports/wording/describe.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
+import {
+  addTallies,
+  addToRate,
+  cleanRunsNeeded,
+  decidedRuns,
+  describeRate,
+  missChance,
+  noRuns,
+  rateInterval,
+  readRate,
+  type StoredRate,
+  type Tally,
+} from "../../run/diagnose/rate.ts";
+import {
+  isRateMeasured,
+  isSettled,
+  type Judgement,
+  judgeVersion,
+  type Repeats,
+  repeatUntil,
+  runsToGiveUp,
+} from "../../run/diagnose/repro.ts";
+import { historyDifference } from "../../run/diagnose/repro-exact.ts";
+import { bisectCodes, guardExitCode, isBisecting } from "../git-bisect.ts";
+import {
+  announce,
+  confidenceFlag,
+  describeTally,
+  replayFlag,
+  type Session,
+  type SessionFlags,
+  withSession,
+} from "../repeat-session.ts";
+import { trustFlag } from "../review-run.ts";
+import type { TrialOptions } from "../stored-trial.ts";
+import { exitCodes } from "../terminal/exit-code.ts";
+import { parseInteger, seedMax } from "../terminal/inputs.ts";
+import { quietFlag, verboseFlag } from "../terminal/output.ts";
+
+type ReproFlags = SessionFlags & {
+  readonly times?: string;
+  readonly image?: string;
+  readonly current?: boolean;
+};
+type Repro = Session & {
+  readonly flags: ReproFlags;
+  readonly times: number | undefined;
+  readonly isInGit: boolean;
+};
+type Conclusion = Repeats & {
+  readonly verdict: Judgement;
+  readonly sentence: string;
+  /** More fields for `--json`. */
+  readonly facts: object;
+};
+
+const verdicts = { good: "valid", bad: "invalid", undecided: "unknown" } as const;
+const timesDefault = 10;
+
+export function declareRepro(command: Command): void {
+  command
+    .argument("<run-dir>", "the folder of an invalid run")
+    .option(
+      "--times <count>",
+      `the number of runs (default: 1 in the simulator; otherwise ${timesDefault}, and up to ${runsToGiveUp} until one fails)`,
+    )
+    .option(
+      "--current",
+      "test your system file as it is now, and rebuild an image that has `build` (default during a `git bisect`)",
+    )
+    .option("--image <name>", "test this Docker image instead of the run's")
+    .option(...confidenceFlag, "99")
+    .option(...replayFlag)
+    .option(...trustFlag)
+    .option(...quietFlag)
+    .option(...verboseFlag)
+    .option("--json", "print the result as JSON")
+    .addHelpText(
+      "after",
+      `
+With --current or --image, the runs continue until one fails or until enough have passed for the
+failure's measured rate.
+
+Exit codes: 0 the failure did not recur, 1 it recurred, 125 undecided. During a \`git bisect\`, an
+error exits with 128, which stops \`git bisect run\`.
+
+Examples:
+  whitewater repro RUN_DIR --times 20
+  git bisect run npx whitewater repro RUN_DIR`,
+    )
+    .exitOverride((error) => {
+      if (error.exitCode !== 0 && isBisecting()) guardExitCode();
+      throw error;
+    })
+    .action(async (run: string, flags: ReproFlags) => {
+      const isInGit = isBisecting();
+      const decide = isInGit ? guardExitCode() : undefined;
+      const times =
+        flags.times === undefined ? undefined : parseInteger("--times", flags.times, 1, 100_000);
+      const code = await withSession(run, flags, (session) =>
+        reproduce({ ...session, flags, times, isInGit }),
+      );
+      decide?.(code);
+      process.exitCode = code;
+    });
+}
+
+async function reproduce(repro: Repro): Promise<number> {
+  const { failure, flags, output, signal, isInGit, kept } = repro;
+  const isSystem = typeof failure.workload["system"] === "string";
+  if (flags.image !== undefined && failure.driver !== "docker") {
+    throw new InputError(`--image needs a run in Docker, but this run used ${failure.driver}`);
+  }
+  const hasOwnFiles = isAbsolute(String(failure.workload["system"]));
+  if (isSystem && !hasOwnFiles && flags.image === undefined && (isInGit || flags.current)) {
+    throw new InputError(
+      "the run's system has no `build` and no files, so it does not depend on your checkout. Name the image to test with --image",
+    );
+  }
+  const isChanged = isInGit || flags.current === true || flags.image !== undefined;
+  const find = failure.driver === "sim" ? simulate : isChanged ? testVersion : measure;
+  const { tally, obstacle, verdict, sentence, facts } = await find(repro);
+  // During a bisection, a commit that does not build is skipped.
+  const error = decidedRuns(tally) === 0 && !isInGit ? obstacle?.error : undefined;
+  if (error !== undefined) throw error;
+  const why = verdict === "undecided" && obstacle !== undefined ? `\n${obstacle.reason}` : "";
+  announce(repro, verdicts[verdict], `${sentence}${why}`);
+  if (tally.other + tally.undecided > 0) output.say(`  ${describeTally(tally)}`);
+  const interval = rateInterval(tally);
+  output.json({ verdict, sentence, kind: failure.kind, ...tally, interval, ...facts, kept });
+  return signal.aborted && verdict !== "bad" ? exitCodes.interrupted : bisectCodes[verdict];
+}
+
+/** The rate of the unchanged run. */
+async function measure(repro: Repro): Promise<Conclusion> {
+  const { times, output } = repro;
+  const { total, ...repeats } = await repeatStored(repro, (tally) =>
+    times === undefined
+      ? decidedRuns(tally) >= (tally.same > 0 ? timesDefault : runsToGiveUp)
+      : decidedRuns(tally) + tally.undecided >= times,
+  );
+  if (decidedRuns(total) > decidedRuns(repeats.tally)) {
+    output.note(`with the earlier repeats: ${describeRate(total)}`);
+  }
+  return { ...concludeRate(repeats), facts: { total } };
+}
+
+/** Repeats the unchanged run, and adds the outcomes to its stored rate. */
+async function repeatStored(
+  repro: Repro,
+  isEnough: (tally: Tally) => boolean,
+): Promise<Repeats & { readonly total: Tally }> {
+  const { failure, flags, output, signal } = repro;
+  let image = failure.image;
+  const onFinished: TrialOptions["onFinished"] = async (_, { result }) => {
+    image = result?.provenance[imageFact(theNodes)] ?? image;
+  };
+  const repeats = await repeatUntil(repro.runner("stored run", { onFinished }), isEnough, signal);
+  const isSameImage = failure.image === null || image === failure.image;
+  if (!isSameImage) {
+    output.warn(`warning: the run's image ${failure.image} is missing, so ${image} was tested`);
+  }
+  const isSame = isSameImage && flags.replay !== true;
+  return { ...repeats, total: isSame ? await record(repro, repeats.tally) : repeats.tally };
+}
+
+async function record({ failure, output }: Repro, rate: StoredRate): Promise<Tally> {
+  if (decidedRuns(rate) === 0) return rate;
+  return addToRate(failure.runDir, rate).catch((error: unknown) => {
+    output.warn(`warning: the rate was not saved: ${messageOf(error)}`);
+    return rate;
+  });
+}
+
+function concludeRate(repeats: Repeats): Omit<Conclusion, "facts"> {
+  const { same, other, undecided } = repeats.tally;
+  const verdict = judgeVersion(repeats.tally, other + undecided + 1);
+  const lead = same > 0 ? "the failure recurred in" : "the failure did not recur:";
+  const sentence =
+    verdict === "undecided"
+      ? "too few runs passed to tell whether the failure is gone"
+      : `${lead} ${describeRate(repeats.tally)}`;
+  return { ...repeats, verdict, sentence };
+}
+
+/** Whether another version has the failure. */
+async function testVersion(repro: Repro): Promise<Conclusion> {
+  const { failure, flags, times, signal, isInGit } = repro;
+  let rate: Tally = (await readRate(failure.runDir)) ?? noRuns;
+  // Only a stored image still holds the failing version.
+  if (times === undefined && !isRateMeasured(rate) && failure.image !== null) {
+    const before = rate;
+    const more = await repeatStored(repro, (tally) => isRateMeasured(addTallies(before, tally)));
+    rate = addTallies(before, more.tally);
+  }
+  const cleanRuns = times ?? cleanRunsNeeded(rate, repro.confidence);
+  if (!Number.isFinite(cleanRuns) && !signal.aborted) {
+    throw new InputError(
+      `the failure's rate decides how many runs a good version must pass, but its repeats gave ${describeRate(rate)}. ` +
+        "Measure it with `whitewater repro` on the failing version, or choose the number of runs with --times",
+    );
+  }
+  const { image } = flags;
+  const isCurrent = flags.current === true || image === undefined;
+  const run = repro.runner(image ?? "current version", { isCurrent });
+  const isEnough = (tally: Tally): boolean =>
+    times === undefined || isInGit
+      ? isSettled(tally, cleanRuns)
+      : decidedRuns(tally) + tally.undecided >= times;
+  const repeats = await repeatUntil(() => run(image ? { image } : {}), isEnough, signal);
+  const { tally } = repeats;
+  const verdict = judgeVersion(tally, cleanRuns);
+  const confidence = verdict === "good" && rate.same > 0 ? 1 - missChance(rate, tally.clean) : null;
+  const sentence = {
+    bad: `the failure recurred in ${describeRate(tally)}`,
+    undecided: `${plural(cleanRuns, "run")} must pass to show that the failure is gone, but ${tally.clean} did`,
+    good:
+      confidence === null
+        ? `the failure did not recur: ${describeRate(tally)}`
+        : `the failure is gone, with ${Math.floor(confidence * 1000) / 10}% confidence: ${plural(tally.clean, "run")} passed, and the failing version fails in ${describeRate(rate)}`,
+  }[verdict];
+  return { ...repeats, verdict, sentence, facts: { cleanRuns, confidence, total: rate } };
+}
+
+/** A seed gives the same run, unless Whitewater has changed. Then one clean seed proves little, so more are tried. */
+async function simulate(repro: Repro): Promise<Conclusion> {
+  const { failure, times = 1, signal, output } = repro;
+  let difference = null as string | null;
+  const onFinished = async (folder: string): Promise<void> => {
+    difference ??= await historyDifference(failure.runDir, folder);
+  };
+  const run = repro.runner("simulator", { onFinished });
+  const repeats = await repeatUntil(
+    run,
+    (one) => decidedRuns(one) + one.undecided >= times,
+    signal,
+  );
+  const { tally, obstacle } = repeats;
+  const exact = difference === null && decidedRuns(tally) > 0 && obstacle?.error === undefined;
+  const concluded = { ...concludeRate(repeats), facts: { exact } };
+  if (signal.aborted || obstacle?.error !== undefined) return concluded;
+  if (exact) {
+    await record(repro, { ...tally, exact });
+    const lead =
+      tally.same > 0 ? "the failure recurred exactly" : "this version finds no such failure";
+    const runs = `${tally.same} of ${plural(decidedRuns(tally), "run")}`;
+    return {
+      ...concluded,
+      sentence: `${lead}: ${runs}, with a history identical to the stored one`,
+    };
+  }
+  const { whitewater = "unknown", commit = "unknown" } = failure.result.provenance;
+  output.warn(
+    `warning: the repeat is not exact, because ${difference}. The run is from Whitewater ${whitewater} (commit: ${commit}), and ` +
+      "an exact repeat needs that version and unedited files.",
+  );
+  if (tally.same > 0) return { ...concluded, sentence: "the failure recurred, but not exactly" };
+  let { seed } = failure;
+  const others = await repeatUntil(
+    () => run({ seed: ++seed % (seedMax + 1) }),
+    (one) => one.same > 0 || decidedRuns(one) >= runsToGiveUp,
+    signal,
+  );
+  const found = concludeRate(others);
+  return { ...found, sentence: `with other seeds, ${found.sentence}`, facts: { exact } };
+}
