@@ -12,6 +12,7 @@ import type { OperationTable } from "./operations/operation-table.ts";
 import { type Series, seriesOf } from "./operations/series.ts";
 import type { RunResult } from "./result.ts";
 import type { RunFiles } from "./run-files.ts";
+import type { Diagnosis } from "./wording/next-steps.ts";
 
 /** Everything the page shows, JSON values only. */
 export type ViewModel = LoadStructure & {
@@ -28,6 +29,8 @@ export type ViewModel = LoadStructure & {
   readonly evidence: Evidence;
   /** How many bytes of its log the page omits, for each node whose log is too long. */
   readonly omittedLogBytes: Readonly<Record<string, number>>;
+  /** Present for a stored run that is invalid. */
+  readonly diagnosis?: Diagnosis;
   /** Present if the page shows a plain history instead of a run. */
   readonly history?: HistorySource;
 };

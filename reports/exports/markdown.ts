@@ -86,13 +86,14 @@ export function table(rows: readonly (readonly PhrasingContent[])[]): Block {
 
 /**
  * Joins the sections within `bytesMax` bytes of UTF-8. `leftOut` replaces the first section that does not fit and all later
- * sections. The first section is always kept.
+ * sections. The first section and `end` are always kept.
  */
 export function compose(
   sections: readonly (readonly Block[])[],
-  { bytesMax, leftOut }: { readonly bytesMax: number; readonly leftOut: string },
+  options: { readonly bytesMax: number; readonly leftOut: string; readonly end?: readonly Block[] },
 ): string {
-  const rest = format([paragraph(text(leftOut))]);
+  const { bytesMax, leftOut, end = [] } = options;
+  const rest = format([paragraph(text(leftOut)), ...end]);
   const written: string[] = [];
   let room = bytesMax - Buffer.byteLength(rest) - 1;
   for (const [position, section] of sections.entries()) {
@@ -101,7 +102,7 @@ export function compose(
     if (room < 0 && position > 0) return [...written, rest].join("\n");
     written.push(markdown);
   }
-  return written.join("\n");
+  return [...written, ...(end.length > 0 ? [format(end)] : [])].join("\n");
 }
 
 function format(blocks: readonly RootContent[]): string {

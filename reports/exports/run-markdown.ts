@@ -1,3 +1,4 @@
+import type { PhrasingContent } from "mdast";
 import type { Focus } from "../explanation/anomaly-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
@@ -7,6 +8,7 @@ import { checkName } from "../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../wording/describe.ts";
 import { exercisedLines } from "../wording/exercised.ts";
 import { faultEvidence } from "../wording/fault-evidence.ts";
+import { type Diagnosis, nextSteps } from "../wording/next-steps.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -42,21 +44,22 @@ type RunBlocks = {
   readonly repeat: readonly Block[];
   readonly anomalies: readonly (readonly Block[])[];
   readonly details: readonly (readonly Block[])[];
+  readonly next: readonly Block[];
 };
 
 /** `report.md`: a run's report in at most 60 kB of Markdown, for Slack and pull requests. */
 export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
-  const { verdict: head, limits, repeat, anomalies, details } = runBlocks(result, view);
+  const { verdict: head, limits, repeat, anomalies, details, next } = runBlocks(result, view);
   const sections = [[...head, ...limits, ...repeat], ...anomalies, ...details];
   return compose(
     sections.filter((section) => section.length > 0),
-    { bytesMax, leftOut: "This report is truncated. See report.html for the rest." },
+    { bytesMax, leftOut: "This report is truncated. See report.html for the rest.", end: next },
   );
 }
 
 export function runBlocks(
   result: RunResult,
-  { focuses, evidence, bands, phases }: ViewModel,
+  { focuses, evidence, bands, phases, diagnosis }: ViewModel,
 ): RunBlocks {
   const groups = alike(focuses);
   const left = groups.slice(anomaliesMax).flat().length;
@@ -81,7 +84,26 @@ export function runBlocks(
       faults(result),
       environment(result),
     ],
+    next: diagnosis === undefined ? [] : next(diagnosis),
   };
+}
+
+function next(diagnosis: Diagnosis): Block[] {
+  const { rate, shrunk } = diagnosis;
+  const page: PhrasingContent = {
+    type: "link",
+    url: "shrunk/report.html",
+    children: [text("its report")],
+  };
+  return [
+    heading(2, text("Next steps")),
+    ...(rate === null ? [] : [paragraph(text(rate))]),
+    ...(shrunk === null ? [] : [paragraph(text(`${shrunk} See `), page, text("."))]),
+    ...nextSteps(diagnosis).flatMap(({ label, command }) => [
+      paragraph(text(`${label}:`)),
+      shell(command),
+    ]),
+  ];
 }
 
 function verdict(result: RunResult): Block[] {

@@ -6,9 +6,9 @@ import { escapeHtml } from "../wording/escape-html.ts";
 
 /** The content of `report.md` as escaped HTML, shown below the verdict in a browser without scripts. */
 export function plainPage(view: ViewModel): string {
-  const { limits, anomalies, repeat, details } = runBlocks(view.result, view);
+  const { limits, anomalies, repeat, details, next } = runBlocks(view.result, view);
   const end = "Enable JavaScript to see the timeline, logs and plots.";
-  return plainSections([limits, ...anomalies, repeat, ...details], end);
+  return plainSections([limits, ...anomalies, repeat, ...details, next], end);
 }
 
 /** Sections of Markdown as escaped HTML, followed by the sentence `end`. */
@@ -30,6 +30,8 @@ function htmlOf(node: Nodes): string {
       return `<pre><code>${escapeHtml(node.value)}</code></pre>`;
     case "strong":
       return element("b", node.children);
+    case "link":
+      return `<a href="${escapeHtml(node.url)}">${node.children.map(htmlOf).join("")}</a>`;
     case "paragraph":
       return element("p", node.children);
     case "heading":

@@ -9,6 +9,7 @@ import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Assertions } from "./sections/assertions.tsx";
 import { Logs } from "./sections/logs.tsx";
+import { NextSteps } from "./sections/next-steps.tsx";
 import { Phases } from "./sections/phases.tsx";
 import {
   Checks,
@@ -97,6 +98,7 @@ export function App({ data }: { data: PageData }): VNode {
       <Checks checks={result.checks} />
       <Assertions checks={result.checks} />
       <Environment result={result} />
+      {view.diagnosis && <NextSteps diagnosis={view.diagnosis} />}
     </main>
   );
 }

@@ -17,7 +17,9 @@ import type { RunFiles } from "../run-files.ts";
 import { schemaError } from "../schema/parse-result.ts";
 import { isRecord } from "../schema/shapes.ts";
 import { factsOf, viewModel } from "../view-model.ts";
+import type { NextTarget } from "../wording/next-steps.ts";
 import { writeWhole } from "../write-whole.ts";
+import { readDiagnosis } from "./diagnosis.ts";
 import { runsFolder } from "./runs-folder.ts";
 import { writeRunExports } from "./write-exports.ts";
 
@@ -84,13 +86,22 @@ export async function writeResult(runDir: string, result: RunResult): Promise<vo
 
 /**
  * Writes `report.html` and the exports from the folder's files, and returns the page's path. A summary from an older version
- * is regenerated, in `result.json` too, so that all files agree. Pass `result` for a run that has just ended.
+ * is regenerated, in `result.json` too, so that all files agree. Pass `result` for a run that has just ended, and `target`
+ * if the report's commands will be run somewhere else.
  */
-export async function writeReport(runDir: string, result?: RunResult): Promise<string> {
+export async function writeReport(
+  runDir: string,
+  result?: RunResult,
+  target?: Partial<NextTarget>,
+): Promise<string> {
   const page = join(runDir, "report.html");
   const stored = await readRun(runDir, result);
   const files = { ...stored, result: recomputeSummary(stored) };
-  const view = viewModel(files);
+  const diagnosis = await readDiagnosis(runDir, files.result);
+  const view = {
+    ...viewModel(files),
+    ...(diagnosis && { diagnosis: { ...diagnosis, ...target } }),
+  };
   await writeWhole(page, await renderReport(files, view));
   await writeRunExports(runDir, files.result, view);
   if (files.result !== stored.result) await writeResult(runDir, files.result);

@@ -15,3 +15,11 @@ export function isInCheckout(): boolean {
   const below = relative(projectRoot(), process.cwd());
   return !/^\.\.([\\/]|$)/.test(below) && !isAbsolute(below);
 }
+
+/** npx finds an enclosing checkout or an installed package. A checkout elsewhere is launched the same way as now. */
+export function launcher(): string[] {
+  const script = process.argv[1] ?? "";
+  return isInCheckout() || !script.endsWith("whitewater.mjs")
+    ? ["npx", "whitewater"]
+    : ["node", script];
+}

@@ -14,3 +14,14 @@ export function pasteable(command: string, reserved = ""): string {
     .map((one) => (printable(one) !== one || reserved.includes(one) ? `'$'${escaped(one)}''` : one))
     .join("");
 }
+
+/** Quotes a word for a POSIX shell, unless it contains no special characters. */
+export function shellWord(text: string): string {
+  // A leading ~ would expand to a home directory, and a leading = to a path in zsh.
+  if (/^[\w@%+:,./-][\w@%+=:,./~-]*$/.test(text)) return text;
+  return `'${text.replaceAll("'", String.raw`'\''`)}'`;
+}
+
+export function shellCommand(words: readonly string[]): string {
+  return pasteable(words.map(shellWord).join(" "));
+}

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import t from "tap";
 import { startCli } from "../../testing/cli.ts";
 
@@ -20,5 +20,6 @@ t.test("demo finds its planted bug, and writes a report in the user's folder", a
   ]);
   const [, page = ""] = /\n {2}Report +(whitewater-runs\/\S+)/.exec(stdout) ?? [];
   t.match(readFileSync(join(folder, page), "utf8"), /<h1>/);
-  t.match(stdout, /What to try next:\n {2}# .*\n {2}.* run quickstart\n/);
+  t.match(stdout, ` shrink ${dirname(page)}\n`);
+  t.match(stdout, /Other things to try:\n {2}# .*\n {2}.* run quickstart\n/);
 });

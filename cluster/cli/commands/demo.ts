@@ -75,7 +75,7 @@ async function demoCommand(options: DemoFlags): Promise<number> {
     label: "Verdict",
     text: "INVALID, as intended: Whitewater found the planted bug",
   });
-  output.say("\nWhat to try next:");
+  output.say("\nOther things to try:");
   for (const [words, what] of next) output.say(`  # ${what}\n  ${typedCommand(...words)}`);
   const { sentence } = result;
   output.json({ planted: bug.breaks, sentence, report: relative(".", page) });

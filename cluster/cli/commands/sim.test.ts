@@ -70,6 +70,7 @@ t.test("a failure is printed once, by name, with a command that reproduces it", 
   t.equal(stderr, "");
   t.equal(stdout.match(/Stale read/g)?.length, 1, stdout);
   t.match(stdout, /Verdict +INVALID \(exit code 1\)\n +Runs +1 run, 1 invalid\n +Failed +seed 2\n/);
+  t.match(stdout, /Next steps\n.* run .* --seed 2 --out (\S+)\n.* shrink \1\n.* bundle \1\n$/);
   // Compare only the claim. A sweep keeps no traces, so only the single run knows the node's role.
   const [, claim = "no failure", command = ""] =
     /✗ seed 2 +(Stale read[^;]+).*\n +(.*)/.exec(stdout) ?? [];

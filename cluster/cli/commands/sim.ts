@@ -1,15 +1,20 @@
 import { availableParallelism } from "node:os";
+import { join } from "node:path";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { defaultMaxVacuousPercent } from "../../../reports/campaign/campaign.ts";
 import { unreachedInWords } from "../../../reports/campaign/unreached-events.ts";
+import { launcher, runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
+import { nextSteps } from "../../../reports/wording/next-steps.ts";
+import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
 import { repeatCommand } from "../../run/planning/repeat-command.ts";
+import { timestamp } from "../../run/planning/run-id.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
 import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
 import { type SweepSpec, simulateInWorkers } from "../../simulator/sweep/simulate-in-workers.ts";
@@ -24,6 +29,7 @@ import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { parseInteger, readNamed, seedMax } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { verbatimRow, verdictRow } from "../terminal/layout.ts";
+import { printNextSteps } from "../terminal/next-steps.ts";
 import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
 
 type SimFlags = {
@@ -144,8 +150,22 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
   const own = worstExitCode(codesOf(summary, workload.search !== undefined));
   const code = worstExitCode([own, ...codes]);
   printTotals(output, summary, count, { verdict: verdictOf(summary, own), code });
+  printSteps(output, summary, workload.name);
   output.json(summary);
   return code;
+}
+
+/** A sweep stores no runs, so the first step stores one. */
+function printSteps(output: Output, { failures }: SweepSummary, name: string): void {
+  const first = failures.find(({ verdict }) => verdict === "invalid");
+  if (first === undefined) return;
+  const runDir = join(runsFolder(), `${name}-${first.seed}-${timestamp(new Date())}`);
+  const command = `${first.repeat} ${shellCommand(["--out", runDir])}`;
+  printNextSteps(output, [
+    { label: `Save the run of seed ${first.seed}`, command },
+    // The sweep has already verified that the run repeats exactly.
+    ...nextSteps({ launcher: launcher(), runDir, hasImage: false }).slice(1),
+  ]);
 }
 
 function defaultSearch({ bug = "" }: SimFlags, { subjects }: FullRegistries): string {

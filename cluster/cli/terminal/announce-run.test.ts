@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import t from "tap";
@@ -68,10 +68,23 @@ t.test("an invalid run prints its checks, then its anomaly once, then the totals
   });
   const wide = (await onTerminal(runDir)).split("\n").filter(({ length }) => length > 60);
   t.same(
-    wide.filter((line) => !/^ {2}(Logs|Report|Reproduce) /.test(line)),
+    wide.filter((line) => !/^ {2}(Logs|Report|Reproduce) | whitewater /.test(line)),
     [],
   );
-  t.match(wide.at(-1), (await readResult(runDir)).repeat);
+  t.match(wide.join("\n"), (await readResult(runDir)).repeat);
+  t.match(stdout, /Next steps\n.* repro (\S+invalid)\n.* shrink \1\n.* bundle \1\n$/);
+
+  const tally = { same: 6, other: 1, clean: 3, undecided: 2 };
+  writeFileSync(join(runDir, "repro.json"), JSON.stringify(tally));
+  const [before, after] = [{ faults: 9 }, { faults: 1, nodes: 3, clients: 2 }];
+  const record = { before, after, verified: true, stopped: "done" };
+  writeFileSync(join(runDir, "shrink.json"), JSON.stringify(record));
+  cpSync(join(runDir, "result.json"), join(runDir, "shrunk", "result.json"));
+  const diagnosed = /recurred in 6 of 10 runs .*1 fault instead of 9, 3 nodes and 2 clients/s;
+  t.match((await callCli("report", runDir)).stdout, diagnosed);
+  const markdown = readFileSync(join(runDir, "report.md"), "utf8");
+  t.match(markdown, diagnosed);
+  t.match(markdown, /\(shrunk\/report\.html\).* bundle \S+invalid\n```\n$/s);
 
   rmSync(join(runDir, "history.jsonl"));
   t.match(
@@ -97,6 +110,7 @@ t.test("a pass logs its faults with times, and counts the expected rejections", 
   t.ok(conflicts < failed.length, "some operations failed for another reason");
   t.match(stdout, `${failed.length} failed (${conflicts} expected rejections: ErrVersion)`);
   t.match(stdout, "VALID (exit code 0)");
+  t.notMatch(stdout, "Next steps");
 });
 
 t.test("a vacuous run has its own mark, and says what to change", async (t) => {

@@ -12,6 +12,7 @@ import { keysClause, lostWritesClause } from "../../../reports/explanation/total
 import { outcomes } from "../../../reports/operations/operation.ts";
 import { readTable } from "../../../reports/operations/read-table.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
+import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { readRun, writtenPage } from "../../../reports/store/run-folder.ts";
 import { factsOf } from "../../../reports/view-model.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
@@ -26,16 +27,18 @@ import {
   withClients,
 } from "../../../reports/wording/describe.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
+import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { models } from "../../../workloads/models.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { marks, type Row, verbatimRow } from "./layout.ts";
+import { printNextSteps } from "./next-steps.ts";
 import { type Output, visiblePath } from "./output.ts";
 
 /** The report shows the rest of a larger anomaly. */
 export const operationsShownMax = 3;
 
-/** Prints a finished run: its checks, its first anomaly, and the totals, which start with the `verdict` row. */
+/** Prints a finished run: its checks, its first anomaly, the totals, which start with the `verdict` row, and the next steps. */
 export async function announceRun(
   output: Output,
   runDir: string,
@@ -71,6 +74,11 @@ export async function announceRun(
     ...(page === null ? [] : [verbatimRow("Report", visiblePath(page))]),
     verbatimRow("Reproduce", printable(result.repeat)),
   ]);
+  const diagnosis = await readDiagnosis(runDir, result);
+  if (diagnosis === null) return;
+  const found = [diagnosis.rate, diagnosis.shrunk].filter((sentence) => sentence !== null);
+  if (found.length > 0) output.paragraph(`\n${found.join("\n")}`, "  ");
+  printNextSteps(output, nextSteps(diagnosis));
 }
 
 async function firstAnomaly(runDir: string, result: RunResult): Promise<Focus | undefined> {

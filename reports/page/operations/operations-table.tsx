@@ -33,7 +33,7 @@ const columns: readonly (readonly [by: SortColumn, title: string, isNumber?: tru
   ["key", "Key"],
   ["node", "Node"],
   ["outcome", "Outcome"],
-  ["error", "Answer"],
+  ["error", "Response"],
   ["took", "Took", true],
 ];
 

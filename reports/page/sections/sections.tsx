@@ -165,13 +165,19 @@ export function Repeat({ command }: { command: string }): VNode {
   return (
     <section id="repeat" aria-labelledby="repeat-title">
       <h2 id="repeat-title">Reproduce this run</h2>
-      <div class="command">
-        <pre>
-          <code>{command}</code>
-        </pre>
-        <CopyButton text={() => command}>Copy</CopyButton>
-      </div>
+      <Command command={command} />
     </section>
+  );
+}
+
+export function Command({ command }: { command: string }): VNode {
+  return (
+    <div class="command">
+      <pre>
+        <code>{command}</code>
+      </pre>
+      <CopyButton text={() => command}>Copy</CopyButton>
+    </div>
   );
 }
 

@@ -1,0 +1,35 @@
+import type { VNode } from "preact";
+import { type Diagnosis, nextSteps } from "../../wording/next-steps.ts";
+import { Command } from "./sections.tsx";
+
+export function NextSteps({ diagnosis }: { diagnosis: Diagnosis }): VNode {
+  const { rate, shrunk } = diagnosis;
+  const steps = nextSteps({ ...diagnosis, runDir: pageFolder() ?? diagnosis.runDir });
+  return (
+    <section id="next" aria-labelledby="next-title">
+      <h2 id="next-title">Next steps</h2>
+      {rate !== null && <p>{rate}</p>}
+      {shrunk !== null && (
+        <p>
+          {shrunk} <a href="shrunk/report.html">Open the report of the shrunk run</a>.
+        </p>
+      )}
+      {steps.map(({ label, command }) => (
+        <div key={label}>
+          <p class="hint">{label}</p>
+          <Command command={command} />
+        </div>
+      ))}
+    </section>
+  );
+}
+
+/** Where a page that was opened from disk is now. Its run may come from a worker or from CI, where it had another path. */
+function pageFolder(): string | null {
+  const [, folder] = /^file:\/\/(\/[^:?#]+)\/report\.html(?:$|[?#])/.exec(location.href) ?? [];
+  try {
+    return folder === undefined ? null : decodeURIComponent(folder);
+  } catch {
+    return null; // the path is not UTF-8
+  }
+}
