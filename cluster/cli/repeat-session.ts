@@ -6,6 +6,7 @@ import { InputError } from "../interfaces/errors.ts";
 import { projectVersion } from "../interfaces/project.ts";
 import { type Failure, withRecordedFaults } from "../run/diagnose/failure.ts";
 import type { Tally } from "../run/diagnose/rate.ts";
+import { historyDifference } from "../run/diagnose/repro-exact.ts";
 import type { Candidate, TrialResult } from "../run/diagnose/trial.ts";
 import { trustRun } from "../systems/archive/trusted-runs.ts";
 import { openReviewed, storedTrial, type TrialOptions } from "./stored-trial.ts";
@@ -84,6 +85,9 @@ export async function withSession(
         const { outcome } = result;
         const isKnown = kept.some((one) => one.version === label && one.outcome === outcome);
         if (isKnown || outcome === "clean" || signal.aborted) return;
+        // The user already has this run.
+        if (failure.driver === "sim" && (await historyDifference(failure.runDir, folder)) === null)
+          return;
         const runDir = await createRunDir({ run: `${basename(failure.runDir)}-repro` });
         await cp(folder, runDir, { recursive: true });
         await trustRun(runDir);

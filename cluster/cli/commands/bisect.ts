@@ -43,8 +43,10 @@ Example:
 /** An image can also be a mapping that has commas, as for `--image`. */
 function parseImages(text: string): string[] {
   const images = (text.match(/(?:\{[^}]*\}|[^,])+/g) ?? []).flatMap((name) => name.trim() || []);
-  if (images.length < 2 || new Set(images).size < images.length) {
-    throw new InputError(`--images takes two or more different images, oldest first, got ${text}`);
+  if (images.length < 2 || images.includes("...") || new Set(images).size < images.length) {
+    throw new InputError(
+      `--images takes two or more different images, oldest first, such as store:1.0,store:1.1,store:2.0, got ${text}`,
+    );
   }
   return images;
 }

@@ -1,6 +1,7 @@
 import { isAbsolute } from "node:path";
 import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
+import { writeReport } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
@@ -124,6 +125,8 @@ async function reproduce(repro: Repro): Promise<number> {
     );
   }
   const isChanged = isInGit || flags.current === true || flags.image !== undefined;
+  if (hasOwnFiles && !isChanged)
+    output.note("using the run's copy of the system. To test your current files, pass --current");
   const find = failure.driver === "sim" ? simulate : isChanged ? testVersion : measure;
   const { tally, obstacle, verdict, sentence, facts } = await find(repro);
   // During a bisection, a commit that does not build is skipped.
@@ -132,7 +135,7 @@ async function reproduce(repro: Repro): Promise<number> {
   const why = verdict === "undecided" && obstacle !== undefined ? `\n${obstacle.reason}` : "";
   announce(repro, verdicts[verdict], `${sentence}${why}`);
   if (tally.other + tally.undecided > 0) output.say(`  ${describeTally(tally)}`);
-  const interval = rateInterval(tally);
+  const interval = failure.driver === "sim" ? null : rateInterval(tally);
   output.json({ verdict, sentence, kind: failure.kind, ...tally, interval, ...facts, kept });
   return signal.aborted && verdict !== "bad" ? exitCodes.interrupted : bisectCodes[verdict];
 }
@@ -170,12 +173,15 @@ async function repeatStored(
   return { ...repeats, total: isSame ? await record(repro, repeats.tally) : repeats.tally };
 }
 
-async function record({ failure, output }: Repro, rate: StoredRate): Promise<Tally> {
+async function record({ failure, output, isInGit }: Repro, rate: StoredRate): Promise<Tally> {
   if (decidedRuns(rate) === 0) return rate;
-  return addToRate(failure.runDir, rate).catch((error: unknown) => {
+  const total = await addToRate(failure.runDir, rate).catch((error: unknown) => {
     output.warn(`warning: the rate was not saved: ${messageOf(error)}`);
     return rate;
   });
+  // The report shows the rate. Git cannot check out another commit if that changes a tracked file.
+  if (!isInGit) await writeReport(failure.runDir).catch(() => undefined);
+  return total;
 }
 
 function concludeRate(repeats: Repeats): Omit<Conclusion, "facts"> {
@@ -203,7 +209,7 @@ async function testVersion(repro: Repro): Promise<Conclusion> {
   if (!Number.isFinite(cleanRuns) && !signal.aborted) {
     throw new InputError(
       `the failure's rate decides how many runs a good version must pass, but its repeats gave ${describeRate(rate)}. ` +
-        "Measure it with `whitewater repro` on the failing version, or choose the number of runs with --times",
+        "Repeat it more often with `whitewater repro` outside a bisection, or set the number of runs with --times",
     );
   }
   const { image } = flags;

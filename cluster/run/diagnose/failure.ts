@@ -38,6 +38,11 @@ export type Failure = Pick<RunResult, "seed" | "driver" | "bug"> & {
 /** `run` is a run's folder, or a file in it. Throws an `InputError` unless the run is invalid, or `E_RUN_DIR`. */
 export async function openFailure(run: string): Promise<Failure> {
   const isFile = existsSync(run) && statSync(run).isFile();
+  if (isFile && run.endsWith(".tar.gz")) {
+    throw new InputError(
+      `${run} is an archive. Unpack it with tar -xzf, and pass the folder named run inside it.`,
+    );
+  }
   const runDir = resolve(isFile && existsSync(join(run, "../result.json")) ? dirname(run) : run);
   if (existsSync(join(runDir, "campaign.json"))) {
     throw new InputError(`${run} is a campaign. Pass the folder of one of its invalid runs.`);

@@ -1,12 +1,11 @@
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Interval, wilsonInterval } from "../../../reports/campaign/scorecard.ts";
-import { plural } from "../../../reports/wording/describe.ts";
+import { rateFile, readRate } from "../../../reports/store/diagnosis.ts";
+import { decidedRuns, type StoredRate, type Tally } from "../../../reports/wording/rate.ts";
 import { writeWhole } from "../../../reports/write-whole.ts";
 import type { TrialResult } from "./trial.ts";
 
-/** How many runs had each outcome. */
-export type Tally = Readonly<Record<TrialResult["outcome"], number>>;
+export { describeRate, rateInterval } from "../../../reports/wording/rate.ts";
+export { decidedRuns, readRate, type StoredRate, type Tally };
 
 export const noRuns: Tally = { same: 0, other: 0, clean: 0, undecided: 0 };
 const outcomes = ["same", "other", "clean", "undecided"] as const;
@@ -17,26 +16,6 @@ export function withOutcome(tally: Tally, outcome: TrialResult["outcome"]): Tall
 
 export function addTallies(one: Tally, other: Tally): Tally {
   return Object.fromEntries(outcomes.map((key) => [key, one[key] + other[key]])) as Tally;
-}
-
-export function decidedRuns({ same, other, clean }: Tally): number {
-  return same + other + clean;
-}
-
-/** The 95% interval of the failure's rate. Without a failure, it is the exact one-sided bound. */
-export function rateInterval(tally: Tally): Interval {
-  const runs = decidedRuns(tally);
-  return tally.same === 0 ? [0, 1 - 0.05 ** (1 / runs)] : wilsonInterval(tally.same, runs);
-}
-
-export function describeRate(tally: Tally): string {
-  const runs = decidedRuns(tally);
-  if (runs === 0) return "no conclusive run, so the rate is unknown";
-  const [low, high] = rateInterval(tally).map((share) => share * 100) as [number, number];
-  const counts = `${tally.same} of ${plural(runs, "run")}`;
-  if (tally.same === 0) return `${counts}, so the rate is below ${Math.ceil(high)}%`;
-  const rate = Math.round((100 * tally.same) / runs);
-  return `${counts} (${rate}%, 95% CI: ${Math.round(low)} to ${Math.round(high)}%)`;
 }
 
 /**
@@ -56,23 +35,6 @@ export function cleanRunsNeeded(tally: Tally, confidence: number): number {
   let runs = 1;
   while (missChance(tally, runs) > 1 - confidence) runs++;
   return runs;
-}
-
-/** All repeats of a run, without the run itself. `exact`: the simulator gave the stored history again. */
-export type StoredRate = Tally & { readonly exact?: boolean };
-
-const rateFile = "repro.json";
-
-/** Null if the run was never repeated, or if the file is damaged. */
-export async function readRate(runDir: string): Promise<StoredRate | null> {
-  const stored = await readFile(join(runDir, rateFile), "utf8")
-    .then(JSON.parse)
-    .catch(() => null);
-  if (!outcomes.every((key) => Number.isSafeInteger(stored?.[key]) && stored[key] >= 0)) {
-    return null;
-  }
-  const { exact } = stored;
-  return { ...addTallies(noRuns, stored), ...(typeof exact === "boolean" && { exact }) };
 }
 
 /** Records repeats of the unchanged run, and returns the total. */

@@ -21,7 +21,12 @@ export async function historyDifference(stored: string, repeat: string): Promise
 async function* linesOf(runDir: string): AsyncGenerator<string, void> {
   const input = createReadStream(join(runDir, "history.jsonl"));
   try {
-    yield* createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY });
+    for await (const line of createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })) {
+      // The wording of a fault's evidence changes between versions.
+      yield line.includes('"process":"nemesis"')
+        ? line.replace(/"evidence":"(?:[^"\\]|\\.)*"/g, "")
+        : line;
+    }
   } finally {
     input.destroy();
   }

@@ -1,6 +1,5 @@
-import { isInCheckout } from "../../../reports/store/runs-folder.ts";
-import { pasteable } from "../../../reports/wording/pasteable.ts";
-import { shellWord } from "./shell-word.ts";
+import { launcher } from "../../../reports/store/runs-folder.ts";
+import { shellCommand } from "../../../reports/wording/pasteable.ts";
 
 /** Flags that define a run, and therefore appear in its reproduce command. */
 export type PlanFlags = {
@@ -49,13 +48,5 @@ export function repeatCommand(options: {
 
 /** Formats a Whitewater command for a POSIX shell in the user's current folder. */
 export function typedCommand(...words: readonly string[]): string {
-  return pasteable([...launcher(), ...words].map(shellWord).join(" "));
-}
-
-/** npx finds an enclosing checkout or an installed package. A checkout elsewhere is launched the same way as now. */
-function launcher(): string[] {
-  const script = process.argv[1] ?? "";
-  return isInCheckout() || !script.endsWith("whitewater.mjs")
-    ? ["npx", "whitewater"]
-    : ["node", script];
+  return shellCommand([...launcher(), ...words]);
 }
