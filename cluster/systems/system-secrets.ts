@@ -26,14 +26,15 @@ export const secrets: Readonly<Record<string, unknown>> = new Proxy(
   },
 );
 
+/** The names of the environment variables that a template uses as secrets. */
+export function* secretsUsedIn(text: string): Generator<string> {
+  for (const [, code = ""] of text.matchAll(expression))
+    for (const [, name = ""] of code.matchAll(secretUse)) yield name;
+}
+
 /** Problems with the secrets that a template uses. */
-export function* secretProblems(text: string): Generator<string> {
-  for (const [, code = ""] of text.matchAll(expression)) {
-    for (const [, name = ""] of code.matchAll(secretUse)) {
-      const problem = findSecretProblem(name);
-      if (problem !== null) yield problem;
-    }
-  }
+export function secretProblems(text: string): string[] {
+  return [...secretsUsedIn(text)].flatMap((name) => findSecretProblem(name) ?? []);
 }
 
 function findSecretProblem(name: string): string | null {

@@ -56,8 +56,8 @@ export function shellInCell(command: string): PhrasingContent {
 }
 
 /** The lines unchanged, except for control characters that a terminal or browser would interpret. */
-export function verbatim(lines: string): Block {
-  return { type: "code", value: lines.split("\n").map(printable).join("\n") };
+export function verbatim(lines: string, lang: string | null = null): Block {
+  return { type: "code", lang, value: lines.split("\n").map(printable).join("\n") };
 }
 
 export function list(items: readonly (readonly PhrasingContent[])[]): Block {

@@ -1,8 +1,9 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
+import { dirname, isAbsolute, join, relative } from "node:path";
 import { InputError } from "../../interfaces/errors.ts";
+import { plannedImages } from "../../interfaces/planned-images.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
@@ -17,7 +18,7 @@ const plainFile = "system.yaml";
 export const systemEntries: readonly string[] = [plainFile, contentsFile, copyFolder];
 
 /** A run's `system.json`, which describes its `system/` folder. All paths are relative to that folder. */
-type Contents = {
+export type Contents = {
   readonly systemFile: string;
   /** The value of `--image`. */
   readonly otherImage: string | null;
@@ -27,6 +28,8 @@ type Contents = {
   readonly hidden: Readonly<Record<string, string>>;
   /** What is left out, and why. */
   readonly lacks: Readonly<Record<string, string>>;
+  /** The build contexts of the images, which are not stored. Absent in older files. */
+  readonly builds?: readonly { readonly folder: string; readonly dockerfile?: string }[];
 };
 
 /** Writes a system's files into the folder of a run. */
@@ -47,8 +50,22 @@ export async function keepSystem(
     hidden,
     variables: Object.fromEntries(variables),
     lacks: Object.fromEntries(copy.lacks),
+    builds: buildsOf(system, copy.root),
   };
   await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
+}
+
+function buildsOf({ software }: System, root: string): NonNullable<Contents["builds"]> {
+  const images = "containers" in software ? [...plannedImages(software.containers).values()] : [];
+  return images.flat().flatMap((image) => {
+    if (!("build" in image)) return [];
+    const { build, dockerfile, contexts = {} } = image;
+    const others = Object.values(contexts).filter((path) => isAbsolute(path));
+    return [
+      { folder: relative(root, build), ...(dockerfile !== undefined && { dockerfile }) },
+      ...others.map((path) => ({ folder: relative(root, path) })),
+    ];
+  });
 }
 
 /** Returns the hashes of the files in which a secret was replaced. */
@@ -105,13 +122,13 @@ export function findArchivedSystem(runDir: string): {
   return { file: join(runDir, copyFolder, systemFile), otherImage };
 }
 
-function readContents(file: string): Contents {
+export function readContents(file: string): Contents {
   try {
     const text = readFileSync(file, "utf8");
-    const { systemFile, otherImage = null, variables, hidden, lacks } = JSON.parse(text);
+    const { systemFile, otherImage = null, variables, hidden, lacks, builds } = JSON.parse(text);
     if (typeof systemFile !== "string" || !(variables && hidden && lacks))
       throw new Error("a field is missing");
-    return { systemFile, otherImage, variables, hidden, lacks };
+    return { systemFile, otherImage, variables, hidden, lacks, builds };
   } catch (error) {
     throw new InputError(`${file} is damaged, or was not written by Whitewater`, { cause: error });
   }

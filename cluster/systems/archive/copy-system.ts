@@ -92,11 +92,19 @@ function* pathsOf({ path, files }: SystemPart): Generator<string> {
 
 /** Null if the whole file is secret. */
 function readPublic(path: string, holds: SystemPart["holds"]) {
-  if (holds === "secret" || (holds === undefined && privateName.test(basename(path)))) return null;
+  if (holds === "secret" || (holds === undefined && hasPrivateName(path))) return null;
   const written = readFileSync(path);
-  if (/-----BEGIN [A-Z ]*PRIVATE KEY/.test(written.toString("latin1"))) return null;
+  if (hasPrivateKey(written)) return null;
   const bytes = holds === undefined ? hideSecretBytes(written) : hideByName(written, holds);
   return { bytes, isHidden: !bytes.equals(written) };
+}
+
+export function hasPrivateName(path: string): boolean {
+  return privateName.test(basename(path));
+}
+
+export function hasPrivateKey(bytes: Buffer): boolean {
+  return /-----BEGIN [A-Z ]*PRIVATE KEY/.test(bytes.toString("latin1"));
 }
 
 function isFolder(path: string): boolean {

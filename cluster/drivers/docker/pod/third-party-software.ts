@@ -50,9 +50,23 @@ export function thirdPartySoftware(
       const isDone = await runSetup(first, containers.setup(placeOf(first)), options);
       // The health check reports how the node exited.
       if (!isDone) return {};
-      if (version === null) return {};
+      const packages = await packageVersions(first.container, containers);
+      if (version === null) return packages;
       const { code, said } = await runScript(first.container, version);
-      return { version: code === 0 ? said : `unknown (the version command failed: ${said})` };
+      const shown = code === 0 ? said : `unknown (the version command failed: ${said})`;
+      return { version: shown, ...packages };
     },
   };
+}
+
+/** Empty if the node runs another image than that of the Debian packages. */
+async function packageVersions(
+  container: Parameters<typeof runScript>[0],
+  { images }: ContainerPlan,
+): Promise<Record<string, string>> {
+  const names = images.flatMap((image) => ("packages" in image ? image.packages : []));
+  if (names.length === 0) return {};
+  const args = names.map((name) => name.replace(/[=/].*/, ""));
+  const { code, said } = await runScript(container, 'dpkg-query --show -- "$@"', { args });
+  return code === 0 ? { packages: said.replace(/[\t ]+/g, " ").replaceAll("\n", ", ") } : {};
 }

@@ -1,0 +1,13 @@
+/** A copy of a run that has no secrets, and what its recipient must supply. Paths are relative to the copy. */
+export type SharedRun = {
+  /** The environment variables to set. */
+  readonly variables: readonly string[];
+  /** The inputs in which `***` replaces a secret. */
+  readonly masked: readonly string[];
+  /** Why a file or folder is left out, by its path. */
+  readonly omitted: Readonly<Record<string, string>>;
+  /** The build contexts that the copy includes. */
+  readonly contexts: readonly string[];
+  /** The inputs that were modified after the run started. */
+  readonly changed: readonly string[];
+};

@@ -1,0 +1,183 @@
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { inflateRawSync } from "node:zlib";
+import { formatHeader, formatOp, models } from "porcupine-ts";
+import t, { type Test } from "tap";
+import { writeResult } from "../../../../reports/store/run-folder.ts";
+import { syntheticRun } from "../../../../reports/testing/synthetic-run.ts";
+import { keepSystem, readArchivedSystem } from "../../../systems/archive/archived-system.ts";
+import { redactFile } from "../../../systems/archive/redact.ts";
+import { shareRun } from "../../../systems/archive/share-run.ts";
+import { entriesIn } from "../../../systems/archive/shared-files.ts";
+import { readSystem } from "../../../systems/read-system.ts";
+import { openFailure } from "../failure.ts";
+import { writeBundle } from "./write-bundle.ts";
+
+const known = new Map(Object.entries(models));
+const system = `system: tiny
+image: { build: ../store }
+port: 80
+model: register
+operations: [read, write]
+client: python3 client.py
+`;
+
+/** Stores an invalid run of the system in `home/project/test`. */
+async function storeRun(t: Test, project: object, log = ""): Promise<string> {
+  const folder = t.testdir({ alice: { project: project as Record<string, string> }, run: {} });
+  process.env["HOME"] = join(folder, "alice");
+  const [file, run] = [join(folder, "alice/project/test/system.yaml"), join(folder, "run")];
+  const read = readSystem(file, known);
+  await keepSystem(read, run);
+  const { result, ops } = syntheticRun({ verdict: "invalid", operations: 100 });
+  const header = formatHeader({
+    whitewater: 1,
+    run: "r",
+    seed: 1,
+    subject: "tiny",
+    model: "versioned-kv",
+  });
+  const failed = ops.map((op) =>
+    op.type === "ok" || op.type === "invoke" ? op : { ...op, error: log },
+  );
+  mkdirSync(join(run, "logs"));
+  for (const [name, text] of Object.entries({
+    "system.yaml": read.text,
+    "workload.yaml": `clients: 3\noperations: [{ f: read }]\nsystem: ${JSON.stringify(file)}\n`,
+    "history.jsonl": [header, ...failed.map(formatOp), ""].join("\n"),
+    "logs/n1.log": `${log}\nFile "${file}"\n`,
+    "notes.txt": "LEAK",
+  }))
+    writeFileSync(join(run, name), text);
+  await writeResult(run, {
+    ...result,
+    driver: "docker",
+    repeat: `run ${file}`,
+    environment: [log],
+  });
+  return run;
+}
+
+async function bundle(run: string, mebibytesMax = 1) {
+  const { signal } = new AbortController();
+  const written = await writeBundle(await openFailure(run), {
+    signal,
+    faults: new Map(),
+    share: ({ runDir }, original, into) =>
+      shareRun({
+        runDir,
+        systemDir: original.runDir,
+        into,
+        mebibytesMax,
+        startedMs: Infinity,
+        signal,
+      }),
+  });
+  const top = join(run, "../unpacked");
+  mkdirSync(top);
+  execFileSync("tar", ["-xzf", written.archive, "-C", top, "--strip-components=1"]);
+  return { ...written, top, report: readFileSync(written.bugReport, "utf8") };
+}
+
+t.test(
+  "the archive has the build context and no secret, and its report says what to supply",
+  async (t) => {
+    process.env["TINY_LOGIN"] = "LEAK-named-variable";
+    const project = {
+      test: {
+        "system.yaml": `${system}env: { A: "\${secret.TINY_LOGIN}", DB_PASSWORD: LEAK, URL: "db://me:LEAK-in-url@db" }
+command: tiny --password LEAK-in-flag # token=LEAK-in-comment
+files: { /tiny.conf: tiny.conf, /node.key: node.key }`,
+        "client.py": 'token = response.token\npassword = "LEAK-in-source"\n',
+        "tiny.conf": "requirepass LEAK-in-conf\n",
+        "node.key": "LEAK",
+      },
+      store: {
+        Dockerfile: "FROM scratch\nENV LICENSE_KEY=LEAK-in-build\n",
+        ".dockerignore": "ignored\n",
+        ".env": "API_TOKEN=LEAK-in-env-file",
+        ".git": { config: "LEAK" },
+        ignored: "LEAK",
+        binary: "\0LEAK-in-url",
+        earlier: { "history.jsonl": "LEAK" },
+      },
+    };
+    const log = `LEAK-in-url LEAK-in-flag LEAK-in-source LEAK-in-conf LEAK-in-build LEAK-in-env-file LEAK-inherited
+Authorization: Bearer LEAK-in-header GET /?access_token=LEAK {"password":"LEAK"}
+-----BEGIN PRIVATE KEY-----\nLEAK\n-----END PRIVATE KEY-----`;
+    const run = await storeRun(t, project, log);
+    process.env["OTHER_TOKEN"] = "LEAK-inherited";
+    // The user restores what the run left out, in order to repeat it.
+    writeFileSync(join(run, "system/system.yaml"), project.test["system.yaml"]);
+    writeFileSync(join(run, "system/node.key"), "LEAK");
+
+    const { top, report, archive } = await bundle(run);
+
+    const files = entriesIn(top).filter((name) => statSync(join(top, name)).isFile());
+    const texts = files.map((name): [string, string] => [
+      name,
+      readFileSync(join(top, name), "utf8"),
+    ]);
+    const page = readFileSync(join(top, "run/report.html"), "utf8");
+    for (const [, part = "", data = ""] of page.matchAll(/data-part="(\w+)">([^<]+)/g))
+      texts.push([part, inflateRawSync(Buffer.from(data, "base64")).toString()]);
+    t.match(new Map(texts).get("logs"), "~/project/test/system.yaml");
+    t.same(
+      texts.filter(([, text]) => /LEAK|alice/.test(text)).map(([name]) => name),
+      [],
+    );
+    t.notMatch(execFileSync("tar", ["-tvzf", archive], { encoding: "utf8" }), "alice");
+    t.same(files.filter((name) => name.startsWith("run/system/")).sort(), [
+      ...["run/system/store/.dockerignore", "run/system/store/Dockerfile"],
+      ...["run/system/test/client.py", "run/system/test/system.yaml", "run/system/test/tiny.conf"],
+    ]);
+    t.match(readFileSync(join(top, "run/system/test/client.py"), "utf8"), "token = response.token");
+    t.match(
+      report,
+      /was not measured.*not minimal.*`TINY_LOGIN`.*test\/tiny\.conf.*test\/node\.key/s,
+    );
+    t.throws(() => readArchivedSystem(join(top, "run"), known), /tiny\.conf: replace each \*\*\*/);
+  },
+);
+
+t.test("the archive holds the shrunk run, and a context over the limit is left out", async (t) => {
+  const test = { "system.yaml": system, "client.py": "" };
+  const run = await storeRun(t, { test, store: { Dockerfile: "FROM scratch" } });
+  execFileSync("cp", ["-r", run, `${run}-shrunk`]);
+  execFileSync("mv", [`${run}-shrunk`, join(run, "shrunk")]);
+  writeFileSync(join(run, "shrunk/workload.yaml"), "clients: 1\nsystem: ../system/system.yaml\n");
+  const [before, after] = [{ faults: 9 }, { faults: 1, nodes: 3, clients: 1 }];
+  writeFileSync(
+    join(run, "shrink.json"),
+    JSON.stringify({ before, after, verified: true, stopped: "done" }),
+  );
+  writeFileSync(
+    join(run, "repro.json"),
+    JSON.stringify({ same: 6, other: 0, clean: 4, undecided: 0 }),
+  );
+
+  const { top, report, omitted } = await bundle(run, 0);
+
+  t.match(
+    report,
+    /6 of 10 runs.*before the steps were reduced.*1 fault instead of 9.*From 1 concurrent client/s,
+  );
+  t.same(omitted, { "system/store": "over the limit of 0 MiB" });
+  rmSync(join(run, "../alice"), { recursive: true });
+  t.equal(
+    readArchivedSystem(join(top, "run"), known).system.file,
+    join(top, "run/system/test/system.yaml"),
+  );
+});
+
+t.test("no file of an example system looks like it has a secret", async (t) => {
+  const files = entriesIn("workloads/systems").filter((name) => /\.(yaml|py|mjs|go)$/.test(name));
+  t.ok(files.length > 50);
+  const found: string[] = [];
+  for (const name of files)
+    redactFile(name, readFileSync(join("workloads/systems", name), "utf8"), (secret) =>
+      found.push(`${name}: ${secret}`),
+    );
+  t.same(found, []);
+});

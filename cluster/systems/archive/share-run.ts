@@ -1,0 +1,220 @@
+import { createReadStream, createWriteStream, existsSync, statSync } from "node:fs";
+import { chmod, lstat, mkdir, readFile, readlink, symlink, writeFile } from "node:fs/promises";
+import { homedir, tmpdir } from "node:os";
+import { dirname, join, relative, sep } from "node:path";
+import { createInterface } from "node:readline";
+import { pipeline } from "node:stream/promises";
+import { parseDocument } from "yaml";
+import { mapValues } from "../../interfaces/callbacks.ts";
+import { hideSecretBytes } from "../../interfaces/secrets.ts";
+import type { SharedRun } from "../../interfaces/shared-run.ts";
+import { isSecretName, secretsUsedIn } from "../system-secrets.ts";
+import { sha256 } from "./archived-system.ts";
+import { hasPrivateKey, hasPrivateName } from "./copy-system.ts";
+import { hideByName } from "./hide-by-name.ts";
+import { learnSecret, redactFile } from "./redact.ts";
+import { entriesIn, listSystemFiles, type SharedFiles } from "./shared-files.ts";
+
+/** The reports are not copied: they embed compressed data, so the caller writes them again from the copy. */
+const recordings = [
+  "result.json",
+  "repro.json",
+  "history.jsonl",
+  "logs",
+  "trace",
+  "messages",
+  "assertions",
+];
+const inputs = ["workload.yaml", "schedule.yaml", "checks"];
+
+export type ShareOptions = {
+  /** The run to copy. */
+  readonly runDir: string;
+  /** The run whose system it used: the same run, or the one that it was shrunk from. */
+  readonly systemDir: string;
+  readonly into: string;
+  /** The limit for build contexts and large files. */
+  readonly mebibytesMax: number;
+  readonly startedMs: number;
+  readonly signal: AbortSignal;
+};
+
+/** Copies a run, with everything that it needs and without secrets. Evaluates nothing in the folder. */
+export async function shareRun(options: ShareOptions): Promise<SharedRun> {
+  const { runDir, systemDir, into, startedMs, signal } = options;
+  const shared = listSystemFiles(systemDir, options.mebibytesMax);
+  const { files, omitted } = shared;
+  for (const [name, path] of [...listed(runDir, inputs), ...listed(systemDir, ["system.yaml"])])
+    files.set(name, path);
+  const variables = await learnSecrets(shared);
+  const [masked, changed]: [Map<string, string>, string[]] = [new Map(), []];
+  for (const [name, path] of files) {
+    signal.throwIfAborted();
+    const to = join(into, name);
+    const stats = await lstat(path);
+    await mkdir(stats.isDirectory() ? to : dirname(to), { recursive: true });
+    if (stats.isSymbolicLink()) {
+      const target = await readlink(path);
+      if (/^\/|\.\./.test(target)) omitted.set(name, "a link that may lead out of its folder");
+      else await symlink(target, to);
+    }
+    if (!stats.isFile()) continue;
+    const written = await readFile(path);
+    const bytes = publicInput(name, written, path.startsWith(join(systemDir, sep)), shared);
+    if (bytes === null) {
+      omitted.set(name, "private");
+      continue;
+    }
+    await writeFile(to, bytes);
+    await chmod(to, stats.mode & 0o777);
+    const isMasked = wasMasked(name, shared) || masksIn(bytes) > masksIn(written);
+    if (isMasked) masked.set(name, sha256(bytes));
+    if (
+      stats.mtimeMs > startedMs &&
+      ![runDir, systemDir].some((folder) => path.startsWith(join(folder, sep)))
+    )
+      changed.push(name);
+  }
+  for (const [name, path] of listed(runDir, recordings))
+    await copyRecording(path, join(into, name), signal);
+  const unset = await writeContents(into, shared, masked);
+  if (shared.contents !== null) masked.delete("system.yaml"); // the run reads the files in system/
+  return {
+    variables: [...new Set([...variables, ...unset])],
+    masked: [...masked.keys()],
+    omitted: Object.fromEntries(omitted),
+    contexts: [...new Set(shared.contexts)],
+    changed,
+  };
+}
+
+function listed(folder: string, names: readonly string[]): [name: string, path: string][] {
+  return names
+    .flatMap((name) => [name, ...entriesIn(join(folder, name)).map((inner) => join(name, inner))])
+    .map((name): [string, string] => [name, join(folder, name)])
+    .filter(([, path]) => existsSync(path));
+}
+
+/** A secret that one file reveals may appear without a name in another. Returns the variables that the system file uses. */
+async function learnSecrets({ files, originals }: SharedFiles): Promise<string[]> {
+  const used: string[] = [];
+  for (const path of new Set([...files.values(), ...originals])) {
+    const stats = statSync(path, { throwIfNoEntry: false });
+    if (stats?.isFile() !== true || stats.size > 2 ** 20) continue;
+    const text = await readFile(path, "utf8");
+    if (!text.includes("\0")) redactFile(path, text, learnSecret);
+    // Compose secrets have one value in each file.
+    if (originals.includes(path) && /^[^\s=]+=*\s*$/.test(text)) learnSecret(text.trim());
+    if (path === files.get("system.yaml")) used.push(...secretsUsedIn(text));
+  }
+  // Client programs and custom checks inherit the environment, and may print it.
+  for (const [name, value = ""] of Object.entries(process.env))
+    if (isSecretName(name) || used.includes(name)) learnSecret(value);
+  return used;
+}
+
+/** Null if the whole file must be left out. */
+function publicInput(
+  name: string,
+  written: Buffer,
+  isStored: boolean,
+  shared: SharedFiles,
+): Buffer | null {
+  if ((!isStored && hasPrivateName(name)) || hasPrivateKey(written)) return null;
+  const isYaml = /\.ya?ml$/.test(name);
+  // A replacement would break a binary file.
+  if (written.includes(0)) return hideSecretBytes(written).equals(written) ? written : null;
+  // The user may have restored the secrets in order to repeat the run.
+  const text = (
+    isYaml && wasMasked(name, shared) ? hideByName(written, "yaml") : written
+  ).toString();
+  const redacted = redactFile(name, isYaml ? withLocalPaths(name, text, shared) : text);
+  if (wasMasked(name, shared) && !redacted.includes("***")) return null;
+  // Containers have a /root too.
+  const result = homedir() === "/root" ? redacted : withoutHome(redacted);
+  return result === written.toString() ? written : Buffer.from(result);
+}
+
+function withLocalPaths(
+  name: string,
+  text: string,
+  { contents, top, files, omitted }: SharedFiles,
+): string {
+  const hasImage = files.has("image/Dockerfile") || omitted.has("image");
+  if (name === "workload.yaml" || (name === "system.yaml" && hasImage)) {
+    const document = parseDocument(text);
+    if (name === "system.yaml") document.set("image", { build: "./image" });
+    else if (document.has("system"))
+      document.set(
+        "system",
+        contents === null ? "./system.yaml" : `./system/${contents.systemFile}`,
+      );
+    return document.toString({ lineWidth: 0 });
+  }
+  // Anywhere else, the same path could also be one inside a container.
+  const isOfHost = [homedir(), tmpdir()].some((folder) =>
+    join(top, sep).startsWith(join(folder, sep)),
+  );
+  if (contents === null || !isOfHost || top === "/root") return text;
+  return text.replaceAll(
+    join(top, sep),
+    `./${join(relative(dirname(name), "system"), sep)}`.replace(/^\.\/\/$/, "./"),
+  );
+}
+
+function wasMasked(name: string, { contents }: SharedFiles): boolean {
+  return contents?.hidden[relative("system", name)] !== undefined;
+}
+
+function masksIn(bytes: Buffer): number {
+  return bytes.toString("latin1").split("***").length;
+}
+
+function withoutHome(text: string): string {
+  const home = homedir().replace(/[^\w/]/g, "\\$&");
+  return home.length < 2 ? text : text.replace(new RegExp(`${home}(?![\\w-])`, "g"), "~");
+}
+
+/** Histories and traces can be larger than a string, so they are copied line by line. */
+async function copyRecording(path: string, to: string, signal: AbortSignal): Promise<void> {
+  if (!(await lstat(path)).isFile()) return;
+  await mkdir(dirname(to), { recursive: true });
+  const redact = (text: string): string => withoutHome(redactFile(path, text));
+  if (!path.endsWith(".jsonl")) return writeFile(to, redact(await readFile(path, "utf8")));
+  async function* lines(): AsyncGenerator<string> {
+    for await (const line of createInterface(createReadStream(path))) yield `${redact(line)}\n`;
+  }
+  await pipeline(lines, createWriteStream(to), { signal });
+}
+
+/** Writes `system.json`, which makes `run` list what is still missing. Returns the Compose variables that have no value. */
+async function writeContents(
+  into: string,
+  shared: SharedFiles,
+  masked: ReadonlyMap<string, string>,
+): Promise<string[]> {
+  const { contents, contexts, omitted } = shared;
+  if (contents === null) return [];
+  const variables = mapValues(contents.variables, (value, name) => {
+    const line = `${name}=${value}`;
+    return withoutHome(redactFile("", line)) === line ? value : null;
+  });
+  // An image may build without a file of its context, so such a file does not stop the run.
+  const needed = (entries: ReadonlyMap<string, string>) =>
+    Object.fromEntries(
+      [...entries]
+        .filter(([name]) => shared.required.has(name))
+        .map(([name, value]) => [relative("system", name), value]),
+    );
+  const isBuilt = contexts.includes("image") || omitted.has("image");
+  const otherImage = isBuilt ? "{ build: run/image }" : contents.otherImage;
+  const written = {
+    ...contents,
+    otherImage,
+    variables,
+    hidden: needed(masked),
+    lacks: needed(omitted),
+  };
+  await writeFile(join(into, "system.json"), `${JSON.stringify(written, null, 2)}\n`);
+  return Object.keys(variables).filter((name) => variables[name] === null);
+}

@@ -1,0 +1,151 @@
+import { existsSync, lstatSync, readdirSync, readFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { parse } from "yaml";
+import { buildContextEntries } from "../../interfaces/build-context.ts";
+import { type Contents, readContents } from "./archived-system.ts";
+import { folderOfAll } from "./copy-system.ts";
+
+/** What a run needs on another machine. Names are relative to the new run folder. */
+export type SharedFiles = {
+  /** The absolute path of each file, by its name. */
+  readonly files: Map<string, string>;
+  /** Why a file or folder is left out, by its name. */
+  readonly omitted: Map<string, string>;
+  /** The build contexts among the files. */
+  readonly contexts: string[];
+  /** The names of the files without which the run cannot start. */
+  readonly required: Set<string>;
+  /** Files with secrets that the stored copies lack. */
+  readonly originals: readonly string[];
+  /** The original folder that `system/` now stands for. */
+  readonly top: string;
+  /** The new `system.json`. Null if the run needs none. */
+  readonly contents: Contents | null;
+};
+
+/** Lists a run's system, and adds from the original folder what runs do not store: build contexts and large files. */
+export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFiles {
+  const stored = storedContents(runDir);
+  const root = stored === null ? runDir : originalRoot(runDir, stored);
+  const builds = (stored?.builds ?? []).map((one) => ({
+    ...one,
+    folder: resolve(root, one.folder),
+  }));
+  const dockerfiles = builds.map(({ folder, dockerfile = "Dockerfile" }) =>
+    resolve(folder, dockerfile),
+  );
+  const top = folderOfAll(
+    [root, ...builds.map(({ folder }) => folder)]
+      .map((path) => join(path, "*"))
+      .concat(dockerfiles),
+  );
+  const user = homedir().startsWith(join(top, sep)) ? basename(homedir()) : null;
+  const inside = (path: string): string =>
+    join(
+      ...relative(top, resolve(root, path))
+        .split(sep)
+        .map((part) => (part === user ? "user" : part)),
+    );
+  const moved = (record: Readonly<Record<string, string>>) =>
+    Object.fromEntries(Object.entries(record).map(([name, value]) => [inside(name), value]));
+  const shared: SharedFiles = {
+    ...{ files: new Map(), omitted: new Map(), contexts: [], required: new Set(), top },
+    originals: Object.keys({ ...stored?.hidden, ...stored?.lacks }).flatMap((name) => [
+      join(root, name),
+      join(runDir, "system", name),
+    ]),
+    contents: stored && {
+      ...stored,
+      systemFile: inside(stored.systemFile),
+      hidden: moved(stored.hidden),
+      lacks: moved(stored.lacks),
+      builds: builds.map((one) => ({ ...one, folder: inside(one.folder) })),
+    },
+  };
+
+  let room = mebibytesMax * 2 ** 20;
+  const add = (name: string, from: string, list: () => string[]): boolean => {
+    const entries = existsSync(from)
+      ? list().filter((entry) => !shared.files.has(join(name, entry)))
+      : null;
+    const bytes = entries?.reduce((sum, entry) => sum + lstatSync(join(from, entry)).size, 0) ?? 0;
+    if (entries === null || bytes > room) {
+      shared.omitted.set(
+        name,
+        entries === null ? "it no longer exists" : `over the limit of ${mebibytesMax} MiB`,
+      );
+      return false;
+    }
+    room -= bytes;
+    for (const entry of entries) shared.files.set(join(name, entry), join(from, entry));
+    return true;
+  };
+  for (const { folder, dockerfile } of builds) {
+    const name = join("system", inside(folder));
+    const outside =
+      dockerfile?.startsWith("..") && existsSync(join(folder, dockerfile)) ? [dockerfile] : [];
+    if (add(name, folder, () => [...contextEntries(folder, dockerfile), ...outside]))
+      shared.contexts.push(name);
+  }
+  // `--image` is recorded as an absolute path.
+  const { build } = readYaml(join(runDir, "system.yaml"))?.image ?? {};
+  if (stored?.otherImage !== null && typeof build === "string") {
+    const folder = resolve(runDir, build);
+    if (add("image", folder, () => contextEntries(folder))) shared.contexts.push("image");
+  }
+  for (const name of entriesIn(join(runDir, "system"))) {
+    shared.files.set(join("system", inside(name)), join(runDir, "system", name));
+    shared.required.add(join("system", inside(name)));
+  }
+  for (const [name, why] of Object.entries(stored?.lacks ?? {})) {
+    const [path, to] = [join(root, name), join("system", inside(name))];
+    shared.required.add(to);
+    // The user may have restored a private file in order to repeat the run.
+    if (why === "private") shared.files.delete(to);
+    const isFile = lstatSync(path, { throwIfNoEntry: false })?.isFile() === true;
+    if (why !== "private" && isFile) add(to, path, () => [""]);
+    if (!shared.files.has(to) && !shared.omitted.has(to)) shared.omitted.set(to, why);
+  }
+  return shared;
+}
+
+/** Everything below a folder. Symbolic links are not followed. */
+export function entriesIn(folder: string): string[] {
+  if (lstatSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return [];
+  return readdirSync(folder).flatMap((name) => [
+    name,
+    ...entriesIn(join(folder, name)).map((inner) => join(name, inner)),
+  ]);
+}
+
+/** Leaves out Git's files, which may hold credentials, and the results of other runs. */
+function contextEntries(folder: string, dockerfile?: string): string[] {
+  const entries = buildContextEntries(folder, dockerfile);
+  const results = entries
+    .filter((name) => /[^/]\/(history\.jsonl|campaign\.json)$/.test(name))
+    .map((name) => join(dirname(name), sep));
+  return entries.filter(
+    (name) =>
+      !/(^|\/)(\.git|whitewater-runs)(\/|$)/.test(name) &&
+      !results.some((result) => join(name, sep).startsWith(result)),
+  );
+}
+
+function storedContents(runDir: string): Contents | null {
+  const file = join(runDir, "system.json");
+  return existsSync(file) ? readContents(file) : null;
+}
+
+/** The folder that `system/` was copied from. A repeated run was copied from the run before it. */
+function originalRoot(runDir: string, { systemFile }: Contents): string {
+  const file = resolve(runDir, String(readYaml(join(runDir, "workload.yaml"))?.system));
+  const root = resolve(file, ...systemFile.split(sep).map(() => ".."));
+  const earlier =
+    basename(root) === "system" && dirname(root) !== runDir ? storedContents(dirname(root)) : null;
+  return earlier?.systemFile === systemFile ? originalRoot(dirname(root), earlier) : root;
+}
+
+function readYaml(file: string) {
+  return existsSync(file) ? parse(readFileSync(file, "utf8")) : null;
+}
