@@ -275,3 +275,21 @@ t.test("mistakes are refused at their position", async (t) => {
     t.equal(problems.length, 1);
   }
 });
+
+t.test("an entry with `at` is injected once, and can target the old leader", async (t) => {
+  const faults = [
+    "{ at: 500ms, fault: partition, shape: isolate-leader, for: 1500ms }",
+    "{ at: 2500ms, when: { event: apply }, fault: kill, nodes: old-leader, restartAfter: 100ms }",
+  ];
+  const { injected, load } = repeatable(t, lasting("4s", `swarm: true, faults: [${faults}]`));
+  const tenths = injected.map(({ injectedAt }) =>
+    Math.floor((Number(injectedAt) - Number(load.ops[0]?.time)) / 1e8 + 0.5),
+  );
+  t.same(tenths, [5, 25]);
+  t.same(injected[1]?.targets, injected[0]?.targets);
+  const kill = "fault: kill, nodes: old-leader, restartAfter: 1s";
+  const problems = (nemesis: string) => String(problemsOf(head + lasting("4s", nemesis)));
+  t.match(problems(`faults: [{ at: 4s, ${kill} }]`), "expected a time before the end of the load");
+  t.match(problems(`faults: [{ ${kill} }]`), /nodes: expected one of .*old-leader/);
+  t.match(problems(`sequential: true, faults: [{ at: 1s, ${kill} }]`), "at: cannot be combined");
+});

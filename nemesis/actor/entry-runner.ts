@@ -2,14 +2,15 @@ import { byName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
-import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
+import type { ClusterView, Fault, Instance } from "../fault.ts";
 import type { FaultSpec } from "../plan/nemesis-spec.ts";
 import { drawMs } from "../plan/plan-faults.ts";
 import { namesLeader } from "../plan/sequence.ts";
 import { type Cause, neverFired, oncePerMsOf } from "../plan/triggers.ts";
 import { findLeader, viewCluster, viewOf, wholeView } from "../probes/view-cluster.ts";
 import { namesRole, withCast } from "../targets/roles.ts";
-import { anotherActive } from "./admission.ts";
+import { tooLate } from "../verdict/fault-records.ts";
+import { anotherActive, type Draw } from "./admission.ts";
 import { Baselines } from "./baselines.ts";
 import { againMs, atMoment, type FaultRun } from "./fault-run.ts";
 import type { Baseline, Target } from "./injector.ts";
@@ -22,7 +23,7 @@ const jitterMaxNs = 9999;
 /** An entry that has not taken effect by half-time gets this many more turns, so that bad luck does not make a run vacuous. */
 const eagerness = 20;
 
-/** Runs an entry of `faults` that has `when` or `each`. Each instance starts only when the previous one is verified as healed. */
+/** Runs an entry of `faults` that has `at`, `when` or `each`. Each instance starts only when the previous one is verified as healed. */
 export class EntryRunner {
   readonly #scope: Scope;
   readonly #entry: FaultSpec;
@@ -30,7 +31,7 @@ export class EntryRunner {
   readonly #rng: Rng;
   readonly #isInTurn: boolean;
   readonly #needsLeader: boolean;
-  /** In the simulator, a triggered fault reads the leader and its evidence from the world. */
+  /** In the simulator, a fault with `when` or `at` reads the leader and its evidence from the world. */
   readonly #isDirect: boolean;
   readonly #baselines: Baselines;
   readonly #unwatch: (() => void)[] = [];
@@ -56,13 +57,14 @@ export class EntryRunner {
     this.#fault = scope.injector.faultCalled(entry.fault);
     this.#rng = rng;
     this.#isInTurn = namesRole(entry.parameters, "each");
-    this.#isDirect = entry.when !== undefined && scope.injector.isDirect(this.#fault);
+    this.#isDirect =
+      (entry.when ?? entry.atMs) !== undefined && scope.injector.isDirect(this.#fault);
     this.#needsLeader =
       !this.#isDirect &&
       (namesLeader(entry) ||
         /leader|follower|transfer/.test(JSON.stringify([entry.fault, entry.parameters])));
     this.#baselines = new Baselines(scope.injector, scope.options.clock, () => this.#candidates());
-    this.#nextNs = scope.firstNs;
+    this.#nextNs = Math.max(scope.firstNs, scope.nsAt(entry.atMs ?? 0));
   }
 
   start(): void {
@@ -100,22 +102,25 @@ export class EntryRunner {
       const inVain = this.#hasFired ? ` when the fault was possible (${why})` : "";
       this.#scope.unmet(fault, "trigger", neverFired(when) + inVain);
     } else if (this.#isInTurn) this.#scope.checkTurns(fault, this.#visited, this.#obstacle);
+    else if (this.#count === 0 && this.#run === null) this.#skip(this.#obstacle ?? tooLate);
   }
 
   #awaitNext(): void {
-    const { when, everyMs } = this.#entry;
-    if (this.#isStopped || this.#isDirect) return;
-    if (when !== undefined) this.#baselines.start();
-    else if (everyMs !== undefined || this.#count < this.#scope.known.nodes.length)
-      this.#at(this.#nextNs, () => this.#takeTurn(1));
+    const { atMs, when, everyMs } = this.#entry;
+    if (this.#isStopped) return;
+    const turns = this.#isInTurn ? this.#scope.known.nodes.length : 1;
+    const isEndless = everyMs !== undefined || (when !== undefined && atMs === undefined);
+    if (!isEndless && this.#count >= turns) this.#nextNs = Number.POSITIVE_INFINITY;
+    else if (when === undefined) this.#at(this.#nextNs, () => this.#takeTurn(1));
+    else if (!this.#isDirect) this.#baselines.start();
   }
 
   #takeTurn(attempt: number): void {
     const { known, options, admission } = this.#scope;
     viewCluster(known, options, (view) => {
       if (this.#isOver()) return;
-      const instance = admission.resolve(this.#fault, view, this.#draw(null));
-      if (typeof instance !== "string") return this.#begin(instance);
+      const instance = admission.resolve(this.#fault, view, this.#draw(view, null));
+      if (typeof instance !== "string") return this.#begin(instance, view);
       this.#obstacle = instance;
       if (attempt >= attemptsMax) {
         this.#skip(instance);
@@ -157,7 +162,8 @@ export class EntryRunner {
     const isNameless = node === null && namesRole(this.#entry.parameters, "event-node");
     const instance = isNameless ? "the response named no node" : this.#resolve(view, node);
     if (typeof instance !== "string") {
-      this.#begin(instance, cause, this.#baselines.take({ fault: this.#fault, instance }, node));
+      const baseline = this.#baselines.take({ fault: this.#fault, instance }, node);
+      this.#begin(instance, view, cause, baseline);
     } else if (mayLookUp) this.#lookUpLeader(() => this.#react(cause, false));
     else {
       this.#skip(instance);
@@ -165,7 +171,11 @@ export class EntryRunner {
     }
   }
 
-  #begin(instance: Instance, cause?: Cause, baseline?: Baseline): void {
+  #begin(instance: Instance, { leader }: ClusterView, cause?: Cause, baseline?: Baseline): void {
+    if (leader !== null) {
+      this.#scope.leaders.delete(leader);
+      this.#scope.leaders.add(leader);
+    }
     const { fault, everyMs, forMs } = this.#entry;
     const nowNs = this.#nowNs();
     const id = this.#scope.injector.ids.next(fault);
@@ -214,12 +224,17 @@ export class EntryRunner {
   }
 
   #resolve(view: ClusterView, eventNode: NodeName | null): Instance | string {
-    return this.#scope.admission.resolveAtOnce(this.#fault, view, this.#draw(eventNode));
+    return this.#scope.admission.resolveAtOnce(this.#fault, view, this.#draw(view, eventNode));
   }
 
   /** The same until an instance begins, so that the candidates make the same random choices as that instance. */
-  #draw(eventNode: NodeName | null): { parameters: Observation; rng: Rng } {
-    const cast = { each: this.#turn(), ...(eventNode !== null && { "event-node": eventNode }) };
+  #draw({ leader }: ClusterView, eventNode: NodeName | null): Draw {
+    const oldLeader = [...this.#scope.leaders].findLast((node) => node !== leader);
+    const cast = {
+      each: this.#turn(),
+      ...(eventNode !== null && { "event-node": eventNode }),
+      ...(oldLeader !== undefined && { "old-leader": oldLeader }),
+    };
     const parameters = withCast(this.#entry.parameters, cast);
     return { parameters, rng: this.#rng.fork(String(this.#count)) };
   }

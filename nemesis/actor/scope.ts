@@ -24,6 +24,8 @@ export class Scope {
   readonly endNs: number;
   /** The types of the entries and steps whose first turn had not come when the schedule stopped. */
   readonly cutShort: Set<string> = new Set();
+  /** The nodes that were the leader when an entry's instance began, with the latest last. */
+  readonly leaders: Set<NodeName> = new Set();
   /** The fault types that were injected, or recorded as unmet. */
   readonly #accounted = new Set<string>();
   readonly #onFinished: () => void;

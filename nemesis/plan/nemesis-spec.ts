@@ -7,6 +7,8 @@ export type Range = { readonly from: number; readonly to: number };
 /** One entry of `nemesis.faults`. Its instances run in sequence until the quiet period at the end. */
 export type FaultSpec = {
   readonly fault: string;
+  /** When the first instance is due, or from when it waits for its event. Without `everyMs`, it is the only instance. */
+  readonly atMs?: number;
   /** The time between the starts of two instances, in milliseconds. If absent, the fault runs once. */
   readonly everyMs?: Range;
   /** The event that starts an instance. `everyMs` is then the minimum time between two starts. */

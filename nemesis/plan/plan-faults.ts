@@ -39,9 +39,9 @@ export function planFaults({
   return nameFaults(kept, rng, ids);
 }
 
-/** Whether the times of an entry are known in advance. Other entries wait for events, or for the previous node to recover. */
-export function isPlanned({ when, parameters }: FaultSpec): boolean {
-  return when === undefined && !namesRole(parameters, "each");
+/** Whether the planner chooses the times of an entry. Other entries wait for `at`, for events, or for a node to recover. */
+export function isPlanned({ atMs, when, parameters }: FaultSpec): boolean {
+  return (atMs ?? when) === undefined && !namesRole(parameters, "each");
 }
 
 type Draft = {

@@ -23,6 +23,7 @@ export function varySchedule(spec: NemesisSpec, rng: Rng): NemesisSpec {
   if (!swarm) return plain;
   const runPace = rng.pick(runPaces);
   const faults = spec.faults.flatMap((entry, at) => {
+    if (entry.atMs !== undefined) return [entry];
     const own = rng.fork(`entry-${at}`);
     return own.chance(leftOutPermille, 1000) ? [] : [drawEntry(entry, runPace, own)];
   });

@@ -29,7 +29,11 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     yield { path: ["quiet"], message };
   }
   for (const [at, fault] of listIn(faults).entries()) {
-    yield* checkFault(mappingIn(fault), ["faults", at], context);
+    const { at: time } = mappingIn(fault);
+    if (Number(durationIn(time)) >= Number(context.durationMs))
+      yield unexpected(["faults", at, "at"], "a time before the end of the load", time);
+    const others = time === undefined ? [] : ["old-leader"];
+    yield* checkFault(mappingIn(fault), ["faults", at], context, others);
     yield* checkWhen(mappingIn(fault), ["faults", at]);
     yield* checkEventKinds(mappingIn(fault)["when"], ["faults", at, "when"], context.events);
   }
@@ -93,6 +97,8 @@ function* checkSequential(written: Mapping): Generator<Diagnostic> {
       const message = "a sequential schedule runs its faults in order; set duration to repeat them";
       yield wrong("every", message);
     }
+    if (isSequential && fault["at"] !== undefined)
+      yield wrong("at", "cannot be combined with sequential");
     if (isSequential && fault["when"] !== undefined)
       yield wrong("when", "cannot be combined with sequential; use a script with until");
     if (fault["until"] === undefined) continue;

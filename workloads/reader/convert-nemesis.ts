@@ -78,10 +78,11 @@ function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepCon
   };
 }
 
-function parseFault({ fault, every, when, after, until, ...written }: WrittenFault): FaultSpec {
+function parseFault({ fault, at, every, when, after, until, ...written }: WrittenFault): FaultSpec {
   const { [lastingKey(fault)]: lasting, ...parameters } = written;
   return {
     fault,
+    ...(at !== undefined && { atMs: parseDurationMs(String(at)) }),
     ...(every !== undefined && { everyMs: parseDurationRange(String(every)) }),
     ...(when && { when: parseTrigger(when) }),
     ...(after !== undefined && { afterMs: parseDurationRange(String(after)) }),
@@ -129,12 +130,13 @@ function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"])
 }
 
 function formatFault(
-  { fault, everyMs, when, afterMs, until, forMs, parameters }: FaultSpec,
+  { fault, atMs, everyMs, when, afterMs, until, forMs, parameters }: FaultSpec,
   schemas?: Readonly<Record<string, object>>,
 ): object {
   return {
     fault,
     ...formatParameters(parameters, schemas),
+    at: atMs === undefined ? undefined : formatDuration(atMs),
     every: everyMs && formatDurationRange(everyMs),
     when: when && formatTrigger(when),
     after: afterMs && formatDurationRange(afterMs),

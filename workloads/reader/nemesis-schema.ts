@@ -23,6 +23,10 @@ const every = key(
   "The interval from the start of one injection to the start of the next. With `when` or `nodes: each`, it is the minimum interval. Not allowed with `sequential`. Default: the fault is injected once, once on each node, or at every event.",
 );
 const timing = {
+  at: key(
+    duration,
+    "Injects the fault at this time, counted from the start of the load or phase. With `when`, the fault waits for the first such event from then on. Without `every`, it is injected once. Not allowed with `sequential`.",
+  ),
   every,
   when: key(
     triggerSchema,
