@@ -33,7 +33,10 @@ const layers = [
     `${testbed} registry run subjects raft node-runtime checks`,
   ],
   [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime checks`],
-  [/^cluster\/cli\/(choose-driver|commands\/sim|(commands\/)?scorecard)\b/, `${cli} simulator`],
+  [
+    /^cluster\/cli\/(choose-driver|shrink-run|commands\/sim|(commands\/)?scorecard)\b/,
+    `${cli} simulator`,
+  ],
   [/^cluster\/(cli|build)\//, `${cli} cli`],
 ];
 

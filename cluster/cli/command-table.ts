@@ -92,6 +92,12 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import("./commands/repro.ts")).declareRepro,
   },
   {
+    call: "shrink <run-dir>",
+    description: "find the smallest schedule, load and cluster that still have a failure",
+    manual: "cluster/docs/reproduce.md",
+    load: async () => (await import("./commands/shrink.ts")).declareShrink,
+  },
+  {
     call: "bisect <run-dir>",
     description: "find the first of several Docker images that has a failure",
     manual: "cluster/docs/reproduce.md",

@@ -95,6 +95,10 @@ export type InMemoryResult = Pick<RunResult, "nodes" | "durationMs" | "provenanc
   readonly figures: HistoryFigures;
   readonly turns: RoleTurns;
   readonly events?: EventCoverage;
+  /** The time of the first operation. A simulated run's clock starts earlier, at the boot. */
+  readonly loadStartNs?: number;
+  /** For each of `judged.checks`: when its first anomaly showed, in nanoseconds, or null. */
+  readonly anomalyTimes?: readonly (number | null)[];
 };
 
 export type AnyDriver = Driver | Simulator;

@@ -61,7 +61,17 @@ export function simulateInMemory(plan: SimPlan, seed: number): InMemoryResult {
   for (const op of load.ops) reader.push(op);
   const figures = reader.figures();
   const events = eventCoverageOf(eventKinds[plan.workload.subject] ?? [], bursts, load.records);
-  return { judged, nodes: load.nodes, ...figuresOf(simulated), figures, turns, events };
+  const anomalyTimes = judged.checks.map(({ anomalies: [first] }) => timeOf(first, load.ops));
+  const times = { loadStartNs: load.ops[0]?.time ?? 0, anomalyTimes };
+  return { judged, nodes: load.nodes, ...figuresOf(simulated), figures, turns, events, ...times };
+}
+
+/** An anomaly in an operation shows when that operation returns. */
+function timeOf(anomaly: Anomaly | undefined, ops: readonly Op[]): number | null {
+  if (anomaly?.time !== undefined || anomaly?.operation === undefined) return anomaly?.time ?? null;
+  const call = ops.find(({ index }) => index === anomaly.operation);
+  const end = ops.find(({ index, process }) => process === call?.process && index > call.index);
+  return (end ?? call)?.time ?? null;
 }
 
 /** Returns the run's duration in virtual time, and its provenance. */
