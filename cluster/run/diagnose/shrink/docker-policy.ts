@@ -1,0 +1,59 @@
+import {
+  addTallies,
+  cleanRunsNeeded,
+  decidedRuns,
+  noRuns,
+  type Tally,
+  withOutcome,
+} from "../rate.ts";
+import type { Candidate, Policy } from "./policy.ts";
+
+/**
+ * How sure to be that a candidate has lost the failure, by round. A mistake only leaves the result larger, so the first round
+ * prefers more candidates to more repeats.
+ */
+const confidences = [0.8, 0.95] as const;
+/** A candidate is no use as a test once its undecided runs outnumber the others by this many. */
+const undecidedLead = 2;
+
+/** The policy for real clusters, where a run is slow and a failure recurs only at some rate. `measured` is from `repro`. */
+export function dockerPolicy(measured: Tally | null): Policy {
+  // The original run, its repeats, and the runs of accepted candidates. These are selected, so this rate is never reported.
+  let known = withOutcome(measured ?? noRuns, "same");
+  return {
+    rounds: confidences.length,
+    finalRuns: 5,
+    choose,
+    async stillFails({ seed, pass, round }, run) {
+      const repeats = cleanRunsNeeded(known, confidences[round] ?? confidences[1]);
+      // Less load is not worth a much rarer failure, and one failure can be luck.
+      const needed = pass === "faults" ? 1 : 2;
+      let tally = noRuns;
+      let misses = 0;
+      while (misses < repeats && tally.undecided < decidedRuns(tally) + undecidedLead) {
+        const trial = await run(seed);
+        tally = withOutcome(tally, trial.outcome);
+        if (tally.same === needed) {
+          known = addTallies(known, tally);
+          return trial;
+        }
+        if (trial.outcome === "same") misses = 0;
+        else if (trial.outcome !== "undecided") misses++;
+      }
+      return null;
+    },
+  };
+}
+
+function choose(candidates: readonly Candidate[]): readonly Candidate[] {
+  const worthwhile = candidates.filter(({ pass, size }) => {
+    // Below three nodes, one fault takes the majority, so the same symptom may have a cause that the system never ruled out.
+    if (pass === "nodes") return size.nodes >= 3 || size.faults === 0;
+    return pass !== "tidy";
+  });
+  // Few failures need no fault, and ruling that out takes fewer runs once the closest fault has shown the rate.
+  const [first, second, ...rest] = worthwhile;
+  return first?.pass === "faults" && first.size.faults === 0 && second !== undefined
+    ? [second, first, ...rest]
+    : worthwhile;
+}
