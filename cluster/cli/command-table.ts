@@ -104,6 +104,12 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import("./commands/bisect.ts")).declareBisect,
   },
   {
+    call: "bundle <run-dir>",
+    description: "write a bug report for a failure, and an archive that reproduces it",
+    manual: "cluster/docs/reproduce.md",
+    load: async () => (await import("./commands/bundle.ts")).declareBundle,
+  },
+  {
     call: "serve",
     description: "browse runs and campaigns in a local web server",
     manual: "reports/docs/campaign-report.md",
