@@ -15,13 +15,10 @@ const docker = { ...(await requireDocker()), timeout: 3_600_000 };
 t.setTimeout(2 * docker.timeout);
 const quietly = { signal: new AbortController().signal, onProgress: () => undefined };
 
-/** From version 4 on, seven starts in ten lead to a store that ignores every write to a key after the first. */
+/** From version 4 on, seven starts in ten lead to a store that ignores all writes after the tenth. */
 function writeStore(folder: string, version: number, base: string): void {
-  const bug = `const isBroken = ${version} >= 4 && Math.random() < 0.7;`;
-  const store = gatedStore.replace(
-    "values.set(",
-    "(isBroken && values.has(request.url)) || values.set(",
-  );
+  const bug = `const isBroken = ${version} >= 4 && Math.random() < 0.7; let writes = 0;`;
+  const store = gatedStore.replace("values.set(", "(isBroken && ++writes > 10) || values.set(");
   mkdirSync(join(folder, "store"), { recursive: true });
   writeFileSync(join(folder, "store/store.cjs"), bug + store);
   const start = 'ENTRYPOINT ["node", "/store.cjs", "0.0.0.0:8080"]';

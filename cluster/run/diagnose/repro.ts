@@ -32,7 +32,7 @@ export async function repeatUntil(
     const { undecided } = repeats.tally;
     const isHopeless =
       undecided >= inconclusiveMax + decidedRuns(repeats.tally) ||
-      isPermanent(repeats.obstacle?.error);
+      lacksImage(repeats.obstacle?.error);
     if (isHopeless || signal.aborted) return { ...repeats, isCutShort: true };
     const run = await attempt();
     if (signal.aborted && run.outcome === "undecided") continue;
@@ -43,10 +43,9 @@ export async function repeatUntil(
   return { ...repeats, isCutShort: false };
 }
 
-/** Bad input, or an image that cannot be pulled or built. */
-function isPermanent(error: unknown): boolean {
-  if (error instanceof ClusterError) return error.code.startsWith("E_IMAGE");
-  return error !== undefined;
+/** Other errors can be intermittent, even those of the preflight check. */
+function lacksImage(error: unknown): boolean {
+  return error instanceof ClusterError && error.code.startsWith("E_IMAGE");
 }
 
 /** Whether a rate is known well enough to derive a number of clean runs from it, or to give up. */
