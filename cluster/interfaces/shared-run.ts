@@ -8,6 +8,8 @@ export type SharedRun = {
   readonly omitted: Readonly<Record<string, string>>;
   /** The build contexts that the copy includes. */
   readonly contexts: readonly string[];
+  /** Small files that configure the nodes, such as a Compose file or `redis.conf`. */
+  readonly settings: readonly string[];
   /** The inputs that were modified after the run started. */
   readonly changed: readonly string[];
 };

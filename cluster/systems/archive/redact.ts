@@ -4,21 +4,25 @@ import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
 // A run masks the secrets that it knows by value. Files that get published are also searched for text that looks like one.
 
 const names =
-  "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
+  "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|(?<!cluster[_-])token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
 const secretKey = new RegExp(`${names}$`, "i");
 const scheme = "(?:(?:Basic|Bearer|Token) )?";
 /** Does not start like a variable, an expression or the rest of a string concatenation. */
-const value = String.raw`([^\s"'\`\\$%{(\[<|>+,;)=*-][^\s"'\`\\]*)`;
+const start = String.raw`[^\s"'\`\\$%{}()[\]<|>+,;:.=*-]`;
+const value = String.raw`(${start}[^\s"'\`\\]*)`;
+/** It is escaped in JSON that a log line quotes. */
+const quote = String.raw`\\?["']`;
 
 /** In each pattern, the first group stays and the second is the secret. */
 const anywhere = [
   /(:\/\/[^\s:/@]*:)([^\s/@${%][^\s/@]*)(?=@)/g,
+  /(https?:\/\/)([\w-]{16,})(?=@)/g,
   /(\b(?:Basic|Bearer) )(?![a-z]+\b)([\w.~+/=-]{8,})/g,
   /()\b(gh[pousr]_\w{20,}|AKIA[A-Z\d]{16}|xox[abp]-[\w-]{10,}|eyJ[\w-]{8,}\.[\w-]{8,}\.[\w-]+)/g,
   /()(-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*(?:-----END [A-Z ]*-----)?)/g,
   new RegExp(String.raw`([?&][\w-]{0,30}${names}=)(\w[^\s"'&#\\]*)`, "gi"),
   new RegExp(
-    String.raw`((?:${names}["']?[ \t]*(?::|:?=)|password|identified by)[ \t]*["']${scheme})${value}(?=["'])`,
+    String.raw`((?:${names}(?:${quote})?[ \t]*(?::|:?=)|password |identified by)[ \t]*${quote}${scheme})(?!Basic |Bearer |Token )(${start}[^"'\n\\]*)(?=${quote})`,
     "gi",
   ),
   new RegExp(

@@ -4,6 +4,7 @@ import { homedir, tmpdir } from "node:os";
 import { dirname, join, relative, sep } from "node:path";
 import { createInterface } from "node:readline";
 import { pipeline } from "node:stream/promises";
+import { decodeText } from "porcupine-ts";
 import { parseDocument } from "yaml";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
@@ -26,6 +27,7 @@ const recordings = [
   "assertions",
 ];
 const inputs = ["workload.yaml", "schedule.yaml", "checks"];
+const settingsName = /(\.(conf|cnf|cfg|ini|properties)|Dockerfile|compose[\w.-]*\.ya?ml)$/;
 
 export type ShareOptions = {
   /** The run to copy. */
@@ -85,6 +87,13 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     omitted: Object.fromEntries(omitted),
     contexts: [...new Set(shared.contexts)],
     changed,
+    settings: [...files.keys()]
+      .filter(
+        (name) =>
+          settingsName.test(name) &&
+          (statSync(join(into, name), { throwIfNoEntry: false })?.size ?? 4096) < 4096,
+      )
+      .filter((name) => shared.required.has(name) || shared.contexts.includes(dirname(name))),
   };
 }
 
@@ -123,16 +132,16 @@ function publicInput(
   if ((!isStored && hasPrivateName(name)) || hasPrivateKey(written)) return null;
   const isYaml = /\.ya?ml$/.test(name);
   // A replacement would break a binary file.
-  if (written.includes(0)) return hideSecretBytes(written).equals(written) ? written : null;
+  if (!isYaml && written.includes(0))
+    return hideSecretBytes(written).equals(written) ? written : null;
   // The user may have restored the secrets in order to repeat the run.
-  const text = (
-    isYaml && wasMasked(name, shared) ? hideByName(written, "yaml") : written
-  ).toString();
+  const decode = isYaml ? decodeText : String;
+  const text = decode(isYaml && wasMasked(name, shared) ? hideByName(written, "yaml") : written);
   const redacted = redactFile(name, isYaml ? withLocalPaths(name, text, shared) : text);
   if (wasMasked(name, shared) && !redacted.includes("***")) return null;
   // Containers have a /root too.
   const result = homedir() === "/root" ? redacted : withoutHome(redacted);
-  return result === written.toString() ? written : Buffer.from(result);
+  return result === decode(written) ? written : Buffer.from(result);
 }
 
 function withLocalPaths(
@@ -181,8 +190,19 @@ async function copyRecording(path: string, to: string, signal: AbortSignal): Pro
   await mkdir(dirname(to), { recursive: true });
   const redact = (text: string): string => withoutHome(redactFile(path, text));
   if (!path.endsWith(".jsonl")) return writeFile(to, redact(await readFile(path, "utf8")));
+  // One search of many lines is much faster, and usually finds nothing.
+  const redactLines = (batch: readonly string[]): string => {
+    const text = batch.map((line) => `${line}\n`).join("");
+    return redact(text) === text ? text : batch.map((line) => `${redact(line)}\n`).join("");
+  };
   async function* lines(): AsyncGenerator<string> {
-    for await (const line of createInterface(createReadStream(path))) yield `${redact(line)}\n`;
+    let batch: string[] = [];
+    for await (const line of createInterface(createReadStream(path))) {
+      if (batch.push(line) < 1000) continue;
+      yield redactLines(batch);
+      batch = [];
+    }
+    yield redactLines(batch);
   }
   await pipeline(lines, createWriteStream(to), { signal });
 }

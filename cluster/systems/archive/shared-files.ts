@@ -64,23 +64,8 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
     },
   };
 
-  let room = mebibytesMax * 2 ** 20;
-  const add = (name: string, from: string, list: () => string[]): boolean => {
-    const entries = existsSync(from)
-      ? list().filter((entry) => !shared.files.has(join(name, entry)))
-      : null;
-    const bytes = entries?.reduce((sum, entry) => sum + lstatSync(join(from, entry)).size, 0) ?? 0;
-    if (entries === null || bytes > room) {
-      shared.omitted.set(
-        name,
-        entries === null ? "it no longer exists" : `over the limit of ${mebibytesMax} MiB`,
-      );
-      return false;
-    }
-    room -= bytes;
-    for (const entry of entries) shared.files.set(join(name, entry), join(from, entry));
-    return true;
-  };
+  const system = readYaml(join(runDir, "system.yaml"));
+  const add = limitedAdder(shared, mebibytesMax);
   for (const { folder, dockerfile } of builds) {
     const name = join("system", inside(folder));
     const outside =
@@ -88,8 +73,14 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
     if (add(name, folder, () => [...contextEntries(folder, dockerfile), ...outside]))
       shared.contexts.push(name);
   }
+  if (
+    stored?.builds === undefined &&
+    /"build":/.test(JSON.stringify(system)) &&
+    stored?.otherImage === null
+  )
+    shared.omitted.set("build context", "an older version of Whitewater did not record its folder");
   // `--image` is recorded as an absolute path.
-  const { build } = readYaml(join(runDir, "system.yaml"))?.image ?? {};
+  const { build } = system?.image ?? {};
   if (stored?.otherImage !== null && typeof build === "string") {
     const folder = resolve(runDir, build);
     if (add("image", folder, () => contextEntries(folder))) shared.contexts.push("image");
@@ -108,6 +99,27 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
     if (!shared.files.has(to) && !shared.omitted.has(to)) shared.omitted.set(to, why);
   }
   return shared;
+}
+
+/** Returns a function that adds the listed entries of `from` as `name`, unless that would exceed the limit. */
+function limitedAdder(shared: SharedFiles, mebibytesMax: number) {
+  let room = mebibytesMax * 2 ** 20;
+  return (name: string, from: string, list: () => string[]): boolean => {
+    const entries = existsSync(from)
+      ? list().filter((entry) => !shared.files.has(join(name, entry)))
+      : null;
+    const bytes = entries?.reduce((sum, entry) => sum + lstatSync(join(from, entry)).size, 0) ?? 0;
+    if (entries === null || bytes > room) {
+      shared.omitted.set(
+        name,
+        entries === null ? "it no longer exists" : `over the limit of ${mebibytesMax} MiB`,
+      );
+      return false;
+    }
+    room -= bytes;
+    for (const entry of entries) shared.files.set(join(name, entry), join(from, entry));
+    return true;
+  };
 }
 
 /** Everything below a folder. Symbolic links are not followed. */

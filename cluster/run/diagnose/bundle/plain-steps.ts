@@ -49,7 +49,8 @@ function loadStep(workload: Mapping): string {
 }
 
 function faultStep(band: FaultBand, { result }: ViewModel, summary: string): string {
-  const named = (node: string): string => (node === band.leader ? `${node} (the leader)` : node);
+  const leader = band.leader ?? (band.shape === "isolate-leader" ? band.targets[0] : undefined);
+  const named = (node: string): string => (node === leader ? `${node} (the leader)` : node);
   const targets = band.targets.map(named).join(", ");
   const [from, to] = [band.from, band.to].map((ns) => formatMoment(ns, 3));
   const { detail = {} } = result.faults.find(({ id }) => id === band.id) ?? {};

@@ -104,7 +104,7 @@ files: { /tiny.conf: tiny.conf, /node.key: node.key }`,
       },
     };
     const log = `LEAK-in-url LEAK-in-flag LEAK-in-source LEAK-in-conf LEAK-in-build LEAK-in-env-file LEAK-inherited
-Authorization: Bearer LEAK-in-header GET /?access_token=LEAK {"password":"LEAK"}
+Authorization: Bearer LEAK-in-header GET /?access_token=LEAK {"password":"a LEAK"} "{\\"apiKey\\":\\"LEAK\\"}"
 -----BEGIN PRIVATE KEY-----\nLEAK\n-----END PRIVATE KEY-----`;
     const run = await storeRun(t, project, log);
     process.env["OTHER_TOKEN"] = "LEAK-inherited";
@@ -137,6 +137,7 @@ Authorization: Bearer LEAK-in-header GET /?access_token=LEAK {"password":"LEAK"}
       report,
       /was not measured.*not minimal.*`TINY_LOGIN`.*test\/tiny\.conf.*test\/node\.key/s,
     );
+    t.match(report, "requirepass ***");
     t.throws(() => readArchivedSystem(join(top, "run"), known), /tiny\.conf: replace each \*\*\*/);
   },
 );

@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { createGzip } from "node:zlib";
 import { pack } from "tar-fs";
+import { parse, stringify } from "yaml";
 import { readDiagnosis } from "../../../../reports/store/diagnosis.ts";
 import {
   readResult,
@@ -57,10 +58,7 @@ export async function writeBundle(given: Failure, options: BundleOptions): Promi
     await writeReport(copy, undefined, { launcher: ["whitewater"], runDir: "./run" });
     const files = await readRun(copy);
     const view = viewModel(files);
-    const inputs = ["system.yaml", "workload.yaml"].filter((file) => existsSync(join(copy, file)));
-    const configuration = await Promise.all(
-      inputs.map(async (file) => [file, await readFile(join(copy, file), "utf8")] as const),
-    );
+    const configuration = await readConfiguration(copy, shared);
     const steps = plainSteps(view, (await openFailure(copy)).workload, options.faults);
     const unmeasured =
       shown.driver === "sim"
@@ -113,4 +111,18 @@ async function chooseRun(given: Failure) {
     minimal: `These steps were reduced automatically. ${shrunk}`,
     rate: own ?? before,
   };
+}
+
+/** The system file with all that it extends, the other settings of the nodes, and the workload. */
+async function readConfiguration(copy: string, { settings }: SharedRun) {
+  const names = ["system.yaml", "workload.yaml", ...settings].filter((name) =>
+    existsSync(join(copy, name)),
+  );
+  const texts = names.map(async (name) => {
+    const text = await readFile(join(copy, name), "utf8");
+    // Long lines of a script are stored folded, which is hard to read.
+    const unfolded = name === "system.yaml" ? stringify(parse(text), { lineWidth: 0 }) : text;
+    return [`run/${name}`, unfolded] as const;
+  });
+  return await Promise.all(texts);
 }
