@@ -1,6 +1,8 @@
 import { loadRegistries } from "../registry/registry.ts";
 import type { Failure } from "../run/diagnose/failure.ts";
-import { type Policy, simulatorPolicy } from "../run/diagnose/shrink/policy.ts";
+import { readRate } from "../run/diagnose/rate.ts";
+import { dockerPolicy } from "../run/diagnose/shrink/docker-policy.ts";
+import { simulatorPolicy } from "../run/diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../run/diagnose/shrink/shrink.ts";
 import type { ShrinkRecord } from "../run/diagnose/shrink/shrink-record.ts";
 import { shrinkAndStore } from "../run/diagnose/shrink/store-shrunk.ts";
@@ -11,8 +13,6 @@ import { storedTrial } from "./stored-trial.ts";
 
 export const budgetsMs = { simulated: 50_000, real: 900_000 } as const;
 
-const realPolicy: Policy = { ...simulatorPolicy, rounds: 1 };
-
 /** Shrinks a stored failure with the trial and policy of its driver. Prints nothing, and installs no signal handler. */
 export async function shrinkRun(
   failure: Failure,
@@ -22,7 +22,8 @@ export async function shrinkRun(
   const { drainSignal: signal, abortSignal } = watcher;
   if (failure.driver !== "sim") {
     const trial = storedTrial(failure, watcher);
-    const method = { trial, storedTrial: trial, policy: realPolicy, budgetMs: budgetsMs.real };
+    const policy = dockerPolicy(await readRate(failure.runDir));
+    const method = { trial, storedTrial: trial, policy, budgetMs: budgetsMs.real };
     return shrinkAndStore({ failure, signal, ...method, ...options });
   }
   const thread = openThread(abortSignal);
