@@ -6,6 +6,7 @@ import {
   campaignVerdict,
   isCaught,
   outcomeOf,
+  type ShrinkAttempt,
 } from "./campaign.ts";
 import {
   addCounts,
@@ -39,6 +40,7 @@ export type CampaignSummary = {
     readonly medians?: Medians;
   }[];
   readonly sightings: readonly Occurrence[];
+  readonly shrinks?: readonly ShrinkAttempt[];
   /** The tested version as its runs report it, or null if no run does. */
   readonly version: string | null;
 };
@@ -53,6 +55,8 @@ export type Occurrence = {
   readonly sentence: string;
   /** What this run tested. Absent in files of earlier versions. */
   readonly version?: string | null;
+  /** A system file ran in Docker, so `bisect` can try other images. */
+  readonly hasImage?: true;
 };
 
 const sentenceCharactersMax = 300;
@@ -70,6 +74,7 @@ export function summaryOf(result: CampaignResult, base: string): CampaignSummary
       return { name, counts, medians: mediansOf(ofCell) };
     }),
     sightings: occurrencesOf(runs),
+    ...(result.shrinks && { shrinks: result.shrinks }),
     version: versionOf(runs.find(({ digest }) => digest !== undefined)?.digest),
   };
 }
@@ -83,8 +88,9 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const { seed, runDir } = run;
     const sentence = run.sentence.slice(0, sentenceCharactersMax);
     const key = JSON.stringify([cell, symptoms]);
+    const hasImage = run.digest?.provenance["system"] !== undefined;
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };
-    const before = alike.get(key) ?? { ...first, count: 0 };
+    const before = alike.get(key) ?? { ...first, ...(hasImage && { hasImage }), count: 0 };
     alike.set(key, { ...before, count: before.count + 1 });
   }
   return [...alike.values()];

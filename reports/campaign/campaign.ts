@@ -20,6 +20,8 @@ export type CampaignResult = {
   readonly runs: readonly CampaignRun[];
   /** Absent if the campaign has no canaries or has not run them yet. They are not included in `runs`. */
   readonly canaries?: readonly CanaryResult[];
+  /** Absent if the campaign did not try to shrink a finding. The runs of these attempts are not included in `runs`. */
+  readonly shrinks?: readonly ShrinkAttempt[];
   /** The range that was chosen for `seeds: { count: N }`, in the form that `--seeds` accepts. */
   readonly seeds?: string;
   /** The campaign's `maxVacuous`, if its file sets one. */
@@ -109,6 +111,26 @@ export type CanaryResult = {
   readonly name: string;
   /** In order. Only the last run can have detected the canary. */
   readonly runs: readonly CampaignRun[];
+};
+
+/** A campaign's attempt to shrink a finding. It has either `shrunk` or `error`. */
+export type ShrinkAttempt = {
+  readonly finding: string;
+  /** The failed run, relative to the campaign's folder. It may belong to an earlier campaign. Null if the folder is lost. */
+  readonly runDir: string | null;
+  readonly durationMs: number;
+  /** Describes the run in the subfolder `shrunk`. */
+  readonly shrunk?: ShrunkTest;
+  readonly error?: string;
+};
+
+export type ShrunkTest = {
+  /** Sentences on what remains of the test, and how often it fails. */
+  readonly summary: string;
+  /** The remaining faults, in plain words. */
+  readonly steps: readonly string[];
+  /** False if the time ran out first. */
+  readonly isMinimal: boolean;
 };
 
 /** Any finding counts as catching the canary. */

@@ -2,6 +2,7 @@ import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import type { CampaignResult, CampaignRun, Outcome } from "./campaign.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
 import type { CampaignStatus } from "./files/status-file.ts";
+import type { CampaignPlace } from "./findings/finding-steps.ts";
 
 /** The data for the script of a multi-run page. */
 export type ManyData = CampaignData | HomeData | CompareData;
@@ -12,6 +13,8 @@ export type CampaignData = {
   readonly result: CampaignResult;
   /** Earlier campaigns of the same name, in the order of time. */
   readonly earlier: readonly CampaignSummary[];
+  /** Without it, the page shows no next steps. */
+  readonly place?: CampaignPlace;
   /** Set only on a server: the URL to poll for updates, and the link back. */
   readonly server: ServerLinks | null;
   readonly now: CampaignStatus | null;

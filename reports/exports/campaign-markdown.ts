@@ -4,6 +4,7 @@ import { type CampaignResult, campaignVerdict, type Outcome } from "../campaign/
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
+import { shrunkInWords } from "../campaign/findings/shrinks.ts";
 import { startingPoint } from "../campaign/starting-point.ts";
 import { eventsInWords } from "../campaign/unreached-events.ts";
 import { variantsOfFinding, variantValues } from "../campaign/variants.ts";
@@ -54,6 +55,11 @@ export function formatCampaignMarkdown(
       const rates = variantsOfFinding(values, name).join("; ");
       return rates === "" ? [] : [paragraph(text(`Variants of ${name}: ${rates}.`))];
     }),
+    ...findings.flatMap(({ name, runsNow, shrink }) =>
+      runsNow > 0 && shrink?.shrunk
+        ? [paragraph(text(`Shrunk ${name}: ${shrunkInWords(shrink.shrunk)}`))]
+        : [],
+    ),
     ...buildsInWords(campaign).map((sentence) => paragraph(text(sentence))),
     ...eventsInWords(campaign).map((sentence) => paragraph(text(sentence))),
   ];

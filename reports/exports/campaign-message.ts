@@ -11,6 +11,7 @@ import {
   goneFindings,
 } from "../campaign/findings/campaign-findings.ts";
 import type { NotedFinding } from "../campaign/findings/notes.ts";
+import { shrunkInWords } from "../campaign/findings/shrinks.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
@@ -43,6 +44,8 @@ export type NewFinding = {
   readonly run: string;
   /** The command that reproduces the run, or null if unknown. */
   readonly repeat: string | null;
+  /** The shrunk test in plain words. Absent if the finding was not shrunk. */
+  readonly shrunk?: string;
 };
 
 const findingsMax = 10;
@@ -74,7 +77,9 @@ function newFindings(result: CampaignResult, earlier: readonly CampaignSummary[]
     if (state === null) return [];
     const { cell, seed, sentence } = finding.last.run;
     const run = `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}, seed ${seed}`;
-    return [{ name: finding.name, state, sentence, run, repeat: repeats.get(run) ?? null }];
+    const shrunk = finding.shrink?.shrunk && shrunkInWords(finding.shrink.shrunk);
+    const repeat = repeats.get(run) ?? null;
+    return [{ name: finding.name, state, sentence, run, repeat, ...(shrunk && { shrunk }) }];
   });
 }
 
@@ -98,6 +103,7 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
       .flatMap((finding) => [
         `• ${finding.state === "new" ? "new" : "regression"}: *${escapeSlack(finding.name)}*`,
         `   ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
+        ...(finding.shrunk === undefined ? [] : [`   ${escapeSlack(finding.shrunk)}`]),
         ...(finding.repeat === null
           ? []
           : [`   \`${escapeSlack(pasteable(finding.repeat, "`"))}\``]),

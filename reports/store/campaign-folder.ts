@@ -1,10 +1,12 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import type { CampaignResult } from "../campaign/campaign.ts";
 import type { CampaignSummary } from "../campaign/campaign-summary.ts";
+import type { CampaignPlace } from "../campaign/findings/finding-steps.ts";
 import { renderCampaignPage } from "../html/campaign-page.ts";
 import { writeWhole } from "../write-whole.ts";
+import { launcher } from "./runs-folder.ts";
 import { writeCampaignExports } from "./write-exports.ts";
 
 const reports = ["findings.yaml", "report.md", "junit.xml", "ctrf.json", "index.html"];
@@ -16,6 +18,10 @@ export function hasCampaignReports(folder: string): boolean {
 /** Removes only files that can be rebuilt from `campaign.json`. */
 export async function removeCampaignReports(folder: string): Promise<void> {
   for (const file of reports) await rm(join(folder, file), { force: true });
+}
+
+export function campaignPlace(folder: string): CampaignPlace {
+  return { launcher: launcher(), folder: relative(".", folder) };
 }
 
 export type WriteCampaign = (result: CampaignResult, isLast: boolean) => Promise<void>;
@@ -57,6 +63,12 @@ async function writeCampaign(
   await writeWhole(join(folder, "campaign.json"), `${JSON.stringify(result, null, 1)}\n`);
   await writeCampaignExports(folder, result, earlier);
   // The largest file goes last, so that a nearly full disk still gets the others.
-  const page = await renderCampaignPage({ result, earlier, server: null, now: null });
+  const page = await renderCampaignPage({
+    result,
+    earlier,
+    place: campaignPlace(folder),
+    server: null,
+    now: null,
+  });
   await writeWhole(join(folder, "index.html"), page.html);
 }

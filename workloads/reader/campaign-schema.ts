@@ -61,6 +61,17 @@ const seeds: Schema = {
   ],
 };
 
+const shrink: Schema = {
+  title: "a percentage up to 50%, a duration such as 15m, or off",
+  description:
+    "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Without a budget, a percentage refers to the time that the runs took. Default: `10%`.",
+  anyOf: [
+    { type: "string", pattern: "^(50|[1-4]?[0-9](\\.[0-9]+)?) ?%$" },
+    duration,
+    { enum: ["off", false] },
+  ],
+};
+
 const maxVacuous: Schema = {
   title: "a percentage from 0% to 100%",
   description:
@@ -119,6 +130,7 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
       ),
       title: "a duration such as 8h or 30m",
     },
+    shrink,
     maxVacuous,
     expect: {
       title: "a mapping from entries of this campaign to invalid, such as { M20: invalid }",

@@ -18,6 +18,7 @@ export type RawCampaign = {
   readonly maxVacuous?: string;
   readonly duration?: string;
   readonly budget?: string;
+  readonly shrink?: string | false;
   /** The keys are entries of the lists above. */
   readonly expect?: Readonly<Record<string, "invalid">>;
   readonly ping?: string;

@@ -53,6 +53,8 @@ export type Campaign = {
   readonly summary: string;
   /** No run starts after this many milliseconds. If absent, there is no limit. */
   readonly budgetMs?: number;
+  /** The time for shrinking findings: a share of the budget, or a fixed time. Absent if the file does not set it. */
+  readonly shrink?: { readonly percent: number } | { readonly durationMs: number };
   /** If absent, nothing from earlier campaigns is deleted. */
   readonly keep?: Keep;
   /** In execution order: all combinations with the first seed, then all with the next seed. */
@@ -122,6 +124,7 @@ export function loadCampaign(
     name: raw.name,
     summary: raw.summary ?? "",
     ...(raw.budget === undefined ? {} : { budgetMs: parseDurationMs(raw.budget) }),
+    ...(raw.shrink !== undefined && { shrink: shrinkTime(raw.shrink) }),
     ...(raw.keep === undefined ? {} : { keep: convertKeep(raw.keep) }),
     ...(freshSeeds !== null && { freshSeeds }),
     ...(raw.maxVacuous !== undefined && { maxVacuousPercent: Number.parseFloat(raw.maxVacuous) }),
@@ -134,6 +137,12 @@ export function loadCampaign(
       ...(raw.reportUrl === undefined ? {} : { reportUrl: raw.reportUrl }),
     },
   };
+}
+
+function shrinkTime(value: string | false): NonNullable<Campaign["shrink"]> {
+  if (value === false || value === "off") return { percent: 0 };
+  const isShare = value.endsWith("%");
+  return isShare ? { percent: Number.parseFloat(value) } : { durationMs: parseDurationMs(value) };
 }
 
 function unknownFiles(

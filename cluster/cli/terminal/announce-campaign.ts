@@ -14,14 +14,23 @@ import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { cellName, findingsIn } from "../../../reports/campaign/cells.ts";
 import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.ts";
 import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
-import { campaignFindings } from "../../../reports/campaign/findings/campaign-findings.ts";
+import {
+  type CampaignFinding,
+  campaignFindings,
+} from "../../../reports/campaign/findings/campaign-findings.ts";
+import {
+  type CampaignPlace,
+  findingSteps,
+  shrunkPath,
+} from "../../../reports/campaign/findings/finding-steps.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
-import { isKnownRun, type NotedFinding } from "../../../reports/campaign/findings/notes.ts";
+import { isKnownRun } from "../../../reports/campaign/findings/notes.ts";
 import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
 import { untestedAssertions } from "../../../reports/campaign/untested-assertions.ts";
 import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
+import { campaignPlace } from "../../../reports/store/campaign-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
@@ -32,6 +41,7 @@ import { type Output, visiblePath } from "./output.ts";
 
 const findingsShownMax = 20;
 const vacuousShownMax = 10;
+const blankRow: Row = { label: "", text: "" };
 
 type EndedCampaign = {
   readonly result: CampaignResult;
@@ -60,13 +70,13 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const news = alertsOf(result, earlier);
   if (nothingRan) news.unshift({ text: nothingRanInWords[nothingRan], isAlarm: true });
   const all = campaignFindings(result, earlier);
-  const { runs, canaries, seeds, shard, merged, stopped, durationMs } = result;
+  const { runs, canaries, shrinks, seeds, shard, merged, stopped, durationMs } = result;
   const counts = countsInWords(result) || "no runs";
   if (output.isTerse) {
     output.verdict(verdict, `${counts}. ${news.map(({ text }) => text).join(" ")}`.trimEnd());
   }
   const rows: Row[] = [
-    ...findingRows(result, all),
+    ...findingRows(result, all, campaignPlace(folder)),
     ...vacuousRows(vacuousRuns(result).runs),
     ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
     ...eventsInWords(result).map((text) => ({ label: "Coverage", text })),
@@ -105,7 +115,17 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const assertions = systems.length === 0 ? undefined : systems;
   const simulated = eventsBySystem(result);
   const coverage = simulated.length === 0 ? undefined : simulated;
-  output.json({ ...summary, ...details, assertions, coverage, index, junit, canaries, runs });
+  output.json({
+    ...summary,
+    ...details,
+    assertions,
+    coverage,
+    index,
+    junit,
+    canaries,
+    shrinks,
+    runs,
+  });
   if (nothingRan !== "finished") {
     writeGitHubAnnotations(suite, formatCampaignMarkdown(result, undefined, earlier), output);
   }
@@ -125,11 +145,16 @@ function exitCodeOf({ result, codes, nothingRan }: EndedCampaign): number {
   ]);
 }
 
-function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[] {
+function findingRows(
+  result: CampaignResult,
+  all: readonly CampaignFinding[],
+  place: CampaignPlace,
+): Row[] {
   const invalid = result.runs.filter(({ verdict }) => verdict === "invalid");
   const found = all.filter(({ runsNow }) => runsNow > 0);
   const values = variantValues(result);
-  const rows = found.slice(0, findingsShownMax).flatMap(({ name, state, runsNow, note }, at) => {
+  const rows = found.slice(0, findingsShownMax).flatMap((finding, at) => {
+    const { name, state, runsNow, note } = finding;
     const change = state === "new" ? ", new" : state === "back" ? ", regression" : "";
     const text = `${name} (${plural(runsNow, "run")}${change})${note ? `: ${note}` : ""}`;
     const example = invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
@@ -138,6 +163,8 @@ function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[
       { label: `Finding ${at + 1}`, text },
       ...variants,
       ...(example ? runRows("Example", example) : []),
+      ...diagnosisRows(finding, place),
+      blankRow,
     ];
   });
   const more = found.length - findingsShownMax;
@@ -150,14 +177,29 @@ function findingRows(result: CampaignResult, all: readonly NotedFinding[]): Row[
   return known === 0 ? rows : [...rows, { label: "Baseline", text }];
 }
 
+function diagnosisRows(finding: CampaignFinding, place: CampaignPlace): Row[] {
+  const { shrunk, error } = finding.shrink ?? {};
+  const path = shrunkPath(finding, place.folder);
+  return [
+    ...(error === undefined ? [] : [{ label: "Not shrunk", text: error }]),
+    ...(shrunk === undefined ? [] : [{ label: "Shrunk", text: shrunk.summary }]),
+    ...(shrunk?.steps ?? []).map((step, at) => ({ label: "", text: `${at + 1}. ${step}` })),
+    ...(path === null ? [] : [verbatimRow("", visiblePath(join(path, "workload.yaml")))]),
+    ...findingSteps(finding, place).map(({ command }, at) =>
+      verbatimRow(at === 0 ? "Next steps" : "", command),
+    ),
+  ];
+}
+
 function vacuousRows(runs: readonly CampaignRun[]): Row[] {
-  const rows = runs.slice(0, vacuousShownMax).flatMap((run) => runRows("Vacuous", run));
+  const rows = runs
+    .slice(0, vacuousShownMax)
+    .flatMap((run) => [...runRows("Vacuous", run), blankRow]);
   const more = runs.length - vacuousShownMax;
   const text = `The report has ${plural(more, "more vacuous run")}.`;
   return more > 0 ? [...rows, { label: "", text }] : rows;
 }
 
-/** Ends with a blank row. */
 function runRows(label: string, run: CampaignRun): Row[] {
   return [
     {
@@ -165,7 +207,6 @@ function runRows(label: string, run: CampaignRun): Row[] {
       text: `${withVariantName(run.workload, run.variant)}, seed ${run.seed}: ${run.sentence.split("\n", 1)[0]}`,
     },
     ...(run.digest === undefined ? [] : [verbatimRow("Reproduce", run.digest.repeat)]),
-    { label: "", text: "" },
   ];
 }
 

@@ -58,6 +58,7 @@ export async function mergeCampaigns(
   const onError = (error: unknown): void => void errors.push(error);
   for (const part of parts) results.push(await withCopies(part, folder, onError));
   const canaries = mergeCanaries(results);
+  const shrinks = results.flatMap((part) => part.shrinks ?? []);
   const result: CampaignResult = {
     whitewater: 1,
     name,
@@ -72,6 +73,7 @@ export async function mergeCampaigns(
     ...known,
     runs: results.flatMap(({ runs }) => runs),
     ...(canaries.length === 0 ? {} : { canaries }),
+    ...(shrinks.length === 0 ? {} : { shrinks }),
   };
   await rewriteRunLog(folder, result.runs)
     .then(() => writeHeader(folder, result))
@@ -167,5 +169,9 @@ async function withCopies(
   const runs = await copyAll(result.runs);
   const canaries: CanaryResult[] = [];
   for (const one of result.canaries ?? []) canaries.push({ ...one, runs: await copyAll(one.runs) });
-  return { ...result, runs, canaries };
+  const shrinks = (result.shrinks ?? []).map((one) => {
+    const at = result.runs.findIndex(({ runDir }) => runDir !== null && runDir === one.runDir);
+    return { ...one, runDir: runs[at]?.runDir ?? null };
+  });
+  return { ...result, runs, canaries, shrinks };
 }

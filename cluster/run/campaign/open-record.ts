@@ -3,6 +3,7 @@ import type {
   CampaignRun,
   CanaryResult,
   Notes,
+  ShrinkAttempt,
 } from "../../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
@@ -33,6 +34,7 @@ export type CampaignRecord = {
   spentMs(): number;
   result(): CampaignResult;
   addCanaries(canaries: readonly CanaryResult[]): Promise<void>;
+  addShrink(attempt: ShrinkAttempt): Promise<void>;
   /** Writes the run to disk immediately, so that a killed campaign loses nothing. */
   add(run: CampaignRun): Promise<void>;
   replace(run: CampaignRun, by: CampaignRun): Promise<void>;
@@ -60,7 +62,7 @@ export async function openRecord(
   const { spentMs = 0, startedAt = new Date().toISOString() } = before ?? {};
   const startMs = performance.now() - spentMs;
   const runs: CampaignRun[] = [...(before?.runs ?? [])];
-  let canaries = before?.canaries;
+  let { canaries, shrinks } = before ?? {};
   let stopped: string | undefined;
   const planned = plannedCells(cells);
   const total = cells.length;
@@ -85,15 +87,11 @@ export async function openRecord(
     baseline,
     runs,
     ...(canaries !== undefined && { canaries }),
+    ...(shrinks !== undefined && { shrinks }),
   });
   const earlierCampaigns = await readEarlierCampaigns(folder, { name, startedAt });
   const save = saver(folder, result, earlierCampaigns);
-  let hasWarned = false;
-  const trySave = (change: Change): Promise<void> =>
-    save(change).catch((error: unknown) => {
-      if (!hasWarned) known.onError(error);
-      hasWarned = true;
-    });
+  const trySave = reportingOnce(save, known.onError);
   await trySave("all");
   return {
     now,
@@ -102,6 +100,10 @@ export async function openRecord(
     result,
     addCanaries: (executed) => {
       canaries = executed;
+      return trySave("header");
+    },
+    addShrink: (attempt) => {
+      shrinks = [...(shrinks ?? []), attempt];
       return trySave("header");
     },
     add: (run) => {
@@ -122,12 +124,23 @@ export async function openRecord(
 
 /** What has changed since the last write: one more run, the fields of the header, or anything. */
 type Change = "run" | "header" | "all";
+type Save = (change: Change) => Promise<void>;
+
+/** Reports the first error, and ignores the others. */
+function reportingOnce(save: Save, onError: (error: unknown) => void): Save {
+  let hasWarned = false;
+  return (change) =>
+    save(change).catch((error: unknown) => {
+      if (!hasWarned) onError(error);
+      hasWarned = true;
+    });
+}
 
 function saver(
   folder: string,
   result: () => CampaignResult,
   earlier: readonly CampaignSummary[],
-): (change: Change) => Promise<void> {
+): Save {
   const writeReports = campaignWriter(folder, earlier);
   let isHeaderDue = false;
   /** The number of runs in the run log; null if the log has to be rewritten. */

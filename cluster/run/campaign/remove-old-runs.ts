@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { lstat, readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { CampaignResult, Notes } from "../../../reports/campaign/campaign.ts";
@@ -67,6 +68,8 @@ async function measured(folder: string, { runs }: CampaignResult): Promise<Retai
     const { runDir } = run;
     // Never remove a path that comes from a damaged file.
     if (runDir === null || !/^runs\/\w[\w.-]*$/.test(runDir)) continue;
+    // The finding links to its shrunk run, even in later campaigns.
+    if (existsSync(join(folder, runDir, "shrunk"))) continue;
     const bytes = await bytesIn(join(folder, runDir));
     if (bytes > 0) kept.push({ run, bytes });
   }

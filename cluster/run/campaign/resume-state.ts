@@ -33,7 +33,7 @@ export type ResumeState = {
   readonly runs: readonly CampaignRun[];
   /** Absent until the canaries have run. */
   readonly canaries?: readonly CanaryResult[];
-};
+} & Pick<CampaignResult, "shrinks">;
 
 /** Identifies a run. A matrix entry and its stored record have the same key. */
 export function runKey(run: CampaignRun | Cell): string {
@@ -126,10 +126,16 @@ export function whyDifferent(
 
 /** Runs that were skipped, interrupted or failed by the environment are left out, so that they run again. */
 export function resumeStateOf({ result, spentMs }: StoredCampaign): ResumeState {
-  const { startedAt, runs, canaries } = result;
+  const { startedAt, runs, canaries, shrinks } = result;
   // If any canary did not run, all canaries run again.
   const isTried = canaries?.every((canary) => canary.runs.some(wasExecuted)) === true;
-  return { startedAt, spentMs, runs: runs.filter(wasExecuted), ...(isTried && { canaries }) };
+  return {
+    startedAt,
+    spentMs,
+    runs: runs.filter(wasExecuted),
+    ...(isTried && { canaries }),
+    ...(shrinks && { shrinks }),
+  };
 }
 
 /**

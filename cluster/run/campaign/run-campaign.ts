@@ -22,6 +22,7 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
 import { type CellEnd, type JobRequest, type JobResult, runJob } from "./run-job.ts";
+import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkingDue } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
   readonly campaign: FolderCampaign;
@@ -35,6 +36,8 @@ export type CampaignRequest = {
   readonly baseline?: Notes;
   /** Remote workers that execute the runs instead of this machine. */
   readonly elsewhere?: RemoteExecutor;
+  /** Without it, no finding is shrunk. */
+  readonly shrinkRun?: ShrinkRun;
   /** Called with the final record of each run, including skipped runs and excluding canaries. */
   readonly onRun?: (run: CampaignRun) => void;
   readonly onCanary?: (canary: CanaryResult) => void;
@@ -91,6 +94,8 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
       await withThread(request, tryCanaries);
     }
     await runJobs(request, record, execute, ends);
+    const waiting = await shrinkFindings(request, record);
+    if (waiting > 0) request.onNote(noTimeInWords(waiting));
   } catch (error) {
     fail(error);
     record.stop(messageOf(error));
@@ -151,19 +156,30 @@ async function runJobs(
   const disturbed: { readonly one: CellLeft; readonly first: JobResult }[] = [];
   const hasNeighbours = jobs > 1 && elsewhere === undefined;
   const next = left.values();
-  // Rethrow an error only after all jobs have ended, because each has a cluster to remove.
-  const outcomes = await Promise.allSettled(
-    Array.from({ length: jobs }, () =>
-      withThread(request, async (thread) => {
-        for (const one of next) {
-          const executed = await runOne(one, thread);
-          if (hasNeighbours && isDisturbed(executed.run)) disturbed.push({ one, first: executed });
-          else await keep(executed);
-        }
-      }),
-    ),
-  );
-  for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  const runUntil = async (isPaused: () => boolean): Promise<void> => {
+    // Rethrow an error only after all jobs have ended, because each has a cluster to remove.
+    const outcomes = await Promise.allSettled(
+      Array.from({ length: jobs }, () =>
+        withThread(request, async (thread) => {
+          for (const one of next) {
+            const executed = await runOne(one, thread);
+            if (hasNeighbours && isDisturbed(executed.run))
+              disturbed.push({ one, first: executed });
+            else await keep(executed);
+            if (isPaused()) break;
+          }
+        }),
+      ),
+    );
+    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  };
+  const isShrinkingDue = shrinkingDue(request, record);
+  await runUntil(isShrinkingDue);
+  if (isShrinkingDue()) {
+    await shrinkFindings(request, record);
+    // The runs get the time that shrinking did not need.
+    await runUntil(() => false);
+  }
   if (disturbed.length > 0) {
     await withThread(request, async (thread) => {
       for (const { one, first } of disturbed) {

@@ -2,8 +2,9 @@ import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hasCode, ReportError } from "../../errors.ts";
 import { parseJsonLine } from "../../nodes/byte-lines.ts";
-import { isNumber, isRecord, isText } from "../../schema/shapes.ts";
+import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignSummary } from "../campaign-summary.ts";
+import { isShrinkAttempt } from "../findings/shrinks.ts";
 import { readPlain } from "./read-plain-file.ts";
 
 /**
@@ -76,6 +77,7 @@ function isRemembered(
     isNumber(night["durationMs"]) &&
     isRecord(night["counts"]) &&
     Array.isArray(night["cells"]) &&
-    Array.isArray(night["sightings"])
+    Array.isArray(night["sightings"]) &&
+    isListOf(night["shrinks"] ?? [], isShrinkAttempt)
   );
 }

@@ -3,6 +3,7 @@ import { basename, dirname, join } from "node:path";
 import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
+import { isShrinkAttempt } from "../findings/shrinks.ts";
 import { appendCampaignLog, type RememberedCampaign, readCampaignLog } from "./campaign-log.ts";
 import { folderStamp } from "./folder-stamp.ts";
 import { headerFile } from "./header.ts";
@@ -104,6 +105,7 @@ function parseCampaign(value: unknown): CampaignResult | null {
     ...(baseline && { baseline }),
     runs: value.runs.flatMap((run) => parseRun(run) ?? []),
     ...canariesIn(value),
+    ...(Array.isArray(value.shrinks) && { shrinks: value.shrinks.filter(isShrinkAttempt) }),
     ...detailsIn(value),
     ...variantsIn(value),
   };

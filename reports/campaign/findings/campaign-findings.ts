@@ -6,6 +6,10 @@ import { some } from "../evidence-gaps.ts";
 import { slowdowns, slowdownsInWords } from "../slower-campaign.ts";
 import { type Finding, findingsOver } from "./findings-over.ts";
 import { type NotedFinding, withNotes } from "./notes.ts";
+import { attemptsOf, bestAttempt, type PastAttempt } from "./shrinks.ts";
+
+/** `shrink` is the best attempt of any campaign to shrink the finding. */
+export type CampaignFinding = NotedFinding & { readonly shrink: PastAttempt | undefined };
 
 /** Sort order, most urgent first. */
 const order = { back: 0, new: 1, worse: 2, known: 3, missing: 4, gone: 5 } as const;
@@ -14,9 +18,11 @@ const order = { back: 0, new: 1, worse: 2, known: 3, missing: 4, gone: 5 } as co
 export function campaignFindings(
   result: CampaignResult,
   earlier: readonly CampaignSummary[],
-): NotedFinding[] {
-  const findings = findingsOver([...earlier, summaryOf(result, "")]);
-  return withNotes(findings, result.notes ?? {}).sort((a, b) => order[a.state] - order[b.state]);
+): CampaignFinding[] {
+  const campaigns = [...earlier, summaryOf(result, "")];
+  return withNotes(findingsOver(campaigns), result.notes ?? {})
+    .map((finding) => ({ ...finding, shrink: bestAttempt(attemptsOf(finding.name, campaigns)) }))
+    .sort((a, b) => order[a.state] - order[b.state]);
 }
 
 export type GoneFinding = {

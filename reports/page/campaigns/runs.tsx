@@ -254,14 +254,20 @@ function WhatHappened({ run }: { run: CampaignRun }): VNode {
         <small title={disturbedBefore}>rerun on its own after a CPU shortage</small>
       )}
       {outcomeOf(run) === "invalid" && run.digest !== undefined && (
-        <code class="repeat" title="reproduces this run">
-          {/* A browser would also break the line at the hyphens of a flag. */}
-          {run.digest.repeat.split(/(?<= )/).map((word, at) => (
-            <span key={at}>{word}</span>
-          ))}
-        </code>
+        <Command command={run.digest.repeat} title="reproduces this run" />
       )}
     </>
+  );
+}
+
+export function Command({ command, title }: { command: string; title: string }): VNode {
+  return (
+    <code class="repeat" title={title}>
+      {/* A browser would also break the line at the hyphens of a flag. */}
+      {command.split(/(?<= )/).map((word, at) => (
+        <span key={at}>{word}</span>
+      ))}
+    </code>
   );
 }
 

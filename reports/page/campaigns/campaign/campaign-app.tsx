@@ -76,6 +76,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       {now !== null && <StatusPanel now={now} connection={connection} />}
       <FindingsSection
         findings={analysis.findings}
+        place={data.place}
         variants={analysis.variants}
         nights={analysis.nights.length}
         chosen={state["finding"] ?? null}

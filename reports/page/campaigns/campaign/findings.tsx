@@ -1,4 +1,6 @@
 import type { VNode } from "preact";
+import type { CampaignFinding } from "../../../campaign/findings/campaign-findings.ts";
+import type { CampaignPlace } from "../../../campaign/findings/finding-steps.ts";
 import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
 import type { NotedFinding } from "../../../campaign/findings/notes.ts";
 import { type VariantValue, variantsOfFinding } from "../../../campaign/variants.ts";
@@ -7,10 +9,12 @@ import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
 import { StateTag, titleOfFinding } from "../marks.tsx";
 import { numeric, Section, Table } from "../table.tsx";
+import { FindingDiagnosis } from "./finding-diagnosis.tsx";
 
 /** The main findings of runs, across all campaigns that the page knows. */
 export function FindingsSection(props: {
-  readonly findings: readonly NotedFinding[];
+  readonly findings: readonly CampaignFinding[];
+  readonly place: CampaignPlace | undefined;
   readonly variants: readonly VariantValue[];
   readonly nights: number;
   readonly chosen: string | null;
@@ -44,6 +48,9 @@ export function FindingsSection(props: {
                   {rates}
                 </p>
               ))}
+              {finding.state !== "gone" && (
+                <FindingDiagnosis finding={finding} place={props.place} />
+              )}
             </th>
             <td>{finding.name.split(", ", 1)[0]}</td>
             <td class="number">{formatCount(finding.runsNow)}</td>

@@ -1,0 +1,37 @@
+import { type NextStep, type NextTarget, nextSteps } from "../../wording/next-steps.ts";
+import type { CampaignFinding } from "./campaign-findings.ts";
+
+/** Where commands find a campaign. `folder` is a path. */
+export type CampaignPlace = Pick<NextTarget, "launcher"> & { readonly folder: string };
+
+/** The path of the finding's shrunk run, or null if it has none. */
+export function shrunkPath({ shrink }: CampaignFinding, folder: string): string | null {
+  return shrink?.shrunk === undefined
+    ? null
+    : pathOf(folder, shrink.base, shrink.runDir && `${shrink.runDir}/shrunk`);
+}
+
+/** The commands that diagnose a finding. They use its shrunk run if it has one, because that is the fastest to repeat. */
+export function findingSteps(
+  finding: CampaignFinding,
+  { launcher, folder }: CampaignPlace,
+): NextStep[] {
+  const { base, run } = finding.last;
+  const shrunk = shrunkPath(finding, folder);
+  const runDir = shrunk ?? pathOf(folder, base, run.runDir);
+  const isMinimal = shrunk !== null && finding.shrink?.shrunk?.isMinimal === true;
+  if (runDir === null) return [];
+  const steps = nextSteps({ launcher, runDir, hasImage: run.hasImage === true });
+  return steps.filter(({ label }) => !isMinimal || label !== "Minimize the test");
+}
+
+/** The page runs this too, so it cannot use `node:path`. */
+function pathOf(folder: string, base: string | null, runDir: string | null): string | null {
+  if (base === null || runDir === null) return null;
+  const names: string[] = [];
+  for (const name of `${folder || "."}/${decodeURIComponent(base)}${runDir}`.split("/")) {
+    if (name === ".." && ![undefined, "", ".."].includes(names.at(-1))) names.pop();
+    else if (name !== ".") names.push(name);
+  }
+  return names.join("/");
+}

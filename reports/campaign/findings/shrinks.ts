@@ -1,0 +1,38 @@
+import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
+import type { ShrinkAttempt, ShrunkTest } from "../campaign.ts";
+import type { CampaignSummary } from "../campaign-summary.ts";
+import { mayBe } from "./name-finding.ts";
+
+export type PastAttempt = ShrinkAttempt & Pick<CampaignSummary, "base" | "startedAt">;
+
+/** All attempts to shrink this finding, oldest first. `campaigns` must be in time order. */
+export function attemptsOf(name: string, campaigns: readonly CampaignSummary[]): PastAttempt[] {
+  return campaigns.flatMap(({ shrinks = [], base, startedAt }) =>
+    shrinks
+      .filter(({ finding }) => mayBe(finding, name))
+      .map((one) => ({ ...one, base, startedAt })),
+  );
+}
+
+/** The latest minimal result, or else the latest result, or else the latest failure. */
+export function bestAttempt(attempts: readonly PastAttempt[]): PastAttempt | undefined {
+  const successes = attempts.filter(({ shrunk }) => shrunk !== undefined);
+  return (
+    successes.findLast(({ shrunk }) => shrunk?.isMinimal) ?? successes.at(-1) ?? attempts.at(-1)
+  );
+}
+
+/** The summary and the steps as one paragraph. */
+export function shrunkInWords({ summary, steps }: ShrunkTest): string {
+  return [summary, ...steps].join(" ");
+}
+
+export function isShrinkAttempt(value: unknown): value is ShrinkAttempt {
+  const { finding, runDir, durationMs, shrunk, error } = isRecord(value) ? value : {};
+  const isShrunk =
+    isRecord(shrunk) && isText(shrunk["summary"]) && isListOf(shrunk["steps"], isText);
+  const hasOutcome = shrunk === undefined ? isText(error) : isShrunk;
+  return (
+    isText(finding) && (runDir === null || isText(runDir)) && isNumber(durationMs) && hasOutcome
+  );
+}
