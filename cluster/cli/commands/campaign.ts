@@ -25,6 +25,7 @@ import {
 import { lacksReports } from "../../run/campaign/rebuild-reports.ts";
 import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.ts";
 import { shardOf } from "../../run/campaign/shards.ts";
+import type { ShrinkRun } from "../../run/campaign/shrink-findings.ts";
 import { fillAddresses } from "../../run/notify/fill-addresses.ts";
 import { sendNotifications } from "../../run/notify/send-notifications.ts";
 import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
@@ -206,6 +207,8 @@ async function executeCampaign(
       abortSignal,
       onError,
       ...(elsewhere !== undefined && { elsewhere }),
+      // With a queue, this machine must not start a cluster.
+      ...((queue === null || means.driver.name === "sim") && { shrinkRun }),
       driver: await onThisMachine(means.driver, workloads, {
         ...registries,
         signal: drainSignal,
@@ -214,7 +217,9 @@ async function executeCampaign(
       onNote: output.note,
     }).finally(progress.close);
     const { result, ranNow } = played;
-    const isIdle = before !== null && ranNow.length === 0 && result.stopped === undefined;
+    // A start that was killed while it shrank a finding has sent no notification.
+    const hasWorked = ranNow.length > 0 || result.shrinks?.length !== before?.shrinks?.length;
+    const isIdle = before !== null && !hasWorked && result.stopped === undefined;
     const nothingRan = opened.isRebuilding ? "rebuilt" : "finished";
     if (lacksAnyReport(folder, result)) output.warn(reportsMissing);
     const codes = errorCodesOf(played, drainSignal.aborted);
@@ -230,6 +235,10 @@ async function executeCampaign(
     interrupt.dispose();
   }
 }
+
+/** Most campaigns find nothing, and need not load the shrinker. */
+const shrinkRun: ShrinkRun = async (...args) =>
+  (await import("../shrink-finding.ts")).shrinkFinding(...args);
 
 /** `nightly · 60 runs · sim driver · 2 jobs · seeds 4..23`. */
 function heading(

@@ -13,7 +13,10 @@ import type { FolderCampaign } from "./fresh-seeds.ts";
 import type { CampaignRecord } from "./open-record.ts";
 import type { JobRequest } from "./run-job.ts";
 
-type Control = Pick<JobRequest, "budgetMs" | "drainSignal" | "abortSignal" | "onProgress">;
+type Control = Pick<
+  JobRequest,
+  "budgetMs" | "driver" | "drainSignal" | "abortSignal" | "onProgress"
+>;
 
 /** Shrinks a stored run into its subfolder `shrunk`, on one cluster at a time. Rejects if it has no result. */
 export type ShrinkRun = (
@@ -25,7 +28,7 @@ export type ShrinkRun = (
 ) => Promise<ShrunkTest>;
 
 type Request = Control &
-  Pick<JobRequest, "folder" | "driver" | "onNote"> & {
+  Pick<JobRequest, "folder" | "onNote"> & {
     readonly campaign: FolderCampaign;
     readonly notes: Notes;
     readonly baseline?: Notes;
@@ -60,7 +63,7 @@ export function shrinkingDue(request: Request, record: CampaignRecord): () => bo
  * recorded and never thrown. An interrupted attempt is not recorded, so that the next start repeats it.
  */
 export async function shrinkFindings(request: Request, record: CampaignRecord): Promise<number> {
-  const { folder, shrinkRun, drainSignal, abortSignal, onNote } = request;
+  const { folder, driver, shrinkRun, drainSignal, abortSignal, onNote } = request;
   const pending = pendingFindings(request, record);
   for (const [at, { finding, runDir, isEarlier }] of pending.entries()) {
     if (shrinkRun === undefined || drainSignal.aborted) return 0;
@@ -72,7 +75,7 @@ export async function shrinkFindings(request: Request, record: CampaignRecord): 
     const budgetMs = leftMs / turns;
     onNote(`  shrinking ${finding}, for at most ${formatDuration(budgetMs)}`);
     const onProgress = (line: string): void => request.onProgress(`shrinking: ${line}`);
-    const options = { budgetMs, isEarlier, drainSignal, abortSignal, onProgress };
+    const options = { budgetMs, driver, isEarlier, drainSignal, abortSignal, onProgress };
     const outcome = await shrinkRun(join(folder, runDir), options).then(
       (shrunk) => ({ shrunk }),
       (error: unknown) => ({ error: hideSecrets(messageOf(error)) }),

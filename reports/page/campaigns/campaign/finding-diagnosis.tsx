@@ -35,9 +35,12 @@ export function FindingDiagnosis(props: {
       )}
       {steps.length > 0 && (
         <div class="next">
-          <p class="hint">Next steps</p>
+          <b>Next steps</b>
           {steps.map(({ label, command }) => (
-            <Command key={label} command={command} title={label} />
+            <div key={label}>
+              <p class="hint">{label}</p>
+              <Command command={command} title={label} />
+            </div>
           ))}
         </div>
       )}

@@ -1,0 +1,21 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
+
+const campaign = "{ name: night, workloads: [quickstart], bugs: [M28], seeds: [56], shrink: 1h }";
+
+t.test("a campaign shrinks its finding, and lists the faults that remain", async (t) => {
+  const folder = t.testdir({ "night.yaml": campaign });
+
+  const { code, stdout } = await runCampaignCommand(folder, "night.yaml", { out: "out" });
+
+  t.equal(code, 1);
+  t.match(stdout, /Shrunk +The test still fails with 1 fault.* It always fails with seed \d+\./);
+  t.match(
+    stdout,
+    /\n +1\. At [\d.]+ s, .*\n +out\S+workload\.yaml\n +Next steps .* repro \S+shrunk\n/,
+  );
+  t.match(stdout, /Runs +1 of 1 run invalid/);
+  t.ok(existsSync(join(folder, "out/runs/quickstart-raft-kv-own-M28-56/shrunk/report.html")));
+});
