@@ -190,7 +190,7 @@ function concludeRate(repeats: Repeats): Omit<Conclusion, "facts"> {
   const lead = same > 0 ? "the failure recurred in" : "the failure did not recur:";
   const sentence =
     verdict === "undecided"
-      ? "too few runs passed to tell whether the failure is gone"
+      ? "too few runs passed to show that the failure is gone"
       : `${lead} ${describeRate(repeats.tally)}`;
   return { ...repeats, verdict, sentence };
 }
