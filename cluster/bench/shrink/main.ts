@@ -1,6 +1,6 @@
 // Shrinks the first failure that the search finds for each bug of the catalogue, on one core.
 //
-//   npm run bench:shrink -- [--only M6,T1] [--runs 1000] [--failures DIR]
+//   npm run bench:shrink -- [--only M6,T1] [--runs 1000] [--failures DIR] [--budget 50s]
 //
 // Finding the failures takes several minutes, so they are kept in --failures, which by default is a folder for each commit.
 // The budget counts CPU time, so that other work on the machine does not change the results.
@@ -14,7 +14,7 @@ import { chooseEntrants } from "../../cli/scorecard/entrants.ts";
 import { runSimulatedTrials } from "../../cli/scorecard/simulated-trials.ts";
 import type { Entrant } from "../../cli/scorecard/trials.ts";
 import { shrinkRun } from "../../cli/shrink-run.ts";
-import { parseInteger } from "../../cli/terminal/inputs.ts";
+import { parseInteger, parseTime } from "../../cli/terminal/inputs.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { type Failure, openFailure } from "../../run/diagnose/failure.ts";
@@ -25,12 +25,14 @@ const git = ["rev-parse", "--short=12", "HEAD"];
 const commit = execFileSync("git", git, { cwd: projectRoot, encoding: "utf8" }).trim();
 const { values: flags } = parseArgs({
   options: {
+    budget: { type: "string" },
     only: { type: "string" },
     runs: { type: "string", default: "1000" },
     failures: { type: "string", default: join(projectRoot, ".build", "shrink", commit) },
   },
 });
 const runsMax = parseInteger("--runs", flags.runs, 1, 1e6);
+const budget = flags.budget && { budgetMs: parseTime("--budget", flags.budget, "50s") };
 const { signal } = new AbortController();
 const quiet = () => undefined;
 const watcher = { drainSignal: signal, abortSignal: signal, onProgress: quiet, onNote: quiet };
@@ -79,7 +81,7 @@ for (const entrant of entrants) {
       continue;
     }
     const startedMs = performance.now();
-    const record = await shrinkRun(await openFailure(folder), watcher, { now: cpuMs });
+    const record = await shrinkRun(await openFailure(folder), watcher, { ...budget, now: cpuMs });
     const [cpu, wall] = [record.tookMs / 1000, (performance.now() - startedMs) / 1000];
     const { before, after, verified, runs } = record;
     // A regression test must pass once the bug is fixed.

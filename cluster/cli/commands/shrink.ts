@@ -1,6 +1,8 @@
 import { join, relative } from "node:path";
 import type { Command } from "commander";
+import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { formatTook, plural } from "../../../reports/wording/describe.ts";
+import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { projectVersion } from "../../interfaces/project.ts";
@@ -15,6 +17,7 @@ import { exitCodes } from "../terminal/exit-code.ts";
 import { parseTime } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfRun } from "../terminal/interrupt.ts";
 import { verbatimRow } from "../terminal/layout.ts";
+import { printNextSteps } from "../terminal/next-steps.ts";
 import { createOutput, type Output, type OutputFlags } from "../terminal/output.ts";
 
 type ShrinkFlags = OutputFlags & { readonly budget?: string; readonly trust?: boolean };
@@ -75,6 +78,8 @@ async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
     const watcher = { ...interrupt, onProgress: () => undefined, onNote: output.note };
     const record = await shrinkRun(failure, watcher, { ...budget, onProgress });
     printRecord(record, failure.runDir, output);
+    const diagnosis = await readDiagnosis(failure.runDir, failure.result);
+    if (diagnosis !== null) printNextSteps(output, nextSteps(diagnosis).slice(2));
     if (interrupt.drainSignal.aborted) return exitCodes.interrupted;
     return record.verified ? exitCodes.valid : exitCodes.unknown;
   } finally {

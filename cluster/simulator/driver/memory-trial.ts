@@ -4,6 +4,7 @@ import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
 import { type Failure, namingAnomaly } from "../../run/diagnose/failure.ts";
+import { entriesIn } from "../../run/diagnose/shrink/failing-run.ts";
 import { judgeTrial, type Trial } from "../../run/diagnose/trial.ts";
 import { resultOf } from "../../run/lifecycle/result-of.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
@@ -22,16 +23,18 @@ export function memoryTrial(
 ): Trial {
   const file = join(failure.runDir, "workload.yaml");
   const fixed = { source: file, flags: { bug: failure.bug ?? undefined }, driver: simDriver() };
-  /** The schema takes longer than a short run, so a candidate skips it if only its times are new. */
-  const validShapes = new Set<string>();
+  /** The schema takes longer than a short run, so it sees each cluster size and each kind of entry only once. */
+  const validParts = new Set<string>();
   return async ({ workload: written, seed }) => {
     try {
       const text = JSON.stringify(written);
-      const shape = text.replaceAll(/"[0-9.]+m?s"/g, "");
-      const matchesSchema = validShapes.has(shape);
+      const parts = [written["nodes"], ...entriesIn(written)].map((part) =>
+        JSON.stringify(part).replaceAll(/"[0-9.]+m?s"/g, ""),
+      );
+      const matchesSchema = parts.every((part) => validParts.has(part));
       const onWarning = () => undefined;
       const workload = loadWorkload({ file, text, registries, matchesSchema, onWarning });
-      validShapes.add(shape);
+      for (const part of parts) validParts.add(part);
       const plan = planRun({ ...fixed, workload, registries, seed });
       const run = await thread.execute({ ...plan, drainSignal });
       const facts = { startedAt: new Date(), interrupted: false, clockErrorNs: 0 };

@@ -102,11 +102,12 @@ class Search {
     await this.#exhaust("faults", systematicFaults);
     for (let round = 1; round < policy.rounds && this.#hasTime(faultsShare); round++) {
       const cost = this.#cost();
+      if (cost === 0) break;
       const random = Array.from({ length: candidatesPerRound }, () => {
         const from = rng.chance(1, 2) ? this.best : rng.pick(this.#seen);
         return randomFaults(from, Math.ceil(cost) - 1, rng);
       });
-      if (cost > 0 && (await this.#improve("faults", random, round)))
+      if (await this.#improve("faults", random, round))
         await this.#exhaust("faults", systematicFaults);
       else if (cost <= fewFaults) break;
       // Roles did not help yet. In the simulator, more rounds are more promising than an early fallback.
@@ -188,7 +189,8 @@ class Search {
     if (signal?.aborted && result.outcome !== "same") throw "interrupted";
     if (result.error === undefined) this.#lastRunMs = this.#now() - startedMs;
     this.tally = withOutcome(this.tally, result.outcome);
-    onProgress?.({ runs: ++this.runs, change, outcome: result.outcome, best: sizeOf(this.best) });
+    this.runs += 1;
+    onProgress?.({ runs: this.runs, change, outcome: result.outcome, best: sizeOf(this.best) });
     return result;
   }
 

@@ -1,6 +1,7 @@
 import { rm } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { parse } from "yaml";
+import { writeReport } from "../../../../reports/store/run-folder.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
@@ -63,6 +64,8 @@ export async function shrinkAndStore(
     command: commandOf(failure, relative(".", join(runDir, file)), seed),
   };
   await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
+  // The report of the original run links to the result.
+  await writeReport(runDir);
   return record;
 }
 
