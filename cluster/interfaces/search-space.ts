@@ -21,4 +21,8 @@ export type Timing = {
   readonly failoverMs: number;
   /** The limit for the `recovery` and `liveness` checks. */
   readonly recoveryMs: number;
+  /** The most operations per second under which that limit holds, if the load matters. */
+  readonly rateMax?: number;
+  /** Whether a node may act on its own while it holds a lease. */
+  readonly hasLeases?: boolean;
 };

@@ -1,5 +1,7 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
+import type { Setting } from "./draw-schedule.ts";
 
 /** What clients can do with a model, and how the result is checked. A search varies the weights and the rate. */
 type Load = {
@@ -101,21 +103,28 @@ export function drawModel(models: readonly string[], rng: Rng): string {
   return rng.pick(models.flatMap((one) => (lockModels.includes(one) ? [one] : [one, one, one])));
 }
 
+type Limits = Pick<SearchSpace & Timing & Setting, "clientsMax" | "rateMax" | "testsLeases">;
+
 /** Chooses the keys of a workload file that describe the clients, and the checks of the model. */
 export function drawLoad(
   model: string,
-  clientsMax: number,
+  { clientsMax = 200, rateMax = Infinity, testsLeases }: Limits,
   rng: Rng,
 ): Mapping & Pick<Load, "check"> {
   const load = loads[model];
   if (load === undefined) throw new RangeError(`a search has no load for the model ${model}`);
   const { operations, check, rates, keys, rotateAfterOps, settle } = load;
+  // A replaced lease holder is wrong only briefly, and only for clients that stay with it.
+  const route = testsLeases
+    ? "pinned"
+    : rng.pick(["pinned", "pinned", "follow", "leader", "random"]);
+  const rate = testsLeases ? Math.max(...rates) : rng.pick(rates);
   return {
     model,
-    clients: Math.min(clientsMax, rng.pick([3, 5, 10, 10, 20])),
+    clients: Math.min(clientsMax, testsLeases ? 20 : rng.pick([3, 5, 10, 10, 20])),
     clientsMax,
-    route: rng.pick(["pinned", "pinned", "follow", "leader", "random"]),
-    rate: `${rng.pick(rates)}/s`,
+    route,
+    rate: `${Math.min(rateMax, rate)}/s`,
     keys: {
       count: rng.pick(keys),
       choose: rng.pick(["uniform", "zipf"]),

@@ -11,7 +11,8 @@ export type Setting = Pick<SearchSpace, "faults" | "progress"> & {
   readonly durationMs: number;
   /** Whether the nodes take a snapshot every few operations. */
   readonly snapshotsOften: boolean;
-  readonly hasLeases: boolean;
+  /** Whether this run concentrates on leases, which matter only while their holder is cut off. */
+  readonly testsLeases: boolean;
   /** The subject's protocol steps and admin commands. */
   readonly steps: readonly string[];
   readonly orders: readonly string[];
@@ -26,13 +27,6 @@ const corruption: Entry = {
   chance: "30%..50%",
   for: "600ms..900ms",
 };
-
-/** A lease matters only while its holder is cut off. Independent choices rarely combine that with a transfer or clock skew. */
-const leaseFaults: readonly Entry[] = [
-  { fault: "partition", shape: "isolate-leader" },
-  { fault: "transfer" },
-  { fault: "clock", nodes: ["leader", "all"], offset: "-90s..90s", rate: "0.5..2" },
-];
 
 const range = (fromMs: number, toMs: number): string =>
   `${Math.round(fromMs)}ms..${Math.round(toMs)}ms`;
@@ -53,22 +47,23 @@ export function drawSchedule(
     .slice(0, most - 1)
     .map((entry) => (isBrief ? { ...entry, [lastingKey(entry.fault)]: "1ms..900ms" } : entry));
   const count = rng.int(reactions.length > 0 ? 1 : 2, Math.max(1, most - reactions.length));
-  const testsLeases = setting.hasLeases && voters > 2 && rng.fork("leases").chance(1, 3);
-  const timed = testsLeases
-    ? leaseFaults
+  const timed = setting.testsLeases
+    ? []
     : rng.shuffle(timedFaults(setting).filter(isTolerated)).slice(0, count);
   // Removed voters, corrupted replicas and lost nodes all use up the same redundancy.
   const isWeakened = [...timed, ...reactions].some(({ fault }) =>
     ["membership", "order"].includes(fault),
   );
   const losesNode = progress === "majority" && voters > 2 && !isWeakened && rng.chance(1, 8);
+  const losesWrites = [...timed, ...reactions].some(({ fault }) => fault === "power-loss");
   const faults = [
     ...timed.map((entry) =>
       withTimes(entry, (count + reactions.length) * (voters > 2 ? 1 : 2), setting, rng),
     ),
     ...reactions,
+    ...(setting.testsLeases ? [outlastLease(setting, reactions.length)] : []),
     ...(losesNode ? [corruption] : []),
-    ...drawLateDeliveries(setting, rng.fork("late")).filter(isTolerated),
+    ...drawConditions(setting, losesWrites, rng.fork("late")).filter(isTolerated),
   ];
   return {
     quiet: { first: `${Math.round(setting.failoverMs / 2)}ms`, last: "200ms" },
@@ -78,12 +73,27 @@ export function drawSchedule(
   };
 }
 
+/** Cuts a node off for long enough that its leases expire and go to other nodes. It leaves the `others` time to happen. */
+function outlastLease({ failoverMs }: Setting, others: number): Entry {
+  const forMs = failoverMs * (others > 0 ? 2.5 : 5);
+  const everyMs = forMs * (others > 0 ? 3 : 1.2);
+  const shape = others > 0 ? "isolate-leader" : ["isolate", "halves"];
+  return {
+    fault: "partition",
+    shape,
+    every: range(everyMs, everyMs * 1.3),
+    for: range(forMs * 0.7, forMs),
+  };
+}
+
 /** A fault either ends before a failover or clearly outlasts it. In between, too few operations succeed to prove anything. */
 function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rng): Entry {
   const longMs = Math.max(900, failoverMs * 3);
   // A node needs time to reach a step of its protocol, and a cluster to change its members.
   const isSlow = entry.fault === "crash" || (entry.fault === "membership" && rng.chance(1, 2));
-  const forMs = isSlow ? longMs : rng.pick([300, 600, 900, longMs]);
+  const forMs = isSlow
+    ? longMs
+    : rng.pick(entry.fault === "transfer" ? [300] : [300, 600, 900, longMs]);
   // Together, the faults leave the clients some time to succeed.
   const everyMs = Math.max(forMs * 1.5, (Math.max(forMs, failoverMs) * count) / rng.pick([1, 2]));
   const key = lastingKey(entry.fault);
@@ -91,8 +101,9 @@ function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rn
   return { ...entry, every: range(everyMs, everyMs * 1.5), [key]: lasting };
 }
 
-/** These faults last for the whole load, so that the other faults find old messages in flight. */
-function drawLateDeliveries({ voters, durationMs }: Setting, rng: Rng): Entry[] {
+/** These faults last for the whole load, so that every other fault finds old messages, unsynced writes or a wrong clock. */
+function drawConditions(setting: Setting, losesWrites: boolean, rng: Rng): Entry[] {
+  const { voters, durationMs, failoverMs, testsLeases } = setting;
   const messages = {
     fault: "late-messages",
     interval: rng.pick(["100ms", "300ms", "1s"]),
@@ -104,8 +115,22 @@ function drawLateDeliveries({ voters, durationMs }: Setting, rng: Rng): Entry[] 
     chance: rng.pick(["5%", "10%"]),
     delayUpTo: rng.pick(["500ms", "2s", "5s"]),
   };
+  const disk = {
+    fault: "disk",
+    kind: "slow",
+    nodes: voters > 1 ? rng.pick(["leader", "follower", "all"]) : "n1",
+    slowBy: range(5, Math.min(60, failoverMs / 10)),
+  };
+  const clock = {
+    fault: "clock",
+    nodes: "all",
+    offset: "-90s..90s",
+    strobe: range(failoverMs / 2, failoverMs * 3),
+  };
   return [
     ...(voters > 1 && rng.chance(1, 2) ? [messages] : []),
+    ...(rng.chance(losesWrites ? 2 : 1, 4) ? [disk] : []),
+    ...(rng.chance(testsLeases ? 4 : 1, 6) ? [clock] : []),
     ...(rng.chance(1, 3) ? [requests] : []),
   ].map((entry) => ({ ...entry, for: `${durationMs}ms` }));
 }

@@ -13,8 +13,17 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
   if (kinds.length === 0) return [];
   const tolerated = reactions(setting).filter(({ fault }) => faults.includes(fault));
   const isPossible = ({ fault, on }: Link): boolean => faults.includes(fault) && kinds.includes(on);
+  if (setting.testsLeases) return leaseTriggers(setting, kinds, isPossible);
   const possible = chains(setting).filter((links) => links.every(isPossible));
-  const chain = possible.length > 0 && rng.chance(2, 3) ? rng.pick(possible) : [];
+  // Two chains often share their first link.
+  const chain = [
+    ...new Set(
+      rng
+        .shuffle(possible)
+        .slice(0, rng.pick([0, 1, 1, 2, 2]))
+        .flat(),
+    ),
+  ];
   const chosen = rng.shuffle(tolerated).slice(0, chain.length > 0 ? rng.int(0, 2) : rng.int(2, 4));
   const count = Math.ceil(kinds.length / (voters === 1 ? 1 : rng.pick([1, 2, 3])));
   const event = count === kinds.length ? "any" : rng.shuffle(kinds).slice(0, count);
@@ -50,8 +59,41 @@ function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: num
   };
 }
 
+const soon = { oncePer: 0.2, within: 0.05, lasts: [0, 0.1] } as const;
+const handOver: Link = { ...soon, fault: "transfer", to: "follower", on: "commit", oncePer: 1 };
+/** A leader does not learn that it has been replaced. */
+const unaware: readonly Link[] = [
+  handOver,
+  {
+    fault: "partition",
+    shape: "isolate-leader",
+    on: "candidate",
+    oncePer: 0,
+    within: 0,
+    lasts: [0.5, 1],
+  },
+];
+
+/** Adds delayed messages to that chain, because a lease also depends on when its holder's messages arrive. */
+function leaseTriggers(
+  { failoverMs }: Setting,
+  kinds: readonly string[],
+  isPossible: (link: Link) => boolean,
+): Entry[] {
+  if (!unaware.every(isPossible)) return [];
+  const event = kinds.filter((kind) => kind.startsWith("send "));
+  const delay = {
+    fault: "clog",
+    from: "event-node",
+    to: ["follower", "minority"],
+    when: { event, oncePer: ms(failoverMs * event.length) },
+    for: `${ms(failoverMs)}..${ms(failoverMs * 2)}`,
+  };
+  return [...unaware.map((link) => entryOf(link, failoverMs)), delay];
+}
+
 /** Each fault of a chain causes the event that the next one waits for. Independent entries rarely line up like this. */
-function chains({ nodes, voters }: Setting): Link[][] {
+function chains({ nodes, voters }: Setting): (readonly Link[])[] {
   const shape = nodes > 3 ? "leader-in-minority" : "isolate-leader";
   const depose = {
     fault: "partition",
@@ -61,10 +103,10 @@ function chains({ nodes, voters }: Setting): Link[][] {
     within: 0,
     lasts: [1.5, 2.5],
   } as const;
-  const soon = { oncePer: 0.2, within: 0.05, lasts: [0, 0.1] } as const;
   const self = { ...soon, nodes: "event-node" };
   const back = { ...soon, fault: "transfer", to: "event-node" };
-  const crash: Link = { ...self, fault: "power-loss", on: "apply", oncePer: 3, within: 0 };
+  const crash: Link = { ...self, fault: "power-loss", on: "apply", oncePer: 1.5, within: 0 };
+  const failAtOnce: Link = { ...self, fault: "power-loss", on: "leader", within: 0.2 };
   const comeback = [depose, { ...back, on: "truncate", oncePer: 0 }, { ...back, on: "deposed" }];
   // A node crashes again while it recovers, or the leader fails before that node has caught up.
   const local: Link[][] = [[crash, { ...self, fault: "power-loss", on: "start" }]];
@@ -75,17 +117,16 @@ function chains({ nodes, voters }: Setting): Link[][] {
     // A leader regains its role, with or without its old entries.
     comeback,
     comeback,
-    [
-      { ...back, to: "follower", on: "commit", oncePer: 2 },
-      { ...back, on: "deposed" },
-    ],
-    // A leader does not learn that it has been replaced.
-    [
-      { ...back, to: "follower", on: "commit", oncePer: 1 },
-      { ...depose, shape: "isolate-leader", on: "candidate", oncePer: 0, lasts: [0.5, 1] },
-    ],
+    [handOver, { ...back, on: "deposed" }],
+    unaware,
     // A new leader fails before it has established itself.
-    [depose, { ...self, fault: "power-loss", on: "leader" }],
+    [depose, failAtOnce],
+    // When it restarts, it can reach only some of the nodes that know about its election.
+    [
+      depose,
+      failAtOnce,
+      { ...soon, fault: "partition", shape: "isolate", on: "start", lasts: [1, 2] },
+    ],
     [
       depose,
       { ...soon, fault: "kill", nodes: "majority", on: "leader", within: 0.3, lasts: [0, 1] },

@@ -19,7 +19,7 @@ type Searchable = RegisteredSubject & { readonly search: SearchSpace };
 type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
 
 /** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
-const genericOneIn = 8;
+const genericOneIn = 12;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
 const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration", "randomStreams"];
 const attemptsMax = 10_000;
@@ -48,23 +48,23 @@ export function drawWorkload(
   const chosen = drawOptions(subject, nodes, given, rng.fork("options"));
   if (chosen === null) return null;
   const { options, timing } = chosen;
-  const { failoverMs, recoveryMs } = timing;
+  const { failoverMs, recoveryMs, hasLeases = false } = timing;
   const supported = Object.keys(models);
   const model =
     supported.find((one) => one === given["model"]) ?? drawModel(supported, rng.fork("model"));
-  const load = drawLoad(model, search.clientsMax ?? 200, rng.fork("load"));
+  const voters = Number(options["initialVoters"] ?? 0) || nodes;
+  const testsLeases = hasLeases && voters > 2 && rng.fork("leases").chance(1, 3);
+  const load = drawLoad(model, { ...search, ...timing, testsLeases }, rng.fork("load"));
   const drawnMs = Math.max(rng.pick([8000, 12_000]), failoverMs * 12);
   const durationMs = durationIn(given["duration"]) ?? (hasOwnSchedule ? 30_000 : drawnMs);
-  const voters = Number(options["initialVoters"] ?? 0) || nodes;
   const { steps = [], orders = [] } = protocol ?? {};
   const snapshotsOften = Number(options["snapshotEntriesMax"]) <= 5;
-  const hasLeases = options["leaseReads"] === true;
-  const cluster = { nodes, voters, snapshotsOften, hasLeases, steps, orders };
+  const cluster = { nodes, voters, snapshotsOften, testsLeases, steps, orders };
   // A membership change must leave a majority of all nodes as voters.
   const faults = search.faults.filter((fault) => fault !== "membership" || voters - 1 > nodes / 2);
   const setting = { ...search, ...cluster, faults, failoverMs, durationMs };
   const { events = [] } = subject;
-  const hasTriggers = events.length > 1 && rng.fork("kind").chance(2, 3);
+  const hasTriggers = events.length > 1 && (testsLeases || rng.fork("kind").chance(3, 4));
   const triggered = hasTriggers ? drawTriggers(setting, events, rng.fork("triggers")) : [];
   const nemesis = drawSchedule(setting, triggered, rng.fork("schedule"));
   // The only replica that a majority has may be the one that a command has corrupted.

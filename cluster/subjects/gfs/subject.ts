@@ -31,7 +31,7 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
     // `flip-bit` is tolerated on one node. On several nodes, it can corrupt every replica of a chunk.
     faults: [...outages, "crash", "order"],
     progress: "majority",
-    timing: () => defaultTiming,
+    timing: () => ({ ...defaultTiming, hasLeases: true }),
   },
   openClient: (_model, context) => new FileClient(context),
 });

@@ -32,7 +32,8 @@ export const search: SearchSpace = {
     // Raft is live only if several heartbeats fit in a timeout, and if timeouts differ enough to end split votes (§5.6, §9.3).
     if (raft.heartbeatMs * 3 > minMs || maxMs < minMs * 1.5) return null;
     if (raft.initialVoters > nodes) return null;
-    // Each chunk of a snapshot takes a round trip, and a node may need several snapshots in a row to catch up.
-    return { failoverMs: maxMs, recoveryMs: raft.snapshotChunkChars < 100 ? 3_600_000 : 20_000 };
+    const timing = { failoverMs: maxMs, recoveryMs: 20_000, hasLeases: raft.leaseReads };
+    // Each chunk of a snapshot takes a round trip, so tiny chunks need a small state and a long limit.
+    return raft.snapshotChunkChars < 100 ? { ...timing, recoveryMs: 600_000, rateMax: 15 } : timing;
   },
 };
