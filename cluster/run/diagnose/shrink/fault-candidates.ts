@@ -2,6 +2,7 @@ import { lastingKey } from "../../../../workloads/reader/nemesis-schema.ts";
 import { durationIn, formatDuration } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import type { Rng } from "../../../interfaces/rng.ts";
+import { namingAnomaly } from "../failure.ts";
 import { byRole, sourceOf } from "./by-role.ts";
 import {
   entriesIn,
@@ -27,9 +28,16 @@ function anomalyMs({ anomalyNs, loadMs }: FailingRun): number {
 function suspectsOf(run: FailingRun): Injection[] {
   const endMs = anomalyMs(run);
   const lastMs = ({ toMs, effective }: Injection) => Math.min(toMs, endMs) / (effective ? 1 : 2);
+  // A write that is lost early may be missed only by the final reads. Its acknowledgement is then the better clue.
+  const firstNs = namingAnomaly(run.result)?.core?.[0]?.callTime ?? Number.POSITIVE_INFINITY;
+  const gapMs = (one: Injection) =>
+    Math.min(
+      endMs - lastMs(one),
+      Math.max(one.fromMs - firstNs / 1e6, firstNs / 1e6 - lastMs(one)),
+    );
   return injectionsOf(run)
     .filter(({ fromMs }) => fromMs <= endMs)
-    .sort((one, other) => lastMs(other) - lastMs(one) || other.fromMs - one.fromMs);
+    .sort((one, other) => gapMs(one) - gapMs(other) || other.fromMs - one.fromMs);
 }
 
 /** No fault, then one, two and three of the closest faults, then more and more of them. */
@@ -37,6 +45,7 @@ export function systematicFaults(run: FailingRun): Variation[] {
   const suspects = suspectsOf(run);
   const subsets: Injection[][] = [[]];
   for (const one of suspects.slice(0, 4)) subsets.push(...subsets.map((set) => [...set, one]));
+  subsets.push(...suspects.slice(4, 8).map((one) => [one]));
   subsets.sort((one, other) => one.length - other.length);
   const sizes = [6, 8, 12, 16, 32].filter((size) => size < suspects.length);
   const allButOne = suspects.map((one) => suspects.filter((other) => other !== one));
@@ -48,14 +57,22 @@ export function systematicFaults(run: FailingRun): Variation[] {
   return [...[...subsets, ...larger].map((kept) => listing(run, kept)), ...fewerEntries(run)];
 }
 
-/** A random choice of at most `most` faults, which prefers the closest, with other times, targets or another seed. */
+/** A random choice of at most `most` faults, which prefers the closest, with other times, targets, sizes or another seed. */
 export function randomFaults(run: FailingRun, most: number, rng: Rng): Variation {
   const suspects = suspectsOf(run);
   const count = Math.min(most, rng.pick([1, 2, 2, 3, 3, 3, rng.int(3, 8), rng.int(0, most)]));
   const percent = rng.pick([35, 70, 90]);
-  const chosen = new Set([...suspects.filter(() => rng.chance(percent, 100)), ...suspects]);
+  const near = suspects.slice(rng.chance(1, 4) ? rng.int(0, suspects.length) : 0);
+  const chosen = new Set([...near.filter(() => rng.chance(percent, 100)), ...suspects]);
+  const { workload, ...listed } = listing(run, [...chosen].slice(0, count), rng);
+  // A smaller test is cheaper to run, and its clients are more likely to meet the faulty node and each other.
+  const { nodes, keys } = workload;
+  const smaller = {
+    ...(rng.chance(1, 3) && { nodes: Math.min(3, Number(nodes)) }),
+    ...(rng.chance(1, 3) && { keys: { ...mappingIn(keys), count: 1 } }),
+  };
   const seed = rng.chance(1, 3) ? run.seed : rng.int(1, 99_999);
-  return { ...listing(run, [...chosen].slice(0, count), rng), seed };
+  return { ...listed, workload: { ...workload, ...smaller }, seed };
 }
 
 /** A schedule of one-time entries, moved to the start of a short run. `rng` varies it. */

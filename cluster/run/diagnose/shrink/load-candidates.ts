@@ -52,7 +52,8 @@ function shorter(run: FailingRun): Change[] {
     const faults = entries.map((entry) => {
       const key = lastingKey(entry["fault"]);
       const at = rounded(move(Number(durationIn(entry["at"]))));
-      return { ...entry, at, [key]: rounded(Math.max(1, Number(durationIn(entry[key])) * factor)) };
+      const lastsMs = Math.min(Number(durationIn(entry[key])) * factor, endMs);
+      return { ...entry, at, [key]: rounded(Math.max(1, lastsMs)) };
     });
     const duration = rounded(Math.ceil(Math.max(endMs, 2 * margin) / 100) * 100);
     const moved = entries.length > 0 ? withEntries(workload, faults) : workload;
