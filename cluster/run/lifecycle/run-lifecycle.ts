@@ -171,10 +171,12 @@ async function checkHistory(
   const { abortSignal } = request;
   if (abortSignal.aborted) return [];
   const checks = asked.filter((check) => !isCustomCheck(check));
+  // One signal serves many runs, so each run has to remove its listener.
+  const listening = new AbortController();
   const results: CheckerResult[] = await Promise.race([
     runChecks({ ops, checks, ...checkLimits }),
-    once(abortSignal, "abort").then(() => []),
-  ]);
+    once(abortSignal, "abort", { signal: listening.signal }).then(() => []),
+  ]).finally(() => listening.abort());
   for (const [at, custom] of asked.map(customCheckOf).entries()) {
     if (custom !== null) results.splice(at, 0, await runCustomCheck(custom, ops, abortSignal));
   }
