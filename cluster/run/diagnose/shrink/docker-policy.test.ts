@@ -83,3 +83,12 @@ t.test("the closest fault comes first, and a cluster with faults keeps three nod
     );
   t.same([sizes(1), sizes(0)], [[3], [1, 2, 3]]);
 });
+
+t.test("the random round tries a few candidates, and none without faults", async (t) => {
+  const random = [0, 1, 0, 2, 1, 2].map((faults) => candidate("faults", { faults }, 1));
+  const chosen = dockerPolicy(null).choose?.(random);
+  t.same(
+    chosen?.map(({ size }) => size.faults),
+    [1, 2, 1],
+  );
+});

@@ -13,6 +13,8 @@ import type { Candidate, Policy } from "./policy.ts";
  * prefers more candidates to more repeats.
  */
 const confidences = [0.8, 0.95] as const;
+/** The second round chooses at random, which is rarely worth many slow runs. */
+const randomCandidates = 3;
 /** A candidate is no use as a test once its undecided runs outnumber the others by this many. */
 const undecidedLead = 2;
 
@@ -46,13 +48,16 @@ export function dockerPolicy(measured: Tally | null): Policy {
 }
 
 function choose(candidates: readonly Candidate[]): readonly Candidate[] {
-  const worthwhile = candidates.filter(({ pass, size }) => {
+  const worthwhile = candidates.filter(({ pass, size, round }) => {
+    // The first round has ruled out a failure without faults, and other seeds would not change that.
+    if (round > 0) return size.faults > 0;
     // Below three nodes, one fault takes the majority, so the same symptom may have a cause that the system never ruled out.
     if (pass === "nodes") return size.nodes >= 3 || size.faults === 0;
     return pass !== "tidy";
   });
-  // Few failures need no fault, and ruling that out takes fewer runs once the closest fault has shown the rate.
   const [first, second, ...rest] = worthwhile;
+  if (first !== undefined && first.round > 0) return worthwhile.slice(0, randomCandidates);
+  // Few failures need no fault, and ruling that out takes fewer runs once the closest fault has shown the rate.
   return first?.pass === "faults" && first.size.faults === 0 && second !== undefined
     ? [second, first, ...rest]
     : worthwhile;
