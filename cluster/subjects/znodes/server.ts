@@ -18,7 +18,7 @@ export type Rules = {
 
 type ToLeader =
   | { readonly type: "forward"; readonly call: Omit<Command, "term"> }
-  | { readonly type: "heard"; readonly sessions: readonly string[] };
+  | { readonly type: "heard"; readonly sessions: readonly [session: string, xid: number][] };
 
 type Waiting = {
   readonly call: Call;
@@ -40,10 +40,12 @@ export class Server {
   readonly #watches: Watches;
   /** Keyed by session. */
   readonly #waiting = new Map<string, Waiting>();
-  /** The sessions that sent this server a request since the last tick. */
-  readonly #heard = new Set<string>();
+  /** The sessions that sent this server a request since the last tick, with the request's xid. */
+  readonly #heard = new Map<string, number>();
   /** On the leader: for each session, the number of ticks since any server received a request from it. */
   readonly #silences = new Map<string, number>();
+  /** On the leader: the xid that last renewed each session. Otherwise, repeats of an old message would keep a session alive. */
+  readonly #renewedBy = new Map<string, number>();
 
   constructor(env: NodeEnv, { nodes, options }: NodeConfig, rules: Rules) {
     this.#env = env;
@@ -91,11 +93,14 @@ export class Server {
       this.#waiting.set(session, waiting);
       this.#tellLeader({ type: "forward", call });
     }
-    this.#heard.add(session);
+    this.#heard.set(session, Math.max(call.xid, this.#heard.get(session) ?? 0));
   }
 
   #onResult({ f, session, xid }: Command, result: Result): void {
-    if (f === "expire") this.#watches.forget(session);
+    if (f === "expire") {
+      this.#watches.forget(session);
+      this.#renewedBy.delete(session);
+    }
     const waiting = this.#waiting.get(session);
     if (waiting?.call.xid !== xid) return;
     this.#waiting.delete(session);
@@ -124,7 +129,7 @@ export class Server {
 
   #lead(message: ToLeader): void {
     if (message.type === "heard") {
-      for (const session of message.sessions) this.#silences.delete(session);
+      for (const [session, xid] of message.sessions) this.#renew(session, xid);
       return;
     }
     const { f, key, value, ifVersion, session, xid } = message.call;
@@ -141,6 +146,12 @@ export class Server {
     this.raft.propose(command, () => undefined);
   }
 
+  #renew(session: string, xid: number): void {
+    if (!this.#tree.sessions.has(session) || xid <= (this.#renewedBy.get(session) ?? 0)) return;
+    this.#renewedBy.set(session, xid);
+    this.#silences.delete(session);
+  }
+
   #tick(): void {
     this.#env.clock.setTimer(tickMs, () => this.#tick());
     if (this.#heard.size > 0) this.#tellLeader({ type: "heard", sessions: [...this.#heard] });
@@ -151,7 +162,7 @@ export class Server {
       else if (waiting.ticks > 1) this.#tellLeader({ type: "forward", call: waiting.call });
     }
     if (this.raft.state()?.role === "leader") this.#expireSilent();
-    else this.#silences.clear();
+    else for (const ofLeader of [this.#silences, this.#renewedBy]) ofLeader.clear();
   }
 
   #expireSilent(): void {
