@@ -23,6 +23,8 @@ export type Timing = {
   readonly recoveryMs: number;
   /** The most operations per second under which that limit holds, if the load matters. */
   readonly rateMax?: number;
+  /** The longest lasting delay of every fsync under which that limit holds. Default: a tenth of a failover, at most 60 ms. */
+  readonly slowDiskMsMax?: number;
   /** Whether a node may act on its own while it holds a lease. */
   readonly hasLeases?: boolean;
 };

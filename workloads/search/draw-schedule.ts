@@ -1,13 +1,15 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { SearchSpace } from "../../cluster/interfaces/search-space.ts";
+import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
 import { lastingKey } from "../reader/nemesis-schema.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 
 /** What a schedule has to fit. */
-export type Setting = Pick<SearchSpace, "faults" | "progress"> & {
+export type Setting = Pick<
+  SearchSpace & Timing,
+  "faults" | "progress" | "failoverMs" | "slowDiskMsMax"
+> & {
   readonly nodes: number;
   readonly voters: number;
-  readonly failoverMs: number;
   readonly durationMs: number;
   /** Whether the nodes take a snapshot every few operations. */
   readonly snapshotsOften: boolean;
@@ -119,7 +121,7 @@ function drawConditions(setting: Setting, losesWrites: boolean, rng: Rng): Entry
     fault: "disk",
     kind: "slow",
     nodes: voters > 1 ? rng.pick(["leader", "follower", "all"]) : "n1",
-    slowBy: range(5, Math.min(60, failoverMs / 10)),
+    slowBy: range(5, setting.slowDiskMsMax ?? Math.min(60, failoverMs / 10)),
   };
   const clock = {
     fault: "clock",

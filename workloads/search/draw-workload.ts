@@ -62,7 +62,7 @@ export function drawWorkload(
   const cluster = { nodes, voters, snapshotsOften, testsLeases, steps, orders };
   // A membership change must leave a majority of all nodes as voters.
   const faults = search.faults.filter((fault) => fault !== "membership" || voters - 1 > nodes / 2);
-  const setting = { ...search, ...cluster, faults, failoverMs, durationMs };
+  const setting = { ...search, ...timing, ...cluster, faults, durationMs };
   const { events = [] } = subject;
   const hasTriggers = events.length > 1 && (testsLeases || rng.fork("kind").chance(3, 4));
   const triggered = hasTriggers ? drawTriggers(setting, events, rng.fork("triggers")) : [];

@@ -40,8 +40,8 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
     // With a longer queue on a hot key, each transaction gets its locks just before the coordinator gives up on it.
     clientsMax: 12,
     progress: "majority",
-    // A transaction needs a leader in up to four groups.
-    timing: () => ({ ...defaultTiming, failoverMs: 2000 }),
+    // A transaction needs a leader in up to four groups. It holds its locks during several writes to disks that the groups share.
+    timing: () => ({ ...defaultTiming, failoverMs: 2000, slowDiskMsMax: 8 }),
   },
   openClient: openTransactionClient,
 });
