@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import type { RunResult } from "../result.ts";
 import { plural } from "../wording/describe.ts";
 import type { Diagnosis } from "../wording/next-steps.ts";
-import { describeRate, type StoredRate } from "../wording/rate.ts";
+import { decidedRuns, describeRate, type StoredRate } from "../wording/rate.ts";
 import { launcher } from "./runs-folder.ts";
 
 // Reads what `repro` and `shrink` store next to a run.
@@ -19,7 +19,7 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
     launcher: launcher(),
     runDir: relative(".", runDir),
     hasImage: "image of the nodes" in result.provenance,
-    rate: rate && rateSentence(rate),
+    rate: rate && rateSentence(rate, result),
     shrunk: await shrunkSentence(runDir),
   };
 }
@@ -32,8 +32,9 @@ export async function readRate(runDir: string): Promise<StoredRate | null> {
   return { ...tally, ...(typeof exact === "boolean" && { exact }) };
 }
 
-function rateSentence(rate: StoredRate): string {
-  if (rate.exact === true) return "The simulator repeats this failure exactly.";
+function rateSentence(rate: StoredRate, { driver }: RunResult): string {
+  const isAlways = driver === "sim" && rate.same > 0 && rate.same === decidedRuns(rate);
+  if (rate.exact ?? isAlways) return "The simulator repeats this failure exactly.";
   return `The same failure recurred in ${describeRate(rate)}.`;
 }
 
@@ -41,9 +42,10 @@ async function shrunkSentence(runDir: string): Promise<string | null> {
   const { before, after, verified, stopped } = await readFields(join(runDir, "shrink.json"));
   const isStored = verified === true && existsSync(join(runDir, "shrunk", "result.json"));
   if (!isStored || ![before?.faults, after?.faults, after?.clients].every(isCount)) return null;
-  const size = `${plural(after.nodes, "node")} and ${plural(after.clients, "client")}`;
+  const size = `${plural(after.nodes, "node")}, ${plural(after.clients, "client")}`;
+  const fewer = after.faults < before.faults ? ` (down from ${before.faults})` : "";
   const early = stopped === "done" ? "" : " Shrinking stopped early, so it may not be minimal.";
-  return `The test still fails with ${plural(after.faults, "fault")} instead of ${before.faults}, ${size}.${early}`;
+  return `The test still fails with ${size} and ${plural(after.faults, "fault")}${fewer}.${early}`;
 }
 
 /** A file that is missing or damaged has no fields. */

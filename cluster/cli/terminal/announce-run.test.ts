@@ -80,7 +80,7 @@ t.test("an invalid run prints its checks, then its anomaly once, then the totals
   const record = { before, after, verified: true, stopped: "done" };
   writeFileSync(join(runDir, "shrink.json"), JSON.stringify(record));
   cpSync(join(runDir, "result.json"), join(runDir, "shrunk", "result.json"));
-  const diagnosed = /recurred in 6 of 10 runs .*1 fault instead of 9, 3 nodes and 2 clients/s;
+  const diagnosed = /recurred in 6 of 10 runs .*3 nodes, 2 clients and 1 fault \(down from 9\)/s;
   t.match((await callCli("report", runDir)).stdout, diagnosed);
   const markdown = readFileSync(join(runDir, "report.md"), "utf8");
   t.match(markdown, diagnosed);

@@ -152,6 +152,7 @@ function withLocalPaths(
   const hasImage = files.has("image/Dockerfile") || omitted.has("image");
   if (name === "workload.yaml" || (name === "system.yaml" && hasImage)) {
     const document = parseDocument(text);
+    document.commentBefore = null; // it has a command for this machine
     if (name === "system.yaml") document.set("image", { build: "./image" });
     else if (document.has("system"))
       document.set(

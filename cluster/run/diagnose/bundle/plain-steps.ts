@@ -40,12 +40,11 @@ function loadStep(workload: Mapping): string {
   const { count } = mappingIn(keys);
   const parts = [
     typeof count === "number" ? ` on ${plural(count, "key")} at a time` : "",
-    rate === undefined ? "" : `, at a total rate of ${rate}`,
+    typeof clients === "number" ? `, from ${plural(clients, "client")}` : "",
+    rate === undefined ? "" : `, at ${rate} in total (add clients if all are busy)`,
     duration === undefined ? "" : `, for ${duration}`,
   ];
-  const who =
-    typeof clients === "number" ? plural(clients, "concurrent client") : "concurrent clients";
-  return `From ${who}, send ${names || "the workload's"} operations${parts.join("")}.`;
+  return `Send ${names || "the workload's"} operations${parts.join("")}. A client that times out continues under a new number.`;
 }
 
 function faultStep(band: FaultBand, { result }: ViewModel, summary: string): string {
@@ -55,8 +54,12 @@ function faultStep(band: FaultBand, { result }: ViewModel, summary: string): str
   const [from, to] = [band.from, band.to].map((ns) => formatMoment(ns, 3));
   const { detail = {} } = result.faults.find(({ id }) => id === band.id) ?? {};
   const isolated = band.touched.filter(({ isIsolated }) => isIsolated);
-  const effects = (isolated.length > 0 ? isolated : band.touched)
-    .map(({ node, clause }) => `${named(node)} ${clause}`)
+  const touched = isolated.length > 0 ? isolated : band.touched;
+  const effects = [...new Set(touched.map(({ clause }) => clause))]
+    .map((clause) => {
+      const nodes = touched.filter((one) => one.clause === clause).map(({ node }) => named(node));
+      return `${nodes.join(", ")} ${nodes.length > 1 ? clause.replace(/^was/, "were") : clause}`;
+    })
     .join("; ");
   if (band.kind === "kill")
     return `At ${from}, send ${detail["signal"] ?? "SIGKILL"} to ${targets}. Restart at ${to}.`;

@@ -59,9 +59,10 @@ async function storeRun(t: Test, project: object, log = ""): Promise<string> {
   return run;
 }
 
-async function bundle(run: string, mebibytesMax = 1) {
+async function bundle(run: string, mebibytesMax = 1, out = run) {
   const { signal } = new AbortController();
   const written = await writeBundle(await openFailure(run), {
+    out,
     signal,
     faults: new Map(),
     share: ({ runDir }, original, into) =>
@@ -160,10 +161,7 @@ t.test("the archive holds the shrunk run, and a context over the limit is left o
 
   const { top, report, omitted } = await bundle(run, 0);
 
-  t.match(
-    report,
-    /6 of 10 runs.*before the steps were reduced.*1 fault instead of 9.*From 1 concurrent client/s,
-  );
+  t.match(report, /6 of 10 runs.*before the steps were reduced.*down from 9.*from 1 client/s);
   t.same(omitted, { "system/store": "over the limit of 0 MiB" });
   rmSync(join(run, "../alice"), { recursive: true });
   t.equal(
@@ -171,6 +169,29 @@ t.test("the archive holds the shrunk run, and a context over the limit is left o
     join(top, "run/system/test/system.yaml"),
   );
 });
+
+t.test(
+  "a Compose service keeps its build context, and a variable with a password must be set",
+  async (t) => {
+    process.env["DB_URL"] = "db://me:LEAK-in-compose@db";
+    const services = `services:
+  db: { build: { context: ../store, dockerfile: db.Dockerfile }, environment: [DB_URL] }
+  app: { build: ../app }`;
+    const ofCompose = system.replace(
+      /image.*/,
+      "compose: compose.yaml\nnodes: [db]\nignore: [app]",
+    );
+    const test = { "system.yaml": ofCompose, "compose.yaml": services, "client.py": "" };
+    const run = await storeRun(t, { test, store: { "db.Dockerfile": "FROM scratch" }, app: {} });
+
+    const { top, variables, contexts, report } = await bundle(run);
+
+    t.same({ variables, contexts }, { variables: ["DB_URL"], contexts: ["system/store"] });
+    t.match(report, "FROM scratch");
+    t.notMatch(readFileSync(join(top, "run/system.json"), "utf8"), "LEAK");
+    await t.rejects(bundle(run, 1, join(run, "notes.txt")), /Choose another folder/);
+  },
+);
 
 t.test("no file of an example system looks like it has a secret", async (t) => {
   const files = entriesIn("workloads/systems").filter((name) => /\.(yaml|py|mjs|go)$/.test(name));

@@ -14,6 +14,7 @@ import {
   writeResult,
 } from "../../../../reports/store/run-folder.ts";
 import { viewModel } from "../../../../reports/view-model.ts";
+import { InputError } from "../../../interfaces/errors.ts";
 import type { SharedRun } from "../../../interfaces/shared-run.ts";
 import { type Failure, openFailure } from "../failure.ts";
 import { formatBugReport } from "./bug-report.ts";
@@ -47,9 +48,15 @@ export async function writeBundle(given: Failure, options: BundleOptions): Promi
     .replace(/^-|-$/g, "");
   const out = resolve(options.out ?? given.runDir);
   const [archive, bugReport] = [join(out, `${name}.tar.gz`), join(out, `${name}.md`)];
-  await mkdir(out, { recursive: true });
-  const staging = await mkdtemp(join(tmpdir(), "whitewater-bundle-"));
   const partial = `${archive}.partial`;
+  await mkdir(out, { recursive: true })
+    .then(() => writeFile(partial, ""))
+    .catch((cause: Error) => {
+      throw new InputError(
+        `cannot write to ${out}: ${cause.message}. Choose another folder with --out.`,
+      );
+    });
+  const staging = await mkdtemp(join(tmpdir(), "whitewater-bundle-"));
   try {
     const copy = join(staging, name, "run");
     const shared = await options.share(shown, original, copy);
