@@ -65,7 +65,7 @@ export async function shrinkAndStore(
   };
   await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
   // The report of the original run links to the result.
-  await writeReport(runDir);
+  if (verified) await writeReport(runDir);
   return record;
 }
 

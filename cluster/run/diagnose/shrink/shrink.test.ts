@@ -1,0 +1,124 @@
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { parse } from "yaml";
+import type { FaultResult, RunResult } from "../../../../reports/result.ts";
+import { parseDurationMs } from "../../../../workloads/yaml/units.ts";
+import { type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
+import type { Failure } from "../failure.ts";
+import type { Trial } from "../trial.ts";
+import { entriesIn } from "./failing-run.ts";
+import { simulatorPolicy } from "./policy.ts";
+import { shrink } from "./shrink.ts";
+import { readShrinkRecord } from "./shrink-record.ts";
+import { shrinkAndStore } from "./store-shrunk.ts";
+
+const fault = (name: string, atMs: number, node: string, leader: string, more = {}) =>
+  ({
+    ...{ id: `${name}-${atMs}`, fault: name, targets: [node], leader, detail: {}, effective: true },
+    ...{ injectedAt: atMs * 1e6, healedAt: (atMs + 1000) * 1e6, ...more },
+  }) as unknown as FaultResult;
+const resultWith = (faults: FaultResult[], seed = 1) =>
+  ({
+    ...{ run: "r", driver: "docker", seed, faults, checks: [] },
+    nodes: ["n1", "n2", "n3", "n4", "n5"],
+  }) as unknown as RunResult;
+
+const faults = [
+  fault("pause", 2000, "n4", "n1"),
+  fault("partition", 10_000, "n2", "n2", { detail: { shape: "isolate" } }),
+  fault("pause", 12_000, "n5", "n3"),
+  fault("kill", 14_000, "n2", "n3"),
+  fault("kill", 25_000, "n3", "n3"),
+];
+const failure = {
+  ...{ runDir: "", seed: 1, driver: "docker", bug: null, image: null, kind: "store, lost write" },
+  result: resultWith(faults),
+  anomalyNs: 15e9,
+  schedule: {},
+  workload: {
+    ...{ name: "w", summary: "many faults", nodes: 5, clients: 10, keys: { count: 8 } },
+    duration: "30s",
+    nemesis: { faults: [{ fault: "kill", nodes: "random", every: "5s", restartAfter: "1s" }] },
+    check: [{ checker: "stats" }],
+  },
+} satisfies Failure;
+
+/** A system that fails if its old leader is killed after a partition, with three nodes and two clients. */
+const trial: Trial = async ({ workload, seed, keepIn }) => {
+  if (keepIn !== undefined) mkdirSync(keepIn);
+  const entries = entriesIn(workload);
+  const cut = entries.findIndex(({ shape }) => shape === "isolate-leader");
+  const kill = entries.findIndex(({ nodes }) => nodes === "old-leader");
+  const isLarge = Number(workload["nodes"]) >= 3 && Number(workload["clients"]) >= 2;
+  if (cut < 0 || kill < cut || !isLarge) return { outcome: "clean", reason: "" };
+  const injected = entries.map(({ at, fault: name, shape }, index) => {
+    const [node, leader] = index === cut ? ["n1", "n1"] : [index === kill ? "n1" : "n3", "n2"];
+    return fault(String(name), parseDurationMs(String(at)), node, leader, { detail: { shape } });
+  });
+  return { outcome: "same", reason: "", result: resultWith(injected, seed) };
+};
+const options = { failure, trial, policy: simulatorPolicy, budgetMs: 1000, now: () => 0 };
+const described = (workload: Mapping) =>
+  entriesIn(workload).map(({ fault: name, shape, nodes }) => `${name} ${shape ?? nodes}`);
+
+t.test("keeps only the faults that matter, by role, with the smallest load", async (t) => {
+  const { workload, before, after, stopped } = await shrink(options);
+  t.same(described(workload), ["partition isolate-leader", "kill old-leader"]);
+  t.match(before, { faults: 5, durationMs: 30_000, nodes: 5, clients: 10, keys: 8 });
+  t.match(after, { faults: 2, nodes: 3, clients: 2, keys: 1 });
+  t.ok(after.durationMs <= 10_000);
+  t.same([workload["check"], stopped], [[{ checker: "stats", okAtLeast: 1 }], "done"]);
+});
+
+t.test("an interrupt keeps the best result, and the budget ends the search", async (t) => {
+  const stop = new AbortController();
+  const interrupted = await shrink({
+    ...options,
+    signal: stop.signal,
+    onProgress: ({ outcome }) => outcome === "same" && stop.abort(),
+  });
+  t.match(interrupted, { stopped: "interrupted", after: { faults: 2, nodes: 5 } });
+  let nowMs = 0;
+  const slow: Trial = async () => {
+    nowMs += 100;
+    return { outcome: "undecided", reason: "" };
+  };
+  const late = await shrink({ ...options, trial: slow, now: () => nowMs });
+  t.match(late, { stopped: "budget", runs: 8, tally: { undecided: 8 }, after: { faults: 5 } });
+});
+
+t.test("falls back to the recorded faults if no role reproduces the failure", async (t) => {
+  const script = faults.flatMap(({ id, injectedAt }) => [
+    { at: `${Number(injectedAt) / 1e6}ms`, action: "inject", id },
+    { at: `${Number(injectedAt) / 1e6 + 1000}ms`, action: "heal", id },
+  ]);
+  const pinned: Trial = async ({ workload }) => {
+    const text = JSON.stringify(workload["nemesis"]);
+    const kept = faults.filter(({ id }) => text.includes(`"${id}"`));
+    const outcome = text.includes('"pause-2000"') ? "same" : "clean";
+    return { outcome, reason: "", result: resultWith(kept) };
+  };
+  const policy = { ...simulatorPolicy, rounds: 1 };
+  const recorded = { ...failure, schedule: { script } };
+  const { workload } = await shrink({ ...options, failure: recorded, trial: pinned, policy });
+  t.same(mappingIn(workload["nemesis"])["script"], script.slice(0, 2));
+});
+
+t.test("stores a result only if the failure recurred, and says if it is unconfirmed", async (t) => {
+  const runDir = t.testdir();
+  const clean: Trial = async () => ({ outcome: "clean", reason: "" });
+  const policy = { ...simulatorPolicy, rounds: 1, finalRuns: 30 };
+  const stored = { ...options, failure: { ...failure, runDir }, policy, storedTrial: clean };
+  await t.rejects(shrinkAndStore({ ...stored, trial: clean }), {
+    message: /did not recur: 0 of 30 runs, so the rate is below 10%/,
+  });
+  t.equal(readShrinkRecord(runDir), null);
+  const record = await shrinkAndStore(stored);
+  t.match(record, { verified: false, report: null, workload: "shrunk.yaml", rate: { clean: 30 } });
+  t.same([readShrinkRecord(runDir), existsSync(join(runDir, "shrunk"))], [record, false]);
+  const text = readFileSync(join(runDir, "shrunk.yaml"), "utf8");
+  t.match(text, /^# No run of this file has confirmed the failure:\n# .* --seed \d+$/m);
+  t.same([parse(text).name, parse(text).summary], ["w-shrunk", undefined]);
+  t.ok(record.schedule.every((line) => text.includes(`    - ${line}\n`)));
+});
