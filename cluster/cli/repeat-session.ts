@@ -50,7 +50,7 @@ export type Session = {
   }[];
 };
 
-const outcomeWords = {
+export const outcomeWords = {
   same: "same failure",
   other: "different failure",
   clean: "passed",

@@ -17,7 +17,7 @@ export const budgetsMs = { simulated: 50_000, real: 900_000 } as const;
 export async function shrinkRun(
   failure: Failure,
   watcher: RunWatcher,
-  options: Partial<Pick<ShrinkOptions, "budgetMs" | "now" | "onProgress">> = {},
+  options: Partial<Pick<ShrinkOptions, "budgetMs" | "now" | "onProgress" | "onBest">> = {},
 ): Promise<ShrinkRecord> {
   const { drainSignal: signal, abortSignal } = watcher;
   if (failure.driver !== "sim") {
@@ -30,7 +30,11 @@ export async function shrinkRun(
   const method = {
     trial: memoryTrial(failure, await loadRegistries(), thread, signal),
     // Only a second Ctrl-C stops the last run, which writes the report of the best result.
-    storedTrial: storedTrial(failure, { ...watcher, drainSignal: abortSignal }),
+    storedTrial: storedTrial(
+      failure,
+      { ...watcher, drainSignal: abortSignal },
+      { drive: thread.drive },
+    ),
     policy: simulatorPolicy,
     budgetMs: budgetsMs.simulated,
   };

@@ -5,6 +5,7 @@ import { messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
 import { type Failure, openFailure, readAnomalyNs } from "../run/diagnose/failure.ts";
 import { judgeTrial, type Trial, type TrialResult } from "../run/diagnose/trial.ts";
+import type { Simulator } from "../run/run-request.ts";
 import { executeRun } from "./execute-run.ts";
 import { prepareRun, type RunWatcher } from "./prepare-run.ts";
 import { reviewOnTerminal } from "./review-run.ts";
@@ -28,13 +29,15 @@ export type TrialOptions = {
   readonly isCurrent?: boolean;
   /** Receives the folder of each finished run before it is removed. */
   readonly onFinished?: (runDir: string, result: TrialResult) => Promise<void>;
+  /** Replaces how the simulator executes a run, such as on a thread that is already warm. */
+  readonly drive?: Simulator["drive"];
 };
 
 /** Runs candidates as `whitewater run RUN_DIR` would: with the run's own system, variant, images, driver and bug. */
 export function storedTrial(
   failure: Failure,
   watcher: RunWatcher,
-  { isCurrent = false, onFinished }: TrialOptions = {},
+  { isCurrent = false, onFinished, drive }: TrialOptions = {},
 ): Trial {
   const noted = new Set<string>();
   const onNote = (line: string): void => {
@@ -52,7 +55,11 @@ export function storedTrial(
         { ...watcher, onNote },
         { text, isCurrent },
       );
-      const { result } = await executeRun({ ...request, onViolation: () => undefined }, flags);
+      const driver = { ...request.driver, ...(drive && { drive }) };
+      const { result } = await executeRun(
+        { ...request, driver, onViolation: () => undefined },
+        flags,
+      );
       const judged = judgeTrial(failure, result);
       await onFinished?.(out, judged);
       if (judged.outcome !== "same") return judged;

@@ -92,6 +92,8 @@ function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Vari
   const waitMs = margin * (rng?.pick([1, 4, 16]) ?? (brief.length === 0 ? 4 : 1));
   const endMs = Math.max(healedMs, Math.min(seenMs, healedMs + waitMs)) + margin;
   const durationMs = Math.ceil((Math.min(endMs, run.loadMs) - shiftMs) / 100) * 100;
+  // A real cluster cannot keep finer times.
+  const time = (ms: number) => rounded(isSimulated ? ms : Math.ceil(ms / 100) * 100);
   const usesNames = rng?.chance(1, 3) ?? false;
   const faults = kept.map((one, at) => {
     const previous = brief.includes(one) ? kept[at - 1] : undefined;
@@ -99,10 +101,10 @@ function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Vari
     const hasTrigger = "when" in trigger;
     const lastsMs = Math.min(one.toMs, endMs) - Math.max(one.fromMs, shiftMs);
     return {
-      at: rounded(Math.max(0, dueMs - shiftMs)),
+      at: time(Math.max(0, dueMs - shiftMs)),
       ...trigger,
       ...byRole(run, one, { kept, hasTrigger, usesNames }),
-      [lastingKey(one.fault)]: rounded(Math.max(1, lastsMs * (rng?.pick([0.5, 1, 1, 1, 2]) ?? 1))),
+      [lastingKey(one.fault)]: time(Math.max(1, lastsMs * (rng?.pick([0.5, 1, 1, 1, 2]) ?? 1))),
     };
   });
   const { swarm, faultLimits } = mappingIn(run.workload["nemesis"]);

@@ -10,7 +10,7 @@ import { randomFaults, recordedFaults, systematicFaults } from "./fault-candidat
 import { loadPasses } from "./load-candidates.ts";
 import type { Candidate, Policy } from "./policy.ts";
 
-export type ShrinkProgress = Pick<TrialResult, "outcome"> & {
+export type ShrinkProgress = Pick<TrialResult, "outcome" | "reason"> & {
   readonly runs: number;
   readonly change: string;
   readonly best: Size;
@@ -27,6 +27,8 @@ export type ShrinkOptions = {
   readonly now?: () => number;
   /** Called after each run. */
   readonly onProgress?: (progress: ShrinkProgress) => void;
+  /** Called with the original size, and after each improvement. */
+  readonly onBest?: (size: Size) => void;
 };
 
 export type Shrunk = {
@@ -50,6 +52,7 @@ const faultsShare = 0.8;
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(options);
   const before = sizeOf(search.best);
+  options.onBest?.(before);
   const stopped = await search.run().catch((error: unknown) => {
     if (error === "budget" || error === "interrupted") return error;
     throw error;
@@ -169,6 +172,7 @@ class Search {
       this.#seen.push(run);
       if (!isSmaller(sizeOf(run).faults, run.workload)) continue;
       this.best = run;
+      this.#options.onBest?.(sizeOf(run));
       return true;
     }
     return false;
@@ -190,7 +194,8 @@ class Search {
     if (result.error === undefined) this.#lastRunMs = this.#now() - startedMs;
     this.tally = withOutcome(this.tally, result.outcome);
     this.runs += 1;
-    onProgress?.({ runs: this.runs, change, outcome: result.outcome, best: sizeOf(this.best) });
+    const { outcome, reason } = result;
+    onProgress?.({ runs: this.runs, change, outcome, reason, best: sizeOf(this.best) });
     return result;
   }
 

@@ -25,7 +25,7 @@ export async function shrinkAndStore(
   const { runDir, kind, driver } = failure;
   const startedMs = now();
   const { workload: found, tally, ...shrunk } = await shrink(options);
-  const { seed, after, runs } = shrunk;
+  const { seed, runs, after: best } = shrunk;
   if (signal?.aborted && tally.same === 0)
     throw new ClusterError("E_INTERRUPTED", "interrupted before the failure recurred");
   const workload = trimmed(found);
@@ -37,10 +37,10 @@ export async function shrinkAndStore(
   for (let run = 1; run <= policy.finalRuns && (driver === "sim" || !signal?.aborted); run++) {
     const keep = rate.same === 0 && { keepIn: join(runDir, "shrunk") };
     const trial = await storedTrial({ workload: parse(formatShrunk(workload, [])), seed, ...keep });
-    const { outcome } = trial;
+    const { outcome, reason } = trial;
     if (keep && outcome !== "same") await remove("shrunk");
     [rate, error] = [withOutcome(rate, outcome), trial.error];
-    options.onProgress?.({ runs: runs + run, change: "the finished file", outcome, best: after });
+    options.onProgress?.({ runs: runs + run, change: "the finished file", outcome, reason, best });
   }
   const verified = rate.same > 0;
   if (!verified && tally.same === 0) {
