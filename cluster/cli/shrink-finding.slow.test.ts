@@ -1,7 +1,9 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import type { Driver } from "../interfaces/control.ts";
 import { runCampaignCommand } from "./commands/testing/run-campaign-command.ts";
+import { shrinkFinding } from "./shrink-finding.ts";
 
 const campaign = "{ name: night, workloads: [quickstart], bugs: [M28], seeds: [56], shrink: 1h }";
 
@@ -18,4 +20,13 @@ t.test("a campaign shrinks its finding, and lists the faults that remain", async
   );
   t.match(stdout, /Runs +1 of 1 run invalid/);
   t.ok(existsSync(join(folder, "out/runs/quickstart-raft-kv-own-M28-56/shrunk/report.html")));
+
+  const run = join(folder, "out/runs/quickstart-raft-kv-own-M28-56");
+  const { signal } = new AbortController();
+  const driver = { name: "docker" } as Driver;
+  const control = { drainSignal: signal, abortSignal: signal, onProgress: () => undefined };
+  const again = () => shrinkFinding(run, { ...control, driver, budgetMs: 1, isEarlier: true });
+  t.match(await again(), { isMinimal: true }, "a stored result is reused");
+  rmSync(join(run, "shrink.json"));
+  await t.rejects(again(), /ran on the sim driver/);
 });

@@ -10,7 +10,7 @@ import type { ShrinkRun } from "../run/campaign/shrink-findings.ts";
 import { plainSteps } from "../run/diagnose/bundle/plain-steps.ts";
 import { type Failure, openFailure } from "../run/diagnose/failure.ts";
 import { describeRate } from "../run/diagnose/rate.ts";
-import type { ShrinkRecord } from "../run/diagnose/shrink/shrink-record.ts";
+import { readShrinkRecord, type ShrinkRecord } from "../run/diagnose/shrink/shrink-record.ts";
 import { reviewRun } from "./review-run.ts";
 import { shrinkRun } from "./shrink-run.ts";
 
@@ -22,6 +22,9 @@ const ignore = (): void => undefined;
 export const shrinkFinding: ShrinkRun = async (runDir, options) => {
   const { budgetMs, drainSignal, abortSignal, onProgress } = options;
   const failure = await openFailure(runDir);
+  // The user may have shrunk an earlier campaign's run already, and shrinking again would replace that result.
+  const stored = readShrinkRecord(runDir);
+  if (stored?.verified && stored.stopped !== "interrupted") return describeShrunk(failure, stored);
   if (failure.driver === "running") throw new InputError("it ran on an existing cluster");
   if (failure.driver !== options.driver.name) {
     throw new InputError(`it ran on the ${failure.driver} driver, unlike this campaign`);

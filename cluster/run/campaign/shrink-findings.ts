@@ -43,7 +43,7 @@ const usefulMs = { simulated: 2000, real: 180_000 };
 const shortCampaignMs = 120_000;
 
 /**
- * Returns a function that tells the parallel jobs to pause, because shrinking needs the rest of the budget. The function
+ * Returns a function that checks whether the parallel jobs must pause, because shrinking needs the rest of the budget. The function
  * decides only once, since listing the findings takes longer than a simulated run.
  */
 export function shrinkingDue(request: Request, record: CampaignRecord): () => boolean {
