@@ -84,9 +84,12 @@ function campaigns(t: Test) {
 
 t.test("findings share a part of the budget, and the runs get what is left of it", async (t) => {
   const { start } = campaigns(t);
-  const { events, result } = await start("a", "seeds: 1..7, budget: 55m, shrink: 40%", { jobs: 2 });
-  t.same(events.slice(4), ["run 5", "shrink 1 in 2.5", "shrink 2 in 4", "run 6", "run 7"]);
-  t.match(countRuns(result), { planned: 7, invalid: 2, valid: 5 });
+  const keys = "seeds: 1..7, budget: 55m, shrink: 40%";
+  const { events, result } = await start("one/a", keys);
+  t.same(events.slice(3), ["run 4", "shrink 1 in 7.5", "shrink 2 in 14", "run 5", "run 6"]);
+  t.match(countRuns(result), { planned: 7, invalid: 2, valid: 4, notRun: 1 });
+  const parallel = await start("two/a", keys, { jobs: 2 });
+  t.equal(parallel.result.shrinks?.length, 2, "parallel jobs pause too");
 });
 
 t.test("the time for shrinking follows the budget, the runs or the campaign file", async (t) => {
