@@ -92,3 +92,9 @@ t.test("the random round tries a few candidates, and none without faults", async
     [1, 2, 1],
   );
 });
+
+t.test("a load with faults is not cut below 10 s", async (t) => {
+  const [short, long] = [4000, 15_000].map((durationMs) => candidate("duration", { durationMs }));
+  const faultless = candidate("duration", { durationMs: 4000, faults: 0 });
+  t.same(dockerPolicy(null).choose?.([short, long, faultless] as Candidate[]), [long, faultless]);
+});

@@ -15,6 +15,11 @@ import type { Candidate, Policy } from "./policy.ts";
 const confidences = [0.8, 0.95] as const;
 /** The second round chooses at random, which is rarely worth many slow runs. */
 const randomCandidates = 3;
+/**
+ * A cluster takes longer than this to start, so cutting further saves little. It would also leave a fault barely long enough for
+ * a failover, and a slower machine or version would then pass although it has the bug.
+ */
+const shortestMs = 10_000;
 /** A candidate is no use as a test once its undecided runs outnumber the others by this many. */
 const undecidedLead = 2;
 
@@ -53,6 +58,7 @@ function choose(candidates: readonly Candidate[]): readonly Candidate[] {
     if (round > 0) return size.faults > 0;
     // Below three nodes, one fault takes the majority, so the same symptom may have a cause that the system never ruled out.
     if (pass === "nodes") return size.nodes >= 3 || size.faults === 0;
+    if (pass === "duration") return size.durationMs >= shortestMs || size.faults === 0;
     return pass !== "tidy";
   });
   const [first, second, ...rest] = worthwhile;
