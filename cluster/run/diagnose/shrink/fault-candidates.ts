@@ -144,14 +144,14 @@ export function rounded(ms: number): string {
 /** Replaces all faults, including those of phases. A shorter run cannot reach the original minimum of writes. */
 export function withSchedule(workload: Mapping, nemesis: Mapping, durationMs: number): Mapping {
   const { phases, check } = workload;
+  const checks = listIn(check).map(mappingIn);
+  const stats = checks.find(({ checker }) => checker === "stats");
   const load = listIn(phases).map((phase) => without(mappingIn(phase), "faults", "script"));
   return {
     ...workload,
     ...(phases === undefined ? { duration: formatDuration(durationMs) } : { phases: load }),
     nemesis,
-    check: listIn(check)
-      .map(mappingIn)
-      .map((one) => (one["checker"] === "stats" ? { ...one, okAtLeast: 1 } : one)),
+    check: [...checks.filter((one) => one !== stats), { checker: "stats", ...stats, okAtLeast: 1 }],
   };
 }
 
