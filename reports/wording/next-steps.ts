@@ -20,16 +20,20 @@ export type Diagnosis = NextTarget & {
 export type NextStep = { readonly label: string; readonly command: string };
 
 /** The commands that lead from a failure to a bug report, in the order in which to run them. */
-export function nextSteps({ launcher, runDir, hasImage }: NextTarget): NextStep[] {
+export function nextSteps(target: NextTarget & Partial<Diagnosis>): NextStep[] {
+  const { launcher, runDir, hasImage, shrunk } = target;
   const folder = runDir.startsWith("-") ? `./${runDir}` : runDir || ".";
-  const step = (label: string, name: string, ...flags: string[]): NextStep => ({
+  const fastest = shrunk ? `${folder}/shrunk` : folder;
+  const step = (label: string, ...words: string[]): NextStep => ({
     label,
-    command: shellCommand([...launcher, name, folder, ...flags]),
+    command: shellCommand([...launcher, ...words]),
   });
   return [
-    step("Check that it recurs", "repro"),
-    step("Minimize the test", "shrink"),
-    ...(hasImage ? [step("Find the first bad image", "bisect", "--images", "OLD,...,NEW")] : []),
-    step("Write a bug report", "bundle"),
+    step("Check that it recurs", "repro", folder),
+    step("Minimize the test", "shrink", folder),
+    ...(hasImage
+      ? [step("Find the first bad image", "bisect", fastest, "--images", "OLD,...,NEW")]
+      : []),
+    step("Write a bug report", "bundle", folder),
   ];
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import t from "tap";
 import { readResult } from "../../../reports/store/run-folder.ts";
+import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { runCli } from "../../testing/cli.ts";
 import { callCli } from "../testing/call-cli.ts";
 import { announceRun } from "./announce-run.ts";
@@ -85,6 +86,8 @@ t.test("an invalid run prints its checks, then its anomaly once, then the totals
   const markdown = readFileSync(join(runDir, "report.md"), "utf8");
   t.match(markdown, diagnosed);
   t.match(markdown, /\(shrunk\/report\.html\).* bundle \S+invalid\n```\n$/s);
+  const target = { launcher: ["ww"], runDir: "my run", hasImage: true, shrunk: "smaller" };
+  t.match(nextSteps(target)[2]?.command, "ww bisect 'my run/shrunk' --images ");
 
   rmSync(join(runDir, "history.jsonl"));
   t.match(

@@ -90,7 +90,7 @@ export function formatBugReport(facts: BugFacts): string {
     section("Configuration"),
     ...facts.configuration.map(([title, value]) => [
       paragraph(code(title)),
-      verbatim(value.trimEnd()),
+      verbatim(value.trimEnd(), /\.ya?ml$/.test(title) ? "yaml" : null),
     ]),
   ];
   // GitHub accepts 65,536 characters.
