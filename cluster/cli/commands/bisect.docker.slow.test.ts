@@ -73,7 +73,10 @@ t.test("bisect names the fourth of six images in at least 9 of 10 trials", docke
   for (let trial = 1; trial <= 10; trial++) {
     const { stdout } = await cli("bisect", "failed", "--images", images.join(), "--json");
     const { firstBad, sentence } = JSON.parse(stdout);
-    t.comment(`trial ${trial}: ${sentence}`);
+    t.notOk(
+      images.slice(0, 3).includes(firstBad),
+      `trial ${trial} blames no good image: ${sentence}`,
+    );
     if (firstBad === images[3]) right++;
   }
   t.ok(right >= 9, `${right} of 10 trials`);
@@ -104,7 +107,6 @@ t.test(
       encoding: "utf8",
       env: { ...process.env, NODE_OPTIONS: "" },
     });
-    t.comment(stdout);
     t.match(stdout, /is the first bad commit[\s\S]*Version 4/, stderr);
     t.match(stdout, /the failure is gone, with 99\.9% confidence/);
     t.match(git("bisect", "log"), /# skip: \S+ Version 0/);
