@@ -23,12 +23,7 @@ export const loadPasses: Readonly<
   duration: shorter,
   nodes: (run) =>
     smaller(sizeOf(run).nodes, "node", [4, 5], (nodes) => ({ ...run.workload, nodes })),
-  clients: ({ workload }) =>
-    // With a rate, clients are added up to `clientsMax`, so that limit has to shrink too.
-    smaller(Number(workload["clients"]), "client", [], (clients) => ({
-      ...without(workload, "clientsMax"),
-      clients,
-    })),
+  clients: fewerClients,
   keys: (run) =>
     smaller(sizeOf(run).keys, "key", [], (count) => ({
       ...run.workload,
@@ -41,6 +36,19 @@ function smaller(now: number, noun: string, more: number[], withCount: (n: numbe
   return [...new Set([1, 2, 3, ...more, Math.floor(now / 2)])]
     .filter((count) => count >= 1 && count < now)
     .map((count) => ({ workload: withCount(count), change: plural(count, noun) }));
+}
+
+/** With a rate, clients are added up to `clientsMax`, so that limit has to shrink too. */
+function fewerClients({ workload }: FailingRun): Change[] {
+  const groups = listIn(workload["groups"]).map(mappingIn);
+  const counts = (groups.length > 0 ? groups : [workload]).map(({ clients }) => Number(clients));
+  return smaller(Math.max(...counts), "client", [], (most) => {
+    const limited = (load: Mapping): Mapping => ({
+      ...without(load, "clientsMax"),
+      clients: Math.min(most, Number(load["clients"])),
+    });
+    return groups.length > 0 ? { ...workload, groups: groups.map(limited) } : limited(workload);
+  });
 }
 
 /** Cuts the time after the anomaly, the time before the first fault, or half of everything. */

@@ -51,7 +51,11 @@ export async function shrinkAndStore(
   const header = [
     `Shrunk from the run ${failure.result.run}. Finding: ${kind}.`,
     verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
-    `  ${commandOf(failure, "THIS_FILE", seed)}`,
+    // The file may be committed, so it must not name this machine's launcher.
+    commandOf(failure, "THIS_FILE", seed).replace(
+      /^.* run THIS_FILE/,
+      "  npx whitewater run THIS_FILE",
+    ),
   ];
   await writeWhole(join(runDir, file), formatShrunk(workload, header));
   if (verified) await addToRate(join(runDir, "shrunk"), rate);
