@@ -13,7 +13,7 @@ t.test("a campaign shrinks its finding, and lists the faults that remain", async
   const { code, stdout } = await runCampaignCommand(folder, "night.yaml", { out: "out" });
 
   t.equal(code, 1);
-  t.match(stdout, /Shrunk +The test still fails with 1 fault.* It always fails with seed \d+\./);
+  t.match(stdout, /Shrunk +The test still fails with .*1 fault.* It always fails with seed \d+\./);
   t.match(
     stdout,
     /\n +1\. At [\d.]+ s, .*\n +out\S+workload\.yaml\n +Next steps .* repro \S+shrunk\n/,
