@@ -63,7 +63,7 @@ export function workloadSchema(registries: Registries): Schema {
     ),
     randomStreams: key(
       { enum: ["shared", "separate"] },
-      "In the simulator, `separate` gives each link and client its own random stream, so that a failure is more likely to survive a change of the schedule. The same seed gives a different run for each value. Default: `shared`, or `separate` in a search.",
+      "In the simulator, `separate` gives each link and client its own random stream, so that extra traffic on one does not change the delays of the others. The same seed gives a different run for each value. Default: `shared`, or `separate` in a search.",
     ),
     nodes: key(
       integer(1, nodesMax),
