@@ -88,25 +88,25 @@ export const commands: readonly CommandEntry[] = [
   {
     call: "repro <run-dir>",
     description: "run a failure again, and measure how often it recurs",
-    manual: "cluster/docs/reproduce.md",
+    manual: "cluster/docs/diagnose.md",
     load: async () => (await import("./commands/repro.ts")).declareRepro,
   },
   {
     call: "shrink <run-dir>",
     description: "find the smallest schedule, load and cluster that still have a failure",
-    manual: "cluster/docs/reproduce.md",
+    manual: "cluster/docs/diagnose.md",
     load: async () => (await import("./commands/shrink.ts")).declareShrink,
   },
   {
     call: "bisect <run-dir>",
     description: "find the first of several Docker images that has a failure",
-    manual: "cluster/docs/reproduce.md",
+    manual: "cluster/docs/diagnose.md",
     load: async () => (await import("./commands/bisect.ts")).declareBisect,
   },
   {
     call: "bundle <run-dir>",
     description: "write a bug report for a failure, and an archive that reproduces it",
-    manual: "cluster/docs/reproduce.md",
+    manual: "cluster/docs/diagnose.md",
     load: async () => (await import("./commands/bundle.ts")).declareBundle,
   },
   {
