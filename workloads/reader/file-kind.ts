@@ -8,12 +8,12 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 /** `keys` are those that no other kind has, except that a workload and a system both have `check`. */
 const kinds = {
   workload: {
-    keys: "subject search options clients clientsMax groups phases route rate timeout keys nemesis after check",
+    keys: "subject search randomStreams options clients clientsMax groups phases route rate timeout keys nemesis after check",
     needs: "name, subject, operations and check",
     command: "whitewater run FILE",
   },
   campaign: {
-    keys: "workloads subjects systems images schedules bugs seeds budget maxVacuous keep expect ping notify",
+    keys: "workloads subjects systems images schedules bugs seeds budget maxVacuous keep expect ping notify shrink reportUrl",
     needs: "name, workloads and seeds",
     command: "whitewater campaign FILE",
   },
