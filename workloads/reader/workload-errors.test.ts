@@ -215,7 +215,7 @@ const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
   },
   {
     nemesis: "{ faults: [{ fault: kill, nodes: all, for: 3s }] }",
-    says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, every, when, after, until, restartAfter",
+    says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, at, every, when, after, until, restartAfter",
   },
   {
     nemesis: "{ faults: [{ fault: pause, nodes: leeder, for: 3s }] }",
