@@ -5,8 +5,8 @@ import type { NodeName } from "./node-env.ts";
 export type ImageSource =
   | { readonly name: string; readonly platform?: string }
   | ImageBuild
-  /** Debian packages, installed on a minimal system. */
-  | { readonly packages: readonly string[] };
+  /** Debian packages, installed on a minimal system of the release `suite`. */
+  | { readonly packages: readonly string[]; readonly suite?: string };
 
 /** The container of a node that runs third-party software. */
 export type NodeContainer = {

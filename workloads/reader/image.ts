@@ -6,7 +6,7 @@ import { key, mapping, type Schema, sentence as text } from "../yaml/schema.ts";
 export type ImageConfig =
   | string
   | { readonly build: string }
-  | { readonly packages: readonly string[] };
+  | { readonly packages: readonly string[]; readonly suite?: string };
 
 const packages: Schema = {
   title: "a list of Debian packages",
@@ -29,7 +29,14 @@ export const imageForms: readonly Schema[] = [
   ),
   mapping(
     "Debian packages",
-    { packages: key(packages, "Debian packages to install on a Debian base image.") },
+    {
+      packages: key(packages, "Debian packages to install on a Debian base image."),
+      suite: key(
+        { enum: ["bookworm", "trixie"] },
+        "The Debian release that the packages come from: `bookworm` is Debian 12, and `trixie` is Debian 13.",
+        "the release of the base image",
+      ),
+    },
     "packages",
   ),
 ];
@@ -42,7 +49,8 @@ export const imageSchema: Schema = {
 /** A name that is unique to the image, such as `store:2.4`, `build ./store` or `packages etcd-server etcd-client`. */
 export function imageName(image: ImageConfig): string {
   if (typeof image === "string") return image;
-  return "build" in image ? `build ${image.build}` : `packages ${image.packages.join(" ")}`;
+  if ("build" in image) return `build ${image.build}`;
+  return `packages ${image.packages.join(" ")}${image.suite ? ` from ${image.suite}` : ""}`;
 }
 
 /** `folder` is the folder of the file that names the image. */

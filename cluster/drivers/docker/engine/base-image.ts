@@ -1,47 +1,54 @@
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Engine } from "./engine.ts";
 import { engineError } from "./engine-error.ts";
 import { findImage, untilFinished } from "./image-store.ts";
 
 const packages = ["nodejs", "iproute2", "iptables", "libfaketime", "procps"];
 
-/** How to assemble a base image from the packages of this machine's distribution. */
+/** How to assemble a base image from the packages of a distribution. */
 export type BaseRecipe = {
   /** Name of the image: the same recipe gives the same name. */
   readonly tag: string;
   readonly suite: string;
-  /** The machine's package source lists that contain this suite. */
-  readonly sourceFiles: readonly string[];
+  /** The package source lists of this suite, by file name. If there are none, mmdebstrap uses Debian's own mirror. */
+  readonly sources: Readonly<Record<string, string>>;
 };
 
-/** Null unless this machine runs Debian or a derivative. */
-export async function findRecipe(): Promise<BaseRecipe | null> {
-  const release = await readFile("/etc/os-release", "utf8").catch(() => "");
-  const suite = /^VERSION_CODENAME=(\w+)$/m.exec(release)?.[1];
+/**
+ * `wanted` is a Debian release, and defaults to this machine's release. Null if it is absent and this machine runs neither
+ * Debian nor a derivative. `etc` is the folder of the machine's configuration.
+ */
+export async function findRecipe(wanted?: string, etc = "/etc"): Promise<BaseRecipe | null> {
+  const release = await readFile(join(etc, "os-release"), "utf8").catch(() => "");
+  const own = /^VERSION_CODENAME=(\w+)$/m.exec(release)?.[1];
+  const suite = wanted ?? own;
   if (suite === undefined) return null;
-  const sourceFiles: string[] = [];
+  // A Debian mirror has every Debian release, but the mirror of a derivative has none.
+  const hasMirror = own !== undefined && (suite === own || /^ID=debian$/m.test(release));
+  const sources: Record<string, string> = {};
   const hash = createHash("sha256").update(JSON.stringify([suite, packages, process.arch]));
-  for (const file of await listSourceFiles()) {
+  for (const file of hasMirror ? await listSourceFiles(etc) : []) {
     const text = await readFile(file, "utf8").catch(() => "");
     // Skip other vendors' lists, which have their own suites and unintended packages.
-    if (!new RegExp(`^(deb|Suites:) .*\\b${suite}\\b`, "m").test(text)) continue;
+    if (!new RegExp(`^(deb|Suites:) .*\\b${own}\\b`, "m").test(text)) continue;
     if (!/debian|ubuntu/.test(text)) continue;
-    hash.update(text);
-    sourceFiles.push(file);
+    const list = text.replace(new RegExp(`(?<=[ \\t])${own}\\b`, "g"), suite);
+    hash.update(list);
+    sources[`${Object.keys(sources).length}-${basename(file)}`] = list;
   }
-  if (sourceFiles.length === 0) return null;
-  return { tag: `whitewater-base:${hash.digest("hex").slice(0, 12)}`, suite, sourceFiles };
+  if (wanted === undefined && Object.keys(sources).length === 0) return null;
+  return { tag: `whitewater-base:${hash.digest("hex").slice(0, 12)}`, suite, sources };
 }
 
-async function listSourceFiles(): Promise<string[]> {
-  const folder = "/etc/apt/sources.list.d";
+async function listSourceFiles(etc: string): Promise<string[]> {
+  const folder = join(etc, "apt/sources.list.d");
   const names = await readdir(folder).catch(() => []);
   const lists = names.filter((name) => /\.(list|sources)$/.test(name)).sort();
-  return ["/etc/apt/sources.list", ...lists.map((name) => join(folder, name))];
+  return [join(etc, "apt/sources.list"), ...lists.map((name) => join(folder, name))];
 }
 
 /** Assembles the base and imports it as `recipe.tag`. Takes half a minute. Throws E_IMAGE_BUILD. */
@@ -52,7 +59,10 @@ export async function assembleBase(
   const folder = await mkdtemp(join(tmpdir(), "whitewater-base-"));
   const archive = join(folder, "base.tar");
   try {
-    await runMmdebstrap([recipe.suite, archive, ...recipe.sourceFiles], signal);
+    const lists = Object.entries(recipe.sources);
+    for (const [name, text] of lists) await writeFile(join(folder, name), text);
+    const files = lists.map(([name]) => join(folder, name));
+    await runMmdebstrap([recipe.suite, archive, ...files], signal);
     const [repo, tag] = recipe.tag.split(":");
     await untilFinished(engine, await engine.importImage(createReadStream(archive), { repo, tag }));
     if ((await findImage(engine, recipe.tag)) === null)
@@ -65,7 +75,7 @@ export async function assembleBase(
       reason,
       {
         code: "E_IMAGE_BUILD",
-        advice: "install mmdebstrap, or pass a local image to --base or --image",
+        advice: `install mmdebstrap and a debian-archive-keyring that has the keys of ${recipe.suite}, or pass a local image to --base or --image`,
       },
     );
   } finally {

@@ -5,7 +5,6 @@ import { engineError, reasonOf } from "./engine-error.ts";
 import { buildImage, findImage, hashOf, packDockerfile, pullImage } from "./image-store.ts";
 
 const publicSuite = "bookworm";
-const publicBase = `node:22-${publicSuite}-slim`;
 
 /**
  * The tools that nodes and agents need in addition to Node. The image has no Whitewater code, so it stays valid when programs
@@ -25,6 +24,8 @@ export type ImageChoice = {
   readonly image?: string;
   /** An image to build on instead of the public base. */
   readonly base?: string;
+  /** The Debian release to build on if there is no `base`. */
+  readonly suite?: string | undefined;
 };
 
 export type NodeImage = {
@@ -56,7 +57,7 @@ export function ensureNodeImage(
 
 async function findOrBuild(
   engine: Engine,
-  { image, base }: ImageChoice,
+  { image, base, suite }: ImageChoice,
   progress: Progress,
 ): Promise<NodeImage> {
   if (image !== undefined) {
@@ -65,7 +66,7 @@ async function findOrBuild(
     return { id, name: image, base: "given by --image" };
   }
   const chosen =
-    base === undefined ? await chooseBase(engine, progress) : { name: base, why: "--base" };
+    base === undefined ? await chooseBase(engine, suite, progress) : { name: base, why: "--base" };
   const baseId = await requireImage(engine, chosen.name, progress);
   const name = `whitewater-node:${hashOf(`${dockerfile}\n${baseId}`)}`;
   const described = `${chosen.name} (${chosen.why})`;
@@ -90,12 +91,14 @@ async function findOrBuild(
 /** The public base image. If it is neither local nor in a registry, a base assembled from Debian packages. */
 async function chooseBase(
   engine: Engine,
+  suite: string | undefined,
   progress: Progress,
 ): Promise<{ readonly name: string; readonly why: string }> {
+  const publicBase = `node:22-${suite ?? publicSuite}-slim`;
   if ((await findImage(engine, publicBase)) !== null) return { name: publicBase, why: "default" };
-  const recipe = await findRecipe();
+  const recipe = await findRecipe(suite);
   if (recipe !== null && (await findImage(engine, recipe.tag)) !== null) {
-    return { name: recipe.tag, why: describeAssembled(recipe) };
+    return { name: recipe.tag, why: describeAssembled(recipe, suite) };
   }
   try {
     await pullImage(engine, publicBase, progress);
@@ -108,17 +111,20 @@ async function chooseBase(
       throw engineError(`cannot pull ${publicBase}`, error, { code, advice });
     }
     progress.onProgress(
-      `no registry is reachable (${reasonOf(error)}); building ${recipe.tag} with mmdebstrap (first run only)`,
+      `no registry is reachable (${reasonOf(error)}); building ${recipe.tag} from ${recipe.suite} with mmdebstrap (first run only)`,
     );
     await assembleBase(engine, { recipe, signal: progress.signal });
-    return { name: recipe.tag, why: describeAssembled(recipe) };
+    return { name: recipe.tag, why: describeAssembled(recipe, suite) };
   }
 }
 
-/** System files that name `packages` were written for the versions in the public base. */
-export function describeAssembled({ suite }: Pick<BaseRecipe, "suite">): string {
+/** System files that name `packages` without a `suite` were written for the versions in the public base. */
+export function describeAssembled(
+  { suite }: Pick<BaseRecipe, "suite">,
+  wanted: string = publicSuite,
+): string {
   const why = "assembled by mmdebstrap: no registry was reachable";
-  if (suite === publicSuite) return why;
+  if (suite === wanted) return why;
   return `${why}; it is ${suite} instead of ${publicSuite}, so \`packages\` may install other versions`;
 }
 

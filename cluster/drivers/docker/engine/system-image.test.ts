@@ -8,6 +8,7 @@ import type { ImageBuild } from "../../../interfaces/image-build.ts";
 import { theNodes } from "../../../interfaces/planned-images.ts";
 import { memberOf } from "../../real-control.ts";
 import { serveEngine } from "../testing/serve-engine.ts";
+import { findRecipe } from "./base-image.ts";
 import { openEngine } from "./engine.ts";
 import { describeAssembled } from "./node-image.ts";
 import { ensureSystemImages } from "./system-image.ts";
@@ -26,7 +27,7 @@ type Mock = {
 /** Like the containerd image store: the native variant by default, and the id of its manifest for a requested one. */
 function inspect({ images = {} }: Mock, { pathname, searchParams }: URL): object | null {
   const name = pathname.slice("/images/".length, -"/json".length).replace(/^id-/, "");
-  const variants = name.startsWith("whitewater-system:") ? ["arm64"] : (images[name] ?? []);
+  const variants = /^whitewater-(system|node):/.test(name) ? ["arm64"] : (images[name] ?? []);
   const asked = JSON.parse(searchParams.get("platform") ?? "null")?.architecture;
   const found = variants.find((variant) => variant === (asked ?? "arm64"));
   const architecture = asked === undefined ? (found ?? variants[0]) : found;
@@ -185,4 +186,36 @@ t.test("a Dockerfile that the legacy builder rejects gets advice", async (t) => 
 t.test("a base that is assembled from another release is reported", async (t) => {
   t.match(describeAssembled({ suite: "noble" }), /noble instead of bookworm/);
   t.notMatch(describeAssembled({ suite: "bookworm" }), /instead/);
+  t.notMatch(describeAssembled({ suite: "trixie" }, "trixie"), /instead/);
+});
+
+t.test("`suite` installs the packages on the base image of that release", async (t) => {
+  const { get, progress } = await mockEngine(t, { images: { "node:22-trixie-slim": ["arm64"] } });
+
+  const plain = await get({ packages: ["etcd"] });
+  t.same(progress, []);
+  const newer = await get({ packages: ["etcd"], suite: "trixie" });
+
+  t.match(progress, [/based on node:22-trixie-slim/]);
+  t.not(newer.name, plain.name);
+});
+
+t.test("without a registry, another release comes from the machine's Debian mirror", async (t) => {
+  const list = (suite: string): string =>
+    `deb [signed-by=/bookworm.gpg] http://mirror/debian ${suite} main\ndeb http://mirror/debian ${suite}-updates main\n`;
+  const machine = (id: string, suite: string) => ({
+    "os-release": `ID=${id}\nVERSION_CODENAME=${suite}\n`,
+    apt: { "sources.list": list(suite) },
+  });
+  const folder = t.testdir({
+    debian: machine("debian", "bookworm"),
+    ubuntu: machine("ubuntu", "noble"),
+  });
+  const find = (id: string, suite?: string) => findRecipe(suite, join(folder, id));
+
+  const [own, newer] = [await find("debian"), await find("debian", "trixie")];
+  t.same(Object.values(newer?.sources ?? {}), [list("trixie")]);
+  t.not(newer?.tag, own?.tag);
+  t.same(await find("debian", "bookworm"), own);
+  t.same((await find("ubuntu", "trixie"))?.sources, {}, "a derivative's mirror is not used");
 });

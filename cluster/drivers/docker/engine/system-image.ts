@@ -7,7 +7,7 @@ import { buildFolder } from "./build-folder.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 import { buildImage, findImage, hashOf, packDockerfile, pullImage } from "./image-store.ts";
-import type { NodeImage, Progress } from "./node-image.ts";
+import { ensureNodeImage, type NodeImage, type Progress } from "./node-image.ts";
 
 export type SystemImage = {
   readonly id: string;
@@ -98,7 +98,8 @@ async function findMismatch(engine: Engine, id: string): Promise<string | null> 
 function describe(source: ImageSource): string {
   if ("name" in source)
     return source.platform ? `${source.name} for ${source.platform}` : source.name;
-  return "build" in source ? source.build : source.packages.join(" ");
+  if ("build" in source) return source.build;
+  return `${source.packages.join(" ")}${source.suite ? ` from ${source.suite}` : ""}`;
 }
 
 async function ensureOne(
@@ -107,7 +108,7 @@ async function ensureOne(
   context: Progress & { readonly base: NodeImage },
 ): Promise<SystemImage> {
   const { signal, onProgress } = context;
-  if ("packages" in source) return ensurePackages(engine, source.packages, context);
+  if ("packages" in source) return ensurePackages(engine, source, context);
   if ("build" in source) {
     const { build, ...options } = source;
     if (!existsSync(build)) throw new Error("the folder does not exist");
@@ -124,12 +125,14 @@ async function ensureOne(
   return { id, name };
 }
 
-/** Installs Debian packages on the image that built-in nodes use. */
+/** Installs Debian packages on the image that built-in nodes use, or on the same image of another release. */
 async function ensurePackages(
   engine: Engine,
-  packages: readonly string[],
-  { signal, onProgress, base }: Progress & { readonly base: NodeImage },
+  { packages, suite }: Extract<ImageSource, { readonly packages: unknown }>,
+  context: Progress & { readonly base: NodeImage },
 ): Promise<SystemImage> {
+  const { signal, onProgress } = context;
+  const base = suite ? await ensureNodeImage(engine, { suite }, context) : context.base;
   const dockerfile = `FROM ${base.id}
 RUN apt-get update \\
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${packages.join(" ")} \\
