@@ -1,4 +1,5 @@
 import t from "tap";
+import { EntryTable } from "./invariants/entry-table.ts";
 import { settled, three } from "./invariants/testing/case.ts";
 import { commits } from "./invariants/testing/commits.ts";
 import { elections } from "./invariants/testing/elections.ts";
@@ -54,6 +55,26 @@ t.test("a vote also counts if it reaches the disk with a vote of a later term", 
   story.role("n2", "follower", 1).vote("n2", "n1").role("n2", "follower", 2).vote("n2", "n3");
   story.persisted("n2").role("n1", "leader", 1, "n1");
   t.same(story.invariants.violations(), []);
+});
+
+t.test("a deposed leader may overwrite an entry that only a later term committed", async (t) => {
+  const story = new Story(["n1", "n2", "n3", "n4", "n5"]);
+  story.elect("n1", 1, ["n2", "n3"]).replicate("n1", ["n2"]);
+  story.elect("n5", 2, ["n3", "n4"]).replicate("n5", []);
+  story.elect("n2", 3, ["n3", "n4"]).append("n3", 1).append("n4", 1);
+  story.replicate("n2", ["n3", "n4"]).commit("n2", 2);
+  story.role("n1", "follower", 2, "n5").truncate("n1", 1, 0).append("n1", 2);
+  t.same(story.invariants.violations(), []);
+  story.truncate("n3", 1, 0);
+  t.match(story.invariants.violations(), [{ invariant: "committed-kept", nodes: ["n3"] }]);
+});
+
+t.test("the entry table knows nothing about an index that makes it grow", async (t) => {
+  const table = new EntryTable();
+  for (let index = 1; index <= 1024; index++) table.commit(index, 3);
+  table.forget(900);
+  t.equal(table.committedTerm(1025), 0);
+  t.equal(table.committedTerm(1024), 3);
 });
 
 t.test("one-vote: a vote is not taken back within its term", async (t) => {

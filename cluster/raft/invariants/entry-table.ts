@@ -97,7 +97,8 @@ export class EntryTable {
 
   /** Returns the term of the committed entry at an index, or 0 if none is known to be committed. */
   committedTerm(index: Index): Term {
-    return index <= this.base ? 0 : (this.#committed[this.#at(index)] ?? 0);
+    const at = this.#at(index);
+    return at < 0 ? 0 : (this.#committed[at] ?? 0);
   }
 
   commit(index: Index, term: Term): void {
@@ -121,7 +122,8 @@ export class EntryTable {
 
   /** Returns the node that first applied this index. */
   applierOf(index: Index): number {
-    return (this.#appliers[this.#at(index)] ?? 0) - 1;
+    const at = this.#at(index);
+    return (this.#appliers[at] ?? 0) - 1;
   }
 
   /** Like `apply`, but for the whole state after this index. Returns the node whose state differed, or null. */
@@ -141,7 +143,10 @@ export class EntryTable {
     this.base = base;
   }
 
-  /** Returns the position of an index in the columns, growing them if necessary, or -1 if the index was discarded. */
+  /**
+   * Returns the position of an index in the columns, or -1 if the index was discarded. It may replace the columns with larger
+   * ones, so call it before reading a column's field.
+   */
   #at(index: Index): number {
     if (index <= this.base) return -1;
     if (index - this.#origin > this.#size) this.#makeRoom(index);

@@ -88,7 +88,9 @@ export function onTruncate(
     view.book.report("leader-append-only", [name], { term, index }, sentence);
   }
   const committed = view.entries.committedTerm(index);
-  if (committed > 0 && log.termAt(index) === committed) {
+  // A deposed leader may still overwrite a follower's copy of an entry that a later term committed without that follower.
+  const bound = Math.max(node.commitIndex, view.elections.committedBefore(term + 1)?.index ?? 0);
+  if (committed > 0 && log.termAt(index) === committed && index <= bound) {
     const sentence = `${name} removed the committed entry at index ${index} of term ${committed} from its log.`;
     view.book.report("committed-kept", [name], { term: committed, index }, sentence);
   }
