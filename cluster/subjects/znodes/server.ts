@@ -46,6 +46,8 @@ export class Server {
   readonly #silences = new Map<string, number>();
   /** On the leader: the xid that last renewed each session. Otherwise, repeats of an old message would keep a session alive. */
   readonly #renewedBy = new Map<string, number>();
+  /** On the leader: the sessions that have timed out, and whose expiry is not yet in the log. */
+  readonly #overdue = new Set<string>();
 
   constructor(env: NodeEnv, { nodes, options }: NodeConfig, rules: Rules) {
     this.#env = env;
@@ -132,7 +134,13 @@ export class Server {
       for (const [session, xid] of message.sessions) this.#renew(session, xid);
       return;
     }
-    const { f, key, value, ifVersion, session, xid } = message.call;
+    // A full log accepts no proposals. Expiries go first, because clients would otherwise take all the room that opens up.
+    this.#expireOverdue();
+    this.#propose(message.call);
+  }
+
+  /** Returns whether the command was appended. */
+  #propose({ f, key, value, ifVersion, session, xid }: Omit<Command, "term">): boolean {
     const command: Json = {
       f,
       key,
@@ -143,7 +151,11 @@ export class Server {
       term: this.raft.state()?.currentTerm ?? 0,
     };
     // If the proposal is rejected, the sender gets no response and forwards the command again.
-    this.raft.propose(command, () => undefined);
+    let isAppended = true;
+    this.raft.propose(command, (refusal) => {
+      isAppended = refusal !== "not-leader";
+    });
+    return isAppended;
   }
 
   #renew(session: string, xid: number): void {
@@ -162,7 +174,7 @@ export class Server {
       else if (waiting.ticks > 1) this.#tellLeader({ type: "forward", call: waiting.call });
     }
     if (this.raft.state()?.role === "leader") this.#expireSilent();
-    else for (const ofLeader of [this.#silences, this.#renewedBy]) ofLeader.clear();
+    else for (const ofLeader of [this.#silences, this.#renewedBy, this.#overdue]) ofLeader.clear();
   }
 
   #expireSilent(): void {
@@ -171,7 +183,15 @@ export class Server {
       this.#silences.set(session, ticks);
       if (ticks <= sessionTicks) continue;
       this.#silences.delete(session);
-      this.#lead({ type: "forward", call: { f: "expire", key: "", session, xid: -1 } });
+      this.#overdue.add(session);
+    }
+    this.#expireOverdue();
+  }
+
+  #expireOverdue(): void {
+    for (const session of this.#overdue) {
+      if (!this.#propose({ f: "expire", key: "", session, xid: -1 })) return;
+      this.#overdue.delete(session);
     }
   }
 }
