@@ -21,6 +21,8 @@ export type Timing = {
   readonly failoverMs: number;
   /** The limit for the `recovery` and `liveness` checks. */
   readonly recoveryMs: number;
+  /** How long after the last fault the subject can lose a node again, as it does in the `liveness` check. Default: two failovers. */
+  readonly settleMs?: number;
   /** The most operations per second under which that limit holds, if the load matters. */
   readonly rateMax?: number;
   /** The longest lasting delay of every fsync under which that limit holds. Default: a tenth of a failover, at most 60 ms. */

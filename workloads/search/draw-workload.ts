@@ -72,17 +72,19 @@ export function drawWorkload(
   const healsMajority =
     !hasCommands && search.progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
   const within = `${recoveryMs}ms`;
+  // Faults that follow events can depose every new leader, so the limit must outlast them.
+  const outageMs = Math.max(recoveryMs, hasTriggers ? durationMs + failoverMs * 5 : 0);
   return {
     nodes,
     randomStreams,
-    after: { settle: `${failoverMs * 2}ms` },
+    after: { settle: `${timing.settleMs ?? failoverMs * 2}ms` },
     ...load,
     duration: `${durationMs}ms`,
     timeout: `${rng.pick([300, 600, 900, 900, Math.max(900, failoverMs * 2)])}ms`,
     nemesis,
     check: [
       ...load.check,
-      { checker: "recovery", within },
+      { checker: "recovery", within: `${outageMs}ms` },
       { checker: "liveness", within, ...(healsMajority && { heal: "majority" }) },
       { checker: "stats", okAtLeast: 10 },
     ],

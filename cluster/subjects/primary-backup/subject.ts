@@ -32,7 +32,8 @@ export const subject: OwnSubject = defineSubject(import.meta.url, {
     faults: [...outages, "crash"],
     // Two nodes are not enough if the remaining server has not yet become the backup.
     progress: "all",
-    timing: () => ({ failoverMs: 700, recoveryMs: 10_000 }),
+    // Each lost transfer of the state delays a new backup by a second.
+    timing: () => ({ failoverMs: 700, recoveryMs: 10_000, settleMs: 5000 }),
   },
   openClient: openKvClient,
 });

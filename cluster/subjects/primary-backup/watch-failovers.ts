@@ -100,7 +100,7 @@ export class TakeOverWatch implements ProtocolWatch {
         {
           who: node,
           time,
-          text: isLate ? "responds as if it were still primary" : "responds too early",
+          text: isLate ? "responds as if it were still primary" : "responds",
           mark: "wrong",
         },
         { who: next.node, time: next.time, text: `becomes primary ${began}` },
@@ -113,7 +113,7 @@ export class TakeOverWatch implements ProtocolWatch {
       promise: isLate ? "one-primary" : "output-rule",
       observed: isLate
         ? `${node} responded to ${what} as primary, although ${next.node} had taken over ${began}`
-        : `primary ${node} responded to ${what} too early: ${next.node} took over ${began}`,
+        : `primary ${node} responded to ${what}, but ${next.node} later took over ${began}`,
     };
   }
 

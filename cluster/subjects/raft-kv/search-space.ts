@@ -34,6 +34,9 @@ export const search: SearchSpace = {
     if (raft.initialVoters > nodes) return null;
     const timing = { failoverMs: maxMs, recoveryMs: 20_000, hasLeases: raft.leaseReads };
     // Each chunk of a snapshot takes a round trip, so tiny chunks need a small state and a long limit.
-    return raft.snapshotChunkChars < 100 ? { ...timing, recoveryMs: 600_000, rateMax: 15 } : timing;
+    if (raft.snapshotChunkChars < 100) return { ...timing, recoveryMs: 600_000, rateMax: 15 };
+    // Batches of one entry replicate about 110 entries a second, and an outage can leave a backlog of thousands.
+    const isSlow = raft.batchEntriesMax <= 3 || raft.snapshotChunkChars <= 100;
+    return isSlow ? { ...timing, recoveryMs: 120_000 } : timing;
   },
 };

@@ -1,0 +1,29 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { loadWorkload, workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
+import { projectRoot } from "../../interfaces/project.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { createPlan } from "../sim-plan.ts";
+import { runSeed } from "./run-seed.ts";
+
+// Seeds of the searches that need a particular correction in a system or in its declared limits.
+const seeds = [
+  ["znodes", 200_046, "a session expires although clients keep the leader's log full"],
+  ["raft-kv", 210_589, "a follower catches up through batches of one entry and small chunks"],
+  ["primary-backup", 205_422, "a backup rejoins although a transfer of the state is lost"],
+  ["two-phase-commit", 200_445, "no commit is required while faults depose every new leader"],
+] as const;
+
+const registries = await loadRegistries();
+
+for (const [subject, seed, name] of seeds) {
+  t.test(`${subject}: ${name}`, async (t) => {
+    const file = join(projectRoot, "workloads", `search-${subject}.yaml`);
+    const text = readFileSync(file, "utf8");
+    const search = loadWorkload({ file, text, registries, isSimulated: true });
+    const workload = workloadOfSeed(search, seed, registries);
+    const outcome = runSeed(createPlan({ workload, bug: null }, registries), seed, "none");
+    t.equal(outcome.verdict, "valid", outcome.sentence);
+  });
+}
