@@ -18,6 +18,8 @@ export type NemesisOptions = Requests & {
   readonly sequence?: {
     readonly leadership: Leadership;
     readonly recoveryMs: number;
+    /** Whether a system in which several nodes accept writes has recovered only when each of them does so again. */
+    readonly waitsForWriters?: boolean;
     /** Ends the load. */
     readonly onEnd: () => void;
   };

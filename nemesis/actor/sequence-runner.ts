@@ -1,3 +1,4 @@
+import type { Control } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { FaultSpec, NemesisSpec, Range } from "../plan/nemesis-spec.ts";
@@ -10,6 +11,8 @@ import type { FaultRun } from "./fault-run.ts";
 import type { Scope } from "./scope.ts";
 
 const pollMs = 100;
+/** A `ready` probe may start a process in the node. */
+const readyPollMs = 500;
 /** The healthy time between two faults. */
 const gapMs: Range = { from: 1500, to: 2500 };
 /** A fault lasts this much longer after the failover, so that clients use the old and the new leader side by side. */
@@ -29,7 +32,9 @@ export type SequenceOptions = {
   readonly durationMs: number;
   /** How long to wait for the system to recover before the next fault starts anyway. */
   readonly recoveryMs: number;
+  readonly waitsForWriters?: boolean;
   readonly nodes: readonly NodeName[];
+  readonly control: Pick<Control, "isReady">;
   readonly clock: Clock;
   readonly rng: Rng;
   readonly leadership: Leadership;
@@ -59,6 +64,12 @@ export class SequenceRunner {
   readonly #visits = new Map<FaultSpec, Map<NodeName, FaultRun | null>>();
   #turns: Turn[] = [];
   #pass = 0;
+  /** When the latest wait for recovery began. */
+  #healedNs = 0;
+  /** The nodes that accepted writes before the latest fault. Until they all do again, the next fault could break the quorum. */
+  #writers: readonly NodeName[] = [];
+  /** The nodes that were not ready within the recovery limit. Later faults do not wait for them. */
+  readonly #absent = new Set<NodeName>();
   #timer: Timer | null = null;
 
   constructor(options: SequenceOptions) {
@@ -132,12 +143,37 @@ export class SequenceRunner {
   #untilRecovered(delayMs: number, done: () => void): void {
     const { leadership, clock, recoveryMs } = this.#options;
     const sinceNs = clock.now();
+    this.#healedNs = sinceNs;
     const untilMs = Math.min(this.#nowMs() + recoveryMs, this.#endMs);
     const isRecovered = (): boolean =>
       leadership.hasWrittenSince(sinceNs) &&
+      this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
       (!leadership.knowsLeader || leadership.leaderAt(clock.now()) !== null);
     const isDue = (): boolean => isRecovered() || this.#nowMs() >= untilMs;
-    this.#until(isDue, () => this.#after(delayMs, () => this.#until(isDue, done)));
+    const last = (): void => this.#until(isDue, () => this.#untilReady(untilMs, done));
+    this.#until(isDue, () => this.#after(delayMs, last));
+  }
+
+  /** A node that was isolated or paused may need as long to rejoin as a restarted one. */
+  #untilReady(untilMs: number, done: () => void): void {
+    const { control, nodes } = this.#options;
+    const awaited = nodes.filter((node) => control.isReady && !this.#absent.has(node));
+    const probeAtMs = new Map(awaited.map((node) => [node, 0]));
+    const probe = (node: NodeName): void => {
+      probeAtMs.set(node, Infinity);
+      control.isReady?.(node, (isReady) => {
+        if (isReady) probeAtMs.delete(node);
+        else probeAtMs.set(node, this.#nowMs() + readyPollMs);
+      });
+    };
+    const isOver = (): boolean => {
+      for (const [node, atMs] of probeAtMs) if (this.#nowMs() >= atMs) probe(node);
+      return probeAtMs.size === 0 || this.#nowMs() >= untilMs;
+    };
+    this.#until(isOver, () => {
+      for (const node of probeAtMs.keys()) this.#absent.add(node);
+      done();
+    });
   }
 
   #inject(): void {
@@ -148,6 +184,7 @@ export class SequenceRunner {
     if (leader === null && first.node === undefined && namesLeader(first.entry)) {
       this.#turns.splice(0, 1, ...nodes.map((node) => ({ ...first, node })));
     }
+    if (this.#options.waitsForWriters) this.#writers = leadership.writersSince(this.#healedNs);
     const limitMs = this.#limitMs(first.entry);
     const turn = this.#turns.shift() ?? first;
     const run = this.#begin(turn, leader);

@@ -78,6 +78,14 @@ export class Leadership {
     return [...this.#writes].some(([node, { invokedAt }]) => node !== but && invokedAt >= sinceNs);
   }
 
+  /** Where several nodes accept writes: those that have acknowledged a write that was invoked after this moment. */
+  writersSince(sinceNs: number): NodeName[] {
+    if (this.source !== "several") return [];
+    return [...this.#writes].flatMap(([node, { invokedAt }]) =>
+      node !== null && invokedAt >= sinceNs ? node : [],
+    );
+  }
+
   push(op: Op): void {
     if (op.process === "nemesis") {
       if (op.f === "role") this.#onRole(op.value as RoleReport, op.time);

@@ -126,7 +126,13 @@ export function createClientsAndNemesis(options: {
     durationMs: loadLimitMs(workload),
     restartMs: subject.timeouts?.restartMs,
     survivesDataLoss,
-    sequence: { leadership, recoveryMs, onEnd: interpreter.stop },
+    sequence: {
+      leadership,
+      recoveryMs,
+      // Only system files have `timeouts`. The built-in systems elect a leader, and need no time to rejoin.
+      waitsForWriters: subject.timeouts !== undefined,
+      onEnd: interpreter.stop,
+    },
     rng: rng.fork("nemesis"),
     faults: context.faults,
     control,

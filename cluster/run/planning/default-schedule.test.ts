@@ -76,6 +76,19 @@ t.test("without a known leader, each node is targeted in turn", async (t) => {
   }
 });
 
+t.test("the next fault waits until a resumed node is ready, or accepts writes again", async (t) => {
+  const leaderless = { reveals: "node", isLeaderless: true, lacksReadyProbe: true } as const;
+  for (const behavior of [{}, leaderless]) {
+    const { records } = runVirtualSystem(
+      { ...behavior, rejoinMs: 12_000 },
+      { survives: ["pause"] },
+    );
+
+    const gap = ((records[1]?.injectedAt ?? 0) - (records[0]?.healBeganAt ?? 0)) / 1e9;
+    t.ok(gap > 12 && gap < 20, `${gap} s`);
+  }
+});
+
 t.test("no failover is expected if no permitted fault can cause one", async (t) => {
   const run = runVirtualSystem({ failoverMs: Infinity }, { survives: ["lose-messages"] });
 

@@ -32,6 +32,9 @@ export type Behavior = {
   readonly isLeaderless?: boolean;
   /** From a restart until the node passes its `ready` probe. */
   readonly readyAfterMs?: number;
+  /** From the end of a pause until the node serves requests again. */
+  readonly rejoinMs?: number;
+  readonly lacksReadyProbe?: boolean;
   /** Whether this operation gets no response, at this time of the run. */
   readonly hangs?: (operation: Invocation, nowMs: number) => boolean;
   /** The clients reach the nodes without passing the proxy. */
@@ -134,7 +137,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     kill: stopping(cluster.control.kill, Infinity),
     pause: stopping(cluster.control.pause, Infinity),
     start: stopping(cluster.control.start, readyAfterMs),
-    resume: stopping(cluster.control.resume, 0),
+    resume: stopping(cluster.control.resume, behavior.rejoinMs ?? 0),
     cut: (links, done) => {
       isolated = fiveNodes.filter((node) => links.filter(({ from }) => from === node).length > 2);
       cluster.control.cut(links, done);
@@ -143,7 +146,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
       isolated = [];
       cluster.control.join(links, done);
     },
-    isReady: (node, done) => done(isUp(node)),
+    ...(behavior.lacksReadyProbe !== true && { isReady: (node, done) => done(isUp(node)) }),
     ...(behavior.bypassesProxy === true && {
       clientTraffic: (_node, done) => done(null, { requests: 0, lost: 0 }),
     }),

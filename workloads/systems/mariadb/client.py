@@ -64,16 +64,30 @@ def put(key, value, version):
     db.commit()
 
 
+def append(key, value):
+    with db.cursor() as cursor:
+        upsert = "INSERT INTO kv (k, val) VALUES (%s, %s) ON DUPLICATE KEY UPDATE val = CONCAT(val, ',', VALUES(val))"
+        cursor.execute(upsert, (key, json.dumps(value)))
+    db.commit()
+
+
+def read_list(key):
+    return json.loads(f"[{get(key)['value'] or ''}]")
+
+
+# The models versioned-kv and append-list.
+OPERATIONS = {"get": get, "put": put, "append": append, "read": read_list}
+
 for line in sys.stdin:
     call = json.loads(line)
     number, f = call.pop("id"), call.pop("f")
     try:
         db = db or connect()
-        answer = {"type": "ok", "value": {"get": get, "put": put}[f](**call)}
+        answer = {"type": "ok", "value": OPERATIONS[f](**call)}
     except Refused as error:
         answer = {"type": "fail", "error": str(error)}
     except Exception as error:  # After an error that is not in UNDONE, the outcome is unknown.
         is_undone = isinstance(error, pymysql.Error) and error.args[0] in UNDONE
         answer = {"type": "fail" if is_undone else "info", "error": str(error)}
         db = None  # The server rolls back the open transaction of a closed connection.
-    print(json.dumps({"id": number, **answer}), flush=True)
+    print(json.dumps({"id": number, "node": os.environ["NODE"], **answer}), flush=True)

@@ -25,7 +25,9 @@ command: |
     mariadb-install-db --no-defaults --datadir=$D --auth-root-authentication-method=normal --skip-test-db > /dev/null
     test ${node} = ${first} && START=--wsrep-new-cluster
   fi
-  exec $SERVER --bind-address=0.0.0.0 $START
+  exec $SERVER --bind-address=0.0.0.0 $START $OPTIONS
+# Server settings, such as `--wsrep-sync-wait=1`.
+env: { OPTIONS: "" }
 
 # Retried on n1 until it exits with code 0. Once all nodes have joined, it creates a user and a table.
 setup: |
@@ -33,6 +35,10 @@ setup: |
   mariadb -uroot -S/tmp/own.sock -e "CREATE USER IF NOT EXISTS own@'%'; GRANT ALL ON own.* TO own@'%';
     CREATE DATABASE IF NOT EXISTS own;
     CREATE TABLE IF NOT EXISTS own.kv (k VARCHAR(50) PRIMARY KEY, val MEDIUMTEXT, version INT)"
+# A restarted node is ready when it has caught up with the cluster.
+ready:
+  command: mariadb -uroot -S/tmp/own.sock -Ne "SHOW STATUS LIKE 'wsrep_local_state_comment'" | grep -qw Synced
+timeouts: { start: 3m, setup: 3m, restart: 2m, recovery: 60s }
 version: mariadbd --version
 
 # The data directory, which power loss and disk faults affect.
