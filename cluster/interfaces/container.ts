@@ -198,7 +198,12 @@ export type ContainerPlan = {
   /** A script whose output goes into the report. If null, the report shows only the image digest. */
   readonly version: string | null;
   /** The container for client programs that need software that the host lacks. Null runs them on the host. */
-  readonly client: { readonly images: readonly ImageSource[]; readonly folder: string } | null;
+  readonly client: {
+    readonly images: readonly ImageSource[];
+    readonly folder: string;
+    /** The program's files outside `folder`, as paths relative to it. */
+    readonly outside?: readonly string[];
+  } | null;
   /** Whether a node is restarted after it exits unexpectedly. */
   readonly isRestarted: boolean;
   /** The size of each node's file system in a run with disk faults. Default: 1 GiB. */

@@ -18,6 +18,7 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import { readBytes } from "../interfaces/sizes.ts";
 import { splitWords } from "../interfaces/split-words.ts";
+import { filesOutside } from "./clients/files-outside.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
 import { compileTemplate, type Template, TemplateError } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
@@ -255,7 +256,8 @@ class Converter {
   clientPlace({ client }: SystemConfig): ContainerPlan["client"] {
     if (typeof client !== "object" || client.image === undefined) return null;
     const images = this.images(client.image, ["client", "image"]);
-    return { images, folder: this.#context.folderOf(["client", "command"]) };
+    const folder = this.#context.folderOf(["client", "command"]);
+    return { images, folder, outside: filesOutside({ command: client.command, folder }) };
   }
 
   container(

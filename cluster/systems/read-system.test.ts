@@ -120,6 +120,15 @@ t.test("a file may override part of another one, and has its own name", async (t
   });
 });
 
+t.test("a client container also gets the program's files outside its folder", async (t) => {
+  const text = `{ system: log, image: log, port: 1, model: append-list, operations: [append, read],
+  client: { command: python3 ../shared/client.py own.py, image: python } }`;
+  const shared = { "client.py": "", "helper.py": "", "notes.txt": "" };
+  const system = read(t, { log: { "system.yaml": text, "own.py": "" }, shared }, "log/system.yaml");
+
+  t.same(containersOf(system).client?.outside, ["../shared/client.py", "../shared/helper.py"]);
+});
+
 t.test(
   "paths are relative to the file that names them, even if another file extends it",
   async (t) => {
@@ -145,7 +154,11 @@ files: { /a: ./a.conf }
     const folder = join(dirname(system.file), "..", "log");
     t.match(system.client, { folder });
     t.same(containersOf(system).images, [{ build: join(folder, "image") }]);
-    t.same(containersOf(system).client, { images: [{ build: join(folder, "clients") }], folder });
+    t.same(containersOf(system).client, {
+      images: [{ build: join(folder, "clients") }],
+      folder,
+      outside: [],
+    });
     const { files } = containersOf(system).containerOf(place);
     t.same(Object.values(files).map(String), ["from log", "old"]);
   },

@@ -1,7 +1,7 @@
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 
 /** The third-party systems that `whitewater init system --from` has a template for. */
-const templates = /got "(etcd|redis|postgres|zookeeper|nats|mariadb|rabbitmq)[^"]*"/i;
+const templates = /got "(etcd|redis|postgres|patroni|zookeeper|nats|mariadb|rabbitmq)[^"]*"/i;
 
 /** Extends the schema error for a subject such as `etcd`, which is not built in and needs a system file. */
 export function suggestTemplate(finding: Diagnostic): Diagnostic {

@@ -67,6 +67,10 @@ t.test("init system writes a valid file for each store", async (t) => {
   t.match(await init(["system", "db/system.yaml", "postgres"]), /and \S*client\.py\. Next:\n/);
   t.match(readSystem(join(folder, "db/system.yaml"), known).client, { kind: "program" });
 
+  await init(["system", "ha/system.yaml", "patroni"]);
+  t.match(readSystem(join(folder, "ha/system.yaml"), known).client, { command: / client\.py/ });
+  t.match(readFileSync(join(folder, "ha/client.py"), "utf8"), "psycopg2", "a shared client");
+
   const stores = readdirSync(join(projectRoot, "workloads/systems"), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)

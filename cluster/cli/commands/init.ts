@@ -43,6 +43,7 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ["redis", systemTemplate("redis", "client.py")],
   ["postgres", systemTemplate("postgres", "client.py")],
   ["postgres-isolation", systemTemplate("postgres-isolation", "client.py")],
+  ["patroni", systemTemplate("patroni", "../postgres/client.py")],
   ["zookeeper", systemTemplate("zookeeper", "client.py")],
   ["nats", systemTemplate("nats", "client.py")],
   ["mariadb", systemTemplate("mariadb", "client.py")],
@@ -97,7 +98,11 @@ function systemTemplate(name: string, ...clients: readonly string[]): Template {
   return {
     sources: [`${folder}/system.yaml`, ...clients.map((file) => `${folder}/${file}`)],
     file: "system.yaml",
-    fill: (text, file) => text.replaceAll("system.yaml", shellWord(file)),
+    // A client that another example shares is written next to the system file.
+    fill: (text, file) =>
+      clients
+        .reduce((filled, client) => filled.replaceAll(client, basename(client)), text)
+        .replaceAll("system.yaml", shellWord(file)),
     next: (file) => [typedCommand("try", file), typedCommand("run", file)],
   };
 }

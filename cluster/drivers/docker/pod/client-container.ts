@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, posix } from "node:path";
 import type Docker from "dockerode";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
@@ -43,7 +43,7 @@ export async function startClientContainer(
   const { boot, holders, images } = options;
   const client = "containers" in boot ? boot.containers.client : null;
   if (client === null) return null;
-  const { folder } = client;
+  const { folder, outside = [] } = client;
   // A Windows path cannot be used in the container.
   const target = folder.startsWith("/") ? folder : "/whitewater-client";
   const { id: image, platform } = memberOf(images, theClients);
@@ -59,7 +59,14 @@ export async function startClientContainer(
         env: {},
         files: {},
         hasInit: true,
-        copies: files === null ? [] : [{ from: folder, to: target, files }],
+        copies: [
+          ...(files === null ? [] : [{ from: folder, to: target, files }]),
+          ...outside.map((path) => ({
+            from: join(folder, path),
+            to: posix.join(target, path),
+            files: null,
+          })),
+        ],
       }),
       network: {
         HostConfig: {

@@ -1,7 +1,7 @@
 # The load of 618.yaml, but with locking reads (SELECT ... FOR UPDATE).
 name: mariadb-618-control
 summary: Galera commits only one of the transactions that lock the same row version on different nodes
-system: ../system.yaml
+system: ./mariadb-10.11.yaml
 clients: 3
 duration: 15s
 model: versioned-kv

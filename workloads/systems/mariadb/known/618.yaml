@@ -4,7 +4,7 @@
 # manual said that only the first of two transactions that read the same version commits, but both commit.
 name: mariadb-618
 summary: Galera commits transactions that replace the same version of a row on different nodes
-system: ../unlocked.yaml
+system: ./mariadb-10.11-unlocked.yaml
 clients: 3
 duration: 15s
 model: versioned-kv
