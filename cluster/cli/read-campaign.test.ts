@@ -77,12 +77,15 @@ t.test("a campaign that lacks an image ends before its first run", async (t) => 
   const asked: unknown[] = [];
   const driver: Driver = {
     ...dockerDriver(),
-    async getImages({ images }) {
+    async getImages({ images }, { onProgress }) {
+      onProgress("reusing the base");
       asked.push(images);
       if (asked.length > 1) throw new ClusterError("E_IMAGE_MISSING", "there is no such image");
     },
   };
-  const progress = { signal: new AbortController().signal, onProgress: () => undefined };
+  const lines: string[] = [];
+  const onProgress = (line: string): void => void lines.push(line);
+  const progress = { signal: new AbortController().signal, onProgress };
   const get = async (text: string) => {
     const { campaign, registries: known } = await read(t, text);
     return getImages(campaign, { driver, registries: known }, progress);
@@ -91,6 +94,7 @@ t.test("a campaign that lacks an image ends before its first run", async (t) => 
   const missing = { code: "E_IMAGE_MISSING" };
   await t.rejects(get("workloads: [store.yaml]\nimages: [a, b]"), missing);
   t.same(asked, [[{ name: "a" }], [{ name: "b" }]]);
+  t.same(lines, ["reusing the base"], "a line that two images share is printed once");
   await t.rejects(get("workloads: [store.yaml]"), missing);
   await get("workloads: [store.yaml, kv-contended]");
 });

@@ -18,13 +18,19 @@ export async function getImages(
     JSON.stringify([workload.subject, image?.source, variant]);
   const tested = new Map(runs.map((run) => [keyOf(run), run]));
   const missing: ClusterError[] = [];
+  // Most systems share their base images, and each would report them again.
+  const printed = new Set<string>();
+  const onProgress = (line: string): void => {
+    if (!printed.has(line)) progress.onProgress(line);
+    printed.add(line);
+  };
   for (const run of tested.values()) {
     const { workload, image } = run;
     const subject = registriesOf(run, registries).subjects.get(workload.subject);
     if (subject === undefined || !("containers" in subject)) continue;
     const { containers } = image === undefined ? subject : withImage(subject, image.source);
     try {
-      await driver.getImages?.(containers, progress);
+      await driver.getImages?.(containers, { ...progress, onProgress });
     } catch (error) {
       if (!(error instanceof ClusterError) || image !== undefined) throw error;
       missing.push(error);

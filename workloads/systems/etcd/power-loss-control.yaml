@@ -1,6 +1,6 @@
 # power-loss.yaml with the default settings. No write is lost.
 name: etcd-power-loss-control
-system: ./system.yaml
+system: ./known/etcd-3.4.23.yaml
 clients: 3
 clientsMax: 3
 duration: 12s

@@ -1,5 +1,5 @@
 # Unconditional writes, which avoid the bugs that old releases have in conditional ones.
-extends: ./system.yaml
+extends: ./known/nats-2.9.10.yaml
 summary: the NATS JetStream key-value store, with unconditional writes
 model: register
 operations: [read, write]

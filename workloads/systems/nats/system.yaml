@@ -6,7 +6,7 @@
 # https://github.com/nats-io/nats-server/issues/4320
 # The registry image below has the fix. Debian 12's package, 2.9.10, has the bug, so the verdict depends on which one
 # is available. `npx whitewater run nats/known/4320` uses 2.9.10 in both cases.
-# `python3 client.py direct` lets any server serve a read, as NATS clients do by default. Such reads may be stale.
+# `python3 client.py direct` lets any server serve a read, as NATS clients do by default. Such reads are stale more often.
 system: nats
 summary: the NATS JetStream key-value store, with reads from the leader
 
@@ -30,8 +30,10 @@ data: /data
 # The faults of the default run. `power-loss` is omitted, because JetStream acknowledges writes before it syncs them.
 survives: [kill, pause, partition, lose-messages, slow-links]
 
-# The data model: a write names the version that it replaces, and reads are never stale.
+# The data model: a write names the version that it replaces.
 model: versioned-kv
+# Only writes are linearizable (https://docs.nats.io/nats-concepts/jetstream). A deposed leader serves stale reads for a few seconds.
+consistency: eventual
 operations: [get, put]
 # NATS limits a message, including its headers, to 1 MB.
 maxValueSize: 1023kB

@@ -1,5 +1,5 @@
 # One Redis server that syncs its log once a second, which is the default. A power loss takes the writes since the last sync.
-extends: ./system.yaml
+extends: ./known/redis-7.0.15.yaml
 summary: one Redis server with appendfsync everysec
 nodes: 1
 env: { APPENDFSYNC: everysec }

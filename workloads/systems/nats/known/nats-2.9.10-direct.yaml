@@ -1,5 +1,4 @@
 # Any server can serve a read, which is the default for the NATS key-value store.
 extends: ./nats-2.9.10.yaml
 summary: NATS 2.9.10, with reads from any server
-consistency: eventual
 client: python3 ../client.py direct

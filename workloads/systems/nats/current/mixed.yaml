@@ -1,0 +1,24 @@
+# Overlapping process, network and clock faults, and kills while a node sees a new leader or catches up.
+name: nats-mixed
+system: ../current.yaml
+duration: 75s
+rate: 100/s
+clientsMax: 10
+model: versioned-kv
+keys: { count: 20, rotateAfterOps: 100 }
+operations: [{ f: get }, { f: put, value: unique, version: latest }]
+nemesis:
+  quiet: { first: 3s, last: 5s }
+  overlap: true
+  faults:
+    - { fault: partition, shape: [isolate, bridge, one-way], every: 25s..40s, for: 6s..10s }
+    - { fault: kill, nodes: random, every: 30s..40s, restartAfter: 9s }
+    - { fault: pause, nodes: random, every: 25s..40s, for: 4s..9s }
+    - { fault: clock, nodes: random, offset: -90s..90s, every: 15s, for: 5s }
+    - { fault: lossy-links, loss: 5%..20%, every: 25s, for: 3s }
+    - { fault: clog, drain: 100ms..500ms, every: 25s, for: 1s..3s }
+    - { fault: kill, when: { log: new stream leader|Catchup }, nodes: event-node, every: 25s, restartAfter: 1s }
+check:
+  - { checker: conditional-writes }
+  - { checker: staleness, versionsMax: 0, settled: 1s }
+  - { checker: stats }
