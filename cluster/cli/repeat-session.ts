@@ -1,18 +1,21 @@
 import { cp } from "node:fs/promises";
 import { basename, relative } from "node:path";
+import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { projectVersion } from "../interfaces/project.ts";
-import { type Failure, withRecordedFaults } from "../run/diagnose/failure.ts";
+import { type Failure, openFailure } from "../run/diagnose/failure.ts";
 import type { Tally } from "../run/diagnose/rate.ts";
 import { historyDifference } from "../run/diagnose/repro-exact.ts";
+import { withFaults } from "../run/diagnose/shrink/failing-run.ts";
 import type { Candidate, TrialResult } from "../run/diagnose/trial.ts";
 import { trustRun } from "../systems/archive/trusted-runs.ts";
-import { openReviewed, storedTrial, type TrialOptions } from "./stored-trial.ts";
-import { watchInterrupts } from "./terminal/interrupt.ts";
+import { reviewOnTerminal, trustFlag } from "./review-run.ts";
+import { pathOf, storedTrial } from "./stored-trial.ts";
+import { type Interrupt, type InterruptWords, watchInterrupts } from "./terminal/interrupt.ts";
 import { verbatimRow } from "./terminal/layout.ts";
-import { createOutput, type Output, type OutputFlags } from "./terminal/output.ts";
+import { addOutputFlags, createOutput, type Output, type OutputFlags } from "./terminal/output.ts";
 
 export type SessionFlags = OutputFlags & {
   readonly trust?: boolean;
@@ -20,15 +23,18 @@ export type SessionFlags = OutputFlags & {
   readonly confidence: string;
 };
 
-export const replayFlag = [
-  "--replay",
-  "inject the recorded faults, on the same nodes at the same times (default: generate them from the seed)",
-] as const;
+export const confidenceDefault = "99";
 
-export const confidenceFlag = [
-  "--confidence <percent>",
-  "how certain it must be that a version without a failed run is good",
-] as const;
+export function addSessionFlags(command: Command): void {
+  const confidence = "how certain it must be that a version without a failed run is good";
+  const replay =
+    "inject the recorded faults, on the same nodes at the same times (default: generate them from the seed)";
+  command.option("--confidence <percent>", confidence, confidenceDefault);
+  addOutputFlags(command.option("--replay", replay).option(...trustFlag));
+}
+
+/** `difference`: in the simulator, how the history differs from the stored one. */
+type Repeat = TrialResult & { readonly difference: string | null };
 
 /** What `repro` and `bisect` share: a failure, and runs of it that print their outcome. */
 export type Session = {
@@ -37,28 +43,40 @@ export type Session = {
   readonly signal: AbortSignal;
   /** A share, such as 0.99. */
   readonly confidence: number;
-  /** Returns a function that runs the failure once. `label` names the version in the output. */
-  runner(
-    label: string,
-    options?: TrialOptions,
-  ): (change?: Partial<Candidate>) => Promise<TrialResult>;
+  /** Runs the failure once. `version` names it in the output. */
+  run(version: string, change?: Partial<Candidate>): Promise<Repeat>;
   /** The first run of each version with each outcome, except clean runs. */
-  readonly kept: {
-    readonly version: string;
-    readonly outcome: keyof Tally;
-    readonly runDir: string;
-  }[];
+  readonly kept: { version: string; outcome: keyof Tally; runDir: string }[];
 };
 
-export const outcomeWords = {
+const outcomeWords = {
   same: "same failure",
   other: "different failure",
   clean: "passed",
   undecided: "undecided",
 } as const;
 
+/** Prepares a command that runs a failure. If its folder has code from another machine, the user confirms that first. */
+export async function withFailure(
+  failure: Failure,
+  flags: Omit<SessionFlags, "confidence"> & { readonly words?: InterruptWords },
+  use: (output: Output, interrupt: Interrupt) => Promise<number>,
+): Promise<number> {
+  const output = createOutput(flags);
+  const interrupt = watchInterrupts(output.warn, flags.words);
+  try {
+    if (!flags.trust) await reviewOnTerminal(pathOf(failure), output.warn, interrupt.drainSignal);
+    const { whitewater: version = "unknown" } = failure.result.provenance;
+    if (version !== projectVersion)
+      output.note(`warning: the run is from Whitewater ${version}, and this is ${projectVersion}`);
+    return await use(output, interrupt);
+  } finally {
+    interrupt.dispose();
+  }
+}
+
 export async function withSession(
-  run: string,
+  runDir: string,
   flags: SessionFlags,
   use: (session: Session) => Promise<number>,
 ): Promise<number> {
@@ -66,49 +84,42 @@ export async function withSession(
   if (!(percent >= 50 && percent <= 99.99)) {
     throw new InputError(`--confidence takes a percentage in 50..99.99, got ${flags.confidence}`);
   }
-  const output = createOutput(flags);
-  const interrupt = watchInterrupts(output.warn);
-  try {
+  const failure = await openFailure(runDir);
+  return withFailure(failure, flags, (output, interrupt) => {
     const signal = interrupt.drainSignal;
-    const failure = await openReviewed(run, flags, output.warn, signal);
-    const { whitewater: version = "unknown" } = failure.result.provenance;
-    if (version !== projectVersion) {
-      output.note(`warning: the run is from Whitewater ${version}, and this is ${projectVersion}`);
-    }
-    const workload = flags.replay ? withRecordedFaults(failure) : failure.workload;
+    const workload = flags.replay
+      ? withFaults(failure.workload, failure.schedule)
+      : failure.workload;
     // Without a terminal, each step of each run would be a line of its own.
     const onProgress = process.stderr.isTTY || flags.verbose ? output.progress : () => undefined;
     const kept: Session["kept"] = [];
-    const runner: Session["runner"] = (label, options = {}) => {
-      const onFinished: TrialOptions["onFinished"] = async (folder, result) => {
-        await options.onFinished?.(folder, result);
-        const { outcome } = result;
-        const isKnown = kept.some((one) => one.version === label && one.outcome === outcome);
-        if (isKnown || outcome === "clean" || signal.aborted) return;
-        // The user already has this run.
-        if (failure.driver === "sim" && (await historyDifference(failure.runDir, folder)) === null)
-          return;
+    const trial = storedTrial(failure, { ...interrupt, onProgress, onNote: output.note });
+    const counts = new Map<string, number>();
+    const run: Session["run"] = async (version, change) => {
+      let difference: string | null = null;
+      const onFinished: Candidate["onFinished"] = async (folder, { outcome }) => {
+        if (failure.driver === "sim") difference = await historyDifference(failure.runDir, folder);
+        const isStored = failure.driver === "sim" && difference === null;
+        const isKept = kept.some((one) => one.version === version && one.outcome === outcome);
+        if (isStored || isKept || outcome === "clean" || signal.aborted) return;
         const runDir = await createRunDir({ run: `${basename(failure.runDir)}-repro` });
         await cp(folder, runDir, { recursive: true });
         await trustRun(runDir);
-        kept.push({ version: label, outcome, runDir: relative(".", runDir) });
+        kept.push({ version, outcome, runDir: relative(".", runDir) });
       };
-      const watcher = { ...interrupt, onProgress, onNote: output.note };
-      const trial = storedTrial(failure, watcher, { ...options, onFinished });
-      let count = 0;
-      return async (change) => {
-        const result = await trial({ workload, seed: failure.seed, ...change });
-        const why = result.outcome === "other" || result.outcome === "undecided";
-        const words = `${outcomeWords[result.outcome]}${why ? `: ${result.reason}` : ""}`;
-        output.note(`${label}, run ${++count}: ${words}`);
-        return result;
-      };
+      const result = await trial({ workload, seed: failure.seed, onFinished, ...change });
+      counts.set(version, (counts.get(version) ?? 0) + 1);
+      output.note(`${version}, run ${counts.get(version)}: ${describeOutcome(result)}`);
+      return { ...result, difference };
     };
     output.note(`looking for: ${failure.kind}`);
-    return await use({ failure, output, signal, confidence: percent / 100, runner, kept });
-  } finally {
-    interrupt.dispose();
-  }
+    return use({ failure, output, signal, confidence: percent / 100, run, kept });
+  });
+}
+
+export function describeOutcome({ outcome, reason }: TrialResult): string {
+  const hasReason = outcome === "other" || outcome === "undecided";
+  return `${outcomeWords[outcome]}${hasReason ? `: ${reason}` : ""}`;
 }
 
 /** `same failure: 2, passed: 5`. */

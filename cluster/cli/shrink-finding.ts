@@ -1,20 +1,24 @@
 import { join } from "node:path";
 import type { ShrunkTest } from "../../reports/campaign/campaign.ts";
-import { readDiagnosis } from "../../reports/store/diagnosis.ts";
+import {
+  readRate,
+  readShrunk,
+  type ShrinkSummary,
+  shrunkSentence,
+} from "../../reports/store/diagnosis.ts";
 import { readRun } from "../../reports/store/run-folder.ts";
 import { viewModel } from "../../reports/view-model.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import type { ShrinkRun } from "../run/campaign/shrink-findings.ts";
-import { plainSteps } from "../run/diagnose/bundle/plain-steps.ts";
-import { type Failure, openFailure } from "../run/diagnose/failure.ts";
-import { describeRate } from "../run/diagnose/rate.ts";
-import { readShrinkRecord, type ShrinkRecord } from "../run/diagnose/shrink/shrink-record.ts";
+import { faultSteps } from "../run/diagnose/bundle/plain-steps.ts";
+import { openFailure } from "../run/diagnose/failure.ts";
+import { describeRate, noRuns } from "../run/diagnose/rate.ts";
 import { reviewRun } from "./review-run.ts";
 import { shrinkRun } from "./shrink-run.ts";
 
-/** `setTimeout` fires at once for a longer delay. */
+/** A timer fires at once for a longer delay. */
 const timeoutMaxMs = 2 ** 31 - 1;
 const ignore = (): void => undefined;
 
@@ -22,9 +26,9 @@ const ignore = (): void => undefined;
 export const shrinkFinding: ShrinkRun = async (runDir, options) => {
   const { budgetMs, drainSignal, abortSignal, onProgress } = options;
   const failure = await openFailure(runDir);
-  // The user may have shrunk an earlier campaign's run already, and shrinking again would replace that result.
-  const stored = readShrinkRecord(runDir);
-  if (stored?.verified && stored.stopped !== "interrupted") return describeShrunk(failure, stored);
+  // The user may have shrunk an earlier campaign's run already.
+  const stored = await readShrunk(runDir);
+  if (stored?.stopped === "done") return describeShrunk(runDir, stored);
   if (failure.driver === "running") throw new InputError("it ran on an existing cluster");
   if (failure.driver !== options.driver.name) {
     throw new InputError(`it ran on the ${failure.driver} driver, unlike this campaign`);
@@ -34,39 +38,28 @@ export const shrinkFinding: ShrinkRun = async (runDir, options) => {
     await reviewRun(runDir, { warn: ignore, ask: () => Promise.reject(foreign) });
   }
   // The search only estimates how long its last runs will take.
-  const late = new AbortController();
-  const timer = setTimeout(() => late.abort(), Math.min(budgetMs, timeoutMaxMs));
-  const signals = { drainSignal: AbortSignal.any([drainSignal, late.signal]), abortSignal };
-  const record = await shrinkRun(
-    failure,
-    { ...signals, onProgress: ignore, onNote: ignore },
-    {
-      budgetMs,
-      onProgress: ({ runs, best }) => onProgress(`run ${runs}, ${plural(best.faults, "fault")}`),
-    },
-  )
-    .catch((error: unknown) => {
-      if (!late.signal.aborted) throw error;
-    })
-    .finally(() => clearTimeout(timer));
-  if (record?.verified) return describeShrunk(failure, record);
-  if (record === undefined || late.signal.aborted) throw new InputError("the time ran out");
+  const late = AbortSignal.timeout(Math.min(Math.ceil(budgetMs), timeoutMaxMs));
+  const signals = { drainSignal: AbortSignal.any([drainSignal, late]), abortSignal };
+  const watcher = { ...signals, onProgress: ignore, onNote: ignore };
+  const record = await shrinkRun(failure, watcher, {
+    budgetMs,
+    onProgress: ({ runs, best }) => onProgress(`run ${runs}, ${plural(best.faults, "fault")}`),
+  }).catch((error: unknown) => {
+    if (!late.aborted) throw error;
+  });
+  if (record?.verified) return describeShrunk(runDir, record);
+  if (record === undefined || late.aborted) throw new InputError("the time ran out");
   throw new InputError(`the shrunk test did not fail again: ${describeRate(record.rate)}`);
 };
 
-async function describeShrunk(
-  { runDir, result }: Failure,
-  record: ShrinkRecord,
-): Promise<ShrunkTest> {
-  const size = (await readDiagnosis(runDir, result))?.shrunk ?? "";
-  const rate =
-    record.driver === "sim"
-      ? `It always fails with seed ${record.seed}.`
-      : `It failed in ${describeRate(record.rate)}.`;
-  const view = viewModel(await readRun(join(runDir, "shrunk")));
-  const { faults } = await loadRegistries();
-  const summaries = new Map([...faults].map(([name, { summary }]) => [name, summary]));
-  // The other steps start the cluster and the clients, and stop them.
-  const steps = plainSteps(view, {}, summaries).slice(2, -1);
-  return { summary: `${size} ${rate}`, steps, isMinimal: record.stopped === "done" };
+async function describeShrunk(runDir: string, search: ShrinkSummary): Promise<ShrunkTest> {
+  const files = await readRun(join(runDir, "shrunk"));
+  const { driver, seed } = files.result;
+  const rate = describeRate((await readRate(join(runDir, "shrunk"))) ?? noRuns);
+  const fails = driver === "sim" ? `always fails with seed ${seed}` : `failed in ${rate}`;
+  return {
+    summary: `${shrunkSentence(search)} It ${fails}.`,
+    steps: faultSteps(files, viewModel(files), (await loadRegistries()).faults),
+    isMinimal: search.stopped === "done",
+  };
 }

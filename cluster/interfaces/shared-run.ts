@@ -1,3 +1,15 @@
+export type ShareOptions = {
+  /** The run to copy. */
+  readonly runDir: string;
+  /** The run whose system it used: the same run, or the one that it was shrunk from. */
+  readonly systemDir: string;
+  readonly into: string;
+  /** The limit for build contexts and large files. */
+  readonly mebibytesMax: number;
+  readonly startedMs: number;
+  readonly signal: AbortSignal;
+};
+
 /** A copy of a run that has no secrets, and what its recipient must supply. Paths are relative to the copy. */
 export type SharedRun = {
   /** The environment variables to set. */
@@ -8,7 +20,7 @@ export type SharedRun = {
   readonly omitted: Readonly<Record<string, string>>;
   /** The build contexts that the copy includes. */
   readonly contexts: readonly string[];
-  /** Small files that configure the nodes, such as a Compose file or `redis.conf`. */
+  /** Small files that configure the test, such as a Compose file, `redis.conf` or a custom check. */
   readonly settings: readonly string[];
   /** The inputs that were modified after the run started. */
   readonly changed: readonly string[];

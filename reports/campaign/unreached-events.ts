@@ -78,7 +78,9 @@ export function unreachedInWords(events: UnreachedEvents, faultsMax: number): st
   return [
     `${reachedInWords(events)}.`,
     ...(kinds.unreached.length === 0 ? [] : [`Never reached: ${kinds.unreached.join(", ")}.`]),
-    ...faults.slice(0, faultsMax).map(([fault, of]) => `Never with ${fault}: ${firstFew(of)}.`),
+    ...faults
+      .slice(0, faultsMax)
+      .map(([fault, of]) => `Events never seen during ${fault} faults: ${firstFew(of)}.`),
     ...(rest.length === 0 ? [] : [`Other faults with gaps: ${rest.join(", ")}.`]),
   ].map(printable);
 }
@@ -90,7 +92,7 @@ export function eventsInWords(result: Pick<CampaignResult, "runs">): string[] {
   );
 }
 
-function firstFew(kinds: readonly string[], max = 4): string {
-  const more = kinds.length > max ? ` and ${kinds.length - max} more` : "";
-  return kinds.slice(0, max).join(", ") + more;
+export function firstFew(items: readonly (string | number)[], max = 4): string {
+  const more = items.length > max ? ` and ${formatCount(items.length - max)} more` : "";
+  return items.slice(0, max).join(", ") + more;
 }

@@ -19,6 +19,7 @@ import { clientName } from "../wording/notation.ts";
 import {
   type Block,
   code,
+  codeOrText,
   heading,
   list,
   paragraph,
@@ -95,7 +96,7 @@ function against(focus: Focus): Words[] {
 
 function side({ title, pieces, by }: Side): Words {
   const value = pieces.map((piece) => piece.text).join(" ");
-  return [strong(`${title}:`), text(" "), code(short(value)), text(` ${short(by)}`)];
+  return [strong(`${title}:`), text(" "), codeOrText(short(value)), text(` (${short(by)})`)];
 }
 
 function fault({ fault: id }: Focus, bands: readonly FaultBand[]): Words[] {

@@ -26,6 +26,11 @@ export function code(value: string): PhrasingContent {
   return { type: "inlineCode", value: printable(value) || " " };
 }
 
+/** Code quotes for a single word, such as a value or a digest. Anything longer may contain prose. */
+export function codeOrText(value: string): PhrasingContent {
+  return /\s/.test(value) ? text(value) : code(value);
+}
+
 export function strong(value: string): PhrasingContent {
   return { type: "strong", children: [text(value)] };
 }

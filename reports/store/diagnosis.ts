@@ -1,51 +1,92 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import type { RunResult } from "../result.ts";
 import { plural } from "../wording/describe.ts";
 import type { Diagnosis } from "../wording/next-steps.ts";
-import { decidedRuns, describeRate, type StoredRate } from "../wording/rate.ts";
+import { decidedRuns, describeRate, type Tally } from "../wording/rate.ts";
 import { launcher } from "./runs-folder.ts";
 
 // Reads what `repro` and `shrink` store next to a run.
 
 export const rateFile = "repro.json";
+export const shrinkFile = "shrink.json";
+
+export type Size = {
+  /** The number of injections. An entry that repeats counts each time. */
+  readonly faults: number;
+  readonly durationMs: number;
+  readonly nodes: number;
+  readonly clients: number;
+  /** With a rate, clients are added up to this number whenever all are busy. Absent in older files. */
+  readonly clientsMax?: number;
+  readonly keys: number;
+  /** Whether `swarm` adds the simulator's background faults. */
+  readonly background: boolean;
+};
+
+export type ShrinkSummary = {
+  readonly before: Size;
+  readonly after: Size;
+  readonly stopped: "done" | "budget" | "interrupted";
+};
 
 /** Null unless the run is invalid and can be run again. */
 export async function readDiagnosis(runDir: string, result: RunResult): Promise<Diagnosis | null> {
   if (result.verdict !== "invalid" || !existsSync(join(runDir, "workload.yaml"))) return null;
   const rate = await readRate(runDir);
+  const shrunk = await readShrunk(runDir);
+  const search = shrunk ?? (await readShrunk(originalOf(runDir)));
   return {
     launcher: launcher(),
     runDir: relative(".", runDir),
     hasImage: "image of the nodes" in result.provenance,
     rate: rate && rateSentence(rate, result),
-    shrunk: await shrunkSentence(runDir),
+    shrunk: shrunk && shrunkSentence(shrunk),
+    done: { repro: search !== null || Boolean(rate?.same), shrink: search?.stopped === "done" },
   };
 }
 
-/** Null if the run was never repeated, or if the file is damaged. */
-export async function readRate(runDir: string): Promise<StoredRate | null> {
-  const { same, other, clean, undecided, exact } = await readFields(join(runDir, rateFile));
-  const tally = { same, other, clean, undecided };
-  if (!Object.values(tally).every(isCount)) return null;
-  return { ...tally, ...(typeof exact === "boolean" && { exact }) };
+/** The folder of the run that this one was shrunk from, or otherwise its own. */
+export function originalOf(runDir: string): string {
+  const folder = resolve(runDir);
+  const isShrunk = basename(folder) === "shrunk" && existsSync(join(folder, "..", shrinkFile));
+  return isShrunk ? dirname(folder) : folder;
 }
 
-function rateSentence(rate: StoredRate, { driver }: RunResult): string {
+/** Null unless `shrunk/` has a run that confirmed the result of shrinking. */
+export async function readShrunk(runDir: string): Promise<ShrinkSummary | null> {
+  const { before, after, verified, stopped } = await readFields(join(runDir, shrinkFile));
+  const isStored = verified === true && existsSync(join(runDir, "shrunk", "result.json"));
+  const isWhole = [before?.faults, after?.faults, after?.clients].every(isCount);
+  return isStored && isWhole ? { before, after, stopped } : null;
+}
+
+export function describeClients({ clients, clientsMax = clients }: Size): string {
+  return `${clientsMax > clients ? `${clients} to ` : ""}${plural(clientsMax, "client")}`;
+}
+
+/** Null if the run was never repeated, or if the file is damaged. */
+export async function readRate(runDir: string): Promise<Tally | null> {
+  const { same, other, clean, undecided } = await readFields(join(runDir, rateFile));
+  const tally = { same, other, clean, undecided };
+  return Object.values(tally).every(isCount) ? tally : null;
+}
+
+function rateSentence(rate: Tally, { driver }: RunResult): string {
   const isAlways = driver === "sim" && rate.same > 0 && rate.same === decidedRuns(rate);
-  if (rate.exact ?? isAlways) return "The simulator repeats this failure exactly.";
+  if (isAlways) return "The simulator repeats this failure exactly.";
   return `The same failure recurred in ${describeRate(rate)}.`;
 }
 
-async function shrunkSentence(runDir: string): Promise<string | null> {
-  const { before, after, verified, stopped } = await readFields(join(runDir, "shrink.json"));
-  const isStored = verified === true && existsSync(join(runDir, "shrunk", "result.json"));
-  if (!isStored || ![before?.faults, after?.faults, after?.clients].every(isCount)) return null;
-  const size = `${plural(after.nodes, "node")}, ${plural(after.clients, "client")}`;
+export function shrunkSentence({ before, after, stopped }: ShrinkSummary): string {
+  const isSame = JSON.stringify(before) === JSON.stringify(after);
+  const lead = isSame ? "No smaller test failed. The test has" : "The test still fails with";
+  const size = `${plural(after.nodes, "node")}, ${describeClients(after)} and ${plural(after.faults, "fault")}`;
   const fewer = after.faults < before.faults ? ` (down from ${before.faults})` : "";
+  const more = after.background ? ", plus the simulator's background faults" : "";
   const early = stopped === "done" ? "" : " Shrinking stopped early, so it may not be minimal.";
-  return `The test still fails with ${size} and ${plural(after.faults, "fault")}${fewer}.${early}`;
+  return `${lead} ${size}${fewer}${more}.${early}`;
 }
 
 /** A file that is missing or damaged has no fields. */

@@ -7,6 +7,8 @@ export type NextTarget = {
   readonly runDir: string;
   /** A system file ran in Docker, so other images can take the place of its own. */
   readonly hasImage: boolean;
+  /** The commands that need not be run again. */
+  readonly done: { readonly repro?: boolean; readonly shrink?: boolean; readonly bundle?: boolean };
 };
 
 /** The next steps of an invalid run, and the results of those that were taken. */
@@ -19,21 +21,17 @@ export type Diagnosis = NextTarget & {
 
 export type NextStep = { readonly label: string; readonly command: string };
 
-/** The commands that lead from a failure to a bug report, in the order in which to run them. */
+/** The remaining commands that lead from a failure to a bug report, in the order in which to run them. */
 export function nextSteps(target: NextTarget & Partial<Diagnosis>): NextStep[] {
-  const { launcher, runDir, hasImage, shrunk } = target;
+  const { launcher, runDir, hasImage, shrunk, done } = target;
   const folder = runDir.startsWith("-") ? `./${runDir}` : runDir || ".";
   const fastest = shrunk ? `${folder}/shrunk` : folder;
-  const step = (label: string, ...words: string[]): NextStep => ({
-    label,
-    command: shellCommand([...launcher, ...words]),
-  });
+  const step = (isSkipped: boolean | undefined, label: string, ...words: string[]): NextStep[] =>
+    isSkipped ? [] : [{ label, command: shellCommand([...launcher, ...words]) }];
   return [
-    step("Check that it recurs", "repro", folder),
-    step("Minimize the test", "shrink", folder),
-    ...(hasImage
-      ? [step("Find the first bad image", "bisect", fastest, "--images", "OLD,...,NEW")]
-      : []),
-    step("Write a bug report", "bundle", folder),
+    ...step(done.repro, "Check that it recurs", "repro", folder),
+    ...step(done.shrink, shrunk ? "Continue to minimize" : "Minimize the test", "shrink", folder),
+    ...step(!hasImage, "Find the first bad image", "bisect", fastest, "--images", "OLD,...,NEW"),
+    ...step(done.bundle, "Write a bug report", "bundle", folder),
   ];
 }

@@ -4,9 +4,6 @@ import { plural } from "./describe.ts";
 /** How many repeats of a failed run had each outcome. */
 export type Tally = Readonly<Record<"same" | "other" | "clean" | "undecided", number>>;
 
-/** All repeats of a run, without the run itself. `exact`: the simulator gave the stored history again. */
-export type StoredRate = Tally & { readonly exact?: boolean };
-
 export function decidedRuns({ same, other, clean }: Tally): number {
   return same + other + clean;
 }

@@ -5,7 +5,7 @@
 // Finding the failures takes several minutes, so they are kept in --failures, which by default is a folder for each commit.
 // The budget counts CPU time, so that other work on the machine does not change the results.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { executeRun } from "../../cli/execute-run.ts";
@@ -80,6 +80,8 @@ for (const entrant of entrants) {
       console.log(`${id.padEnd(4)} not caught in ${runsMax} runs`);
       continue;
     }
+    // Otherwise the search would continue from the result of the last benchmark.
+    rmSync(join(folder, "shrunk"), { recursive: true, force: true });
     const startedMs = performance.now();
     const record = await shrinkRun(await openFailure(folder), watcher, { ...budget, now: cpuMs });
     const [cpu, wall] = [record.tookMs / 1000, (performance.now() - startedMs) / 1000];

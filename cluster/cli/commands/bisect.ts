@@ -4,28 +4,19 @@ import { InputError } from "../../interfaces/errors.ts";
 import { type Bisection, bisect } from "../../run/diagnose/bisect.ts";
 import { decidedRuns, describeRate, noRuns, readRate } from "../../run/diagnose/rate.ts";
 import {
+  addSessionFlags,
   announce,
-  confidenceFlag,
   describeTally,
-  replayFlag,
   type Session,
   type SessionFlags,
   withSession,
 } from "../repeat-session.ts";
-import { trustFlag } from "../review-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
-import { quietFlag, verboseFlag } from "../terminal/output.ts";
 
 export function declareBisect(command: Command): void {
   command
     .argument("<run-dir>", "the folder of an invalid run of a system file in Docker")
     .requiredOption("--images <names>", "the Docker images, oldest first, separated by commas")
-    .option(...confidenceFlag, "99")
-    .option(...replayFlag)
-    .option(...trustFlag)
-    .option(...quietFlag)
-    .option(...verboseFlag)
-    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
@@ -38,6 +29,7 @@ Example:
       const images = parseImages(flags.images);
       process.exitCode = await withSession(run, flags, (session) => search(session, images));
     });
+  addSessionFlags(command);
 }
 
 /** An image can also be a mapping that has commas, as for `--image`. */
@@ -59,8 +51,7 @@ async function search(session: Session, images: readonly string[]): Promise<numb
         "To search commits, use `git bisect run` with `whitewater repro`",
     );
   }
-  const runners = new Map(images.map((image) => [image, session.runner(image)]));
-  const attempt = (image: string) => (runners.get(image) ?? session.runner(image))({ image });
+  const attempt = (image: string) => session.run(image, { image });
   const measured = (await readRate(failure.runDir)) ?? noRuns;
   const found = await bisect({ images, attempt, measured, confidence, signal });
   const { suspects, lastGood, rate, cleanRuns, tested } = found;

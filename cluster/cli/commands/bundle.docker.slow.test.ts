@@ -34,7 +34,7 @@ t.test("a shrunk simulated run fails again from its archive alone", async (t) =>
 
   const { report, stdout } = await sendAway(t, folder);
 
-  t.match(report, /^# Stale read in raft-kv.*reduced automatically/s);
+  t.match(report, /^# Stale read in raft-kv.*down from 9/s);
   t.match(stdout, "Stale read");
 });
 

@@ -5,12 +5,11 @@ import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { type Bundle, writeBundle } from "../../run/diagnose/bundle/write-bundle.ts";
-import { openFailure } from "../../run/diagnose/failure.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shareRun } from "../../systems/archive/share-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger } from "../terminal/inputs.ts";
-import { onStopSignal } from "../terminal/interrupt.ts";
+import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verbatimRow } from "../terminal/layout.ts";
 import { createOutput, type Output, visiblePath } from "../terminal/output.ts";
 
@@ -43,35 +42,15 @@ export function declareBundle(command: Command): void {
 async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
   const output = createOutput(flags);
   const mebibytesMax = parseInteger("--context-limit", flags.contextLimit, 0, 2000);
-  const failure = await openFailure(run);
   const { faults } = await loadRegistries();
-  const stop = new AbortController();
-  const { signal } = stop;
-  const dispose = onStopSignal(() => stop.abort());
+  const { drainSignal: signal, dispose } = watchInterrupts(() => undefined);
   try {
     output.progress("removing secrets and packing the run");
-    const bundle = await writeBundle(failure, {
-      out: flags.out,
-      signal,
-      faults: new Map([...faults].map(([name, { summary }]) => [name, summary])),
-      share: ({ runDir }, original, into) => {
-        const startedMs = Date.parse(original.result.startedAt);
-        return shareRun({
-          runDir,
-          systemDir: original.runDir,
-          into,
-          mebibytesMax,
-          startedMs,
-          signal,
-        });
-      },
-    });
-    announce(output, run, bundle, failure.driver === "sim");
-    output.json({
-      ...bundle,
-      archive: relative(".", bundle.archive),
-      bugReport: relative(".", bundle.bugReport),
-    });
+    const options = { out: flags.out, signal, faults, mebibytesMax, share: shareRun };
+    const bundle = await writeBundle(run, options);
+    announce(output, run, bundle);
+    const [archive, bugReport] = [relative(".", bundle.archive), relative(".", bundle.bugReport)];
+    output.json({ ...bundle, archive, bugReport });
   } catch (error) {
     if (!signal.aborted) throw error;
     process.exitCode = exitCodes.interrupted;
@@ -80,7 +59,7 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
   }
 }
 
-function announce(output: Output, run: string, bundle: Bundle, isSimulated: boolean): void {
+function announce(output: Output, run: string, bundle: Bundle): void {
   const { archive, bugReport, contexts, masked, variables, omitted, changed } = bundle;
   const lists = {
     "Build contexts": contexts,
@@ -88,31 +67,22 @@ function announce(output: Output, run: string, bundle: Bundle, isSimulated: bool
     Variables: variables,
     "Left out": Object.entries(omitted).map(([path, why]) => `${path} (${why})`),
   };
+  const size = formatCount(Math.ceil(statSync(archive).size / 1000));
   output.rows([
     verbatimRow("Bug report", visiblePath(bugReport)),
-    verbatimRow(
-      "Archive",
-      `${visiblePath(archive)} (${formatCount(Math.ceil(statSync(archive).size / 1000))} kB)`,
-    ),
+    verbatimRow("Archive", `${visiblePath(archive)} (${size} kB)`),
     ...Object.entries(lists)
       .filter(([, items]) => items.length > 0)
       .map(([label, items]) => ({ label, text: items.join(", ") })),
   ]);
   if (changed.length > 0)
     output.warn(`warning: these files changed after the run: ${changed.join(", ")}`);
-  output.say("");
-  if (!bundle.isShrunk)
-    output.paragraph(
-      `The steps are not minimal. To reduce them, run \`${typedCommand("shrink", run)}\` and bundle again.`,
-      "  ",
-    );
-  if (!bundle.hasRate && !isSimulated)
-    output.paragraph(
-      `The rate is not measured. To measure it, run \`${typedCommand("repro", run)}\` and bundle again.`,
-      "  ",
-    );
-  output.paragraph(
+  const again = (command: string) => `run \`${typedCommand(command, run)}\` and bundle again.`;
+  const advice = [
+    ...(bundle.isShrunk ? [] : [`The steps are not minimal. To reduce them, ${again("shrink")}`]),
+    ...(bundle.hasRate ? [] : [`The rate is not measured. To measure it, ${again("repro")}`]),
     "Review the files before you publish them: Whitewater cannot recognize every secret.",
-    "  ",
-  );
+  ];
+  output.say("");
+  for (const line of advice) output.paragraph(line, "  ");
 }

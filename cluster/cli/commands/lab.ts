@@ -21,10 +21,9 @@ import { findChangedFiles } from "../lab/replaced-files.ts";
 import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import {
+  addOutputFlags,
   createOutput,
   type Output,
-  quietFlag,
-  verboseFlag,
   visible,
   visiblePath,
 } from "../terminal/output.ts";
@@ -68,9 +67,6 @@ export function declareLab(command: Command): void {
     )
     .option("--seed <number>", "the seed for all random choices (default: random)")
     .option("--out <folder>", "the output folder")
-    .option(...quietFlag)
-    .option(...verboseFlag)
-    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
@@ -86,6 +82,7 @@ Example:
     .action(async (folder: string, flags: LabFlags) => {
       process.exitCode = await labCommand(folder, flags);
     });
+  addOutputFlags(command);
 }
 
 async function labCommand(path: string, flags: LabFlags): Promise<number> {

@@ -16,11 +16,11 @@ t.test("a simulated failure is exact only if it gives the stored history", async
   t.equal((await callCli("run", "kvsrv-unreliable", ...flags)).code, 1);
   renameSync("first", "moved");
 
-  const exact = await callCli("repro", "moved", "--json");
-  t.equal(exact.code, 1);
+  const exact = await callCli("repro", "moved", "--json", "--current");
+  t.match(exact, { code: 1, stderr: /--current has no system file to read\. kvsrv is built in/ });
   t.match(JSON.parse(exact.stdout), { verdict: "bad", exact: true, same: 1 });
   const stored = readFileSync("moved/repro.json", "utf8");
-  t.match(JSON.parse(stored), { same: 1, exact: true });
+  t.match(JSON.parse(stored), { same: 1 });
 
   const history = readFileSync("moved/history.jsonl", "utf8");
   writeFileSync("moved/history.jsonl", history.replace('{"index":3,', '{"index":3, '));
@@ -32,6 +32,8 @@ t.test("a simulated failure is exact only if it gives the stored history", async
   t.match(noImages, { code: 64, stderr: /needs a run of a system file in Docker/ });
   const pasted = await callCli("bisect", "moved", "--images", "OLD,...,NEW");
   t.match(pasted, { code: 64, stderr: /two or more different images/ });
+  const missing = await callCli("shrink", "nope");
+  t.match(missing, { code: 64, stderr: /nope, but it does not exist or is not a folder\n$/ });
   const result = JSON.parse(readFileSync("moved/result.json", "utf8"));
   writeFileSync("moved/result.json", JSON.stringify({ ...result, verdict: "valid" }));
   t.match(await callCli("repro", "moved"), { code: 64, stderr: /its verdict is valid/ });

@@ -8,6 +8,7 @@ import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
 import {
   addTallies,
   addToRate,
+  allRuns,
   cleanRunsNeeded,
   decidedRuns,
   describeRate,
@@ -15,34 +16,29 @@ import {
   noRuns,
   rateInterval,
   readRate,
-  type StoredRate,
   type Tally,
 } from "../../run/diagnose/rate.ts";
 import {
   isRateMeasured,
   isSettled,
-  type Judgement,
-  judgeVersion,
   type Repeats,
   repeatUntil,
   runsToGiveUp,
+  type VersionVerdict,
+  versionVerdict,
 } from "../../run/diagnose/repro.ts";
-import { historyDifference } from "../../run/diagnose/repro-exact.ts";
 import { bisectCodes, guardExitCode, isBisecting } from "../git-bisect.ts";
 import {
+  addSessionFlags,
   announce,
-  confidenceFlag,
+  confidenceDefault,
   describeTally,
-  replayFlag,
   type Session,
   type SessionFlags,
   withSession,
 } from "../repeat-session.ts";
-import { trustFlag } from "../review-run.ts";
-import type { TrialOptions } from "../stored-trial.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger, seedMax } from "../terminal/inputs.ts";
-import { quietFlag, verboseFlag } from "../terminal/output.ts";
 
 type ReproFlags = SessionFlags & {
   readonly times?: string;
@@ -55,7 +51,7 @@ type Repro = Session & {
   readonly isInGit: boolean;
 };
 type Conclusion = Repeats & {
-  readonly verdict: Judgement;
+  readonly verdict: VersionVerdict;
   readonly sentence: string;
   /** More fields for `--json`. */
   readonly facts: object;
@@ -76,12 +72,6 @@ export function declareRepro(command: Command): void {
       "test your system file as it is now, and rebuild an image that has `build` (default during a `git bisect`)",
     )
     .option("--image <name>", "test this Docker image instead of the run's")
-    .option(...confidenceFlag, "99")
-    .option(...replayFlag)
-    .option(...trustFlag)
-    .option(...quietFlag)
-    .option(...verboseFlag)
-    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
@@ -110,14 +100,14 @@ Examples:
       decide?.(code);
       process.exitCode = code;
     });
+  addSessionFlags(command);
 }
 
 async function reproduce(repro: Repro): Promise<number> {
   const { failure, flags, output, signal, isInGit, kept } = repro;
   const isSystem = typeof failure.workload["system"] === "string";
-  if (flags.image !== undefined && failure.driver !== "docker") {
+  if (flags.image !== undefined && failure.driver !== "docker")
     throw new InputError(`--image needs a run in Docker, but this run used ${failure.driver}`);
-  }
   const hasOwnFiles = isAbsolute(String(failure.workload["system"]));
   if (isSystem && !hasOwnFiles && flags.image === undefined && (isInGit || flags.current)) {
     throw new InputError(
@@ -125,6 +115,12 @@ async function reproduce(repro: Repro): Promise<number> {
     );
   }
   const isChanged = isInGit || flags.current === true || flags.image !== undefined;
+  if (flags.current && !isSystem)
+    output.warn(
+      `warning: --current has no system file to read. ${failure.result.subject} is built in, so every run uses this version of Whitewater, with any planted bug of the stored run`,
+    );
+  if (flags.confidence !== confidenceDefault && (!isChanged || failure.driver === "sim"))
+    output.warn("warning: --confidence has no effect, because no other version is tested");
   if (hasOwnFiles && !isChanged)
     output.note("using the run's copy of the system. To test your current files, pass --current");
   const find = failure.driver === "sim" ? simulate : isChanged ? testVersion : measure;
@@ -146,12 +142,11 @@ async function measure(repro: Repro): Promise<Conclusion> {
   const { total, ...repeats } = await repeatStored(repro, (tally) =>
     times === undefined
       ? decidedRuns(tally) >= (tally.same > 0 ? timesDefault : runsToGiveUp)
-      : decidedRuns(tally) + tally.undecided >= times,
+      : allRuns(tally) >= times,
   );
-  if (decidedRuns(total) > decidedRuns(repeats.tally)) {
+  if (decidedRuns(total) > decidedRuns(repeats.tally))
     output.note(`with the earlier repeats: ${describeRate(total)}`);
-  }
-  return { ...concludeRate(repeats), facts: { total } };
+  return { ...conclude(repeats), facts: { total } };
 }
 
 /** Repeats the unchanged run, and adds the outcomes to its stored rate. */
@@ -161,19 +156,20 @@ async function repeatStored(
 ): Promise<Repeats & { readonly total: Tally }> {
   const { failure, flags, output, signal } = repro;
   let image = failure.image;
-  const onFinished: TrialOptions["onFinished"] = async (_, { result }) => {
-    image = result?.provenance[imageFact(theNodes)] ?? image;
+  const attempt = async () => {
+    const trial = await repro.run("stored run");
+    image = trial.result?.provenance[imageFact(theNodes)] ?? image;
+    return trial;
   };
-  const repeats = await repeatUntil(repro.runner("stored run", { onFinished }), isEnough, signal);
+  const repeats = await repeatUntil(attempt, isEnough, signal);
   const isSameImage = failure.image === null || image === failure.image;
-  if (!isSameImage) {
+  if (!isSameImage)
     output.warn(`warning: the run's image ${failure.image} is missing, so ${image} was tested`);
-  }
   const isSame = isSameImage && flags.replay !== true;
   return { ...repeats, total: isSame ? await record(repro, repeats.tally) : repeats.tally };
 }
 
-async function record({ failure, output, isInGit }: Repro, rate: StoredRate): Promise<Tally> {
+async function record({ failure, output, isInGit }: Repro, rate: Tally): Promise<Tally> {
   if (decidedRuns(rate) === 0) return rate;
   const total = await addToRate(failure.runDir, rate).catch((error: unknown) => {
     output.warn(`warning: the rate was not saved: ${messageOf(error)}`);
@@ -184,14 +180,16 @@ async function record({ failure, output, isInGit }: Repro, rate: StoredRate): Pr
   return total;
 }
 
-function concludeRate(repeats: Repeats): Omit<Conclusion, "facts"> {
-  const { same, other, undecided } = repeats.tally;
-  const verdict = judgeVersion(repeats.tally, other + undecided + 1);
-  const lead = same > 0 ? "the failure recurred in" : "the failure did not recur:";
-  const sentence =
-    verdict === "undecided"
-      ? "too few runs passed to show that the failure is gone"
-      : `${lead} ${describeRate(repeats.tally)}`;
+/** By default, the failure is absent if most runs passed and none had it. */
+function conclude(repeats: Repeats, cleanRuns?: number): Omit<Conclusion, "facts"> {
+  const { tally } = repeats;
+  const needed = cleanRuns ?? tally.other + tally.undecided + 1;
+  const verdict = versionVerdict(tally, needed);
+  const sentence = {
+    bad: `the failure recurred in ${describeRate(tally)}`,
+    good: `the failure did not recur: ${describeRate(tally)}`,
+    undecided: `${plural(needed, "run")} must pass to show that the failure is gone, but ${tally.clean} did`,
+  }[verdict];
   return { ...repeats, verdict, sentence };
 }
 
@@ -214,52 +212,41 @@ async function testVersion(repro: Repro): Promise<Conclusion> {
   }
   const { image } = flags;
   const isCurrent = flags.current === true || image === undefined;
-  const run = repro.runner(image ?? "current version", { isCurrent });
+  const attempt = () =>
+    repro.run(image ?? "current version", { isCurrent, ...(image && { image }) });
   const isEnough = (tally: Tally): boolean =>
-    times === undefined || isInGit
-      ? isSettled(tally, cleanRuns)
-      : decidedRuns(tally) + tally.undecided >= times;
-  const repeats = await repeatUntil(() => run(image ? { image } : {}), isEnough, signal);
-  const { tally } = repeats;
-  const verdict = judgeVersion(tally, cleanRuns);
-  const confidence = verdict === "good" && rate.same > 0 ? 1 - missChance(rate, tally.clean) : null;
-  const sentence = {
-    bad: `the failure recurred in ${describeRate(tally)}`,
-    undecided: `${plural(cleanRuns, "run")} must pass to show that the failure is gone, but ${tally.clean} did`,
-    good:
-      confidence === null
-        ? `the failure did not recur: ${describeRate(tally)}`
-        : `the failure is gone, with ${Math.floor(confidence * 1000) / 10}% confidence: ${plural(tally.clean, "run")} passed, and the failing version fails in ${describeRate(rate)}`,
-  }[verdict];
-  return { ...repeats, verdict, sentence, facts: { cleanRuns, confidence, total: rate } };
+    times === undefined || isInGit ? isSettled(tally, cleanRuns) : allRuns(tally) >= times;
+  const found = conclude(await repeatUntil(attempt, isEnough, signal), cleanRuns);
+  const { clean } = found.tally;
+  const confidence = found.verdict === "good" && rate.same > 0 ? 1 - missChance(rate, clean) : null;
+  const sentence =
+    confidence === null
+      ? found.sentence
+      : `the failure is gone, with ${Math.floor(confidence * 1000) / 10}% confidence: ${plural(clean, "run")} passed, and the failing version fails in ${describeRate(rate)}`;
+  return { ...found, sentence, facts: { cleanRuns, confidence, total: rate } };
 }
 
 /** A seed gives the same run, unless Whitewater has changed. Then one clean seed proves little, so more are tried. */
 async function simulate(repro: Repro): Promise<Conclusion> {
   const { failure, times = 1, signal, output } = repro;
   let difference = null as string | null;
-  const onFinished = async (folder: string): Promise<void> => {
-    difference ??= await historyDifference(failure.runDir, folder);
+  const run = async (seed = failure.seed) => {
+    const trial = await repro.run("simulator", { seed });
+    difference ??= trial.difference;
+    return trial;
   };
-  const run = repro.runner("simulator", { onFinished });
-  const repeats = await repeatUntil(
-    run,
-    (one) => decidedRuns(one) + one.undecided >= times,
-    signal,
-  );
+  const repeats = await repeatUntil(run, (one) => allRuns(one) >= times, signal);
   const { tally, obstacle } = repeats;
   const exact = difference === null && decidedRuns(tally) > 0 && obstacle?.error === undefined;
-  const concluded = { ...concludeRate(repeats), facts: { exact } };
+  const concluded = { ...conclude(repeats), facts: { exact } };
   if (signal.aborted || obstacle?.error !== undefined) return concluded;
   if (exact) {
-    await record(repro, { ...tally, exact });
+    await record(repro, tally);
     const lead =
       tally.same > 0 ? "the failure recurred exactly" : "this version finds no such failure";
     const runs = `${tally.same} of ${plural(decidedRuns(tally), "run")}`;
-    return {
-      ...concluded,
-      sentence: `${lead}: ${runs}, with a history identical to the stored one`,
-    };
+    const sentence = `${lead}: ${runs}, with a history identical to the stored one`;
+    return { ...concluded, sentence };
   }
   const { whitewater = "unknown", commit = "unknown" } = failure.result.provenance;
   output.warn(
@@ -268,11 +255,7 @@ async function simulate(repro: Repro): Promise<Conclusion> {
   );
   if (tally.same > 0) return { ...concluded, sentence: "the failure recurred, but not exactly" };
   let { seed } = failure;
-  const others = await repeatUntil(
-    () => run({ seed: ++seed % (seedMax + 1) }),
-    (one) => one.same > 0 || decidedRuns(one) >= runsToGiveUp,
-    signal,
-  );
-  const found = concludeRate(others);
+  const isEnough = (one: Tally) => one.same > 0 || decidedRuns(one) >= runsToGiveUp;
+  const found = conclude(await repeatUntil(() => run(++seed % (seedMax + 1)), isEnough, signal));
   return { ...found, sentence: `with other seeds, ${found.sentence}`, facts: { exact } };
 }

@@ -17,13 +17,7 @@ import { writeGitHubAnnotations } from "../terminal/github.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import type { OutputFlags } from "../terminal/output.ts";
-import {
-  createOutput,
-  type Output,
-  quietFlag,
-  verboseFlag,
-  visiblePath,
-} from "../terminal/output.ts";
+import { addOutputFlags, createOutput, type Output, visiblePath } from "../terminal/output.ts";
 import { variantFlag } from "../with-variant.ts";
 
 type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
@@ -70,9 +64,6 @@ export function declareRun(command: Command): void {
       "skip and list the faults that the driver or the system does not support",
     )
     .option(...trustFlag)
-    .option(...quietFlag)
-    .option(...verboseFlag)
-    .option("--json", "print the result as JSON")
     .addHelpText(
       "after",
       `
@@ -91,6 +82,7 @@ Example:
       }
       process.exitCode = await runCommand(workload, { ...flags, keep: when });
     });
+  addOutputFlags(command);
 }
 
 /** `amend` lets another command adjust the run beyond its flags. */

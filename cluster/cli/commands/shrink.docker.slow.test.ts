@@ -5,7 +5,7 @@ import t from "tap";
 import { openEngine } from "../../drivers/docker/engine/engine.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
 import { decidedRuns } from "../../run/diagnose/rate.ts";
-import type { ShrinkRecord } from "../../run/diagnose/shrink/shrink-record.ts";
+import type { ShrinkRecord } from "../../run/diagnose/shrink/store-shrunk.ts";
 import { runCli, startCli } from "../../testing/cli.ts";
 
 const docker = { ...(await requireDocker()), timeout: 3_600_000 };

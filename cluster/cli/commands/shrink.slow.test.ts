@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { readShrinkRecord } from "../../run/diagnose/shrink/shrink-record.ts";
+import { readShrunk } from "../../../reports/store/diagnosis.ts";
 import { startCli } from "../../testing/cli.ts";
 
 const workload = `name: stale
@@ -31,7 +31,7 @@ t.test("shrinks a simulated failure to a regression test", async (t) => {
   await early.until(/^smaller: /m);
   early.child.kill("SIGINT");
   t.equal((await early.ended).code, 130);
-  t.match(readShrinkRecord(join(cwd, "run")), { verified: true }, "Ctrl-C keeps a result");
+  t.ok(await readShrunk(join(cwd, "run")), "Ctrl-C keeps a result");
 
   const { code, stdout, stderr } = await cli("shrink", "run", "--budget", "1h", "--json").ended;
   t.equal(code, 0, stderr);
@@ -41,6 +41,13 @@ t.test("shrinks a simulated failure to a regression test", async (t) => {
   t.ok(existsSync(join(cwd, "run", record.report)));
   const text = readFileSync(join(cwd, "run", record.workload), "utf8");
   t.ok(text.split("\n").length < 30, text);
+
+  const repeated = await cli("shrink", "run/shrunk", "--budget", "1ms").ended;
+  t.match(repeated, { code: 0, stderr: /^continuing from run\/shrunk/, stdout: /no smaller test/ });
+  t.match(repeated.stdout, /3 nodes, \d to \d0 clients.*Next steps\n.* bundle run\n$/s);
+  t.equal(readFileSync(join(cwd, "run", record.workload), "utf8"), text);
+  t.notOk(existsSync(join(cwd, "run/shrunk/shrunk")));
+  t.notMatch(readFileSync(join(cwd, "run/shrunk/report.md"), "utf8"), "Minimize the test");
 
   const again = [
     "run",

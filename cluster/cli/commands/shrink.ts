@@ -1,25 +1,23 @@
 import { join, relative } from "node:path";
 import type { Command } from "commander";
-import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
+import { describeClients, readDiagnosis, type Size } from "../../../reports/store/diagnosis.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { projectVersion } from "../../interfaces/project.ts";
+import { openOriginal } from "../../run/diagnose/failure.ts";
 import { describeRate, readRate } from "../../run/diagnose/rate.ts";
-import type { Size } from "../../run/diagnose/shrink/failing-run.ts";
 import type { ShrinkProgress } from "../../run/diagnose/shrink/shrink.ts";
-import type { ShrinkRecord } from "../../run/diagnose/shrink/shrink-record.ts";
-import { outcomeWords } from "../repeat-session.ts";
+import type { ShrinkRecord } from "../../run/diagnose/shrink/store-shrunk.ts";
+import { describeOutcome, withFailure } from "../repeat-session.ts";
 import { trustFlag } from "../review-run.ts";
 import { budgetsMs, shrinkRun } from "../shrink-run.ts";
-import { openReviewed } from "../stored-trial.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseTime } from "../terminal/inputs.ts";
-import { watchInterrupts, wordsOfRun } from "../terminal/interrupt.ts";
+import { wordsOfRun } from "../terminal/interrupt.ts";
 import { verbatimRow } from "../terminal/layout.ts";
 import { printNextSteps } from "../terminal/next-steps.ts";
-import { createOutput, type Output, type OutputFlags } from "../terminal/output.ts";
+import type { Output, OutputFlags } from "../terminal/output.ts";
 
 type ShrinkFlags = OutputFlags & { readonly budget?: string; readonly trust?: boolean };
 
@@ -37,6 +35,7 @@ export function declareShrink(command: Command): void {
       "after",
       `
 Writes the smallest workload and its report to RUN_DIR/shrunk. Ctrl-C keeps the best result so far.
+If the run was shrunk before, the search continues from that result.
 Exits with code 0 if the finished file failed again, and with 2 if no run confirmed that.
 
 Example:
@@ -51,43 +50,36 @@ async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
   const budget = flags.budget && { budgetMs: parseTime("--budget", flags.budget, "5m") };
   if (budget === "" || budget?.budgetMs === 0)
     throw new InputError(`--budget must be greater than zero, got ${flags.budget}`);
-  const output = createOutput(flags);
-  const first = "interrupted: keeping the best result so far";
-  const interrupt = watchInterrupts(output.warn, { ...wordsOfRun, first });
-  try {
-    const failure = await openReviewed(run, flags, output.warn, interrupt.drainSignal);
-    const { whitewater: version = "unknown" } = failure.result.provenance;
-    if (version !== projectVersion)
-      output.note(`warning: the run is from Whitewater ${version}, and this is ${projectVersion}`);
+  const words = { ...wordsOfRun, first: "interrupted: keeping the best result so far" };
+  const failure = await openOriginal(run);
+  return withFailure(failure, { ...flags, words }, async (output, interrupt) => {
     const rate = await readRate(failure.runDir);
     if (rate?.same === 0) output.note(`warning: the failure recurred in ${describeRate(rate)}`);
     let shown = "";
     const onBest = (best: Size): void => {
       const size = describeSize(best);
-      if (size !== shown) output.note(`${shown === "" ? "original" : "smaller"}: ${size}`);
+      if (size !== shown) output.note(`${shown === "" ? "start" : "smaller"}: ${size}`);
       shown = size;
     };
-    const onProgress = ({ runs, change, outcome, reason }: ShrinkProgress): void => {
-      const line = `run ${runs}, ${change}: ${outcomeWords[outcome]}`;
-      const hasReason = outcome === "other" || outcome === "undecided";
+    const onProgress = (progress: ShrinkProgress): void => {
+      const line = `run ${progress.runs}, ${progress.change}: ${describeOutcome(progress)}`;
       // The simulator makes too many runs for a line each.
-      if (failure.driver !== "sim") output.note(hasReason ? `${line}: ${reason}` : line);
+      if (failure.driver !== "sim") output.note(line);
       else if (process.stderr.isTTY) output.progress(line);
     };
     const watcher = { ...interrupt, onProgress: () => undefined, onNote: output.note };
     const record = await shrinkRun(failure, watcher, { ...budget, onProgress, onBest });
     printRecord(record, failure.runDir, output);
     const diagnosis = await readDiagnosis(failure.runDir, failure.result);
-    if (diagnosis !== null) printNextSteps(output, nextSteps(diagnosis).slice(2));
+    if (diagnosis !== null) printNextSteps(output, nextSteps(diagnosis));
     if (interrupt.drainSignal.aborted) return exitCodes.interrupted;
     return record.verified ? exitCodes.valid : exitCodes.unknown;
-  } finally {
-    interrupt.dispose();
-  }
+  });
 }
 
-function describeSize({ faults, durationMs, nodes, clients, keys, background }: Size): string {
-  const load = [plural(nodes, "node"), plural(clients, "client"), plural(keys, "key")].join(", ");
+function describeSize(size: Size): string {
+  const { faults, durationMs, nodes, keys, background } = size;
+  const load = [plural(nodes, "node"), describeClients(size), plural(keys, "key")].join(", ");
   const more = background ? " and the background faults of `swarm`" : "";
   return `${plural(faults, "fault")}${more}, ${formatDuration(durationMs)}, ${load}`;
 }
@@ -108,7 +100,10 @@ function printRecord(record: ShrinkRecord, runDir: string, output: Output): void
     { label: "Finding", text: record.kind },
     { label: "Before", text: describeSize(before) },
     { label: "After", text: describeSize(after) },
-    { label: "Search", text: `${effort}${unclear}${ending}` },
+    {
+      label: "Search",
+      text: `${effort}${unclear}${record.isSmaller ? "" : "; found no smaller test"}${ending}`,
+    },
     { label: "Recurs", text: isExact ? `always, with seed ${record.seed}` : describeRate(rate) },
     verbatimRow("Workload", path(record.workload)),
     ...(report === null ? [] : [verbatimRow("Report", path(report))]),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { defaultMaxVacuousPercent } from "../../../reports/campaign/campaign.ts";
-import { unreachedInWords } from "../../../reports/campaign/unreached-events.ts";
+import { firstFew, unreachedInWords } from "../../../reports/campaign/unreached-events.ts";
 import { launcher, runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
@@ -30,15 +30,13 @@ import { parseInteger, readNamed, seedMax } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { verbatimRow, verdictRow } from "../terminal/layout.ts";
 import { printNextSteps } from "../terminal/next-steps.ts";
-import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
+import { createOutput, type Output, type OutputFlags, quietFlag } from "../terminal/output.ts";
 
-type SimFlags = {
+type SimFlags = OutputFlags & {
   readonly seeds: string;
   readonly jobs?: string;
   readonly bug?: string;
   readonly verify?: boolean;
-  readonly quiet?: boolean;
-  readonly json?: boolean;
 };
 
 const seedsMax = 10_000_000;
@@ -80,20 +78,16 @@ Example:
 }
 
 async function simCommand(given: string | undefined, flags: SimFlags): Promise<number> {
-  const output = createOutput({
-    json: flags.json === true,
-    quiet: flags.quiet === true,
-    ...process,
-  });
+  const output = createOutput(flags);
   const { from, to } = parseSeeds(flags.seeds);
   const count = to - from + 1;
-  const jobs = Math.min(jobsOf(flags), count);
+  const threads = flags.jobs === undefined ? null : parseInteger("--jobs", flags.jobs, 1, 256);
+  const jobs = Math.min(threads ?? availableParallelism(), count);
   const registries = await loadRegistries();
   const name = given ?? defaultSearch(flags, registries);
-  const { file, text } = await readNamed(name, "workloads");
+  const named = await readNamed(name, "workloads");
   const workload = loadWorkload({
-    file,
-    text,
+    ...named,
     registries,
     isSimulated: true,
     onWarning: output.note,
@@ -124,14 +118,7 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
   const codes: number[] = [];
   try {
     // Always use workers, because a run blocks its thread, which could then not handle signals.
-    await simulateInWorkers({
-      spec,
-      jobs,
-      next,
-      onResult,
-      drainSignal: interrupt.drainSignal,
-      abortSignal: interrupt.abortSignal,
-    });
+    await simulateInWorkers({ spec, jobs, next, onResult, ...interrupt });
   } catch (error) {
     // An error such as lack of memory must not hide what earlier seeds have found.
     if (results.length === 0) throw error;
@@ -149,7 +136,7 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
   if (isPartial && interrupt.drainSignal.aborted) codes.push(exitCodes.interrupted);
   const own = worstExitCode(codesOf(summary, workload.search !== undefined));
   const code = worstExitCode([own, ...codes]);
-  printTotals(output, summary, count, { verdict: verdictOf(summary, own), code });
+  printTotals(output, summary, count, verdictOf(summary, own), code);
   printSteps(output, summary, workload.name);
   output.json(summary);
   return code;
@@ -164,7 +151,7 @@ function printSteps(output: Output, { failures }: SweepSummary, name: string): v
   printNextSteps(output, [
     { label: `Save the run of seed ${first.seed}`, command },
     // The sweep has already verified that the run repeats exactly.
-    ...nextSteps({ launcher: launcher(), runDir, hasImage: false }).slice(1),
+    ...nextSteps({ launcher: launcher(), runDir, hasImage: false, done: { repro: true } }),
   ]);
 }
 
@@ -196,10 +183,6 @@ function parseSeeds(text: string): { readonly from: number; readonly to: number 
   return { from, to };
 }
 
-function jobsOf({ jobs }: SimFlags): number {
-  return jobs === undefined ? availableParallelism() : parseInteger("--jobs", jobs, 1, 256);
-}
-
 /** Prints a failure as soon as it is found, because a sweep can take hours. The totals only list its seed. */
 function printFailure(output: Output, { seed, verdict, sentence, repeat }: SweepFailure): void {
   const label = `seed ${seed}`;
@@ -220,7 +203,8 @@ function printTotals(
   output: Output,
   summary: SweepSummary,
   asked: number,
-  { verdict, code }: { readonly verdict: Verdict; readonly code: number },
+  verdict: Verdict,
+  code: number,
 ): void {
   const { runs, verdicts, failures, virtualSeconds, wallSeconds, checkSeconds } = summary;
   const counts = Object.entries(verdicts).flatMap(([name, count]) =>
@@ -252,7 +236,5 @@ function printTotals(
 
 /** `seeds 3, 8, 11`, or the first few of a long list. */
 function listSeeds(seeds: readonly number[]): string {
-  const rest = seeds.length - seedsShownMax;
-  const shown = seeds.slice(0, seedsShownMax).join(", ");
-  return `${seeds.length === 1 ? "seed" : "seeds"} ${shown}${rest > 0 ? ` and ${formatCount(rest)} more` : ""}`;
+  return `${seeds.length === 1 ? "seed" : "seeds"} ${firstFew(seeds, seedsShownMax)}`;
 }

@@ -86,8 +86,12 @@ t.test("an invalid run prints its checks, then its anomaly once, then the totals
   const markdown = readFileSync(join(runDir, "report.md"), "utf8");
   t.match(markdown, diagnosed);
   t.match(markdown, /\(shrunk\/report\.html\).* bundle \S+invalid\n```\n$/s);
+  t.notMatch(markdown, /whitewater\S* (repro|shrink) /, "finished steps are not listed");
   const target = { launcher: ["ww"], runDir: "my run", hasImage: true, shrunk: "smaller" };
-  t.match(nextSteps(target)[2]?.command, "ww bisect 'my run/shrunk' --images ");
+  t.match(nextSteps({ ...target, done: { repro: true } }), [
+    { label: "Continue to minimize", command: "ww shrink 'my run'" },
+    { command: "ww bisect 'my run/shrunk' --images " },
+  ]);
 
   rmSync(join(runDir, "history.jsonl"));
   t.match(

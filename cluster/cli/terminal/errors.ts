@@ -66,10 +66,12 @@ function textOf(error: unknown): string {
   return `error: internal error. Please report it with this stack trace.\n${stack}`;
 }
 
-/** The causes whose message is not already part of the error that they caused. */
+/** The causes that add something. A message about bad input already says what is wrong with a path. */
 function causes(error: unknown): string[] {
   const lines: string[] = [];
   for (let at = error; at instanceof Error && at.cause instanceof Error; at = at.cause) {
+    const isOfPath = /^E(NOENT|NOTDIR|ISDIR|EXIST)$/.test(codeOf(at.cause));
+    if (isOfPath && errorExitCode(at) === exitCodes.badInput) break;
     if (!at.message.includes(at.cause.message)) lines.push(`caused by: ${at.cause.message}`);
   }
   return lines;

@@ -1,5 +1,6 @@
 import { relative } from "node:path";
 import { styleText } from "node:util";
+import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
 import { unprintable } from "../../../reports/wording/describe.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
@@ -152,3 +153,9 @@ export const verboseFlag = [
   "--verbose",
   "print the nodes' output, each setup attempt and all progress to stderr",
 ] as const;
+
+/** Declares the `OutputFlags`, for a command that starts nodes and ends with a verdict. */
+export function addOutputFlags(command: Command): void {
+  command.option(...quietFlag).option(...verboseFlag);
+  command.option("--json", "print the result as JSON");
+}

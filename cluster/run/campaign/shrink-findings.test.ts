@@ -120,7 +120,7 @@ t.test(
     const place = { launcher: ["ww"], folder: "store/c" };
     t.same(
       findings.flatMap((one) => findingSteps(one, place)).map(({ command }) => command),
-      ["repro", "bundle"].map((name) => `ww ${name} store/a/runs/tiny-raft-kv-own-1/shrunk`),
+      ["ww bundle store/a/runs/tiny-raft-kv-own-1/shrunk"],
     );
     t.ok(existsSync(join(store, "a/runs/tiny-raft-kv-own-1/shrunk")));
     t.notOk(existsSync(join(store, "c/runs/tiny-raft-kv-own-1")));

@@ -5,7 +5,7 @@ import { createRng } from "../../interfaces/rng.ts";
 import { bisect } from "./bisect.ts";
 import { kindsOf } from "./failure.ts";
 import { cleanRunsNeeded, describeRate, missChance, noRuns } from "./rate.ts";
-import { judgeTrial, type TrialResult } from "./trial.ts";
+import { classifyTrial, type TrialResult } from "./trial.ts";
 
 const images = [..."abcdef"];
 const never = new AbortController().signal;
@@ -100,15 +100,21 @@ t.test("tells the same failure from another, and a pass from no evidence", async
       ...more,
     } as unknown as RunResult;
   };
-  const judge = (result: RunResult, again: RunResult) =>
-    judgeTrial({ kind: kindsOf(result)[0] ?? "", result }, again).outcome;
+  const outcomeOf = (result: RunResult, again: RunResult) =>
+    classifyTrial({ kind: kindsOf(result)[0] ?? "", result }, again).outcome;
   const stale = runOf("invalid", "stale-read");
   const lost = runOf("invalid", "lost-write", 3);
-  t.equal(judge(stale, stale), "same");
-  t.equal(judge(stale, lost), "other");
-  t.equal(judge(runOf("invalid", "stale-read", 9), lost), "same");
-  t.equal(judge(stale, runOf("valid")), "clean");
-  t.equal(judge(stale, runOf("vacuous")), "undecided");
-  t.equal(judge(stale, runOf("valid", undefined, 0, { environment: ["no memory"] })), "undecided");
-  t.equal(judge(stale, runOf("valid", undefined, 0, { interrupted: true })), "undecided");
+  t.equal(outcomeOf(stale, stale), "same");
+  t.equal(outcomeOf(stale, lost), "other");
+  t.equal(outcomeOf(runOf("invalid", "stale-read", 9), lost), "same");
+  t.equal(outcomeOf(lost, runOf("invalid", "stale-read")), "other");
+  t.equal(outcomeOf(lost, runOf("invalid", "duplicate", 9)), "other", "a loss as a side effect");
+  t.equal(outcomeOf(runOf("invalid", "duplicate", 9), lost), "other");
+  t.equal(outcomeOf(stale, runOf("valid")), "clean");
+  t.equal(outcomeOf(stale, runOf("vacuous")), "undecided");
+  t.equal(
+    outcomeOf(stale, runOf("valid", undefined, 0, { environment: ["no memory"] })),
+    "undecided",
+  );
+  t.equal(outcomeOf(stale, runOf("valid", undefined, 0, { interrupted: true })), "undecided");
 });

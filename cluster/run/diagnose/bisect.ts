@@ -2,10 +2,10 @@ import { addTallies, cleanRunsNeeded, noRuns, type Tally } from "./rate.ts";
 import {
   isRateMeasured,
   isSettled,
-  type Judgement,
-  judgeVersion,
   type Repeats,
   repeatUntil,
+  type VersionVerdict,
+  versionVerdict,
 } from "./repro.ts";
 import type { TrialResult } from "./trial.ts";
 
@@ -19,7 +19,10 @@ export type Bisection = {
   /** How many runs a good image has to pass. Infinite if the failure never recurred. */
   readonly cleanRuns: number;
   /** The images that were run, in the given order. */
-  readonly tested: readonly (Repeats & { readonly image: string; readonly verdict: Judgement })[];
+  readonly tested: readonly (Repeats & {
+    readonly image: string;
+    readonly verdict: VersionVerdict;
+  })[];
 };
 
 /**
@@ -50,7 +53,7 @@ export async function bisect(options: {
     const failing = images.filter((image) => tallyOf(image).same > 0);
     const rate = failing.map(tallyOf).reduce(addTallies, known);
     const cleanRuns = cleanRunsNeeded(rate, ofEachStep);
-    const verdictOf = (image: string): Judgement => judgeVersion(tallyOf(image), cleanRuns);
+    const verdictOf = (image: string): VersionVerdict => versionVerdict(tallyOf(image), cleanRuns);
     const bad = failing[0] === undefined ? images.length : images.indexOf(failing[0]);
     const good = images.slice(0, bad).map(verdictOf).lastIndexOf("good");
     const open = images

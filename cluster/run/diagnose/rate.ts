@@ -1,14 +1,18 @@
 import { join } from "node:path";
 import { rateFile, readRate } from "../../../reports/store/diagnosis.ts";
-import { decidedRuns, type StoredRate, type Tally } from "../../../reports/wording/rate.ts";
+import { decidedRuns, type Tally } from "../../../reports/wording/rate.ts";
 import { writeWhole } from "../../../reports/write-whole.ts";
 import type { TrialResult } from "./trial.ts";
 
 export { describeRate, rateInterval } from "../../../reports/wording/rate.ts";
-export { decidedRuns, readRate, type StoredRate, type Tally };
+export { decidedRuns, readRate, type Tally };
 
 export const noRuns: Tally = { same: 0, other: 0, clean: 0, undecided: 0 };
 const outcomes = ["same", "other", "clean", "undecided"] as const;
+
+export function allRuns(tally: Tally): number {
+  return decidedRuns(tally) + tally.undecided;
+}
 
 export function withOutcome(tally: Tally, outcome: TrialResult["outcome"]): Tally {
   return { ...tally, [outcome]: tally[outcome] + 1 };
@@ -38,9 +42,8 @@ export function cleanRunsNeeded(tally: Tally, confidence: number): number {
 }
 
 /** Records repeats of the unchanged run, and returns the total. */
-export async function addToRate(runDir: string, more: StoredRate): Promise<StoredRate> {
-  const before = await readRate(runDir);
-  const total = { ...before, ...more, ...addTallies(before ?? noRuns, more) };
+export async function addToRate(runDir: string, more: Tally): Promise<Tally> {
+  const total = addTallies((await readRate(runDir)) ?? noRuns, more);
   await writeWhole(join(runDir, rateFile), `${JSON.stringify(total, null, 2)}\n`);
   return total;
 }

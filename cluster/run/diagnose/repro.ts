@@ -55,9 +55,9 @@ export function isRateMeasured(tally: Tally): boolean {
 }
 
 /** `bad`: the failure occurred. `good`: enough runs passed. A different failure may hide this one, so it never counts as a pass. */
-export type Judgement = "good" | "bad" | "undecided";
+export type VersionVerdict = "good" | "bad" | "undecided";
 
-export function judgeVersion({ same, clean }: Tally, cleanRuns: number): Judgement {
+export function versionVerdict({ same, clean }: Tally, cleanRuns: number): VersionVerdict {
   if (same > 0) return "bad";
   return clean >= cleanRuns ? "good" : "undecided";
 }
@@ -65,5 +65,5 @@ export function judgeVersion({ same, clean }: Tally, cleanRuns: number): Judgeme
 /** Whether a version needs no more runs: it is good or bad, or it mostly fails in another way. */
 export function isSettled(tally: Tally, cleanRuns: number): boolean {
   const isMasked = tally.other >= inconclusiveMax + 2 * tally.clean;
-  return judgeVersion(tally, cleanRuns) !== "undecided" || isMasked;
+  return versionVerdict(tally, cleanRuns) !== "undecided" || isMasked;
 }

@@ -13,6 +13,10 @@ export type Candidate = {
   readonly image?: string;
   /** A new or empty folder for the run's files. Without it, none are kept. */
   readonly keepIn?: string;
+  /** Tests the user's system file as it is now, with its images rebuilt, instead of the run's copy. */
+  readonly isCurrent?: boolean;
+  /** Receives the folder of the finished run before it is removed. */
+  readonly onFinished?: (runDir: string, result: TrialResult) => Promise<void>;
 };
 
 export type TrialResult = {
@@ -32,19 +36,22 @@ export type TrialResult = {
 export type Trial = (candidate: Candidate) => Promise<TrialResult>;
 
 /**
- * Two failures are of the same kind if a campaign would list both runs under one finding, or if both lost acknowledged writes.
- * Chance decides whether such a loss first shows as a stale read or as a lost write.
+ * Two failures are of the same kind if a campaign would list both runs under one finding. So are a stale read and a lost write
+ * if both checks proved that acknowledged writes were lost, because chance decides which of the two shows first.
  */
-export function judgeTrial(
+export function classifyTrial(
   { kind, result: original }: Pick<Failure, "kind"> & Partial<Pick<Failure, "result">>,
   result: RunResult,
 ): TrialResult {
   if (result.verdict === "invalid") {
     const [tested = ""] = kind.split(", ");
     const namesOf = (checks: RunResult["checks"]) => nameFinding(tested, symptomsOf({ checks }));
+    const lossesOf = (checks: RunResult["checks"] = []) =>
+      namesOf(checks.filter((check) => lostWritesClause([check]) !== "")).filter((name) =>
+        ["stale read", "lost write"].some((loss) => mayBe(`${tested}, ${loss}`, name)),
+      );
     const names = namesOf(result.checks);
-    const naming = original?.checks.filter((check) => namesOf([check])[0] === kind) ?? [];
-    const isLoss = lostWritesClause(naming) !== "" && lostWritesClause(result.checks) !== "";
+    const isLoss = lossesOf(original?.checks).includes(kind) && lossesOf(result.checks).length > 0;
     const same = names.find((name) => mayBe(name, kind) || mayBe(kind, name));
     const reason = same ?? names[0] ?? result.sentence;
     return { outcome: same !== undefined || isLoss ? "same" : "other", reason, result };

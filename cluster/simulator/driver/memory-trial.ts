@@ -5,7 +5,7 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { FullRegistries } from "../../registry/registry.ts";
 import { type Failure, namingAnomaly } from "../../run/diagnose/failure.ts";
 import { entriesIn } from "../../run/diagnose/shrink/failing-run.ts";
-import { judgeTrial, type Trial } from "../../run/diagnose/trial.ts";
+import { classifyTrial, type Trial } from "../../run/diagnose/trial.ts";
 import { resultOf } from "../../run/lifecycle/result-of.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
 import type { SimulatorThread } from "../../run/run-request.ts";
@@ -49,7 +49,7 @@ export function memoryTrial(
       const anomaly = namingAnomaly(result);
       const check = result.checks.findIndex(({ anomalies }) => anomalies[0] === anomaly);
       const anomalyNs = inLoad(run.anomalyTimes?.[check] ?? null);
-      return { ...judgeTrial(failure, { ...result, faults }), anomalyNs };
+      return { ...classifyTrial(failure, { ...result, faults }), anomalyNs };
     } catch (error) {
       return { outcome: "undecided", reason: messageOf(error), error };
     }

@@ -51,7 +51,7 @@ t.test("a kind or a pair is unreached if no run reached it", async (t) => {
   t.same(unreachedInWords(summed, 1), [
     "3 of 4 kinds of event and 5 of 9 pairs of event and fault.",
     "Never reached: d.",
-    "Never with pause: a, b, c.",
+    "Events never seen during pause faults: a, b, c.",
     "Other faults with gaps: kill.",
   ]);
 });

@@ -2,13 +2,14 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join, relative } from "node:path";
+import { mapValues } from "../../interfaces/callbacks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { plannedImages } from "../../interfaces/planned-images.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
 import { copySystem, type SystemCopy } from "./copy-system.ts";
-import { isSecret } from "./hide-by-name.ts";
+import { isSecret } from "./redact.ts";
 
 const copyFolder = "system";
 const contentsFile = "system.json";
@@ -40,15 +41,12 @@ export async function keepSystem(
 ): Promise<void> {
   const copy = copySystem(system);
   const hidden = await writeCopy(copy, join(runDir, copyFolder));
-  const variables = [...system.variables].map(([name, value]) => [
-    name,
-    isSecret(name, value) ? null : value,
-  ]);
+  const variables = Object.fromEntries(system.variables);
   const contents: Contents = {
     systemFile: relative(copy.root, system.file),
     otherImage: otherImage ?? null,
     hidden,
-    variables: Object.fromEntries(variables),
+    variables: mapValues(variables, (value, name) => (isSecret(name, value) ? null : value)),
     lacks: Object.fromEntries(copy.lacks),
     builds: buildsOf(system, copy.root),
   };
@@ -93,36 +91,31 @@ export function readArchivedSystem(
   models: ModelFunctions,
   variant?: Variant,
 ): { readonly system: System; readonly otherImage: string | null } {
-  if (!existsSync(join(runDir, contentsFile))) {
-    return { system: readSystem(join(runDir, plainFile), models), otherImage: null };
-  }
-  const contents = readContents(join(runDir, contentsFile));
+  const [{ file, otherImage }, contents] = [findArchivedSystem(runDir), readContents(runDir)];
+  if (contents === null) return { system: readSystem(file, models), otherImage };
   const folder = join(runDir, copyFolder);
   const missing = [...findMissing(contents, folder)];
-  if (missing.length > 0) {
-    const head = `${runDir} does not include secrets or large files. Restore the following, then run this command again:`;
-    throw new InputError([head, ...missing].join("\n  "));
-  }
+  const head = `${runDir} does not include secrets or large files. Restore the following, then run this command again:`;
+  if (missing.length > 0) throw new InputError([head, ...missing].join("\n  "));
   const variables = Object.entries(contents.variables).map(
     ([name, value]) => [name, value ?? process.env[name] ?? ""] as const,
   );
-  const file = join(folder, contents.systemFile);
-  const system = readSystem(file, models, undefined, new Map(variables), variant);
-  return { system, otherImage: contents.otherImage };
+  return { system: readSystem(file, models, undefined, new Map(variables), variant), otherImage };
 }
 
 /** The file that `readArchivedSystem` starts from, found without evaluating anything. */
-export function findArchivedSystem(runDir: string): {
-  readonly file: string;
-  readonly otherImage: string | null;
-} {
-  if (!existsSync(join(runDir, contentsFile)))
-    return { file: join(runDir, plainFile), otherImage: null };
-  const { systemFile, otherImage } = readContents(join(runDir, contentsFile));
-  return { file: join(runDir, copyFolder, systemFile), otherImage };
+export function findArchivedSystem(
+  runDir: string,
+): Pick<Contents, "otherImage"> & { file: string } {
+  const contents = readContents(runDir);
+  const file = join(runDir, contents ? join(copyFolder, contents.systemFile) : plainFile);
+  return { file, otherImage: contents?.otherImage ?? null };
 }
 
-export function readContents(file: string): Contents {
+/** Null for a run whose system is only its `system.yaml`. */
+export function readContents(runDir: string): Contents | null {
+  const file = join(runDir, contentsFile);
+  if (!existsSync(file)) return null;
   try {
     const text = readFileSync(file, "utf8");
     const { systemFile, otherImage = null, variables, hidden, lacks, builds } = JSON.parse(text);

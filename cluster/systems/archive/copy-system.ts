@@ -3,8 +3,8 @@ import { basename, dirname, join, relative, sep } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import type { System, SystemPart } from "../system.ts";
-import { hideByName } from "./hide-by-name.ts";
 import { programFiles } from "./program-files.ts";
+import { hideByName } from "./redact.ts";
 
 /** The limit per run. A campaign has thousands of runs. */
 const mebibytesMax = 8;
@@ -34,11 +34,7 @@ export function copySystem({ parts, programs }: Pick<System, "parts" | "programs
   const root = folderOfAll(all.map(({ path }) => (isFolder(path) ? join(path, "*") : path)));
   // A file inside a folder may also be listed as a separate part.
   const kinds = new Map(parts.flatMap(({ path, holds }) => (holds ? [[path, holds]] : [])));
-  const copy: SystemCopy = {
-    root,
-    entries: new Map(),
-    lacks: new Map(),
-  };
+  const copy: SystemCopy = { root, entries: new Map(), lacks: new Map() };
   let room = mebibytesMax * 2 ** 20;
   for (const part of all) {
     try {

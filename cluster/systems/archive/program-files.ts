@@ -43,12 +43,8 @@ function sourcesIn(folder: string, ending: string): string[] {
     (name) => readFileSync(join(folder, name), "utf8").match(importLine) ?? [],
   );
   const imported = new Set(lines.join(" ").split(/[^\w-]+/));
-  return [
-    ...[...sources, ...files.filter((name) => manifest.test(name))].map((name) =>
-      join(folder, name),
-    ),
-    ...entries
-      .filter((entry) => entry.isDirectory() && imported.has(entry.name))
-      .flatMap(({ name }) => sourcesIn(join(folder, name), ending)),
-  ];
+  const own = [...sources, ...files.filter((name) => manifest.test(name))];
+  const inner = entries.filter((entry) => entry.isDirectory() && imported.has(entry.name));
+  const below = inner.flatMap(({ name }) => sourcesIn(join(folder, name), ending));
+  return [...own.map((name) => join(folder, name)), ...below];
 }

@@ -1,7 +1,17 @@
-import { isPair, isScalar, parseDocument, visit } from "yaml";
+import { decodeText } from "porcupine-ts";
+import { isAlias, isPair, isScalar, parseDocument, visit } from "yaml";
 import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
+import { envLine } from "../compose/read-env-file.ts";
+import { isSecretName } from "../system-secrets.ts";
 
-// A run masks the secrets that it knows by value. Files that get published are also searched for text that looks like one.
+// A run must stay repeatable, so it masks only known secrets and named variables (`hideByName`). A file that gets published
+// is also searched for text that looks like a secret (`redactFile`).
+
+/** Values that are not secrets, as in `ALLOW_EMPTY_PASSWORD: yes`. */
+const isSwitch = /^(|null|yes|no|true|false|[01])$/i;
+const withDefault = /\$\{(\w+)(:?-)[^${}]+\}/g;
+/** With every scalar a string, `0755` and large integers are written back as they were. */
+const failsafe = { schema: "failsafe" } as const;
 
 const names =
   "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|(?<!cluster[_-])token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
@@ -41,6 +51,39 @@ const outsidePrograms = [
 const programName =
   /\.(py|[cm]?[jt]sx?|go|rb|php|lua|java|kt|scala|exs?|erl|clj|rs|c|cc|cpp|h|cs)$/;
 
+/** Masks the secrets in a system file, Compose file or env file. Returns the same bytes if there are none. */
+export function hideByName(bytes: Buffer, holds: "yaml" | "variables"): Buffer {
+  const text = holds === "yaml" ? decodeText(bytes) : bytes.toString();
+  const inScalar = (key: string, value: string): string => {
+    const [before = "", name = key] = (key === "" && /^([\w.-]+)=/.exec(value)) || [];
+    return before + hideValue(name, value.slice(before.length));
+  };
+  const hidden = hideSecrets(holds === "yaml" ? mapScalars(text, inScalar) : hideInVariables(text));
+  return hidden === text ? bytes : Buffer.from(hidden);
+}
+
+export function isSecret(name: string, value: string): boolean {
+  return (isSecretName(name) && !isSwitch.test(value)) || hideSecrets(value) !== value;
+}
+
+/** If the value comes from a variable, only its default needs hiding. */
+function hideValue(name: string, value: string): string {
+  const isNamed = isSecretName(name) && !isSwitch.test(value);
+  if (isNamed && !/^\$[A-Z_][A-Z\d_]*$|\$\{/.test(value)) return "***";
+  return hideSecrets(value).replaceAll(withDefault, (whole, variable: string, sign: string) =>
+    isNamed || isSecretName(variable) ? `\${${variable}${sign}***}` : whole,
+  );
+}
+
+function hideInVariables(text: string): string {
+  return text.replaceAll(envLine, (whole, ...found) => {
+    const { name, single, double, plain = "" } = found.at(-1);
+    const value: string = single ?? double ?? plain.trim();
+    const hidden = hideValue(name, value);
+    return hidden === value ? whole : `${name}="${hidden}"`;
+  });
+}
+
 /** Masks `secret` everywhere from now on, unless it is a word such as `postgres`, which files also use for other things. */
 export function learnSecret(secret: string): void {
   if (!/^[a-z]{1,10}$/.test(secret)) addSecret(secret);
@@ -50,7 +93,7 @@ export function learnSecret(secret: string): void {
 export function redactFile(name: string, text: string, onFound?: (secret: string) => void): string {
   const mask = (whole: string, before: string, secret: string): string => {
     // A number after "token" is a fencing token.
-    if (/^(yes|no|true|false|null|none|[01])$/i.test(secret)) return whole;
+    if (isSwitch.test(secret) || /^none$/i.test(secret)) return whole;
     if (/^\d+\W*$/.test(secret) && /token/i.test(before)) return whole;
     onFound?.(secret);
     return `${before}***`;
@@ -65,7 +108,8 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
       : inText(part);
 
   const redacted = inText(text);
-  if (/\.ya?ml$/.test(name)) return inYaml(text, inValue, inText) ?? redacted;
+  if (/\.ya?ml$/.test(name) && parseDocument(text, failsafe).errors.length === 0)
+    return mapScalars(text, inValue).replace(/#.*/g, inText);
   if (redacted === text || !/\.jsonl?$/.test(name)) return redacted;
   try {
     const revive = (key: string, part: unknown) =>
@@ -76,24 +120,16 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
   }
 }
 
-/** Null if the text is not one YAML document. */
-function inYaml(
-  text: string,
-  inValue: (key: string, value: string) => string,
-  inComment: (text: string) => string,
-): string | null {
-  // With every scalar a string, numbers are written back as they were.
-  const document = parseDocument(text, { schema: "failsafe" });
-  if (document.errors.length > 0) return null;
+/** Changes each scalar of a YAML document. `key` is empty unless the scalar is the value of a key. */
+function mapScalars(text: string, change: (key: string, value: string) => string): string {
+  const document = parseDocument(text, failsafe);
   let isChanged = false;
-  visit(document, {
-    Scalar: (place, scalar, path) => {
-      const pair = path.at(-1);
-      const key = place === "value" && isPair(pair) && isScalar(pair.key) ? pair.key.value : "";
-      const redacted = inValue(String(key), String(scalar.value));
-      isChanged ||= redacted !== scalar.value;
-      scalar.value = redacted;
-    },
+  visit(document, (place, node, path) => {
+    const [scalar, pair] = [isAlias(node) ? node.resolve(document) : node, path.at(-1)];
+    if (!isScalar(scalar)) return;
+    const key = place === "value" && isPair(pair) ? String(pair.key) : "";
+    const changed = change(key, String(scalar.value));
+    if (changed !== String(scalar.value)) [scalar.value, isChanged] = [changed, true];
   });
-  return (isChanged ? document.toString({ lineWidth: 0 }) : text).replace(/#.*/g, inComment);
+  return isChanged ? document.toString({ lineWidth: 0 }) : text;
 }

@@ -8,38 +8,17 @@ import { decodeText } from "porcupine-ts";
 import { parseDocument } from "yaml";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
-import type { SharedRun } from "../../interfaces/shared-run.ts";
+import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
 import { isSecretName, secretsUsedIn } from "../system-secrets.ts";
 import { sha256 } from "./archived-system.ts";
 import { hasPrivateKey, hasPrivateName } from "./copy-system.ts";
-import { hideByName } from "./hide-by-name.ts";
-import { learnSecret, redactFile } from "./redact.ts";
+import { hideByName, learnSecret, redactFile } from "./redact.ts";
 import { entriesIn, listSystemFiles, type SharedFiles } from "./shared-files.ts";
 
 /** The reports are not copied: they embed compressed data, so the caller writes them again from the copy. */
-const recordings = [
-  "result.json",
-  "repro.json",
-  "history.jsonl",
-  "logs",
-  "trace",
-  "messages",
-  "assertions",
-];
+const recordings = "result.json repro.json history.jsonl logs trace messages assertions".split(" ");
 const inputs = ["workload.yaml", "schedule.yaml", "checks"];
 const settingsName = /(\.(conf|cnf|cfg|ini|properties)|Dockerfile|compose[\w.-]*\.ya?ml)$/;
-
-export type ShareOptions = {
-  /** The run to copy. */
-  readonly runDir: string;
-  /** The run whose system it used: the same run, or the one that it was shrunk from. */
-  readonly systemDir: string;
-  readonly into: string;
-  /** The limit for build contexts and large files. */
-  readonly mebibytesMax: number;
-  readonly startedMs: number;
-  readonly signal: AbortSignal;
-};
 
 /** Copies a run, with everything that it needs and without secrets. Evaluates nothing in the folder. */
 export async function shareRun(options: ShareOptions): Promise<SharedRun> {
@@ -49,7 +28,8 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
   for (const [name, path] of [...listed(runDir, inputs), ...listed(systemDir, ["system.yaml"])])
     files.set(name, path);
   const variables = await learnSecrets(shared);
-  const [masked, changed]: [Map<string, string>, string[]] = [new Map(), []];
+  const masked = new Map<string, string>();
+  const [changed, settings]: [string[], string[]] = [[], []];
   for (const [name, path] of files) {
     signal.throwIfAborted();
     const to = join(into, name);
@@ -71,11 +51,11 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     await chmod(to, stats.mode & 0o777);
     const isMasked = wasMasked(name, shared) || masksIn(bytes) > masksIn(written);
     if (isMasked) masked.set(name, sha256(bytes));
-    if (
-      stats.mtimeMs > startedMs &&
-      ![runDir, systemDir].some((folder) => path.startsWith(join(folder, sep)))
-    )
-      changed.push(name);
+    const isStored = [runDir, systemDir].some((folder) => path.startsWith(join(folder, sep)));
+    if (stats.mtimeMs > startedMs && !isStored) changed.push(name);
+    const isUsed = shared.required.has(name) || shared.contexts.includes(dirname(name));
+    const isSetting = (isUsed && settingsName.test(name)) || name.startsWith("checks/");
+    if (isSetting && bytes.length < 4096) settings.push(name);
   }
   for (const [name, path] of listed(runDir, recordings))
     await copyRecording(path, join(into, name), signal);
@@ -87,13 +67,7 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     omitted: Object.fromEntries(omitted),
     contexts: [...new Set(shared.contexts)],
     changed,
-    settings: [...files.keys()]
-      .filter(
-        (name) =>
-          settingsName.test(name) &&
-          (statSync(join(into, name), { throwIfNoEntry: false })?.size ?? 4096) < 4096,
-      )
-      .filter((name) => shared.required.has(name) || shared.contexts.includes(dirname(name))),
+    settings,
   };
 }
 
@@ -151,14 +125,11 @@ function withLocalPaths(
 ): string {
   const hasImage = files.has("image/Dockerfile") || omitted.has("image");
   if (name === "workload.yaml" || (name === "system.yaml" && hasImage)) {
+    const system = contents === null ? "./system.yaml" : `./system/${contents.systemFile}`;
     const document = parseDocument(text);
     document.commentBefore = null; // it has a command for this machine
     if (name === "system.yaml") document.set("image", { build: "./image" });
-    else if (document.has("system"))
-      document.set(
-        "system",
-        contents === null ? "./system.yaml" : `./system/${contents.systemFile}`,
-      );
+    else if (document.has("system")) document.set("system", system);
     return document.toString({ lineWidth: 0 });
   }
   // Anywhere else, the same path could also be one inside a container.
@@ -166,10 +137,8 @@ function withLocalPaths(
     join(top, sep).startsWith(join(folder, sep)),
   );
   if (contents === null || !isOfHost || top === "/root") return text;
-  return text.replaceAll(
-    join(top, sep),
-    `./${join(relative(dirname(name), "system"), sep)}`.replace(/^\.\/\/$/, "./"),
-  );
+  const local = `./${join(relative(dirname(name), "system"), sep)}`;
+  return text.replaceAll(join(top, sep), local === ".//" ? "./" : local);
 }
 
 function wasMasked(name: string, { contents }: SharedFiles): boolean {
@@ -221,21 +190,14 @@ async function writeContents(
     return withoutHome(redactFile("", line)) === line ? value : null;
   });
   // An image may build without a file of its context, so such a file does not stop the run.
-  const needed = (entries: ReadonlyMap<string, string>) =>
-    Object.fromEntries(
-      [...entries]
-        .filter(([name]) => shared.required.has(name))
-        .map(([name, value]) => [relative("system", name), value]),
-    );
+  const needed = (entries: ReadonlyMap<string, string>) => {
+    const required = [...entries].filter(([name]) => shared.required.has(name));
+    return Object.fromEntries(required.map(([name, value]) => [relative("system", name), value]));
+  };
   const isBuilt = contexts.includes("image") || omitted.has("image");
   const otherImage = isBuilt ? "{ build: run/image }" : contents.otherImage;
-  const written = {
-    ...contents,
-    otherImage,
-    variables,
-    hidden: needed(masked),
-    lacks: needed(omitted),
-  };
+  const [hidden, lacks] = [needed(masked), needed(omitted)];
+  const written = { ...contents, otherImage, variables, hidden, lacks };
   await writeFile(join(into, "system.json"), `${JSON.stringify(written, null, 2)}\n`);
   return Object.keys(variables).filter((name) => variables[name] === null);
 }

@@ -26,27 +26,20 @@ export type SharedFiles = {
 
 /** Lists a run's system, and adds from the original folder what runs do not store: build contexts and large files. */
 export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFiles {
-  const stored = storedContents(runDir);
+  const stored = readContents(runDir);
   const root = stored === null ? runDir : originalRoot(runDir, stored);
   const builds = (stored?.builds ?? []).map((one) => ({
     ...one,
     folder: resolve(root, one.folder),
   }));
-  const dockerfiles = builds.map(({ folder, dockerfile = "Dockerfile" }) =>
-    resolve(folder, dockerfile),
-  );
-  const top = folderOfAll(
-    [root, ...builds.map(({ folder }) => folder)]
-      .map((path) => join(path, "*"))
-      .concat(dockerfiles),
-  );
+  const dockerfiles = builds.map(({ folder, dockerfile }) => resolve(folder, dockerfile ?? "*"));
+  const folders = [root, ...builds.map(({ folder }) => folder)];
+  const top = folderOfAll([...folders.map((path) => join(path, "*")), ...dockerfiles]);
   const user = homedir().startsWith(join(top, sep)) ? basename(homedir()) : null;
-  const inside = (path: string): string =>
-    join(
-      ...relative(top, resolve(root, path))
-        .split(sep)
-        .map((part) => (part === user ? "user" : part)),
-    );
+  const inside = (path: string): string => {
+    const parts = relative(top, resolve(root, path)).split(sep);
+    return join(...parts.map((part) => (part === user ? "user" : part)));
+  };
   const moved = (record: Readonly<Record<string, string>>) =>
     Object.fromEntries(Object.entries(record).map(([name, value]) => [inside(name), value]));
   const shared: SharedFiles = {
@@ -73,12 +66,9 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
     if (add(name, folder, () => [...contextEntries(folder, dockerfile), ...outside]))
       shared.contexts.push(name);
   }
-  if (
-    stored?.builds === undefined &&
-    /"build":/.test(JSON.stringify(system)) &&
-    stored?.otherImage === null
-  )
-    shared.omitted.set("build context", "an older version of Whitewater did not record its folder");
+  const isOlder = stored !== null && stored.builds === undefined && stored.otherImage === null;
+  if (isOlder && /"build":/.test(JSON.stringify(system)))
+    shared.omitted.set("system/BUILD_CONTEXT", "an older version did not record its folder");
   // `--image` is recorded as an absolute path.
   const { build } = system?.image ?? {};
   if (stored?.otherImage !== null && typeof build === "string") {
@@ -110,10 +100,9 @@ function limitedAdder(shared: SharedFiles, mebibytesMax: number) {
       : null;
     const bytes = entries?.reduce((sum, entry) => sum + lstatSync(join(from, entry)).size, 0) ?? 0;
     if (entries === null || bytes > room) {
-      shared.omitted.set(
-        name,
-        entries === null ? "it no longer exists" : `over the limit of ${mebibytesMax} MiB`,
-      );
+      const why =
+        entries === null ? "it no longer exists" : `over the limit of ${mebibytesMax} MiB`;
+      shared.omitted.set(name, why);
       return false;
     }
     room -= bytes;
@@ -144,17 +133,12 @@ function contextEntries(folder: string, dockerfile?: string): string[] {
   );
 }
 
-function storedContents(runDir: string): Contents | null {
-  const file = join(runDir, "system.json");
-  return existsSync(file) ? readContents(file) : null;
-}
-
 /** The folder that `system/` was copied from. A repeated run was copied from the run before it. */
 function originalRoot(runDir: string, { systemFile }: Contents): string {
   const file = resolve(runDir, String(readYaml(join(runDir, "workload.yaml"))?.system));
   const root = resolve(file, ...systemFile.split(sep).map(() => ".."));
   const earlier =
-    basename(root) === "system" && dirname(root) !== runDir ? storedContents(dirname(root)) : null;
+    basename(root) === "system" && dirname(root) !== runDir ? readContents(dirname(root)) : null;
   return earlier?.systemFile === systemFile ? originalRoot(dirname(root), earlier) : root;
 }
 

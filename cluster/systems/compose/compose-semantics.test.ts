@@ -2,7 +2,7 @@
 import { chmodSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { hideByName } from "../archive/hide-by-name.ts";
+import { hideByName } from "../archive/redact.ts";
 import { parseTimeouts } from "../timeouts.ts";
 import { parseComposeYaml } from "./compose-yaml.ts";
 import { type Compose, readCompose } from "./read-compose.ts";

@@ -19,10 +19,10 @@ export function findingSteps(
   const { base, run } = finding.last;
   const shrunk = shrunkPath(finding, folder);
   const runDir = shrunk ?? pathOf(folder, base, run.runDir);
-  const isMinimal = shrunk !== null && finding.shrink?.shrunk?.isMinimal === true;
-  if (runDir === null) return [];
-  const steps = nextSteps({ launcher, runDir, hasImage: run.hasImage === true });
-  return steps.filter(({ label }) => !isMinimal || label !== "Minimize the test");
+  const isMinimal = finding.shrink?.shrunk?.isMinimal === true;
+  const done = shrunk === null ? {} : { repro: true, shrink: isMinimal };
+  const hasImage = run.hasImage === true;
+  return runDir === null ? [] : nextSteps({ launcher, runDir, hasImage, done });
 }
 
 /** The page runs this too, so it cannot use `node:path`. */

@@ -2,6 +2,7 @@ import { anomalyBlocks } from "../../../../reports/exports/anomaly-blocks.ts";
 import {
   type Block,
   code,
+  codeOrText,
   compose,
   heading,
   list,
@@ -33,6 +34,8 @@ export type BugFacts = {
 };
 
 const listedMax = 10;
+const aboutTimes =
+  "These are the recorded times. The workload below has the planned times, which count from the start of the load. A fault starts later if it waits for its target or trigger, and it ends with the load at the latest.";
 const versionLabels: readonly (readonly [RegExp, string])[] = [
   [/^version$/, "System under test"],
   [/^packages$/, "Debian packages"],
@@ -44,10 +47,9 @@ const versionLabels: readonly (readonly [RegExp, string])[] = [
 ];
 
 const say = (sentence: string): Block => paragraph(text(sentence));
-const section = (title: string, ...blocks: Block[]): Block[] => [
-  heading(2, text(title)),
-  ...blocks,
-];
+const inline = (sentence: string) =>
+  sentence.split("`").map((part, at) => (at % 2 === 0 ? text(part) : code(part)));
+const section = (title: string, ...blocks: Block[]) => [heading(2, text(title)), ...blocks];
 
 /** A GitHub issue for the maintainers of the system under test, who may never have heard of Whitewater. */
 export function formatBugReport(facts: BugFacts): string {
@@ -64,25 +66,26 @@ export function formatBugReport(facts: BugFacts): string {
     focus?.checker === "linearizable"
       ? "The operations are linearizable: each takes effect at one instant between its request and its response."
       : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
+  // The heading and the meaning are already at the top.
+  const context = { bands, headline: focus?.sentence ?? "", again: "" };
+  const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);
   const numbered = { ...list(steps.map((step) => [text(short(step))])), ordered: true };
   const sections = [
     [
       heading(1, text(title)),
       say(`${focus?.meaning ?? ""} ${rate}`.trim()),
       say(
-        "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records every request and response, and checks that record. Times are in seconds since the clients started, and ◆ marks the operation whose result is wrong.",
+        "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records every request and response, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
       ),
     ],
-    section("Steps to reproduce", say(minimal), numbered),
-    section("Expected result", say(expected)),
     section(
-      "Observed result",
-      say(short(observed, 1200)),
-      // The heading and the meaning are already at the top.
-      ...(focus === undefined
-        ? []
-        : anomalyBlocks(focus, { bands, headline: focus.sentence, again: "" }).slice(2)),
+      "Steps to reproduce",
+      say(minimal),
+      numbered,
+      ...(bands.length > 0 ? [say(aboutTimes)] : []),
     ),
+    section("Expected result", say(expected)),
+    section("Observed result", say(short(observed, 1200)), ...evidence),
     section("Versions", versions(view)),
     section("Run the test", ...howToRun(facts)),
     section("Log lines", ...logExcerpts(facts.files, view)),
@@ -98,67 +101,40 @@ export function formatBugReport(facts: BugFacts): string {
 }
 
 function versions({ result: { provenance, seed } }: ViewModel): Block {
+  const facts = { ...("system" in provenance && { version: "not recorded" }), ...provenance };
   const rows = versionLabels.flatMap(([pattern, label]) =>
-    Object.entries(provenance)
+    Object.entries(facts)
       .filter(([key]) => pattern.test(key))
-      .map(([key, value]) => [key.replace(pattern, label), value]),
+      .map(([key, value]) => [text(key.replace(pattern, label)), codeOrText(short(value))]),
   );
-  const unknown =
-    "system" in provenance && !("version" in provenance)
-      ? [["System under test", "not recorded"]]
-      : [];
-  const own = [
-    "Whitewater",
-    `${provenance["whitewater"]} (commit: ${provenance["commit"]}), seed ${seed}`,
-  ];
-  return table([
-    [text("Component"), text("Version")],
-    ...[...unknown, ...rows, own].map(([label = "", value = ""]) => [
-      text(label),
-      code(short(value)),
-    ]),
-  ]);
+  const own = `${provenance["whitewater"]} (commit: ${provenance["commit"]}), seed ${seed}`;
+  return table([["Component", "Version"].map(text), ...rows, ["Whitewater", own].map(text)]);
 }
 
 function howToRun({ name, view: { result }, shared }: BugFacts): Block[] {
   const { driver, provenance } = result;
-  const { variables, masked, omitted } = shared;
   const version = provenance["whitewater"];
+  const variable = (name: string) =>
+    `The environment variable \`${name}\`. For a password, choose any value of at least 8 characters.`;
+  const secret = (path: string) =>
+    `A secret of your choice in place of each \`***\` in \`run/${path}\`.`;
+  const file = ([path, why]: [string, string]) =>
+    `Your own \`run/${path}\`, if the test uses it. It is not included (${why}).`;
   const needs = [
     `Node.js 20.12 or later${driver === "docker" ? ", Docker," : ""} and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
     ...(driver === "running" ? ["A running cluster, with its addresses in the system file."] : []),
-    ...variables.map(
-      (one) =>
-        `The environment variable \`${one}\`. For a password, choose any value of at least 8 characters.`,
-    ),
-    ...masked
-      .slice(0, listedMax)
-      .map((path) => `A secret of your choice in place of each \`***\` in \`run/${path}\`.`),
-    ...Object.entries(omitted)
-      .slice(0, listedMax)
-      .map(
-        ([path, why]) =>
-          `Your own \`run/${path}\`, if the test uses it. It is not included (${why}).`,
-      ),
+    ...shared.variables.map(variable),
+    ...shared.masked.slice(0, listedMax).map(secret),
+    ...Object.entries(shared.omitted).slice(0, listedMax).map(file),
   ];
   const timing =
     " The failure may depend on timing. `whitewater repro ./run --times 10` repeats the test and counts the failures.";
+  const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
+  const exit = `The command exits with code 1 if it finds an anomaly.${driver === "sim" ? "" : timing}`;
   return [
-    paragraph(
-      ...withCode(
-        `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`,
-      ),
-    ),
-    list(needs.map(withCode)),
+    paragraph(...inline(intro)),
+    list(needs.map(inline)),
     verbatim(`tar -xzf ${name}.tar.gz\ncd ${name}\nwhitewater run ./run`, "sh"),
-    paragraph(
-      ...withCode(
-        `The command exits with code 1 if it finds an anomaly.${driver === "sim" ? "" : timing}`,
-      ),
-    ),
+    paragraph(...inline(exit)),
   ];
-}
-
-function withCode(sentence: string) {
-  return sentence.split("`").map((part, at) => (at % 2 === 0 ? text(part) : code(part)));
 }

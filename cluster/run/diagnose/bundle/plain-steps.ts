@@ -1,57 +1,71 @@
 import type { FaultBand } from "../../../../reports/nodes/fault-bands.ts";
+import type { RunFiles } from "../../../../reports/run-files.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
+import { withVariantName } from "../../../../reports/wording/variant.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
+import { clientsIn } from "../shrink/failing-run.ts";
+
+export type FaultSummaries = ReadonlyMap<string, { readonly summary: string }>;
 
 const faultsMax = 20;
 
-/** What a run did, as steps for a reader who does not know Whitewater. `summaries` describes each kind of fault. */
+/** What a run did, as steps for a reader who does not know Whitewater. */
 export function plainSteps(
-  view: ViewModel,
+  result: RunFiles["result"],
   workload: Mapping,
-  summaries: ReadonlyMap<string, string>,
+  faults: readonly string[],
 ): string[] {
-  const { result, bands } = view;
   const { nodes, subject, driver, provenance } = result;
+  const system = withVariantName(subject, result.variant);
   const where = {
     docker: " in Docker",
-    process: " as local processes",
+    process: " on this machine",
     sim: " in Whitewater's simulator",
     running: "",
   }[driver];
-  const more = bands.length - faultsMax;
   const { readEveryKey } = mappingIn(workload["after"]);
   return [
-    `${driver === "running" ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${subject}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`,
+    `${driver === "running" ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`,
     loadStep(workload),
-    ...bands
-      .slice(0, faultsMax)
-      .map((band) => faultStep(band, view, summaries.get(band.kind) ?? band.kind)),
-    ...(more > 0 ? [`Inject ${plural(more, "more fault")}, which the HTML report lists.`] : []),
+    ...faults,
     `Stop the clients${readEveryKey === false ? "" : ", wait for the cluster to recover, and read every key"}.`,
   ];
 }
 
-function loadStep(workload: Mapping): string {
-  const { clients, operations, keys, rate, duration, groups, phases } = workload;
-  if (groups !== undefined || phases !== undefined)
-    return "Start the clients that the workload below describes.";
-  const names = [...new Set(listIn(operations).map((one) => mappingIn(one)["f"]))].join(" and ");
-  const { count } = mappingIn(keys);
-  const parts = [
-    typeof count === "number" ? ` on ${plural(count, "key")} at a time` : "",
-    typeof clients === "number" ? `, from ${plural(clients, "client")}` : "",
-    rate === undefined ? "" : `, at ${rate} in total (add clients if all are busy)`,
-    duration === undefined ? "" : `, for ${duration}`,
-  ];
-  return `Send ${names || "the workload's"} operations${parts.join("")}. A client that times out continues under a new number.`;
+/** Each step also has the time on the workload's clock, which starts with the load. */
+export function faultSteps({ table }: RunFiles, view: ViewModel, kinds: FaultSummaries): string[] {
+  const loadNs = table.size === 0 ? 0 : table.at(0).call;
+  const more = view.bands.length - faultsMax;
+  const steps = view.bands.slice(0, faultsMax).map((band) => {
+    const inLoad = loadNs < 5e7 ? "" : ` (${formatMoment(band.from - loadNs, 3)} into the load)`;
+    const summary = kinds.get(band.kind)?.summary ?? band.kind;
+    return faultStep(band, view, summary, formatMoment(band.from, 3) + inLoad);
+  });
+  const rest = `Inject ${plural(more, "more fault")}, which the HTML report lists.`;
+  return more > 0 ? [...steps, rest] : steps;
 }
 
-function faultStep(band: FaultBand, { result }: ViewModel, summary: string): string {
+function loadStep(workload: Mapping): string {
+  const { operations, keys, rate, duration, groups, phases } = workload;
+  const { clients, clientsMax } = clientsIn(workload);
+  const added =
+    clientsMax > clients ? ` Add a client whenever all are busy, up to ${clientsMax}.` : "";
+  const more = `${added} A client that times out continues under a new number.`;
+  if (groups !== undefined || phases !== undefined)
+    return `Start ${plural(clients, "client")}, as the workload below describes.${more}`;
+  const names = [...new Set(listIn(operations).map((one) => mappingIn(one)["f"]))].join(" and ");
+  const { count } = mappingIn(keys);
+  const onKeys = typeof count === "number" ? ` on ${plural(count, "key")} at a time` : "";
+  const pace = `${rate ? `, at ${rate} in total` : ""}${duration ? `, for ${duration}` : ""}`;
+  return `Send ${names || "the workload's"} operations${onKeys}, from ${plural(clients, "client")}${pace}.${more}`;
+}
+
+function faultStep(band: FaultBand, { result }: ViewModel, summary: string, from: string): string {
   const leader = band.leader ?? (band.shape === "isolate-leader" ? band.targets[0] : undefined);
   const named = (node: string): string => (node === leader ? `${node} (the leader)` : node);
   const targets = band.targets.map(named).join(", ");
-  const [from, to] = [band.from, band.to].map((ns) => formatMoment(ns, 3));
+  const to = formatMoment(band.to, 3);
   const { detail = {} } = result.faults.find(({ id }) => id === band.id) ?? {};
   const isolated = band.touched.filter(({ isIsolated }) => isIsolated);
   const touched = isolated.length > 0 ? isolated : band.touched;

@@ -11,7 +11,6 @@ import { redactFile } from "../../../systems/archive/redact.ts";
 import { shareRun } from "../../../systems/archive/share-run.ts";
 import { entriesIn } from "../../../systems/archive/shared-files.ts";
 import { readSystem } from "../../../systems/read-system.ts";
-import { openFailure } from "../failure.ts";
 import { writeBundle } from "./write-bundle.ts";
 
 const known = new Map(Object.entries(models));
@@ -61,20 +60,9 @@ async function storeRun(t: Test, project: object, log = ""): Promise<string> {
 
 async function bundle(run: string, mebibytesMax = 1, out = run) {
   const { signal } = new AbortController();
-  const written = await writeBundle(await openFailure(run), {
-    out,
-    signal,
-    faults: new Map(),
-    share: ({ runDir }, original, into) =>
-      shareRun({
-        runDir,
-        systemDir: original.runDir,
-        into,
-        mebibytesMax,
-        startedMs: Infinity,
-        signal,
-      }),
-  });
+  const options = { out, signal, mebibytesMax, faults: new Map(), share: shareRun };
+  const written = await writeBundle(run, options);
+  rmSync(join(run, "../unpacked"), { recursive: true, force: true });
   const top = join(run, "../unpacked");
   mkdirSync(top);
   execFileSync("tar", ["-xzf", written.archive, "-C", top, "--strip-components=1"]);
@@ -148,20 +136,26 @@ t.test("the archive holds the shrunk run, and a context over the limit is left o
   const run = await storeRun(t, { test, store: { Dockerfile: "FROM scratch" } });
   execFileSync("cp", ["-r", run, `${run}-shrunk`]);
   execFileSync("mv", [`${run}-shrunk`, join(run, "shrunk")]);
-  writeFileSync(join(run, "shrunk/workload.yaml"), "clients: 1\nsystem: ../system/system.yaml\n");
-  const [before, after] = [{ faults: 9 }, { faults: 1, nodes: 3, clients: 1 }];
   writeFileSync(
-    join(run, "shrink.json"),
-    JSON.stringify({ before, after, verified: true, stopped: "done" }),
+    join(run, "shrunk/workload.yaml"),
+    "clients: 1\nrate: 9/s\nsystem: ../system/system.yaml\n",
   );
-  writeFileSync(
-    join(run, "repro.json"),
-    JSON.stringify({ same: 6, other: 0, clean: 4, undecided: 0 }),
-  );
+  const [before, after] = [{ faults: 9 }, { faults: 1, nodes: 3, clients: 1, clientsMax: 10 }];
+  mkdirSync(join(run, "shrunk/checks"));
+  writeFileSync(join(run, "shrunk/checks/rule.mjs"), "// the rule");
+  const store = (name: string, value: object) =>
+    writeFileSync(join(run, name), JSON.stringify(value));
+  store("shrink.json", { before: after, after, verified: true, stopped: "done" });
+  t.match((await bundle(run, 0)).report, "No smaller test failed. The test has 3 nodes");
+  store("shrink.json", { before, after, verified: true, stopped: "done" });
+  store("shrunk/repro.json", { same: 6, other: 0, clean: 4, undecided: 0 });
 
   const { top, report, omitted } = await bundle(run, 0);
 
-  t.match(report, /6 of 10 runs.*before the steps were reduced.*down from 9.*from 1 client/s);
+  t.match(report, /6 of 10 runs.*1 to 10 clients.*down from 9.*from 1 client.*busy, up to 10\./s);
+  t.match(report, /The workload below has the planned times.*rule\.mjs.*the rule/s);
+  t.match(report, /^\| Whitewater \| [^`]*, seed \d+ \|$/m);
+  t.notMatch(report, /`[^`\n]* or later`/);
   t.same(omitted, { "system/store": "over the limit of 0 MiB" });
   rmSync(join(run, "../alice"), { recursive: true });
   t.equal(

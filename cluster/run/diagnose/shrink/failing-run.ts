@@ -1,11 +1,13 @@
 import type { FaultResult, RunResult } from "../../../../reports/result.ts";
+import type { Size } from "../../../../reports/store/diagnosis.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 
 /** A workload to try. `change` says how it differs, for the progress output. */
 export type Variation = {
   readonly workload: Mapping;
-  readonly seed: number;
+  /** Default: that of the best run. */
+  readonly seed?: number;
   readonly change: string;
   /** The number of injections, if it changes. */
   readonly faults?: number;
@@ -18,17 +20,6 @@ export type FailingRun = {
   readonly result: RunResult;
   readonly anomalyNs: number | null;
   readonly loadMs: number;
-};
-
-export type Size = {
-  /** The number of injections. An entry that repeats counts each time. */
-  readonly faults: number;
-  readonly durationMs: number;
-  readonly nodes: number;
-  readonly clients: number;
-  readonly keys: number;
-  /** Whether `swarm` adds the simulator's background faults. */
-  readonly background: boolean;
 };
 
 export type Injection = FaultResult & { readonly fromMs: number; readonly toMs: number };
@@ -49,6 +40,14 @@ export function withEntries(workload: Mapping, faults: readonly Mapping[]): Mapp
   return { ...workload, nemesis: { ...mappingIn(workload["nemesis"]), faults } };
 }
 
+/** Replaces all faults, including those of phases. */
+export function withFaults(workload: Mapping, nemesis: Mapping): Mapping {
+  const phases = listIn(workload["phases"]).map((one) =>
+    without(mappingIn(one), "faults", "script"),
+  );
+  return { ...workload, ...(phases.length > 0 && { phases }), nemesis };
+}
+
 /** Whether the schedule lists each injection, and names its targets by role where it can. */
 export function isListed(workload: Mapping): boolean {
   const { script } = mappingIn(workload["nemesis"]);
@@ -59,17 +58,31 @@ export function isListed(workload: Mapping): boolean {
 /** The size of `run`, or the expected size of a variation of it. */
 export function sizeOf(run: FailingRun, variation?: Variation): Size {
   const { workload } = variation ?? run;
-  const { duration, nodes, clients, groups, keys, nemesis } = workload;
-  const perGroup = listIn(groups).map((group) => Number(mappingIn(group)["clients"]));
+  const { duration, nodes, keys, nemesis } = workload;
   const listed = isListed(workload) ? entriesIn(workload).length : 0;
   return {
     faults: variation?.faults ?? Math.max(listed, injectionsOf(run).length),
     durationMs: durationIn(duration) ?? Math.ceil(run.loadMs),
     nodes: Number(nodes),
-    clients: Number(clients ?? perGroup.reduce((sum, count) => sum + count, 0)),
+    ...clientsIn(workload),
     keys: Number(mappingIn(keys)["count"]),
     background: run.result.driver === "sim" && mappingIn(nemesis)["swarm"] === true,
   };
+}
+
+/** The groups of clients. A workload without `groups` is its own only group. */
+export function groupsIn(workload: Mapping): Mapping[] {
+  return listIn(workload["groups"] ?? [workload]).map(mappingIn);
+}
+
+export function clientsIn(workload: Mapping): Required<Pick<Size, "clients" | "clientsMax">> {
+  const isPaced = listIn(workload["phases"]).some((phase) => "rate" in mappingIn(phase));
+  const total = { clients: 0, clientsMax: 0 };
+  for (const { clients = 1, clientsMax = 10 * Number(clients), rate } of groupsIn(workload)) {
+    total.clients += Number(clients);
+    total.clientsMax += Number(rate !== undefined || isPaced ? clientsMax : clients);
+  }
+  return total;
 }
 
 export function without(mapping: Mapping, ...keys: readonly string[]): Mapping {

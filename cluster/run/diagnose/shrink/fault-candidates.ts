@@ -12,6 +12,7 @@ import {
   isListed,
   type Variation,
   withEntries,
+  withFaults,
   without,
 } from "./failing-run.ts";
 
@@ -117,7 +118,6 @@ function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Vari
   const ids = kept.length > 3 ? `${kept.length} faults` : kept.map(({ id }) => id).join(", ");
   return {
     workload: withSchedule(run.workload, nemesis, durationMs),
-    seed: run.seed,
     change: kept.length === 0 ? "no faults" : `only ${ids}`,
     faults: kept.length,
   };
@@ -141,29 +141,27 @@ export function rounded(ms: number): string {
   return formatDuration(Math.round(ms / unit) * unit);
 }
 
-/** Replaces all faults, including those of phases. A shorter run cannot reach the original minimum of writes. */
-export function withSchedule(workload: Mapping, nemesis: Mapping, durationMs: number): Mapping {
-  const { phases, check } = workload;
+function withSchedule(workload: Mapping, nemesis: Mapping, durationMs: number): Mapping {
+  const duration = "phases" in workload ? {} : { duration: formatDuration(durationMs) };
+  return { ...withFaults(workload, nemesis), ...duration, check: relaxedChecks(workload) };
+}
+
+/** A shorter run cannot reach the original minimum of writes. */
+export function relaxedChecks({ check }: Mapping): Mapping[] {
   const checks = listIn(check).map(mappingIn);
   const stats = checks.find(({ checker }) => checker === "stats");
-  const load = listIn(phases).map((phase) => without(mappingIn(phase), "faults", "script"));
-  return {
-    ...workload,
-    ...(phases === undefined ? { duration: formatDuration(durationMs) } : { phases: load }),
-    nemesis,
-    check: [...checks.filter((one) => one !== stats), { checker: "stats", ...stats, okAtLeast: 1 }],
-  };
+  return [...checks.filter((one) => one !== stats), { checker: "stats", ...stats, okAtLeast: 1 }];
 }
 
 /** The original schedule without one of its repeating entries. A failure of that has fewer unrelated faults. */
 function fewerEntries(run: FailingRun): Variation[] {
-  const { workload, seed } = run;
+  const { workload } = run;
   const entries = isListed(workload) ? [] : entriesIn(workload);
   const faults = injectionsOf(run).length - 1;
   return entries.map((entry) => {
     const others = entries.filter((other) => other !== entry);
     const change = `without the entry for ${entry["fault"]}`;
-    return { workload: withEntries(workload, others), seed, change, faults };
+    return { workload: withEntries(workload, others), change, faults };
   });
 }
 
@@ -180,6 +178,6 @@ export function recordedFaults(run: FailingRun, schedule: Mapping): Variation[] 
     const script = early.filter(({ id }) => !gap.includes(id));
     const faults = ids.length - gap.length;
     const workload = withSchedule(run.workload, { ...without(schedule, "end"), script }, endMs);
-    return { workload, seed: run.seed, change: `${faults} of the recorded faults`, faults };
+    return { workload, change: `${faults} of the recorded faults`, faults };
   });
 }

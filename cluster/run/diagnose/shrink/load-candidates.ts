@@ -5,6 +5,7 @@ import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml
 import {
   entriesIn,
   type FailingRun,
+  groupsIn,
   isListed,
   sizeOf,
   type Variation,
@@ -12,14 +13,11 @@ import {
   without,
 } from "./failing-run.ts";
 import { marginMs, rounded } from "./fault-candidates.ts";
-import type { Candidate } from "./policy.ts";
 
-type Change = Omit<Variation, "seed">;
+type LoadPass = "duration" | "nodes" | "clients" | "keys" | "tidy";
 
 /** The candidates of each pass after `faults`, boldest first. */
-export const loadPasses: Readonly<
-  Record<Exclude<Candidate["pass"], "faults">, (run: FailingRun) => Change[]>
-> = {
+export const loadPasses: Readonly<Record<LoadPass, (run: FailingRun) => Variation[]>> = {
   duration: shorter,
   nodes: (run) =>
     smaller(sizeOf(run).nodes, "node", [4, 5], (nodes) => ({ ...run.workload, nodes })),
@@ -39,20 +37,19 @@ function smaller(now: number, noun: string, more: number[], withCount: (n: numbe
 }
 
 /** With a rate, clients are added up to `clientsMax`, so that limit has to shrink too. */
-function fewerClients({ workload }: FailingRun): Change[] {
-  const groups = listIn(workload["groups"]).map(mappingIn);
-  const counts = (groups.length > 0 ? groups : [workload]).map(({ clients }) => Number(clients));
+function fewerClients({ workload }: FailingRun): Variation[] {
+  const counts = groupsIn(workload).map(({ clients }) => Number(clients));
   return smaller(Math.max(...counts), "client", [], (most) => {
-    const limited = (load: Mapping): Mapping => ({
-      ...without(load, "clientsMax"),
-      clients: Math.min(most, Number(load["clients"])),
-    });
-    return groups.length > 0 ? { ...workload, groups: groups.map(limited) } : limited(workload);
+    const groups = groupsIn(workload).map((group) => ({
+      ...without(group, "clientsMax"),
+      clients: Math.min(most, Number(group["clients"])),
+    }));
+    return "groups" in workload ? { ...workload, groups } : { ...groups[0] };
   });
 }
 
 /** Cuts the time after the anomaly, the time before the first fault, or half of everything. */
-function shorter(run: FailingRun): Change[] {
+function shorter(run: FailingRun): Variation[] {
   const { workload, loadMs, anomalyNs } = run;
   const margin = marginMs(run);
   const entries = isListed(workload) ? entriesIn(workload) : [];
@@ -65,19 +62,32 @@ function shorter(run: FailingRun): Change[] {
     });
     const duration = rounded(Math.ceil(Math.max(endMs, 2 * margin) / 100) * 100);
     const moved = entries.length > 0 ? withEntries(workload, faults) : workload;
-    return { workload: { ...without(moved, "phases"), duration }, change: `duration ${duration}` };
+    return { workload: { ...moved, duration }, change: `duration ${duration}` };
   };
+  const cut = retimed((ms) => ms, 1, Math.min(loadMs, (anomalyNs ?? loadMs * 1e6) / 1e6 + margin));
+  if ("phases" in workload) return singlePhases(cut.workload);
   const idleMs = Math.min(loadMs, ...entries.map(({ at }) => Number(durationIn(at)))) - margin;
   return [
-    retimed((ms) => ms, 1, Math.min(loadMs, (anomalyNs ?? loadMs * 1e6) / 1e6 + margin)),
+    cut,
     ...[1, 0.5].map((part) => retimed((ms) => ms - Math.max(0, idleMs) * part, 1)),
     retimed((ms) => ms / 2, 0.5),
   ].filter(({ workload: { duration } }) => Number(durationIn(duration)) <= 0.85 * loadMs);
 }
 
+/** The load of each phase for the whole run, which can then be shortened. A ramp stays at its final rate. */
+function singlePhases(workload: Mapping): Variation[] {
+  const check = listIn(workload["check"]).filter((one) => !("phase" in mappingIn(one)));
+  return listIn(workload["phases"]).map((phase) => {
+    const { name, operations = workload["operations"], rate } = mappingIn(phase);
+    const isPaced = typeof rate === "string" && !("groups" in workload);
+    const load = { ...(isPaced && { rate: rate.split("..").at(-1) }), operations, check };
+    return { workload: { ...without(workload, "phases"), ...load }, change: `only phase ${name}` };
+  });
+}
+
 /** Each optional part of the file, removed in turn. */
-function plainer({ workload }: FailingRun): Change[] {
-  const inside = (key: string, ...names: string[]): Change[] => {
+function plainer({ workload }: FailingRun): Variation[] {
+  const inside = (key: string, ...names: string[]): Variation[] => {
     const mapping = mappingIn(workload[key]);
     return names
       .filter((name) => name in mapping)

@@ -1,8 +1,10 @@
+import type { Size } from "../../../../reports/store/diagnosis.ts";
 import { createRng } from "../../../interfaces/rng.ts";
 import type { TrialResult } from "../trial.ts";
-import type { Size, Variation } from "./failing-run.ts";
+import type { Variation } from "./failing-run.ts";
 
 export type Candidate = Variation & {
+  readonly seed: number;
   /** `tidy` removes options and other keys. */
   readonly pass: "faults" | "duration" | "nodes" | "clients" | "keys" | "tidy";
   /** The expected size. */

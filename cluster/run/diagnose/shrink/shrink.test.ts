@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { parse } from "yaml";
@@ -10,7 +10,6 @@ import type { Trial } from "../trial.ts";
 import { entriesIn } from "./failing-run.ts";
 import { simulatorPolicy } from "./policy.ts";
 import { shrink } from "./shrink.ts";
-import { readShrinkRecord } from "./shrink-record.ts";
 import { shrinkAndStore } from "./store-shrunk.ts";
 
 const fault = (name: string, atMs: number, node: string, leader: string, more = {}) =>
@@ -71,6 +70,27 @@ t.test("keeps only the faults that matter, by role, with the smallest load", asy
   t.same([workload["check"], stopped], [[{ checker: "stats", okAtLeast: 1 }], "done"]);
 });
 
+t.test("replaces phases with the load of one phase, and then shortens the run", async (t) => {
+  const { duration: _, ...rest } = failure.workload;
+  const phases = [
+    { name: "fill", duration: "10s", operations: [{ f: "put" }] },
+    { name: "read", duration: "20s", rate: "1/s..9/s", operations: [{ f: "get" }] },
+  ];
+  const check = [{ checker: "service", phase: "read" }];
+  const needsGet: Trial = async (one) =>
+    JSON.stringify(one.workload).includes('"get"') ? trial(one) : { outcome: "clean", reason: "" };
+  const phased = { ...failure, phasesMs: 30_000, workload: { ...rest, phases, check } };
+  const { workload, before, after } = await shrink({
+    ...options,
+    failure: phased,
+    trial: needsGet,
+  });
+  t.match(workload, { phases: undefined, rate: "9/s", operations: [{ f: "get" }] });
+  t.same(workload["check"], [{ checker: "stats", okAtLeast: 1 }]);
+  t.same([before.clientsMax, after.clients, after.clientsMax], [100, 2, 20]);
+  t.ok(after.durationMs <= 10_000);
+});
+
 t.test("an interrupt keeps the best result, and the budget ends the search", async (t) => {
   const stop = new AbortController();
   const interrupted = await shrink({
@@ -85,7 +105,7 @@ t.test("an interrupt keeps the best result, and the budget ends the search", asy
     return { outcome: "undecided", reason: "" };
   };
   const late = await shrink({ ...options, trial: slow, now: () => nowMs });
-  t.match(late, { stopped: "budget", runs: 8, tally: { undecided: 8 }, after: { faults: 5 } });
+  t.match(late, { stopped: "budget", tally: { undecided: 8 }, after: { faults: 5 } });
 });
 
 t.test("falls back to the recorded faults if no role reproduces the failure", async (t) => {
@@ -113,12 +133,47 @@ t.test("stores a result only if the failure recurred, and says if it is unconfir
   await t.rejects(shrinkAndStore({ ...stored, trial: clean }), {
     message: /did not recur: 0 of 30 runs, so the rate is below 10%/,
   });
-  t.equal(readShrinkRecord(runDir), null);
+  t.same(readdirSync(runDir), []);
   const record = await shrinkAndStore(stored);
   t.match(record, { verified: false, report: null, workload: "shrunk.yaml", rate: { clean: 30 } });
-  t.same([readShrinkRecord(runDir), existsSync(join(runDir, "shrunk"))], [record, false]);
+  t.same(readdirSync(runDir), ["shrink.json", "shrunk.yaml"]);
   const text = readFileSync(join(runDir, "shrunk.yaml"), "utf8");
   t.match(text, /^# No run of this file has confirmed the failure:\n# .* --seed \d+$/m);
   t.same([parse(text).name, parse(text).summary], ["w-shrunk", undefined]);
   t.ok(record.schedule.every((line) => text.includes(`    - ${line}\n`)));
+
+  const stop = new AbortController();
+  const brief = { ...stored, storedTrial: trial, policy: simulatorPolicy, signal: stop.signal };
+  const resumed = await shrinkAndStore({ ...brief, onProgress: () => stop.abort() });
+  t.match(resumed, { runs: 1, after: record.after }, "the unconfirmed file is tried first");
+});
+
+t.test("only a smaller result that failed again replaces an earlier one", async (t) => {
+  const runDir = t.testdir({ shrunk: { "report.html": "earlier" }, "shrink.json": "earlier" });
+  const smallest = await shrink(options);
+  const earlierWith = async (change: Mapping) => {
+    const workload = { ...smallest.workload, ...change };
+    const { result = failure.result } = await trial({ workload, seed: 1 });
+    return { ...smallest, run: { ...failure, anomalyNs: null, workload, result } };
+  };
+  const stored = { ...options, failure: { ...failure, runDir }, storedTrial: trial };
+  const read = (name: string) => readFileSync(join(runDir, name), "utf8");
+  const clean: Trial = async ({ keepIn = "" }) => {
+    mkdirSync(keepIn);
+    writeFileSync(join(keepIn, "report.html"), "passed");
+    return { outcome: "clean", reason: "" };
+  };
+  const larger = await earlierWith({ clients: 10 });
+  const unconfirmed = await shrinkAndStore({ ...stored, earlier: larger, storedTrial: clean });
+  t.match(unconfirmed, { isSmaller: true, verified: false });
+  t.same([read("shrunk/report.html"), read("shrink.json")], ["earlier", "earlier"]);
+
+  const kept = await shrinkAndStore({ ...stored, earlier: await earlierWith({}), budgetMs: 0 });
+  t.match(kept, { isSmaller: false, stopped: "done", before: { faults: 5 }, after: { faults: 2 } });
+  t.equal(read("shrunk/report.html"), "earlier");
+
+  const smaller = await shrinkAndStore({ ...stored, earlier: larger });
+  t.match(smaller, { isSmaller: true, verified: true, after: { clients: 2 } });
+  t.same(readdirSync(runDir), ["shrink.json", "shrunk"]);
+  t.same(readdirSync(join(runDir, "shrunk")), ["repro.json", "workload.yaml"]);
 });

@@ -1,11 +1,11 @@
-import { phasesDurationMs } from "../../../../workloads/reader/load/convert.ts";
+import type { ShrinkSummary, Size } from "../../../../reports/store/diagnosis.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import { createRng } from "../../../interfaces/rng.ts";
 import type { Failure } from "../failure.ts";
-import { noRuns, type Tally, withOutcome } from "../rate.ts";
+import { allRuns, noRuns, type Tally, withOutcome } from "../rate.ts";
 import type { Trial, TrialResult } from "../trial.ts";
-import { type FailingRun, isListed, type Size, sizeOf, type Variation } from "./failing-run.ts";
+import { type FailingRun, isListed, sizeOf, type Variation } from "./failing-run.ts";
 import { randomFaults, recordedFaults, systematicFaults } from "./fault-candidates.ts";
 import { loadPasses } from "./load-candidates.ts";
 import type { Candidate, Policy } from "./policy.ts";
@@ -18,6 +18,8 @@ export type ShrinkProgress = Pick<TrialResult, "outcome" | "reason"> & {
 
 export type ShrinkOptions = {
   readonly failure: Failure;
+  /** A smaller workload that an earlier search could not confirm. It is the first candidate. */
+  readonly unconfirmed?: Mapping | null;
   readonly trial: Trial;
   readonly policy: Policy;
   /** Includes the time that the policy's final runs will need. */
@@ -31,15 +33,11 @@ export type ShrinkOptions = {
   readonly onBest?: (size: Size) => void;
 };
 
-export type Shrunk = {
+export type Shrunk = ShrinkSummary & {
   readonly workload: Mapping;
   readonly seed: number;
-  readonly before: Size;
-  readonly after: Size;
   /** The outcomes of all candidates' runs. */
   readonly tally: Tally;
-  readonly runs: number;
-  readonly stopped: "done" | "budget" | "interrupted";
 };
 
 /** Up to this many faults, one round without progress ends the search for fewer. */
@@ -57,9 +55,9 @@ export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
     if (error === "budget" || error === "interrupted") return error;
     throw error;
   });
-  const { best, tally, runs } = search;
+  const { best, tally } = search;
   const { workload, seed } = best;
-  return { workload, seed, before, after: sizeOf(best), tally, runs, stopped };
+  return { workload, seed, before, after: sizeOf(best), tally, stopped };
 }
 
 /** A list of faults by role is better than as many pinned or repeating ones. */
@@ -70,7 +68,6 @@ function costOf(faults: number, workload: Mapping): number {
 class Search {
   best: FailingRun;
   tally: Tally = noRuns;
-  runs = 0;
   readonly #options: ShrinkOptions;
   readonly #now: () => number;
   readonly #startedMs: number;
@@ -86,21 +83,21 @@ class Search {
     this.#now = now;
     this.#startedMs = now();
     const loadMs = durationIn(schedule["end"] ?? workload["duration"]);
-    this.best = { ...failure, loadMs: loadMs ?? phasesDurationMs(workload) ?? result.durationMs };
+    this.best = { ...failure, loadMs: loadMs ?? failure.phasesMs ?? result.durationMs };
   }
 
   async run(): Promise<Shrunk["stopped"]> {
-    const { failure, policy } = this.#options;
+    const { failure, policy, unconfirmed } = this.#options;
     // A replay is cheap in the simulator, and shows which node was the leader at each fault.
     if (failure.driver === "sim") {
-      const replay = await this.#runOnce(
-        { ...this.best, change: "the original run" },
-        failure.seed,
-      );
+      const unchanged = { ...this.best, change: "the unchanged test" };
+      const replay = await this.#runOnce(unchanged, failure.seed);
       if (replay.outcome === "same") this.best = this.#failingRun(failure.workload, replay);
     }
     const original = this.best;
     this.#seen.push(original);
+    const earlier = { change: "the earlier result", faults: 0 };
+    if (unconfirmed) await this.#improve("keys", [{ ...earlier, workload: unconfirmed }], 0, 1);
     const rng = createRng(failure.seed).fork("shrink");
     await this.#exhaust("faults", systematicFaults);
     for (let round = 1; round < policy.rounds && this.#hasTime(faultsShare); round++) {
@@ -118,11 +115,8 @@ class Search {
     }
     if (this.best === original) await this.#shrinkRecording();
     const isComplete = this.#hasTime(faultsShare);
-    for (const pass of ["duration", "nodes", "clients", "keys", "tidy"] as const) {
-      await this.#exhaust(pass, (run) =>
-        loadPasses[pass](run).map((one) => ({ ...one, seed: run.seed })),
-      );
-    }
+    for (const pass of ["duration", "nodes", "clients", "keys", "tidy"] as const)
+      await this.#exhaust(pass, loadPasses[pass]);
     // In a smaller cluster, a fault may have lost its purpose.
     if (sizeOf(this.best).nodes < sizeOf(original).nodes)
       await this.#exhaust("faults", systematicFaults, 1);
@@ -131,12 +125,8 @@ class Search {
 
   #shrinkRecording(): Promise<void> {
     const { workload: original, schedule } = this.#options.failure;
-    return this.#exhaust("faults", (run) =>
-      recordedFaults(
-        run,
-        run.workload === original ? schedule : mappingIn(run.workload["nemesis"]),
-      ),
-    );
+    const script = (one: Mapping) => (one === original ? schedule : mappingIn(one["nemesis"]));
+    return this.#exhaust("faults", (run) => recordedFaults(run, script(run.workload)));
   }
 
   async #exhaust(
@@ -160,7 +150,7 @@ class Search {
     const keyOf = ({ workload, seed, change }: Variation): string =>
       pass === "faults" || pass === "duration" ? JSON.stringify([workload, seed]) : change;
     const candidates = variations
-      .map((one) => ({ ...one, pass, round, size: sizeOf(this.best, one) }))
+      .map((one) => ({ seed: this.best.seed, ...one, pass, round, size: sizeOf(this.best, one) }))
       .filter((one) => isSmaller(one.size.faults, one.workload) && !this.#tried.has(keyOf(one)));
     for (const candidate of policy.choose?.(candidates) ?? candidates) {
       if (share < 1 && !this.#hasTime(share)) break;
@@ -193,9 +183,7 @@ class Search {
     if (signal?.aborted && result.outcome !== "same") throw "interrupted";
     if (result.error === undefined) this.#lastRunMs = this.#now() - startedMs;
     this.tally = withOutcome(this.tally, result.outcome);
-    this.runs += 1;
-    const { outcome, reason } = result;
-    onProgress?.({ runs: this.runs, change, outcome, reason, best: sizeOf(this.best) });
+    onProgress?.({ ...result, runs: allRuns(this.tally), change, best: sizeOf(this.best) });
     return result;
   }
 

@@ -1,46 +1,82 @@
-import { rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { rename, rm } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { parse } from "yaml";
-import { writeReport } from "../../../../reports/store/run-folder.ts";
+import { type ShrinkSummary, shrinkFile } from "../../../../reports/store/diagnosis.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { repeatCommand } from "../../planning/repeat-command.ts";
-import type { Failure } from "../failure.ts";
-import { addToRate, describeRate, noRuns, withOutcome } from "../rate.ts";
-import type { Trial } from "../trial.ts";
+import { type Failure, readMapping } from "../failure.ts";
+import { addToRate, allRuns, describeRate, noRuns, type Tally, withOutcome } from "../rate.ts";
+import type { Trial, TrialResult } from "../trial.ts";
+import { relaxedChecks } from "./fault-candidates.ts";
 import { formatShrunk, scheduleLines, trimmed } from "./format-shrunk.ts";
 import { type ShrinkOptions, shrink } from "./shrink.ts";
-import { type ShrinkRecord, shrinkFile } from "./shrink-record.ts";
+
+/** The contents of a run's `shrink.json`. Its paths are relative to the run's folder. */
+export type ShrinkRecord = ShrinkSummary & {
+  readonly kind: string;
+  readonly driver: string;
+  readonly seed: number;
+  readonly runs: number;
+  /** How many of the candidates' runs were no evidence either way. */
+  readonly undecided: number;
+  readonly tookMs: number;
+  /** Whether this search improved on the earlier result, or on the original run if there was none. */
+  readonly isSmaller: boolean;
+  /** Whether a run of the finished file failed in the same way. `shrunk/` is then the folder of such a run. */
+  readonly verified: boolean;
+  /** The outcomes of the runs of the finished file. */
+  readonly rate: Tally;
+  /** One line of YAML for each entry or step. */
+  readonly schedule: readonly string[];
+  readonly workload: string;
+  /** Null unless the file is verified. */
+  readonly report: string | null;
+  readonly command: string;
+};
+
+type StoreOptions = ShrinkOptions & {
+  readonly storedTrial: Trial;
+  /** The confirmed result in `shrunk/`, from which the search continues. */
+  readonly earlier?: (ShrinkSummary & { readonly run: Failure }) | null;
+};
 
 /**
- * Shrinks a failure, and runs the finished file with `storedTrial`. Writes `shrink.json`, and the folder `shrunk/` if the file
- * failed again, or otherwise `shrunk.yaml`. Throws if no run at all failed in the same way.
+ * Shrinks a failure, and runs the finished file with `storedTrial`. Only a smaller file that failed again replaces `shrunk/`.
+ * One that did not fail again becomes `shrunk.yaml`. Throws if no run at all failed in the same way.
  */
-export async function shrinkAndStore(
-  options: ShrinkOptions & { readonly storedTrial: Trial },
-): Promise<ShrinkRecord> {
-  const { failure, policy, storedTrial, signal, now = () => performance.now() } = options;
+export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecord> {
+  const { failure, earlier, policy, storedTrial, signal, now = () => performance.now() } = options;
   const { runDir, kind, driver } = failure;
+  const [folder, unconfirmedFile] = [join(runDir, "shrunk"), join(runDir, "shrunk.yaml")];
   const startedMs = now();
-  const { workload: found, tally, ...shrunk } = await shrink(options);
-  const { seed, runs, after: best } = shrunk;
+  // The user has reviewed only the code that the original run names.
+  const { system, model } = failure.workload;
+  const code = { system, model, check: relaxedChecks(failure.workload) };
+  const start = earlier
+    ? { ...earlier.run, workload: { ...earlier.run.workload, ...code } }
+    : failure;
+  const unconfirmed = await readMapping(unconfirmedFile).then((one) => one && { ...one, ...code });
+  const search = await shrink({ ...options, failure: start, unconfirmed });
+  const { workload: found, tally, ...shrunk } = search;
+  const [{ seed, after: best }, runs] = [shrunk, allRuns(tally)];
   if (signal?.aborted && tally.same === 0)
     throw new ClusterError("E_INTERRUPTED", "interrupted before the failure recurred");
-  const workload = trimmed(found);
-  const remove = (name: string) => rm(join(runDir, name), { recursive: true, force: true });
-  await Promise.all([shrinkFile, "shrunk", "shrunk.yaml"].map(remove));
+  const [workload, isSmaller] = [trimmed(found), found !== start.workload];
+  const candidate = { workload: parse(formatShrunk(workload, [])), seed };
   let rate = noRuns;
   let error: unknown;
   // A simulated run is short enough to finish after Ctrl-C.
   for (let run = 1; run <= policy.finalRuns && (driver === "sim" || !signal?.aborted); run++) {
-    const keep = rate.same === 0 && { keepIn: join(runDir, "shrunk") };
-    const trial = await storedTrial({ workload: parse(formatShrunk(workload, [])), seed, ...keep });
-    const { outcome, reason } = trial;
-    if (keep && outcome !== "same") await remove("shrunk");
-    [rate, error] = [withOutcome(rate, outcome), trial.error];
-    options.onProgress?.({ runs: runs + run, change: "the finished file", outcome, reason, best });
+    const isStored = rate.same > 0 || (earlier && !isSmaller);
+    const trial = await (isStored
+      ? storedTrial(candidate)
+      : replaceIfFailed(folder, () => storedTrial({ ...candidate, keepIn: folder })));
+    [rate, error] = [withOutcome(rate, trial.outcome), trial.error];
+    options.onProgress?.({ ...trial, runs: runs + run, change: "the finished file", best });
   }
   const verified = rate.same > 0;
   if (!verified && tally.same === 0) {
@@ -52,25 +88,36 @@ export async function shrinkAndStore(
     `Shrunk from the run ${failure.result.run}. Finding: ${kind}.`,
     verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
     // The file may be committed, so it must not name this machine's launcher.
-    commandOf(failure, "THIS_FILE", seed).replace(
-      /^.* run THIS_FILE/,
-      "  npx whitewater run THIS_FILE",
-    ),
+    commandOf(failure, "THIS_FILE", seed).replace(/^.*(?= run THIS_FILE)/, "  npx whitewater"),
   ];
   await writeWhole(join(runDir, file), formatShrunk(workload, header));
-  if (verified) await addToRate(join(runDir, "shrunk"), rate);
+  if (verified) rate = await addToRate(folder, rate);
+  if (verified && isSmaller) await rm(unconfirmedFile, { force: true });
   const record: ShrinkRecord = {
-    ...{ kind, driver, ...shrunk, undecided: tally.undecided, verified, rate },
+    ...{ kind, driver, ...shrunk, runs, undecided: tally.undecided, isSmaller, verified, rate },
+    ...(earlier && { before: earlier.before }),
+    ...(earlier?.stopped === "done" && !isSmaller && { stopped: "done" }),
     tookMs: Math.round(now() - startedMs),
     schedule: scheduleLines(workload),
     workload: file,
     report: verified ? "shrunk/report.html" : null,
     command: commandOf(failure, relative(".", join(runDir, file)), seed),
   };
-  await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
-  // The report of the original run links to the result.
-  if (verified) await writeReport(runDir);
+  if (verified || !earlier)
+    await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
   return record;
+}
+
+/** `run` writes to `folder`. The folder gets its contents back unless that run fails in the same way. */
+async function replaceIfFailed(folder: string, run: () => Promise<TrialResult>) {
+  const previous = `${folder}.previous`;
+  await rm(previous, { recursive: true, force: true });
+  if (existsSync(folder)) await rename(folder, previous);
+  const trial = run();
+  const isSame = (await trial.catch(() => null))?.outcome === "same";
+  await rm(isSame ? previous : folder, { recursive: true, force: true });
+  if (existsSync(previous)) await rename(previous, folder);
+  return trial;
 }
 
 function commandOf({ driver, bug, result }: Failure, source: string, seed: number): string {
