@@ -16,7 +16,7 @@ t.test("a campaign shrinks its finding, and lists the faults that remain", async
   t.match(stdout, /Shrunk +The test still fails with .*1 fault.* It always fails with seed \d+\./);
   t.match(
     stdout,
-    /\n +1\. At [\d.]+ s \([\d.]+ s into the load\), .*\n +out\S+workload\.yaml\n +Next steps .* bundle \S+shrunk\n/,
+    /\n +1\. At [\d.]+ s \([\d.]+ s after the first request\), .*\n +out\S+workload\.yaml\n +Next steps .* bundle \S+shrunk\n/,
   );
   t.match(stdout, /Runs +1 of 1 run invalid/);
   t.ok(existsSync(join(folder, "out/runs/quickstart-raft-kv-own-M28-56/shrunk/report.html")));

@@ -9,7 +9,7 @@ import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Assertions } from "./sections/assertions.tsx";
 import { Logs } from "./sections/logs.tsx";
-import { NextSteps } from "./sections/next-steps.tsx";
+import { DiagnosisResults, NextSteps } from "./sections/next-steps.tsx";
 import { Phases } from "./sections/phases.tsx";
 import {
   Checks,
@@ -87,6 +87,7 @@ export function App({ data }: { data: PageData }): VNode {
     <main>
       <NothingClaimed result={result} />
       {anomaly}
+      {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
       <Exercised result={result} />
       <Timeline timeline={timeline} moves={moves} />
       <Phases phases={view.phases} onShow={(phase) => showPhase(phase, moves)} />

@@ -146,6 +146,17 @@ t.test("a failed shrink is recorded, and an interrupted one is repeated on resum
   t.match(result.shrinks, [{ finding: stale, error: "it never recurred" }, { shrunk }]);
 });
 
+t.test("an interrupted shrink keeps its best result", async (t) => {
+  const interrupt = new AbortController();
+  const shrinkRun: ShrinkRun = async () => {
+    interrupt.abort();
+    return { ...shrunk, isMinimal: false };
+  };
+  const options = { shrinkRun, drainSignal: interrupt.signal };
+  const { result } = await campaigns(t).start("a", "seeds: 1..2", options);
+  t.match(result.shrinks, { length: 1, 0: { shrunk: { isMinimal: false } } });
+});
+
 t.test("a merged campaign keeps what its shards have shrunk", async (t) => {
   const { store, start } = campaigns(t);
   for (const at of [1, 2]) await start(`${at}/a`, "seeds: 1..2", { shard: `${at}/2` });

@@ -60,7 +60,7 @@ export function shrinkingDue(request: Request, record: CampaignRecord): () => bo
 
 /**
  * Shrinks the findings that need it, one at a time, and returns how many got no time. No run may be in progress. A failure is
- * recorded and never thrown. An interrupted attempt is not recorded, so that the next start repeats it.
+ * recorded and never thrown. An attempt that was interrupted without a result is not recorded, so that it is repeated.
  */
 export async function shrinkFindings(request: Request, record: CampaignRecord): Promise<number> {
   const { folder, driver, shrinkRun, drainSignal, abortSignal, onNote } = request;
@@ -80,7 +80,7 @@ export async function shrinkFindings(request: Request, record: CampaignRecord): 
       (shrunk) => ({ shrunk }),
       (error: unknown) => ({ error: hideSecrets(messageOf(error)) }),
     );
-    if (drainSignal.aborted && !("shrunk" in outcome && outcome.shrunk.isMinimal)) return 0;
+    if (drainSignal.aborted && "error" in outcome) return 0;
     await record.addShrink({ finding, runDir, durationMs: record.spentMs() - startMs, ...outcome });
   }
   return 0;

@@ -2,18 +2,25 @@ import type { VNode } from "preact";
 import { type Diagnosis, nextSteps } from "../../wording/next-steps.ts";
 import { Command } from "./sections.tsx";
 
-export function NextSteps({ diagnosis }: { diagnosis: Diagnosis }): VNode {
+/** Shown near the top, because a shrunk run is much easier to read than this one. */
+export function DiagnosisResults({ diagnosis }: { diagnosis: Diagnosis }): VNode | null {
   const { rate, shrunk } = diagnosis;
+  if (rate === null && shrunk === null) return null;
+  return (
+    <section id="diagnosis" aria-labelledby="diagnosis-title">
+      <h2 id="diagnosis-title">Diagnosis</h2>
+      <p>
+        {rate} {shrunk} {shrunk && <a href="shrunk/report.html">Open the shrunk run's report</a>}
+      </p>
+    </section>
+  );
+}
+
+export function NextSteps({ diagnosis }: { diagnosis: Diagnosis }): VNode {
   const steps = nextSteps({ ...diagnosis, runDir: pageFolder() ?? diagnosis.runDir });
   return (
     <section id="next" aria-labelledby="next-title">
       <h2 id="next-title">Next steps</h2>
-      {rate !== null && <p>{rate}</p>}
-      {shrunk !== null && (
-        <p>
-          {shrunk} <a href="shrunk/report.html">Open the report of the shrunk run</a>.
-        </p>
-      )}
       {steps.map(({ label, command }) => (
         <div key={label}>
           <p class="hint">{label}</p>

@@ -38,7 +38,8 @@ export function faultSteps({ table }: RunFiles, view: ViewModel, kinds: FaultSum
   const loadNs = table.size === 0 ? 0 : table.at(0).call;
   const more = view.bands.length - faultsMax;
   const steps = view.bands.slice(0, faultsMax).map((band) => {
-    const inLoad = loadNs < 5e7 ? "" : ` (${formatMoment(band.from - loadNs, 3)} into the load)`;
+    const inLoad =
+      loadNs < 5e7 ? "" : ` (${formatMoment(band.from - loadNs, 3)} after the first request)`;
     const summary = kinds.get(band.kind)?.summary ?? band.kind;
     return faultStep(band, view, summary, formatMoment(band.from, 3) + inLoad);
   });

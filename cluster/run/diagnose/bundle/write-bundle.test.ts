@@ -104,16 +104,16 @@ Authorization: Bearer LEAK-in-header GET /?access_token=LEAK {"password":"a LEAK
     const { top, report, archive } = await bundle(run);
 
     const files = entriesIn(top).filter((name) => statSync(join(top, name)).isFile());
-    const texts = files.map((name): [string, string] => [
+    const contents = files.map((name): [string, string] => [
       name,
       readFileSync(join(top, name), "utf8"),
     ]);
     const page = readFileSync(join(top, "run/report.html"), "utf8");
     for (const [, part = "", data = ""] of page.matchAll(/data-part="(\w+)">([^<]+)/g))
-      texts.push([part, inflateRawSync(Buffer.from(data, "base64")).toString()]);
-    t.match(new Map(texts).get("logs"), "~/project/test/system.yaml");
+      contents.push([part, inflateRawSync(Buffer.from(data, "base64")).toString()]);
+    t.match(new Map(contents).get("logs"), "~/project/test/system.yaml");
     t.same(
-      texts.filter(([, text]) => /LEAK|alice/.test(text)).map(([name]) => name),
+      contents.filter(([, text]) => /LEAK|alice/.test(text)).map(([name]) => name),
       [],
     );
     t.notMatch(execFileSync("tar", ["-tvzf", archive], { encoding: "utf8" }), "alice");
