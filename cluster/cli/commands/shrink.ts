@@ -95,7 +95,8 @@ function printRecord(record: ShrinkRecord, runDir: string, output: Output): void
   const unclear = undecided === 0 ? "" : ` (${undecided} undecided)`;
   const effort = `${plural(runs, "run")} in ${formatDuration(record.tookMs)}`;
   const isExact = verified && record.driver === "sim";
-  output.say(["", ...record.schedule.map((line) => `  - ${line}`), ""].join("\n"));
+  if (record.schedule.length > 0) output.say(["", ...record.schedule].join("\n  - "));
+  output.say("");
   output.rows([
     { label: "Finding", text: record.kind },
     { label: "Before", text: describeSize(before) },

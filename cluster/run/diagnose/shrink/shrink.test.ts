@@ -148,6 +148,29 @@ t.test("stores a result only if the failure recurred, and says if it is unconfir
   t.match(resumed, { runs: 1, after: record.after }, "the unconfirmed file is tried first");
 });
 
+t.test(
+  "a test that cannot be reduced loses its minimum of writes, and a broken one fails at once",
+  async (t) => {
+    const runDir = t.testdir();
+    const stored = { ...options, failure: { ...failure, runDir }, budgetMs: 0 };
+    const same: Trial = async ({ keepIn = "" }) => {
+      mkdirSync(keepIn);
+      return { outcome: "same", reason: "" };
+    };
+    t.match(await shrinkAndStore({ ...stored, storedTrial: same }), { isSmaller: false });
+    t.match(readFileSync(join(runDir, "shrunk/workload.yaml"), "utf8"), "okAtLeast: 1 ");
+
+    const broken: Trial = async () => ({
+      outcome: "undecided",
+      reason: "",
+      error: new Error("bad"),
+    });
+    const policy = { ...simulatorPolicy, rounds: 1 };
+    const simulated = { ...options, failure: { ...failure, driver: "sim" as const }, policy };
+    await t.rejects(shrink({ ...simulated, trial: broken }), { message: "bad" });
+  },
+);
+
 t.test("only a smaller result that failed again replaces an earlier one", async (t) => {
   const runDir = t.testdir({ shrunk: { "report.html": "earlier" }, "shrink.json": "earlier" });
   const smallest = await shrink(options);

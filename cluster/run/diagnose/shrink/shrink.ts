@@ -50,7 +50,6 @@ const faultsShare = 0.8;
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(options);
   const before = sizeOf(search.best);
-  options.onBest?.(before);
   const stopped = await search.run().catch((error: unknown) => {
     if (error === "budget" || error === "interrupted") return error;
     throw error;
@@ -92,10 +91,12 @@ class Search {
     if (failure.driver === "sim") {
       const unchanged = { ...this.best, change: "the unchanged test" };
       const replay = await this.#runOnce(unchanged, failure.seed);
+      if (replay.error !== undefined) throw replay.error;
       if (replay.outcome === "same") this.best = this.#failingRun(failure.workload, replay);
     }
     const original = this.best;
     this.#seen.push(original);
+    this.#options.onBest?.(sizeOf(original));
     const earlier = { change: "the earlier result", faults: 0 };
     if (unconfirmed) await this.#improve("keys", [{ ...earlier, workload: unconfirmed }], 0, 1);
     const rng = createRng(failure.seed).fork("shrink");

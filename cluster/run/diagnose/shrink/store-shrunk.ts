@@ -56,9 +56,8 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   // The user has reviewed only the code that the original run names.
   const { system, model } = failure.workload;
   const code = { system, model, check: relaxedChecks(failure.workload) };
-  const start = earlier
-    ? { ...earlier.run, workload: { ...earlier.run.workload, ...code } }
-    : failure;
+  const from = earlier?.run ?? failure;
+  const start = { ...from, workload: { ...from.workload, ...code } };
   const unconfirmed = await readMapping(unconfirmedFile).then((one) => one && { ...one, ...code });
   const search = await shrink({ ...options, failure: start, unconfirmed });
   const { workload: found, tally, ...shrunk } = search;
