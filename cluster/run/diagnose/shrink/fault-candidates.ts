@@ -143,14 +143,15 @@ export function rounded(ms: number): string {
 
 function withSchedule(workload: Mapping, nemesis: Mapping, durationMs: number): Mapping {
   const duration = "phases" in workload ? {} : { duration: formatDuration(durationMs) };
-  return { ...withFaults(workload, nemesis), ...duration, check: relaxedChecks(workload) };
+  return withRelaxedChecks({ ...withFaults(workload, nemesis), ...duration });
 }
 
-/** A shorter run cannot reach the original minimum of writes. */
-export function relaxedChecks({ check }: Mapping): Mapping[] {
-  const checks = listIn(check).map(mappingIn);
+/** A shorter run cannot reach the original minimum of writes, and it may have lost the phase that a check names. */
+export function withRelaxedChecks(workload: Mapping): Mapping {
+  const checks = listIn(workload["check"]).map(mappingIn);
   const stats = checks.find(({ checker }) => checker === "stats");
-  return [...checks.filter((one) => one !== stats), { checker: "stats", ...stats, okAtLeast: 1 }];
+  const others = checks.filter((one) => one !== stats && (!one["phase"] || workload["phases"]));
+  return { ...workload, check: [...others, { checker: "stats", ...stats, okAtLeast: 1 }] };
 }
 
 /** The original schedule without one of its repeating entries. A failure of that has fewer unrelated faults. */

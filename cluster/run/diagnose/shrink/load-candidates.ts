@@ -12,7 +12,7 @@ import {
   withEntries,
   without,
 } from "./failing-run.ts";
-import { marginMs, rounded } from "./fault-candidates.ts";
+import { marginMs, rounded, withRelaxedChecks } from "./fault-candidates.ts";
 
 type LoadPass = "duration" | "nodes" | "clients" | "keys" | "tidy";
 
@@ -76,12 +76,12 @@ function shorter(run: FailingRun): Variation[] {
 
 /** The load of each phase for the whole run, which can then be shortened. A ramp stays at its final rate. */
 function singlePhases(workload: Mapping): Variation[] {
-  const check = listIn(workload["check"]).filter((one) => !("phase" in mappingIn(one)));
   return listIn(workload["phases"]).map((phase) => {
     const { name, operations = workload["operations"], rate } = mappingIn(phase);
     const isPaced = typeof rate === "string" && !("groups" in workload);
-    const load = { ...(isPaced && { rate: rate.split("..").at(-1) }), operations, check };
-    return { workload: { ...without(workload, "phases"), ...load }, change: `only phase ${name}` };
+    const load = { ...(isPaced && { rate: rate.split("..").at(-1) }), operations };
+    const single = withRelaxedChecks({ ...without(workload, "phases"), ...load });
+    return { workload: single, change: `only phase ${name}` };
   });
 }
 

@@ -179,7 +179,8 @@ t.test("only a smaller result that failed again replaces an earlier one", async 
     const { result = failure.result } = await trial({ workload, seed: 1 });
     return { ...smallest, run: { ...failure, anomalyNs: null, workload, result } };
   };
-  const stored = { ...options, failure: { ...failure, runDir }, storedTrial: trial };
+  const workload = { ...failure.workload, check: [{ checker: "service", phase: "gone" }] };
+  const stored = { ...options, failure: { ...failure, runDir, workload }, storedTrial: trial };
   const read = (name: string) => readFileSync(join(runDir, name), "utf8");
   const clean: Trial = async ({ keepIn = "" }) => {
     mkdirSync(keepIn);
@@ -194,6 +195,7 @@ t.test("only a smaller result that failed again replaces an earlier one", async 
   const kept = await shrinkAndStore({ ...stored, earlier: await earlierWith({}), budgetMs: 0 });
   t.match(kept, { isSmaller: false, stopped: "done", before: { faults: 5 }, after: { faults: 2 } });
   t.equal(read("shrunk/report.html"), "earlier");
+  t.notMatch(read("shrunk/workload.yaml"), "phase: gone");
 
   const smaller = await shrinkAndStore({ ...stored, earlier: larger });
   t.match(smaller, { isSmaller: true, verified: true, after: { clients: 2 } });

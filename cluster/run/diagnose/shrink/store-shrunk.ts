@@ -6,12 +6,13 @@ import { type ShrinkSummary, shrinkFile } from "../../../../reports/store/diagno
 import { plural } from "../../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
+import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { repeatCommand } from "../../planning/repeat-command.ts";
 import { type Failure, readMapping } from "../failure.ts";
 import { addToRate, allRuns, describeRate, noRuns, type Tally, withOutcome } from "../rate.ts";
 import type { Trial, TrialResult } from "../trial.ts";
-import { relaxedChecks } from "./fault-candidates.ts";
+import { withRelaxedChecks } from "./fault-candidates.ts";
 import { formatShrunk, scheduleLines, trimmed } from "./format-shrunk.ts";
 import { type ShrinkOptions, shrink } from "./shrink.ts";
 
@@ -54,11 +55,11 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   const [folder, unconfirmedFile] = [join(runDir, "shrunk"), join(runDir, "shrunk.yaml")];
   const startedMs = now();
   // The user has reviewed only the code that the original run names.
-  const { system, model } = failure.workload;
-  const code = { system, model, check: relaxedChecks(failure.workload) };
+  const { system, model, check } = failure.workload;
+  const reviewed = (one: Mapping) => withRelaxedChecks({ ...one, system, model, check });
   const from = earlier?.run ?? failure;
-  const start = { ...from, workload: { ...from.workload, ...code } };
-  const unconfirmed = await readMapping(unconfirmedFile).then((one) => one && { ...one, ...code });
+  const start = { ...from, workload: reviewed(from.workload) };
+  const unconfirmed = await readMapping(unconfirmedFile).then((one) => one && reviewed(one));
   const search = await shrink({ ...options, failure: start, unconfirmed });
   const { workload: found, tally, ...shrunk } = search;
   const [{ seed, after: best }, runs] = [shrunk, allRuns(tally)];
