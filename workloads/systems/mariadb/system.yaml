@@ -17,7 +17,8 @@ port: 3306
 command: |
   D=/var/lib/mysql/own; START=
   SERVER="mariadbd --no-defaults --datadir=$D --socket=/tmp/own.sock --binlog-format=ROW --innodb-autoinc-lock-mode=2
-    --innodb-buffer-pool-size=64M --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-sst-method=rsync
+    --innodb-buffer-pool-size=64M --innodb-log-file-size=16M
+    --wsrep-on=ON --wsrep-provider=/usr/lib/galera/libgalera_smm.so --wsrep-sst-method=rsync
     --wsrep-node-address=${node} --wsrep-cluster-address=gcomm://${nodes.join(",")}"
   if test -d $D/mysql; then
     START=$($SERVER --wsrep-recover 2>&1 | sed -n 's/.*Recovered position: */--wsrep-start-position=/p')

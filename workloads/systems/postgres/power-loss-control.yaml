@@ -1,6 +1,6 @@
 # power-loss.yaml with the default, synchronous_commit=on. No write is lost.
 name: postgres-power-loss-control
-system: ./system.yaml
+system: ./known/postgres-15.yaml
 clients: 3
 clientsMax: 3
 duration: 15s

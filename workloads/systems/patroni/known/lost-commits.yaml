@@ -1,0 +1,14 @@
+# An isolated primary acknowledges commits until it demotes itself, and pg_rewind erases them after the failover.
+# Documented under "Asynchronous mode durability": https://patroni.readthedocs.io/en/latest/replication_modes.html
+name: patroni-lost-commits
+summary: in its default mode, Patroni loses acknowledged commits in a failover
+system: ../asynchronous.yaml
+clients: 3
+clientsMax: 3
+duration: 40s
+rate: 50/s
+model: append-list
+keys: { count: 3 }
+operations: [{ f: append, weight: 4, value: unique }, { f: read }]
+nemesis: { faults: [{ at: 4s, fault: partition, shape: isolate-leader, for: 33s }] }
+check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]
