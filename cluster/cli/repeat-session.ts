@@ -132,9 +132,6 @@ export function describeTally(tally: Tally): string {
 /** Prints the result line, which is all that `--quiet` leaves, and the folders that were kept. */
 export function announce({ output, kept }: Session, verdict: Verdict, sentence: string): void {
   output.verdict(verdict, sentence);
-  output.rows(
-    kept.map(({ version, outcome, runDir }) =>
-      verbatimRow(`${version}, ${outcomeWords[outcome]}`, runDir),
-    ),
-  );
+  const labelOf = (one: Session["kept"][number]) => `${one.version}, ${outcomeWords[one.outcome]}`;
+  output.rows(kept.map((one) => verbatimRow(labelOf(one), one.runDir)));
 }

@@ -11,13 +11,9 @@ import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verbatimRow } from "../terminal/layout.ts";
-import { createOutput, type Output, visiblePath } from "../terminal/output.ts";
+import { createOutput, type Output, type OutputFlags, visiblePath } from "../terminal/output.ts";
 
-type BundleFlags = {
-  readonly out?: string;
-  readonly contextLimit: string;
-  readonly json?: boolean;
-};
+type BundleFlags = OutputFlags & { readonly out?: string; readonly contextLimit: string };
 
 export function declareBundle(command: Command): void {
   command

@@ -156,9 +156,8 @@ function printSteps(output: Output, { failures }: SweepSummary, name: string): v
 }
 
 function defaultSearch({ bug = "" }: SimFlags, { subjects }: FullRegistries): string {
-  const owner = [...subjects.values()].find(({ bugs }) =>
-    bugs.some(({ id }) => id === bug.toUpperCase()),
-  );
+  const id = bug.toUpperCase();
+  const owner = [...subjects.values()].find(({ bugs }) => bugs.some((one) => one.id === id));
   return `search-${owner?.name ?? "raft-kv"}`;
 }
 
@@ -166,8 +165,8 @@ function codesOf({ runs, verdicts, failures }: SweepSummary, isSearch: boolean):
   const codes = failures.map(({ verdict }) =>
     verdict === "error" ? exitCodes.ourBug : exitCodes[verdict],
   );
-  const isIdle =
-    verdicts.vacuous * 100 > runs * (isSearch ? searchVacuousPercentMax : vacuousPercentMax);
+  const percentMax = isSearch ? searchVacuousPercentMax : vacuousPercentMax;
+  const isIdle = verdicts.vacuous * 100 > runs * percentMax;
   return [...codes, isIdle ? exitCodes.vacuous : exitCodes.valid];
 }
 
@@ -177,9 +176,8 @@ function parseSeeds(text: string): { readonly from: number; readonly to: number 
   const [from, to] = [Number(first), Number(last)];
   if (first === undefined || from > to || to > seedMax)
     throw new InputError(`${expected}, got ${text}`);
-  if (to - from >= seedsMax) {
+  if (to - from >= seedsMax)
     throw new InputError(`--seeds must cover at most ${formatCount(seedsMax)} seeds, got ${text}`);
-  }
   return { from, to };
 }
 

@@ -2,9 +2,6 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { decidedRuns, noRuns, type Tally, withOutcome } from "./rate.ts";
 import type { TrialResult } from "./trial.ts";
 
-/** Runs one version of the system once. */
-export type Attempt = () => Promise<TrialResult>;
-
 export type Repeats = {
   readonly tally: Tally;
   /** The latest run that was neither clean nor the same failure. */
@@ -22,7 +19,7 @@ const inconclusiveMax = 3;
 
 /** Repeats a run until the tally is enough, or until it is clear that more runs would be inconclusive too. */
 export async function repeatUntil(
-  attempt: Attempt,
+  attempt: () => Promise<TrialResult>,
   isEnough: (tally: Tally) => boolean,
   signal: AbortSignal,
   from: Tally = noRuns,

@@ -44,10 +44,8 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
   const partial = `${archive}.partial`;
   await mkdir(out, { recursive: true })
     .then(() => writeFile(partial, ""))
-    .catch((cause: Error) => {
-      throw new InputError(
-        `cannot write to ${out}: ${cause.message}. Choose another folder with --out.`,
-      );
+    .catch(({ message }: Error) => {
+      throw new InputError(`cannot write to ${out}: ${message}. Choose another folder with --out.`);
     });
   const staging = await mkdtemp(join(tmpdir(), "whitewater-bundle-"));
   try {
