@@ -99,7 +99,8 @@ t.test("the time for shrinking follows the budget, the runs or the campaign file
   t.same(await shrinks("budget", "budget: 5h"), ["shrink 1 in 30"]);
   t.same(await shrinks("runs", ""), ["shrink 1 in 1"]);
   t.same(await shrinks("fixed", "shrink: 7m"), ["shrink 1 in 7"]);
-  t.same(await shrinks("off", "shrink: off"), []);
+  const onNote = (line: string) => void t.notMatch(line, "no time was left");
+  t.same(await shrinks("off", "shrink: off", { onNote }), []);
   t.same(await shrinks("known", "", { baseline: { [stale]: "ticket 1" } }), []);
 });
 

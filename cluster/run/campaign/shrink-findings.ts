@@ -108,7 +108,8 @@ function shareLeftMs({ campaign, budgetMs }: Request, record: CampaignRecord): n
 /** Findings that were never attempted come first. Any other finding gets a new attempt only when it has recurred. */
 function pendingFindings(request: Request, record: CampaignRecord): Pending[] {
   const { folder, campaign, shrinkRun, notes, baseline } = request;
-  if (shrinkRun === undefined) return [];
+  const isOff = Object.values(campaign.shrink ?? {}).includes(0);
+  if (shrinkRun === undefined || isOff) return [];
   const result = record.result();
   const campaigns = [...record.earlierCampaigns, summaryOf(result, "")];
   const all = campaignFindings(result, record.earlierCampaigns).flatMap(
