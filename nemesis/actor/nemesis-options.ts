@@ -20,6 +20,8 @@ export type NemesisOptions = Requests & {
     readonly recoveryMs: number;
     /** Whether a system in which several nodes accept writes has recovered only when each of them does so again. */
     readonly waitsForWriters?: boolean;
+    /** The number of acknowledged writes that the run needs for a verdict. */
+    readonly writesMin: number;
     /** Ends the load. */
     readonly onEnd: () => void;
   };

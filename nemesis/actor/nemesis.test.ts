@@ -7,6 +7,7 @@ import { isolate } from "../targets/partition-shapes.ts";
 import { beginRun, entry, everything, faults } from "../testing/begin-run.ts";
 import { fiveNodes } from "../testing/fake-cluster.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
+import { Leadership } from "../verdict/leadership.ts";
 
 /** Raft does not survive these faults, so `atlas: within` skips them. */
 const beyond = new Set(["wipe"]);
@@ -310,4 +311,24 @@ t.test("a strobing clock is detected, and is correct after the heal", async (t) 
   const sets = run.cluster.calls.filter((call) => call.startsWith("setClock")).length;
   t.ok(sets > 10 * records.length, `${sets} jumps`);
   t.ok(run.cluster.isWhole());
+});
+
+t.test("a sequential schedule repeats if that can yield enough writes for a verdict", async (t) => {
+  function passesWith(writes: number): number {
+    const leadership = new Leadership(5);
+    for (let time = 0; time < writes; time++) {
+      for (const type of ["invoke", "ok"] as const)
+        leadership.push({ index: time, time, process: 0, type, f: "write", value: time });
+    }
+    const { cluster, lines } = beginRun(
+      { sequential: true, faults: [entry("pause", { nodes: "n1" }, [0, 30_000])] },
+      {
+        durationMs: Number.POSITIVE_INFINITY,
+        sequence: { leadership, recoveryMs: 1000, writesMin: 100, onEnd: () => undefined },
+      },
+    );
+    cluster.clock.run(200_000);
+    return lines.filter(({ f }) => f === "inject").length;
+  }
+  t.same([100, 72, 40, 10].map(passesWith), [1, 3, 2, 1]);
 });

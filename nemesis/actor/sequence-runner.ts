@@ -21,6 +21,8 @@ const overlapMs: Range = { from: 2000, to: 4000 };
 const blindHoldMs = 4000;
 /** A schedule with few faults repeats for this long, because a few seconds of load would prove little. */
 const loadMsMin = 30_000;
+/** A slow system gets this many passes to acknowledge enough writes for a verdict. */
+const passesMax = 3;
 /** A shorter fault is not worth starting. */
 const holdMsMin = 1000;
 /** A fault whose effect was not seen is tried this often in total. */
@@ -33,6 +35,7 @@ export type SequenceOptions = {
   /** How long to wait for the system to recover before the next fault starts anyway. */
   readonly recoveryMs: number;
   readonly waitsForWriters?: boolean;
+  readonly writesMin: number;
   readonly nodes: readonly NodeName[];
   readonly control: Pick<Control, "isReady">;
   readonly clock: Clock;
@@ -118,10 +121,13 @@ export class SequenceRunner {
   }
 
   #finishPass(): void {
-    const { spec, durationMs, onEnd } = this.#options;
+    const { spec, durationMs, leadership, writesMin, onEnd } = this.#options;
     const isTimed = Number.isFinite(durationMs);
     const shortMs = this.#startMs + loadMsMin - this.#nowMs();
-    if (spec.faults.length > 0 && (isTimed || shortMs > 0))
+    const { writeCount } = leadership;
+    // A system that is far from the minimum would not reach it in the remaining passes either.
+    const needsWrites = writeCount < writesMin && writeCount * passesMax >= writesMin * this.#pass;
+    if (spec.faults.length > 0 && (isTimed || shortMs > 0 || needsWrites))
       this.#startPass(drawMs(gapMs, this.#options.rng));
     // Clients keep working while the system recovers, so that the `recovery` check sees how long it takes.
     else if (!isTimed) {

@@ -1,6 +1,7 @@
 import { allCapabilities, type Capability } from "../../cluster/interfaces/control.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { type Nemesis, startNemesis } from "../actor/nemesis.ts";
+import type { NemesisOptions } from "../actor/nemesis-options.ts";
 import type { Fault, Observation } from "../fault.ts";
 import type { FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
@@ -43,7 +44,8 @@ export function beginRun(
     lacks = [],
     realDisks,
     survivesDataLoss,
-  }: {
+    sequence,
+  }: Pick<NemesisOptions, "sequence"> & {
     readonly durationMs?: number;
     readonly seed?: number;
     readonly known?: ReadonlyMap<string, Fault>;
@@ -62,6 +64,7 @@ export function beginRun(
     rng: createRng(seed),
     faults: known,
     survivesDataLoss,
+    ...(sequence && { sequence }),
     control: {
       ...(realDisks === undefined ? cluster.control : withFakeDisks(cluster, realDisks)),
       capabilities: new Set(allCapabilities.filter((each) => !lacks.includes(each))),

@@ -33,6 +33,8 @@ const writesToInferMin = 10;
  */
 export class Leadership {
   readonly failovers: Failover[] = [];
+  /** The number of acknowledged writes. */
+  writeCount = 0;
   readonly #nodeCount: number;
   /** Each node's last role other than `unknown`. */
   readonly #roles = new Map<NodeName, RoleReport>();
@@ -141,6 +143,7 @@ export class Leadership {
     if (this.#isReported) this.#confirmCandidate(node, write);
     else if (node !== null) this.#inferLeader(node, write);
     this.#writes.set(node, write);
+    this.writeCount += 1;
   }
 
   #confirmCandidate(node: NodeName | null, { invokedAt, at }: Write): void {

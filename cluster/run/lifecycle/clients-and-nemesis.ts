@@ -81,6 +81,9 @@ export function createClientsAndNemesis(options: {
   const failure: ClientsAndNemesis["failure"] = { error: null };
   const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
   const recoveryMs = checkOption(workload, "recovery", "withinMs", defaultRecoveryMs);
+  // Not in the simulator, where a longer load would change the run of a seed.
+  const isSimulated = options.eventsEnv !== undefined;
+  const writesMin = isSimulated ? 0 : checkOption(workload, "stats", "okAtLeast", 100);
   const leadership = new Leadership(control.nodes.length);
   const onFailure = (error: Error): void => {
     failure.error = error;
@@ -91,7 +94,7 @@ export function createClientsAndNemesis(options: {
     control,
     clock: env.clock,
     status: requestsOf(subject, options.eventsEnv ?? env).status,
-    isSimulated: options.eventsEnv !== undefined,
+    isSimulated,
     rng: rng.fork("events"),
     needsQuiet: () => nemesis.needsQuiet(),
     onFailure,
@@ -129,6 +132,7 @@ export function createClientsAndNemesis(options: {
     sequence: {
       leadership,
       recoveryMs,
+      writesMin,
       // Only system files have `timeouts`. The built-in systems elect a leader, and need no time to rejoin.
       waitsForWriters: subject.timeouts !== undefined,
       onEnd: interpreter.stop,
