@@ -10,6 +10,7 @@ workloads:
   - nats/current/mixed.yaml
   - nats/current/upgrade.yaml
   - zookeeper/current.yaml
+  - zookeeper/current-coordination.yaml
   - zookeeper/current/disks.yaml
   - zookeeper/current/mixed.yaml
   - zookeeper/current/members.yaml

@@ -7,7 +7,8 @@ summary: ZooKeeper 3.9
 image: { packages: [zookeeper, default-jre-headless], suite: trixie }
 env:
   CLASSPATH: /usr/share/java/zookeeper.jar:/usr/share/java/slf4j-simple.jar:/usr/share/java/commons-cli.jar
-  JDK_JAVA_OPTIONS: -XX:TieredStopAtLevel=1 # Starts faster.
+  # The JVM starts faster with the first two. Without the third, a server that is added again may take a minute to notice.
+  JDK_JAVA_OPTIONS: -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dzookeeper.fastleader.maxNotificationInterval=2000
 # A server rewrites its configuration in a membership change, so the script writes it only once.
 command: |
   mkdir -p /data /conf && echo ${index} > /data/myid
@@ -27,6 +28,6 @@ command: |
 client: { image: { packages: [python3, python3-kazoo], suite: trixie } }
 admin:
   leave: |
-    until java org.apache.zookeeper.ZooKeeperMain -server ${others[0]} reconfig -remove ${index}; do sleep 1; done
+    until java org.apache.zookeeper.ZooKeeperMain -server ${others} reconfig -remove ${index}; do sleep 1; done
   join: |
-    until java org.apache.zookeeper.ZooKeeperMain -server ${others[0]} reconfig -add 'server.${index}=${node}:2888:3888;2181'; do sleep 1; done
+    until java org.apache.zookeeper.ZooKeeperMain -server ${others} reconfig -add 'server.${index}=${node}:2888:3888;2181'; do sleep 1; done

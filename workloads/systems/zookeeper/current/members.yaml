@@ -1,19 +1,18 @@
-# Removes a server from the ensemble, kills another, and adds the first one again.
+# Removes n3 from the ensemble and adds it again, with a kill of the leader after each change.
 name: zookeeper-members
 system: ../current.yaml
-duration: 75s
 rate: 100/s
 clientsMax: 10
 model: versioned-kv
 keys: { count: 20, rotateAfterOps: 100 }
 operations: [{ f: get }, { f: put, value: unique, version: latest }]
 nemesis:
-  every: 22s
-  script:
-    - { after: 2s, fault: order, order: leave, nodes: each, id: leave }
-    - { after: 1s, fault: kill, nodes: random }
-    - { after: 1s, heal: kill }
-    - { after: 3s, fault: order, order: join, nodes: each, id: join }
+  sequential: true
+  faults:
+    - { fault: order, order: leave, nodes: n3, for: 1s }
+    - { fault: kill, nodes: leader, restartAfter: 1s }
+    - { fault: order, order: join, nodes: n3, for: 1s }
+    - { fault: kill, nodes: leader, restartAfter: 1s }
 check:
   - { checker: session-guarantees }
   - { checker: conditional-writes }
