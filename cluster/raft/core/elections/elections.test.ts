@@ -312,6 +312,20 @@ t.test("thesis §9.6 a rejected pre-vote gives a lagging node the newer term", a
   t.match({ role: node.role, term: node.currentTerm }, { role: "follower", term: 7 });
 });
 
+t.test("thesis §9.6 a late victory ends the pre-vote for the next term", async (t) => {
+  const node = createVoter();
+  timeOut(node);
+  persistAll(node);
+  expire(node);
+  const vote = { type: "requestVoteReply", term: 5, granted: true } as const;
+  const preVote = { type: "preVoteReply", term: 6, granted: true } as const;
+
+  for (const from of ["n2", "n3"]) receive(node, from, vote);
+  for (const from of ["n4", "n5"]) receive(node, from, preVote);
+
+  t.match({ role: node.role, term: node.currentTerm }, { role: "leader", term: 5 });
+});
+
 t.test("thesis §9.6 a message from a leader ends the pre-vote", async (t) => {
   const node = createVoter();
   expire(node);

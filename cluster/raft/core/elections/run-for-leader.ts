@@ -84,6 +84,8 @@ function becomeLeader(raft: Raft): void {
   raft.leader = raft.id;
   raft.votedFor = raft.rules.voteUnder(raft, raft.id);
   raft.votes.clear();
+  // The votes may arrive after the next pre-vote has begun. Its replies must not make a leader start an election.
+  raft.preVotes.clear();
   const earlier = raft.progress;
   raft.progress = new Map();
   trackMembers(raft, earlier);
