@@ -103,7 +103,7 @@ function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rn
   return { ...entry, every: range(everyMs, everyMs * 1.5), [key]: lasting };
 }
 
-/** These faults last for the whole load, so that every other fault finds old messages, unsynced writes or a wrong clock. */
+/** These faults last for the whole load, so that every other fault finds old messages, unsynced writes or clock skew. */
 function drawConditions(setting: Setting, losesWrites: boolean, rng: Rng): Entry[] {
   const { voters, durationMs, failoverMs, testsLeases } = setting;
   const messages = {

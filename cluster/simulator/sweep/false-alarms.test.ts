@@ -11,8 +11,10 @@ import { runSeed } from "./run-seed.ts";
 const seeds = [
   ["znodes", 200_046, "a session expires although clients keep the leader's log full"],
   ["raft-kv", 210_589, "a follower catches up through batches of one entry and small chunks"],
+  ["raft-kv", 246_384, "late pre-votes do not turn a leader into a candidate"],
   ["primary-backup", 205_422, "a backup rejoins although a transfer of the state is lost"],
   ["two-phase-commit", 200_445, "no commit is required while faults depose every new leader"],
+  ["two-phase-commit", 208_089, "aborts release their locks although the log is full"],
 ] as const;
 
 const registries = await loadRegistries();

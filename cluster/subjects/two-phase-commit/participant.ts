@@ -24,6 +24,8 @@ export function startParticipant(
   };
   /** When this leader first saw each transaction prepared, in milliseconds. */
   let doubts = new Map<number, number>();
+  /** Outcomes that did not fit into this leader's log. They take the next free places, because they release locks. */
+  const postponed = new Map<number, ToSite>();
 
   function log(message: ToSite): void {
     const ids = logging[message.type];
@@ -33,10 +35,18 @@ export function startParticipant(
     ids.add(message.id);
     if (message.type === "prepare") env.reach("before-prepared");
     const isRepeated = (message.type === "prepare") === (part !== undefined);
-    raft.propose(message, (_refusal, replies) => {
+    raft.propose(message, (refusal, replies) => {
       ids.delete(message.id);
       for (const reply of replies ?? []) answer(reply, isRepeated);
+      if (raft.state()?.role !== "leader") postponed.clear();
+      else if (refusal === null) logPostponed();
+      else if (message.type !== "prepare") postponed.set(message.id, message);
     });
+  }
+
+  function logPostponed(): void {
+    const [next] = postponed.values();
+    if (next !== undefined && postponed.delete(next.id)) log(next);
   }
 
   function answer(reply: ToCoordinator, isRepeated: boolean): void {
