@@ -153,10 +153,10 @@ t.test(
       ]),
       expected,
     );
-    const plain = [put("v1", 0), put("v2", 1, "ErrVersion"), put("v3", 2)];
-    t.notMatch(told("linearizable", "versioned-kv", plain), /taken for refused/);
-    const unsent = [put("v1", 0), put("v2", 1, "not sent: timeout"), put("v3", 2)];
-    t.notMatch(told("linearizable", "versioned-kv", unsent), /taken for refused/);
+    for (const error of ["ErrVersion", "not sent: timeout", "no connection: timed out"]) {
+      const calls = [put("v1", 0), put("v2", 1, error), put("v3", 2)];
+      t.notMatch(told("linearizable", "versioned-kv", calls), /may have taken effect/, error);
+    }
   },
 );
 

@@ -14,7 +14,7 @@ import { valueWritten } from "./value-written.ts";
 
 /** Errors from stores and clients after which a write may have taken effect. An unsent write never does. */
 const ambiguous =
-  /^(?!not sent).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;
+  /^(?!not sent|no connection).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;
 
 /**
  * Names the read of a value whose write was recorded as failed, and adds that write to the finding. Any other finding
