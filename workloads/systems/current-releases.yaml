@@ -25,6 +25,14 @@ workloads:
   - etcd/current/mixed.yaml
   - etcd/current/members.yaml
   - etcd/current/upgrade.yaml
+  - patroni/system.yaml
+  - patroni/current/failovers.yaml
+  - patroni/current/operations.yaml
+  - mariadb/current.yaml
+  - mariadb/current/crashes.yaml
+  - mariadb/current/operations.yaml
+  - rabbitmq/current.yaml
+  - rabbitmq/current/mixed.yaml
 seeds: { count: 20 }
 budget: 5h
 maxVacuous: 5%

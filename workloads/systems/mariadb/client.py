@@ -19,9 +19,9 @@ import pymysql
 
 HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 LOCK = "" if "unlocked" in sys.argv else " FOR UPDATE"
-# Errors that roll the transaction back: a deadlock, which also reports a conflict with another node; a duplicate key; and
-# a node that has lost its quorum.
-UNDONE = (1213, 1062, 1047)
+# Errors that roll the transaction back: a deadlock, which also reports a conflict with another node; a duplicate key; a
+# node that has lost its quorum; and a row that has changed since the transaction's snapshot.
+UNDONE = (1213, 1062, 1047, 1020)
 
 
 class Refused(Exception):
