@@ -8,12 +8,16 @@ import { settled } from "../testing/boot-echo.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 
 const hourMs = 3_600_000;
-/** A program without a preloaded library. It runs as its own user, and has a child that also reads the clock. */
+/**
+ * A program without a preloaded library. It runs as its own user, and has a child that also reads the clock. Like a
+ * supervisor that waits for a daemon, the parent prints nothing until an orphaned process is gone.
+ */
 const program = `
-  const { fork } = require("node:child_process");
+  const { execSync, fork } = require("node:child_process");
   if (process.argv[2] !== "child") fork(__filename, ["child"]);
   const name = process.argv[2] ?? "parent";
-  setInterval(() => console.log(name + " " + Date.now()), 50);
+  const orphan = name === "parent" && "/proc/" + Number(execSync("sleep 0.1 > /dev/null & echo $!"));
+  setInterval(() => (orphan && require("node:fs").existsSync(orphan)) || console.log(name + " " + Date.now()), 50);
 `;
 
 const options: BootOptions = {
@@ -43,7 +47,7 @@ const options: BootOptions = {
 };
 
 t.test(
-  "the clock of any program can be skewed, also after a kill",
+  "the clock of any program can be skewed, also after a kill, and its orphans are reaped",
   await requireDocker(),
   async (t) => {
     const { Arch: architecture } = await openEngine().version();

@@ -182,6 +182,8 @@ function createHolder(engine: Engine, plan: PodPlan, node: string) {
       ...confined,
       Binds: plan.nodeCode === null ? [] : [`${name}:/whitewater`],
       CapAdd: ["NET_ADMIN", ...(plan.turnsClocks ? clockCapabilities : [])],
+      // For clock faults, the node shares this process namespace. Its orphans would otherwise remain as zombies.
+      ...(plan.turnsClocks && { Init: true }),
       LogConfig: { Type: "none", Config: {} },
       NetworkMode: plan.network,
       DnsSearch: [...(place?.searchDomains ?? [])],
