@@ -54,13 +54,19 @@ const unknown: InMemoryResult = { ...valid, judged: { ...valid.judged, verdict: 
 t.test("a run is retried once after an environment failure, which is not a finding", async (t) => {
   const gone = (): Promise<never> => Promise.reject(new ClusterError("E_DISK", "no room is left"));
   const executed: number[] = [];
+  const drive: Simulator["drive"] = ({ runDir }) => {
+    mkdirSync(join(runDir, "logs"), { recursive: true });
+    writeFileSync(join(runDir, "logs/n1.log"), `attempt ${executed.length}`);
+    return gone();
+  };
   const driver: Simulator = {
-    ...{ name: "sim", capabilities: new Set(), drive: gone },
+    ...{ name: "sim", capabilities: new Set(), drive },
     openThread: () => ({
-      drive: gone,
-      // The first seed always fails.
+      drive,
+      // The first seed always fails, after it has written logs.
       execute: ({ seed }) => {
         executed.push(seed);
+        if (seed === 1) return Promise.resolve(unknown);
         return executed.join() === "1,1,2,2" ? Promise.resolve(valid) : gone();
       },
       close: () => undefined,
@@ -95,6 +101,11 @@ t.test("a run is retried once after an environment failure, which is not a findi
     { seed: 2, verdict: "valid", failedBefore: "no room is left" },
   ]);
   t.notOk(result.runs[1]?.environment);
+  const [kept = ""] = readdirSync(join(folder, "runs"));
+  t.equal(
+    readFileSync(join(folder, "runs", kept, "first-attempt-logs/n1.log"), "utf8"),
+    "attempt 1",
+  );
   t.match(readFileSync(join(folder, "junit.xml"), "utf8"), /failures="0"/);
 });
 

@@ -1,5 +1,5 @@
-import { rm } from "node:fs/promises";
-import { relative } from "node:path";
+import { rename, rm } from "node:fs/promises";
+import { join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "porcupine-ts";
 import { type CampaignRun, outcomeOf, skipReasons } from "../../../reports/campaign/campaign.ts";
@@ -49,7 +49,13 @@ export async function runJob(request: JobRequest, cell: Cell): Promise<JobResult
   request.onNote(`retrying after an environment failure: ${environment}`);
   await untilAvailable(request);
   if (request.drainSignal.aborted) return first;
+  // Only the first attempt's logs show why it failed. Either attempt may have ended without a folder.
+  const aside = `${request.runDir}.logs`;
+  await rename(join(request.runDir, "logs"), aside).catch(() => undefined);
   const { run, end } = await attempt(request, cell);
+  await rename(aside, join(request.runDir, "first-attempt-logs")).catch(() =>
+    rm(aside, { recursive: true, force: true }),
+  );
   return { run: { ...run, failedBefore: environment }, end };
 }
 

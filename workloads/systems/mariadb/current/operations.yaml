@@ -15,7 +15,7 @@ nemesis:
     - { fault: lossy-links, nodes: all, direction: both, loss: 5%..20%, for: 6s }
     - { fault: clog, for: 4s..10s }
     - { fault: partition, shape: [bridge, one-way], for: 8s..20s }
-    - { fault: power-loss, survives: torn, restartAfter: 1s }
+    - { fault: power-loss, survives: torn, restartAfter: 12s }
     - { fault: disk, kind: [stall, flush-errors], for: 8s }
     - { fault: disk, kind: rot, files: galera.cache, for: 1s }
 check: [{ checker: linearizable, model: append-list }, { checker: recovery }, { checker: stats }]
