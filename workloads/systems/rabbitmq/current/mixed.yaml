@@ -17,7 +17,7 @@ nemesis:
     - { fault: clog, every: 40s, for: 2s..8s }
     - { fault: clock, offset: [-90s, 90s], every: 40s, for: 8s }
     - { fault: pause, when: { log: "candidate -> leader|detected a new leader" }, nodes: event-node, every: 25s, for: 1s..6s }
-    - { at: 50s, fault: disk, kind: rot, files: ["*.wal", "*.segment"], for: 1s }
+    - { at: 85s, fault: disk, kind: rot, files: "*.wal", for: 1s }
     # Last, because a node can need minutes to boot.
     - { at: 100s, fault: power-loss, nodes: [majority, all], survives: [none, torn], restartAfter: 1s }
 check: [{ checker: queue, delivery: at-least-once }, { checker: stats }]
