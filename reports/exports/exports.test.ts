@@ -248,3 +248,10 @@ t.test("repeated violations of one invariant form one section with a count", asy
   t.equal(markdown.match(/^## Invariant violation/gm)?.length, 2, "one per invariant");
   t.match(markdown, "3 more of this kind in report.html, the last at 4.000 s.");
 });
+
+t.test("tildes in a text do not strike out what is between them", async (t) => {
+  const files = syntheticRun({ verdict: "valid", operations: 200 });
+  const result = { ...files.result, sentence: "redis 7.0.15-1~deb12 and etcd 3.4.23-4~deb12" };
+  const markdown = formatRunMarkdown(result, viewModel(files));
+  t.match(markdown, "7.0.15-1\\~deb12 and etcd 3.4.23-4\\~deb12");
+});

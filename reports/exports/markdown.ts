@@ -114,7 +114,9 @@ function format(blocks: readonly RootContent[]): string {
   const root = { type: "root" as const, children: [...blocks] };
   // Cells are not padded: one long value would widen every row.
   const tables = gfmTableToMarkdown({ tableCellPadding: true, tablePipeAlign: false });
-  return toMarkdown(root, { bullet: "-", fences: true, rule: "-", extensions: [tables] });
+  // GitHub strikes out the text between two tildes, which Debian's version numbers contain.
+  const unsafe = [{ character: "~", inConstruct: "phrasing" as const }];
+  return toMarkdown(root, { bullet: "-", fences: true, rule: "-", unsafe, extensions: [tables] });
 }
 
 const wordsMax = 400;

@@ -47,6 +47,6 @@ t.test("Redis loses writes again from its archive alone", await requireDocker(),
 
   const { report, stdout } = await sendAway(t, folder);
 
-  t.match(report, /partition the network.*\(the leader\).*Debian packages \| `redis-sentinel \d/s);
+  t.match(report, /partition the network.*\(the leader\).*Debian packages \| redis-sentinel \d/s);
   t.match(stdout, "Lost write");
 });
