@@ -61,8 +61,11 @@ t.test("faults of real disks", await requireDocker(), async (t) => {
   await t.test("a full disk refuses writes, and the node may exit", async (t) => {
     // A power loss may have left a temporary file, whose space the next write would reuse.
     await plain.request("/write/rename");
+    await plain.request("/ballast/add");
     await plain.setDisk({ isFull: true });
     t.match(await plain.probe(), { write: "full" });
+    t.equal(await plain.request("/ballast/remove"), 0);
+    t.match(await plain.probe(), { write: "full" }, "also after the node has freed space");
     t.equal(await plain.request("/write/rename"), "ENOSPC");
     await plain.request("/exit");
     await plain.setDisk(null);

@@ -6,6 +6,7 @@ import {
   readdir,
   readFile,
   rm,
+  stat,
   writeFile,
 } from "node:fs/promises";
 import { join } from "node:path";
@@ -35,6 +36,7 @@ const inTurn = createTurns();
 /** Null until `open` has verified that the mount is this run's disk. */
 let opened: { readonly id: DiskId; readonly canary: Canary } | null = null;
 let probing: Promise<DiskState["write"]> | null = null;
+let staysFull = false;
 
 function disk(): NonNullable<typeof opened> {
   if (opened === null) throw new Error("the disk is not open");
@@ -79,7 +81,10 @@ const calls: MountCalls = {
   async exit() {
     setImmediate(() => process.exit(0));
   },
-  setFull: ({ isFull }) => (isFull ? fill() : rm(filler, { force: true })),
+  setFull({ isFull }) {
+    staysFull = isFull;
+    return isFull ? fill() : rm(filler, { force: true });
+  },
   async setFrozen({ isFrozen }) {
     await act(isFrozen ? "freeze" : "thaw");
   },
@@ -97,12 +102,12 @@ const calls: MountCalls = {
       ...drop,
     ]);
   },
-  probe({ withinMs }) {
-    // A blocked write occupies a thread, so later probes wait for the same one.
-    probing ??= tryWrite().finally(() => {
-      probing = null;
-    });
-    return Promise.race([probing, sleep(withinMs, "blocked" as const)]);
+  async probe({ withinMs }) {
+    const write = await probeWithin(withinMs);
+    if (write !== "ok" || !staysFull) return write;
+    // Some systems delete files when they run out of space, which would end the fault early.
+    await inTurn(async () => (staysFull ? fill() : undefined));
+    return probeWithin(withinMs);
   },
   async damage(damage) {
     const damaged = await damageFiles({ data, copy }, damage);
@@ -119,13 +124,23 @@ const calls: MountCalls = {
 /** `fallocate` takes most of the space without writing it, and may itself run out. Single blocks take the rest. */
 async function fill(): Promise<void> {
   const blocks = Number(await runTool("stat", ["--file-system", "--format=%a", diskFolder]));
-  await writeFile(filler, "");
-  await runTool("fallocate", ["-l", `${blocks * block.length}`, filler]).catch(() => undefined);
+  await appendFile(filler, "");
+  const { size } = await stat(filler);
+  const range = ["-o", `${size}`, "-l", `${blocks * block.length}`];
+  await runTool("fallocate", [...range, filler]).catch(() => undefined);
   try {
     for (;;) await appendFile(filler, block);
   } catch (error) {
     if (!isNoSpace(error)) throw error;
   }
+}
+
+/** A blocked write occupies a thread, so later probes wait for the same one. */
+function probeWithin(withinMs: number): Promise<DiskState["write"]> {
+  probing ??= tryWrite().finally(() => {
+    probing = null;
+  });
+  return Promise.race([probing, sleep(withinMs, "blocked" as const)]);
 }
 
 async function tryWrite(): Promise<DiskState["write"]> {

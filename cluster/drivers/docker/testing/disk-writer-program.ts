@@ -1,5 +1,5 @@
 import { constants, existsSync, readFileSync } from "node:fs";
-import { open, rename, writeFile } from "node:fs/promises";
+import { open, rename, rm, writeFile } from "node:fs/promises";
 import type { NodeProgram } from "../../../interfaces/program.ts";
 
 const data = "/whitewater/node/data";
@@ -46,6 +46,14 @@ async function writeRecord(name: string, index: number): Promise<void> {
   }
 }
 
+/** Creates or deletes a file that only takes up space. Returns its size. */
+async function setBallast(isWanted: boolean): Promise<number> {
+  const [path, bytes] = [`${data}/ballast`, isWanted ? 2 ** 20 : 0];
+  await (isWanted ? writeFile(path, Buffer.alloc(bytes)) : rm(path));
+  await syncFile(isWanted ? path : data);
+  return bytes;
+}
+
 async function createFiles(): Promise<void> {
   if (existsSync(`${data}/created`)) return;
   for (const name of [
@@ -78,6 +86,7 @@ export const program: NodeProgram<null> = {
       await created;
       const [, action, name = ""] = path.split("/");
       if (action === "exit") env.fatal("told to end");
+      if (action === "ballast") return setBallast(name === "add");
       if (action !== "write") return countRecords(name || "append");
       const index = counts.get(name) ?? countRecords(name);
       await writeRecord(name, index);

@@ -21,7 +21,7 @@ nemesis:
     - { fault: clock, nodes: random, offset: -90s..90s, every: 15s, for: 5s }
     - { fault: lossy-links, loss: 5%..20%, every: 25s, for: 3s }
     - { fault: clog, drain: 100ms..500ms, every: 25s, for: 1s..3s }
-    - { fault: power-loss, when: { log: saved snapshot|defragmenting }, nodes: event-node, every: 25s, restartAfter: 1s }
+    - { fault: power-loss, when: { log: saved snapshot|defragmenting }, nodes: event-node, every: 25s, restartAfter: 5s }
 check:
   - { checker: linearizable, model: versioned-kv }
   - { checker: stats }
