@@ -98,3 +98,13 @@ t.test("a campaign that lacks an image ends before its first run", async (t) => 
   await t.rejects(get("workloads: [store.yaml]"), missing);
   await get("workloads: [store.yaml, kv-contended]");
 });
+
+t.test("a campaign accepts absolute paths", async (t) => {
+  const file = join(t.testdir({ "store.yaml": system }), "store.yaml");
+  const text = `name: paths\nseeds: [1]\nworkloads: [${file}]\nimages: [{ build: /src/next }, store:1]`;
+  const { campaign } = await readCampaign({ file: "other/paths.yaml", text }, registries, {});
+  t.match(campaign.runs, [
+    { workload: { subject: "store" }, image: { source: '"/src/next"' } },
+    {},
+  ]);
+});

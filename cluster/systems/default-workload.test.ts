@@ -27,7 +27,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
     for (const [promise, checks] of Object.entries(promises)) {
       if (typeof checks === "string") continue;
       const system = {
-        name: "own",
+        name: "Own 2.4",
         summary: "",
         nodesDefault: 3,
         model,
@@ -46,7 +46,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
           isShared: false,
         },
       } as Partial<System> as System;
-      const subjects = new Map<string, Subject>([["own", systemSubject(system)]]);
+      const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);
       const text = stringify(defaultWorkload(system));
       const workload = loadWorkload({
         file: "own.yaml",
@@ -89,7 +89,7 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     software,
     ...changes,
   } as Partial<System> as System;
-  const subjects = new Map<string, Subject>([["own", systemSubject(system)]]);
+  const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);
   return loadWorkload({
     file: "own.yaml",
     text: stringify(defaultWorkload(system)),

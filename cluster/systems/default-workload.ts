@@ -93,7 +93,12 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const isPromised = (fault: string): boolean =>
     fault === "power-loss" ? promises(system, fault) : !unpromised.includes(fault);
   return {
-    name,
+    // A workload's name is in kebab-case, but a system may be called `MyStore` or `nats-2.9.10`.
+    name:
+      name
+        .toLowerCase()
+        .match(/[a-z0-9]+/g)
+        ?.join("-") ?? "default",
     subject: name,
     ...(model !== null && { model }),
     keys,

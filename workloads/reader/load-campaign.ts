@@ -1,4 +1,4 @@
-import { dirname, join, resolve } from "node:path";
+import { dirname, isAbsolute, join, resolve } from "node:path";
 import type { Dimensions, Variant } from "../../cluster/interfaces/variants.ts";
 import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
@@ -221,7 +221,8 @@ function imagesOf(
   return images.map((image) => {
     const name = imageName(image);
     if (typeof image === "string") return { image: { name, source: image } };
-    const source = "build" in image ? { build: join(dirname(file), image.build) } : image;
+    const isRelative = "build" in image && !isAbsolute(image.build);
+    const source = isRelative ? { build: join(dirname(file), image.build) } : image;
     return { image: { name, source: JSON.stringify(source) } };
   });
 }

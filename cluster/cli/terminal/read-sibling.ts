@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, isAbsolute, join } from "node:path";
 import type { CampaignContext } from "../../../workloads/reader/load-campaign.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type NamedFile, readNamed } from "./inputs.ts";
@@ -51,7 +51,8 @@ async function readFiles(folder: string, names: unknown) {
   const files = new Map<string, string>();
   for (const name of Array.isArray(names) ? names : []) {
     if (typeof name !== "string") continue;
-    const path = join(folder, /\.ya?ml$/.test(name) ? name : `${name}.yaml`);
+    const written = /\.ya?ml$/.test(name) ? name : `${name}.yaml`;
+    const path = isAbsolute(written) ? written : join(folder, written);
     if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) continue;
     const { file, text } = await readNamed(path, "workloads");
     texts.set(name, text);
