@@ -120,3 +120,23 @@ t.test("a stopped check gives a lower bound", async (t) => {
   const result = checkers["linearizable"]?.check(ops, { model: "register" }, budget);
   t.same(result?.stats?.["totals"], { keys: { count: 1, isExact: false } });
 });
+
+t.test(
+  "a key that fails during the load is explained, rather than one that fails at the end",
+  async (t) => {
+    for (const [model, f, empty] of [
+      ["append-list", "append", []],
+      ["set", "add", []],
+      ["register", "write", null],
+    ] as const) {
+      const write = (key: string): Turn => ({ f, key, given: 1 });
+      const miss = (key: string): Turn => ({ f: "read", key, value: empty });
+      const explained = (...turns: Turn[]) =>
+        checkers["linearizable"]?.check(inTurn(...turns), { model }, unlimited).anomalies[0]?.key;
+      const writes = ["a", "b", "c", "d"].map(write);
+      const during = [miss("c"), miss("b"), miss("d")];
+      t.equal(explained(...writes, ...during, write("e"), miss("a")), "c", model);
+      t.equal(explained(...writes, ...during, miss("a")), "a", `${model}: all reads are final`);
+    }
+  },
+);

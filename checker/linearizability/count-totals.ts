@@ -1,8 +1,9 @@
 import type { Budget } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Totals } from "../contracts/totals.ts";
-import { asOnePart, type Operations, splitByKey } from "../history/operations.ts";
+import { asOnePart, never, type Operations, splitByKey } from "../history/operations.ts";
 import { countLostWrites } from "./count-lost-writes.ts";
+import type { Refuted } from "./explain-invalid.ts";
 import { WingGongSearch } from "./search/wing-gong-search.ts";
 
 /** The verdict is already certain, so the effort is limited. Beyond these limits the totals are lower bounds. */
@@ -12,30 +13,40 @@ const stepsPerRow = 16;
 
 /**
  * Checks the remaining keys after one was found to have no linearization, and counts the lost writes.
- * `refuted` holds the rows of that key. `isFinal` identifies the rows of final reads.
+ * `isFinal` identifies the rows of final reads.
+ *
+ * If only a final read refutes the first key, any fault since the write may be the cause. `earlier` is then the key
+ * that is refuted first while the load runs, which narrows the cause down.
  */
 export function countTotals(
   model: Model,
   operations: Operations,
-  { refuted, isFinal }: { refuted: Int32Array; isFinal: (row: number) => boolean },
+  { refuted, isFinal }: { refuted: Refuted; isFinal: (row: number) => boolean },
   budget: Budget,
-): Totals {
+): { totals: Totals; earlier: Refuted | null } {
   const { from, rows } = model.partitionByKey ? splitByKey(operations) : asOnePart(operations);
   const decideKey = keyDecider(model, operations, budget);
   const keys = { count: 1, isExact: true };
   const lostWrites = { count: 0, keys: 0, isExact: true };
+  let earlier: Refuted | null = null;
+  let earliest = isFinal(refutingRow(operations, refuted)) ? never : -1;
   let rowsLeft = rowsMax;
   for (let part = 0; part + 1 < from.length; part++) {
     const own = rows.subarray(from[part], from[part + 1]);
-    const isRefuted = own[0] === refuted[0];
+    const isRefuted = own[0] === refuted.rows[0];
     rowsLeft -= own.length;
     if (rowsLeft < 0 || budget.shouldStop()) {
       keys.isExact = from.length === 2;
       lostWrites.isExact = false;
       break;
     }
-    const verdict = isRefuted ? "invalid" : decideKey(own);
+    const verdict = isRefuted ? refuted : decideKey(own);
     if (verdict === "valid") continue;
+    if (verdict !== "unknown") {
+      const row = refutingRow(operations, verdict);
+      const at = operations.return[row] ?? never;
+      if (at < earliest && !isFinal(row)) [earlier, earliest] = [verdict, at];
+    }
     const lost = countLostWrites(model.name, operations, own, isFinal);
     lostWrites.count += lost.count;
     lostWrites.isExact &&= lost.isExact;
@@ -43,24 +54,34 @@ export function countTotals(
     if (verdict === "unknown" && lost.count === 0) keys.isExact = false;
     else if (!isRefuted) keys.count++;
   }
-  return lostWrites.count === 0 ? { keys } : { keys, lostWrites };
+  return { totals: lostWrites.count === 0 ? { keys } : { keys, lostWrites }, earlier };
+}
+
+/** The operation whose return shows that a key has no order. If the core is not minimal, it may be a later one. */
+function refutingRow({ return: returned }: Operations, { rows, core, passed }: Refuted): number {
+  const inOrder = (core ?? rows)
+    .filter((row) => returned[row] !== never)
+    .sort((a, b) => (returned[a] ?? 0) - (returned[b] ?? 0));
+  return inOrder.at(core === null ? passed : -1) ?? 0;
 }
 
 function keyDecider(
   model: Model,
   operations: Operations,
   { configurationsMax, shouldStop }: Budget,
-): (rows: Int32Array) => "valid" | "invalid" | "unknown" {
+): (rows: Int32Array) => Refuted | "valid" | "unknown" {
   let decideFast: ReturnType<NonNullable<Model["fastPath"]>["prepare"]> | undefined;
   let search: WingGongSearch | undefined;
   return (rows) => {
     decideFast ??= model.fastPath?.prepare(operations);
     const decision = decideFast?.(rows) ?? null;
-    if (decision !== null) return decision.verdict;
+    if (decision?.verdict === "valid") return "valid";
+    if (decision !== null) return { rows, core: decision.core(), passed: 0 };
     search ??= new WingGongSearch(model, operations);
     if (!search.load(rows, shouldStop)) return "unknown";
     const steps = stepsPerKey + stepsPerRow * rows.length;
     const result = search.advance(steps, configurationsMax, shouldStop);
-    return result === "valid" || result === "invalid" ? result : "unknown";
+    if (result === "invalid") return { rows, core: null, passed: search.ordered };
+    return result === "valid" ? result : "unknown";
   };
 }

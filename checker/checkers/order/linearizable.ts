@@ -78,9 +78,12 @@ export function checkLinearizable(
     const unexplainedResult = { ...certain, summary: summaryOf(bare) };
     budget.onInvalid?.(unexplainedResult);
     if (!explain) return unexplainedResult;
-    const anomaly = explainInvalid(model, operations, decision, budget);
-    const evidence = { refuted: decision.rows, isFinal: settledReads(operations, 0) };
-    const totals = countTotals(model, operations, evidence, budget);
+    const first = explainInvalid(model, operations, decision, budget);
+    const evidence = { refuted: decision, isFinal: settledReads(operations, 0) };
+    const { totals, earlier } = countTotals(model, operations, evidence, budget);
+    const better = earlier && explainInvalid(model, operations, earlier, budget);
+    // An explanation that was cut short is worse than a late one.
+    const anomaly = better === null || budget.shouldStop() ? first : better;
     const summary = summaryOf(anomaly);
     return { ...certain, summary, anomalies: [anomaly], stats: { ...stats, totals } };
   }
