@@ -153,7 +153,12 @@ t.test(
       ]),
       expected,
     );
-    for (const error of ["ErrVersion", "not sent: timeout", "no connection: timed out"]) {
+    for (const error of [
+      "ErrVersion",
+      "not sent: timeout",
+      "no connection: timed out",
+      'connection to server at "n1", port 5432 failed: timeout expired',
+    ]) {
       const calls = [put("v1", 0), put("v2", 1, error), put("v3", 2)];
       t.notMatch(told("linearizable", "versioned-kv", calls), /may have taken effect/, error);
     }
@@ -174,3 +179,13 @@ t.test(
     );
   },
 );
+
+t.test("a failed append is not suspected if the list does not contain its element", async (t) => {
+  const sentence = told("linearizable", "append-list", [
+    ["append", "v1", answer],
+    ["append", "v2"],
+    ["read", []],
+  ]);
+  t.match(sentence, /lacks v2/);
+  t.notMatch(sentence, /may have taken effect/);
+});

@@ -11,10 +11,11 @@ import {
   readClaim,
 } from "../anomaly-analysis.ts";
 import { valueWritten } from "./value-written.ts";
+import { isSame } from "./versions.ts";
 
 /** Errors from stores and clients after which a write may have taken effect. An unsent write never does. */
 const ambiguous =
-  /^(?!not sent|no connection).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;
+  /^(?!not sent|no connection|connection to server ).*(\b40003\b|\b504\b|leadership lost|time(d )?-?out|ambiguous|unknown|after_append|write ?concern)/is;
 
 /**
  * Names the read of a value whose write was recorded as failed, and adds that write to the finding. Any other finding
@@ -57,7 +58,9 @@ function claimOf(culprit: PairedOperation, write: PairedOperation): string {
 export function refusalClause(finding: AnomalyAnalysis, lookup: Lookup): string {
   const { culprit, text } = finding;
   if (culprit === null) return "";
-  const write = refusedBefore(culprit, lookup).findLast(({ error }) => ambiguous.test(error ?? ""));
+  const write = refusedBefore(culprit, lookup).findLast(
+    (one) => ambiguous.test(one.error ?? "") && !lacks(culprit, one),
+  );
   if (write === undefined) {
     return finding.class === "unordered" ? versionOfRefused(culprit, lookup) : "";
   }
@@ -105,6 +108,12 @@ function refusedBefore(culprit: PairedOperation, lookup: Lookup): readonly Paire
 function valueSeen({ f, input, output }: PairedOperation): unknown {
   if (f === "cas" && Array.isArray(input)) return input[0];
   return asVersioned(output)?.value ?? output;
+}
+
+/** An element that is not in the list cannot explain what is wrong with the list. */
+function lacks({ output }: PairedOperation, write: PairedOperation): boolean {
+  const isElement = write.f === "append" || write.f === "add";
+  return isElement && Array.isArray(output) && !output.some((one) => isSame(one, write.input));
 }
 
 function shows(culprit: PairedOperation, write: PairedOperation): boolean {
