@@ -15,5 +15,5 @@ nemesis:
   faults:
     - { fault: partition, shape: [isolate, bridge], every: 20s..30s, for: 3s..10s }
     - { fault: kill, every: 40s..60s, restartAfter: 12s } # The others wait 5 s for it.
-    - { fault: pause, when: { log: Receiving IST }, every: 20s, nodes: random, for: 1s..3s }
+    - { fault: pause, when: { log: Receiving IST }, every: 20s, nodes: random, for: 8s..10s } # The others wait 5 s for it too.
 check: [{ checker: linearizable, model: append-list }, { checker: recovery }, { checker: stats }]
