@@ -6,6 +6,7 @@ export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-
 export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
 export { checkers } from "./checkers.ts";
+export type { Accounting } from "./contracts/accounting.ts";
 export type {
   Anomaly,
   AnomalyDetail,

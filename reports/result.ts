@@ -1,4 +1,4 @@
-import type { Anomaly, Progress, Verdict } from "porcupine-ts";
+import type { Accounting, Anomaly, Progress, Verdict } from "porcupine-ts";
 import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
 
 // `npm run schemas` turns these types and their doc comments into result.schema.json, which validates every stored run. A new
@@ -88,6 +88,8 @@ export type CheckerResult = {
   readonly verdict: Verdict;
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
+  /** Absent if the check does not examine operations, and in older files. */
+  readonly accounting?: Accounting;
   /** The class of the first anomaly, as in the report. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
   /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */

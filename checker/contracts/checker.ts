@@ -1,5 +1,6 @@
 import type { Op } from "../history/history.ts";
 import type { Operations } from "../history/operations.ts";
+import type { Accounting } from "./accounting.ts";
 import type { Anomaly } from "./anomaly.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -51,6 +52,8 @@ export type CheckResult = {
   /** A one-sentence, human-readable summary with figures. */
   readonly summary: string;
   readonly anomalies: readonly Anomaly[];
+  /** Absent if the check does not examine operations, or was ended before it could count them. */
+  readonly accounting?: Accounting;
   /** Set if `linearizable` returns `unknown` because a limit stopped a search. */
   readonly progress?: Progress;
   /** Figures that a report may show, JSON values only. */

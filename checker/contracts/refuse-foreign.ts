@@ -29,7 +29,9 @@ export function refuseForeignRows(model: Model, operations: Operations): void {
 }
 
 /** Completes a checker that needs only the operations in columns, and makes it reject unsupported functions. */
-export function columnChecker(spec: Omit<Required<Checker>, "check">): Checker {
+export function columnChecker(
+  spec: Omit<Checker, "check"> & Required<Pick<Checker, "functions" | "checkOperations">>,
+): Checker {
   const checkOperations: typeof spec.checkOperations = (operations, options, budget) => {
     refuseForeignFunctions(spec, operations);
     return spec.checkOperations(operations, options, budget);
