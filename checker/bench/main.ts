@@ -74,13 +74,11 @@ async function resultOf(row: Row, program: string, data: string): Promise<Measur
   }
   const place = String(rows.indexOf(row));
   try {
-    const isInFile = what.kind === "streamed" || what.kind === "transactions";
+    const isInFile = what.kind !== "made" && what.kind !== "files";
     if (!isInFile) return JSON.parse(await run(program, "measure", place, data));
     const file = join(dirname(program), "history");
     await run(program, "write", place, file);
-    if (what.kind === "transactions") {
-      return JSON.parse(await run(program, "transactions", place, file));
-    }
+    if (what.kind !== "streamed") return JSON.parse(await run(program, what.kind, place, file));
     const startedAt = performance.now();
     const result: Measured = JSON.parse(await run(program, "stream", place, file));
     return { ...result, coldMs: performance.now() - startedAt };

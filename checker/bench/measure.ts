@@ -1,12 +1,15 @@
 import { checkLinearizable } from "../checkers/order/linearizable.ts";
+import { checkers } from "../checkers.ts";
 import type { Model } from "../contracts/model.ts";
 import type { Operations } from "../history/operations.ts";
 import { decide } from "../linearizability/decide.ts";
 import { models } from "../models.ts";
 import { loadTransactions } from "../node/load-transactions.ts";
+import { readHistory } from "../node/read-history.ts";
 import { readOperations, withFile } from "../node/read-operations.ts";
 import { streamHistory } from "../node/stream-history.ts";
 import { generateLarge } from "../testing/large-histories.ts";
+import { unlimited } from "../testing/script.ts";
 import { type Engine, expectedOf, type Row } from "./rows.ts";
 
 /** The measurements of one row, taken in a fresh process. */
@@ -44,7 +47,7 @@ const configurationsMax = 40_000_000;
 /** Measures a row by running its check in this process, which must be fresh. */
 export function measure({ what, goal }: Row, folder: string): Measured {
   const emptyBytes = process.memoryUsage().rss;
-  if (what.kind === "streamed" || what.kind === "transactions") {
+  if (what.kind !== "made" && what.kind !== "files") {
     throw new RangeError(`a ${what.kind} row cannot be measured as a single check`);
   }
   const { engine } = what;
@@ -87,6 +90,37 @@ export async function stream({ what, goal }: Row, file: string): Promise<Measure
     verdict: result.verdict,
     isRight: result.verdict === goal.verdict,
     coldMs: Number.NaN,
+    coldCpuMs: (user + system) / 1000,
+    warmMs: null,
+    eachMs: null,
+    memoryMb: process.resourceUsage().maxRSS / 1024 - emptyBytes / 2 ** 20,
+    core: null,
+  };
+}
+
+/** Reads a file and checks it once. The memory includes the history. The times include the reading only for a CSV. */
+export async function measureRun({ what, goal }: Row, file: string): Promise<Measured> {
+  if (!("check" in what)) throw new RangeError(`a ${what.kind} row names no checker`);
+  const [name, , options = {}] = what.check;
+  const { check, checkOperations } = checkers[name] ?? {};
+  const emptyBytes = process.memoryUsage().rss;
+  const now = () => ({ cpu: process.cpuUsage(), ms: performance.now() });
+  const beforeReading = now();
+  const read =
+    checkOperations === undefined
+      ? await readHistory(file)
+      : withFile(file, (fd) => readOperations(fd, { format: "auto" }));
+  const start = what.kind === "csv" ? beforeReading : now();
+  const result =
+    "ops" in read
+      ? check?.(read.ops, options, unlimited)
+      : checkOperations?.(read.operations, options, unlimited);
+  const { user, system } = process.cpuUsage(start.cpu);
+  return {
+    engine: name,
+    verdict: result?.verdict ?? "no such checker",
+    isRight: result?.verdict === goal.verdict,
+    coldMs: performance.now() - start.ms,
     coldCpuMs: (user + system) / 1000,
     warmMs: null,
     eachMs: null,

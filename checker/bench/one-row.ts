@@ -1,8 +1,9 @@
+import { writeCsv, writeDefaultRun } from "../testing/default-run.ts";
 import { generateLarge } from "../testing/large-histories.ts";
 import { writeLarge } from "../testing/transactions/write-large.ts";
 import { writeHist1, writeJsonLines } from "../testing/write-history.ts";
 import { corpora, timeCorpus } from "./explanation.ts";
-import { measure, measureTransactions, stream } from "./measure.ts";
+import { measure, measureRun, measureTransactions, stream } from "./measure.ts";
 import { type Row, rows } from "./rows.ts";
 
 // Runs one row or corpus, given by its index in the list, in a fresh process. Prints the results as JSON.
@@ -13,7 +14,7 @@ if (task === "verdict" || task === "explain") {
 } else if (task === "write") writeFile(entryOf(rows), path);
 else {
   const row = entryOf(rows);
-  const measurer = task === "stream" ? stream : measure;
+  const measurer = task === "stream" ? stream : task === "measure" ? measure : measureRun;
   const result = task === "transactions" ? measureTransactions(path) : await measurer(row, path);
   process.stdout.write(JSON.stringify(result));
 }
@@ -27,8 +28,10 @@ function entryOf<T>(list: readonly T[]): T {
 /** Writes the file that a row reads. */
 function writeFile({ what }: Row, path: string): void {
   if (what.kind === "transactions") writeLarge(path, what.shape);
+  else if (what.kind === "run") writeDefaultRun(path, what.shape);
+  else if (what.kind === "csv") writeCsv(path, what.shape);
   else if (what.kind === "streamed") {
     const write = what.format === "hist1" ? writeHist1 : writeJsonLines;
     write(path, what.shape.model, generateLarge(what.shape));
-  } else throw new RangeError("only a streamed row reads a file");
+  } else throw new RangeError(`a ${what.kind} row needs no file`);
 }

@@ -1,3 +1,5 @@
+import type { CheckOptions } from "../contracts/checker.ts";
+import type { RunShape } from "../testing/default-run.ts";
 import type { LargeShape } from "../testing/large-histories.ts";
 import type { LargeTransactions } from "../testing/transactions/write-large.ts";
 
@@ -6,6 +8,7 @@ export type Goal = {
   readonly verdict?: "valid" | "invalid";
   readonly warmMs?: number;
   readonly coldMs?: number;
+  readonly coldCpuMs?: number;
   readonly memoryMb?: number;
   /** The number of operations in the core. */
   readonly core?: number;
@@ -20,9 +23,12 @@ export type Row = {
   readonly what:
     | { readonly kind: "made"; readonly shape: LargeShape; readonly engine: Engine }
     | { readonly kind: "files"; readonly files: readonly string[]; readonly engine: Engine }
+    | { readonly kind: "run" | "csv"; readonly shape: RunShape; readonly check: Check }
     | { readonly kind: "transactions"; readonly shape: LargeTransactions }
     | { readonly kind: "streamed"; readonly shape: LargeShape; readonly format: "hist1" | "jsonl" };
 };
+
+type Check = readonly [checker: string, model: string, options?: CheckOptions];
 
 /** `auto`: the default. `search`: fast paths off. `checker`: the whole checker, including the core. */
 export type Engine = "auto" | "search" | "checker";
@@ -129,6 +135,44 @@ const transactionRows: readonly Row[] = [
   ]),
 ];
 
+const settledMs = 1000;
+/** The checkers of data, each with the models whose default load it checks. */
+const checks: readonly Check[] = [
+  ["session-guarantees", "register"],
+  ["session-guarantees", "versioned-kv"],
+  ["session-guarantees", "append-list"],
+  ["staleness", "register", { versionsMax: 0, settledMs }],
+  ["staleness", "versioned-kv", { versionsMax: 0, settledMs }],
+  ["conditional-writes", "versioned-kv"],
+  ["conditional-writes", "cas-register"],
+  ["set", "set", { settledMs }],
+  ["set-full", "set"],
+  ["counter", "counter", { settledMs }],
+  ["queue", "queue"],
+  ["unique-ids", "ids"],
+  ["bank", "bank", { total: 0 }],
+  ["predicate", "predicate"],
+  ["records", "records"],
+];
+
+const runRows: readonly Row[] = checks.flatMap((check) =>
+  Object.entries({ "100k": 100_000, "1M": million }).map(([size, operations]) => ({
+    name: `default run, ${check[0]} on ${check[1]} ${size}`,
+    goal: { verdict: "valid", coldCpuMs: 3000, memoryMb: 500 },
+    what: { kind: "run", check, shape: { model: check[1], operations, unknown: 0.05 } },
+  })),
+);
+
+const csvRow: Row = {
+  name: "reading a CSV of 200k rows",
+  goal: { verdict: "valid", memoryMb: 200 },
+  what: {
+    kind: "csv",
+    check: ["linearizable", "register", { model: "register" }],
+    shape: { model: "register", operations: 200_000, unknown: 0.05 },
+  },
+};
+
 const even = Array.from({ length: 52 }, (_, half) => 2 * half);
 const etcdValid = new Set([2, 18, 38, 48, 56, 76, 80, 92, 98, 100, 102]);
 const etcdName = (number: number): string => `etcd_${String(number).padStart(3, "0")}.log`;
@@ -166,6 +210,8 @@ export const rows: readonly Row[] = [
   ...fileRows,
   ...madeRows,
   ...transactionRows,
+  ...runRows,
+  csvRow,
   ...streamedRows,
   ...searchRows,
 ];

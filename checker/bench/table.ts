@@ -59,16 +59,18 @@ export function goalsMissed(goal: Goal, result: Measured): string[] {
   hold("warm", result.warmMs ?? result.coldMs, goal.warmMs);
   hold("each", result.eachMs, goal.eachMs);
   hold("cold", result.coldMs, goal.coldMs);
+  hold("cold, CPU", result.coldCpuMs, goal.coldCpuMs);
   hold("memory", result.memoryMb, goal.memoryMb);
   hold("core", result.core, goal.core);
   return missed;
 }
 
-function describeGoal({ warmMs, eachMs, coldMs, memoryMb, core }: Goal): string {
+function describeGoal({ warmMs, eachMs, coldMs, coldCpuMs, memoryMb, core }: Goal): string {
   const parts = [
     warmMs === undefined ? "" : `warm ${time(warmMs)}`,
     eachMs === undefined ? "" : `each ${time(eachMs)}`,
     coldMs === undefined ? "" : `cold ${time(coldMs)}`,
+    coldCpuMs === undefined ? "" : `CPU ${time(coldCpuMs)}`,
     memoryMb === undefined ? "" : `${memoryMb} MB`,
     core === undefined ? "" : `core ${core}`,
   ];

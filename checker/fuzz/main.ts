@@ -3,19 +3,23 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import { models } from "../models.ts";
 import { Tally } from "../testing/comparison.ts";
+import { createRandom } from "../testing/random.ts";
+import { compareWithReference, referenced } from "../testing/reference.ts";
 import type { Found, Job } from "./worker.ts";
 
 /**
- * `npm run fuzz:checker`: compares every engine with the oracle on small random histories, for all models.
+ * `npm run fuzz:checker`: on small random histories, compares every checker of data with its reference, and then every engine
+ * with the oracle for all models.
  *
  * Exits with code 1 on any difference. The histories depend only on seed and count, not on the machine. Ctrl-C stops the run
  * and prints what was found so far.
  */
-const usage = `usage: fuzz:checker [--count N] [--seed N] [--model NAME] [--jobs N]
-  --count   histories per model (default 1000000)
+const usage = `usage: fuzz:checker [--count N] [--seed N] [--model NAME] [--checker NAME|all] [--jobs N]
+  --count   histories per model (default 1000000) and per checker (default 100000)
   --seed    of the first histories (default 1)
   --model   only this model
-  --jobs    processes (default: one a core)`;
+  --checker only this checker of data, or all of them: ${referenced.join(", ")}
+  --jobs    processes for the models (default: one a core)`;
 
 const jobSize = 20_000;
 const printedMax = 5;
@@ -24,12 +28,13 @@ const sharesMax = 10_007;
 
 type Total = Tally & { differences: number };
 
-function readOptions(): { count: number; seed: number; names: string[]; jobs: number } {
+function readOptions() {
   const { values } = parseArgs({
     options: {
-      count: { type: "string", default: "1000000" },
+      count: { type: "string" },
       seed: { type: "string", default: "1" },
       model: { type: "string" },
+      checker: { type: "string" },
       jobs: { type: "string", default: String(availableParallelism()) },
       help: { type: "boolean", default: false },
     },
@@ -38,14 +43,20 @@ function readOptions(): { count: number; seed: number; names: string[]; jobs: nu
     write(usage);
     process.exit(0);
   }
-  const [count, seed, jobs] = [values.count, values.seed, values.jobs].map(Number);
-  const names = values.model === undefined ? Object.keys(models) : [values.model];
-  const isSound = [count, seed, jobs].every((n) => Number.isSafeInteger(n) && Number(n) > 0);
-  if (!isSound || names.some((name) => models[name] === undefined)) {
+  const { model, checker } = values;
+  const count = values.count === undefined ? undefined : Number(values.count);
+  const [seed, jobs] = [Number(values.seed), Number(values.jobs)];
+  const isAll = model === undefined && checker === undefined;
+  const names = Object.keys(models).filter((name) => isAll || name === model);
+  const checkers = referenced.filter((name) => isAll || checker === "all" || name === checker);
+  const isSound = [count ?? 1, seed, jobs].every((n) => Number.isSafeInteger(n) && n > 0);
+  const isUnknown =
+    (model !== undefined && names.length === 0) || (checker !== undefined && checkers.length === 0);
+  if (!isSound || isUnknown) {
     write(usage);
     process.exit(64);
   }
-  return { count: count ?? 0, seed: seed ?? 0, names, jobs: jobs ?? 1 };
+  return { count, seed, names, checkers, jobs };
 }
 
 function write(text: string): void {
@@ -64,9 +75,22 @@ function plan(names: readonly string[], count: number, seed: number): Job[] {
   ).flat();
 }
 
+/** Agreement proves little if nearly all histories have the same verdict, so that fails too. */
+async function fuzzChecker(name: string, count: number, seed: number): Promise<void> {
+  const { verdicts, differences } = await compareWithReference(name, createRandom(seed), count);
+  for (const difference of differences.slice(0, printedMax)) write(`${difference}\n`);
+  const counts = Object.entries(verdicts).map(([verdict, times]) => `${times} ${verdict}`);
+  write(`${name}: ${count} histories, ${counts.join(", ")}; ${differences.length} differences`);
+  const isOneSided = Math.min(verdicts.valid, verdicts.invalid) < count / 5;
+  if (isOneSided) write(`${name}: at least a fifth must be valid, and a fifth invalid`);
+  if (isOneSided || differences.length > 0) process.exitCode = 1;
+}
+
 async function main(): Promise<void> {
-  const { count, seed, names, jobs } = readOptions();
-  const queue = plan(names, count, seed);
+  const { count, seed, names, checkers, jobs } = readOptions();
+  for (const name of checkers) await fuzzChecker(name, count ?? 100_000, seed);
+  if (names.length === 0) return;
+  const queue = plan(names, count ?? 1_000_000, seed);
   const all = queue.length;
   const totals = new Map<string, Total>();
   let done = 0;
@@ -88,7 +112,7 @@ async function main(): Promise<void> {
   const histories = [...totals.values()].reduce((sum, total) => sum + total.histories, 0);
   const differences = [...totals.values()].reduce((sum, total) => sum + total.differences, 0);
   write(`${histories} histories in ${seconds.toFixed(0)} s, ${differences} differences`);
-  process.exitCode = differences > 0 ? 1 : 0;
+  if (differences > 0) process.exitCode = 1;
 }
 
 /** Starts one process that runs batches until none are left. */
