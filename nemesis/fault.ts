@@ -1,4 +1,4 @@
-import type { Capability, Control, Done, Link } from "../cluster/interfaces/control.ts";
+import type { Capability, Control, Done } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
 import type { Rng } from "../cluster/interfaces/rng.ts";
 import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/subject.ts";
@@ -13,21 +13,10 @@ export type ClusterView = {
   readonly voters: readonly NodeName[] | null;
   /** The voters of the healthy cluster, from which `minority` and `majority` are chosen. Default: all nodes. */
   readonly electorate?: readonly NodeName[];
+  /** The nodes that a fault has stopped, or that are down for any other reason. */
   readonly down: ReadonlySet<NodeName>;
-  readonly paused: ReadonlySet<NodeName>;
-  readonly cut: readonly Link[];
-  readonly skewed: ReadonlySet<NodeName>;
-  readonly slow: readonly Link[];
-  readonly lossy: readonly Link[];
-  readonly reset: readonly Link[];
-  readonly late?: readonly Link[];
-  readonly lateRequests?: ReadonlySet<NodeName>;
-  /** Nodes with an active disk fault. */
-  readonly disks: ReadonlySet<NodeName>;
-  readonly throttled?: ReadonlySet<NodeName>;
-  readonly upgraded?: ReadonlySet<NodeName>;
-  readonly retired: ReadonlySet<NodeName>;
-  readonly away: ReadonlySet<NodeName>;
+  /** The effects of the other instances. Query them with `marked`. */
+  readonly effects: readonly Effect[];
   readonly atlas: AtlasMode;
   /** Whether the nodes store their data on real file systems that the driver can break. */
   readonly hasRealDisks?: boolean;
@@ -122,7 +111,40 @@ export type Variants = {
   ): { readonly capability: Capability; readonly because?: string };
 };
 
-export type Fault = {
+/** The words for one instance in reports. */
+export type FaultDisplay = {
+  /** Follows the fault's name in a label. Default: the `shape`, `point`, `kind` or `order` of the detail. */
+  readonly shape?: string;
+  /** What happened to a node under `disks`, `throttled` or `upgraded`: `was upgraded to next`. */
+  readonly clause?: string;
+};
+
+/** What other code needs to know about a fault, so that it compares no names. All methods must be pure. */
+export type FaultTraits = {
+  /** The YAML key that says how long an instance lasts. Default: `for`. */
+  readonly durationKey?: "restartAfter";
+  /** What the heal does to a node, for progress lines. Default: `heal NAME`. */
+  readonly healVerb?: string;
+  /** Set if the parameter `to` is a value, and not a node. */
+  readonly hasOwnTo?: true;
+  /** Set if its probes cannot distinguish two instances that overlap. */
+  readonly isExclusive?: boolean;
+  /** Set if it cuts the power. Its targets must recover from the files that are left. */
+  readonly cutsPower?: true;
+  /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */
+  readonly failsBySetup?: true;
+  /** Whether an instance discards writes that no fsync has confirmed. */
+  losesUnsynced?(detail: Observation): boolean;
+  /** Whether an instance fails its targets' I/O or changes their files, so that they may refuse to start. */
+  damagesFiles?(detail: Observation): boolean;
+  /** Why an injected instance had no effect and what to change. Null if more attempts may help. */
+  adviceIfIneffective?(
+    record: Instance & { readonly effective: boolean | null; readonly evidence: string },
+  ): string | null;
+  display?(detail: Observation): FaultDisplay;
+};
+
+export type Fault = FaultTraits & {
   /** In kebab case, and the same as the file's name. */
   readonly name: string;
   /** A short description for `whitewater list faults`. */

@@ -1,13 +1,6 @@
 import type { Effect } from "../effect.ts";
+import { traitsOf } from "../known-faults.ts";
 import type { NemesisLine, Triggered } from "../verdict/fault-records.ts";
-
-/** What healing these faults does to a node. */
-const healVerbs = new Map([
-  ["kill", "restart"],
-  ["power-loss", "restart"],
-  ["wipe", "restart"],
-  ["pause", "resume"],
-]);
 
 /** The progress message for a nemesis line, or null if the line is not worth showing. `lines` holds the fault's injection. */
 export function progressText(
@@ -25,14 +18,14 @@ export function progressText(
     return [fault, nodes, ...settings(detail), cause].filter(Boolean).join(" ");
   }
   if (f === "judge" && value["healed"] === false) {
-    if (fault === "power-loss")
+    if (traitsOf(fault).cutsPower)
       return `not all of ${nodes} came back after the power loss: ${value["evidence"]}`;
     return `${fault} ${nodes} is still in effect after it was healed: ${value["evidence"]}`;
   }
   if (f !== "healed") return null;
   if (value["error"] !== undefined) return `cannot heal ${fault} ${nodes}: ${value["error"]}`;
   if ((effect as Effect).damaged !== undefined) return `restart ${nodes}`;
-  return `${healVerbs.get(String(fault)) ?? `heal ${fault}`} ${nodes}`;
+  return `${traitsOf(fault).healVerb ?? `heal ${fault}`} ${nodes}`;
 }
 
 function causeText(trigger: Triggered | undefined): string {

@@ -1,6 +1,7 @@
 import { byName, collectByName, forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { ClockSetting, Done } from "../../cluster/interfaces/control.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
+import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance } from "../fault.ts";
 import { queryStatus } from "../probes/status-probe.ts";
 import {
@@ -64,7 +65,9 @@ export const fault: Fault = {
   resolve(view, parameters, rng) {
     const asleep = whyAsleep(view);
     const targets = drawNodes(parameters["nodes"], view, rng, (node) =>
-      view.skewed.has(node) ? "already skewed" : asleep(node),
+      marked(view.effects, "skewed").some((one) => one.node === node)
+        ? "already skewed"
+        : asleep(node),
     );
     if (typeof targets === "string") return targets;
     const skewed = targets.map((node) => ({

@@ -16,6 +16,8 @@ export const fault: Fault = {
     "crash: { node: coordinator, at: after-decision } # the same, in short form",
   ],
   needs: "crash-step",
+  adviceIfIneffective: ({ targets, detail }) =>
+    `${targets.join(", ")} never reached ${detail["point"]}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,
   parameters: {
     nodes: nodesSchema,
     step: {

@@ -1,3 +1,4 @@
+import { marked } from "../effect.ts";
 import type { Fault } from "../fault.ts";
 import {
   amountSchema,
@@ -31,6 +32,7 @@ export const fault: Fault = {
     '{ fault: disk, nodes: follower, kind: rot, files: "*.wal", for: 1s }',
   ],
   needs: "disk",
+  damagesFiles: ({ kind }) => kind !== "slow" && kind !== "full" && kind !== "stall",
   variants: {
     parameter: "kind",
     values: diskKindNames,
@@ -77,7 +79,7 @@ export const fault: Fault = {
     const kind = diskKind(name, hasRealDisks);
     const drawn = drawNodes(parameters["nodes"], view, rng);
     if (typeof drawn === "string") return drawn;
-    const targets = drawn.filter((node) => !view.disks.has(node));
+    const targets = drawn.filter((node) => !marked(view.effects, "disks").includes(node));
     if (targets.length === 0) return "the disks already have a fault";
     const chancePermille = drawNumber(parameters["chance"], rng, 200);
     const slowMs = drawNumber(parameters["slowBy"], rng, 50);

@@ -16,6 +16,8 @@ export const fault: Fault = stopFault({
     "{ fault: kill, nodes: random, signal: SIGTERM, every: 12s, restartAfter: 2s }",
   ],
   needs: "kill",
+  durationKey: "restartAfter",
+  healVerb: "restart",
   words: {
     signal: {
       values: ["SIGKILL", "SIGTERM"],

@@ -1,5 +1,6 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done, RequestDelay } from "../../cluster/interfaces/control.ts";
+import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";
 import {
   amountSchema,
@@ -19,6 +20,7 @@ export const fault: Fault = {
   summary: "Delay some client requests by seconds, so that they arrive after their retries",
   examples: ["{ fault: late-requests, chance: 5%..20%, delayUpTo: 3s, every: 10s, for: 5s }"],
   needs: "delay-requests",
+  isExclusive: true,
   parameters: {
     nodes: {
       ...nodesSchema,
@@ -37,7 +39,7 @@ export const fault: Fault = {
 
   resolve(view, { nodes, chance, delayUpTo }, rng) {
     // A node's counters cannot distinguish two instances.
-    if ((view.lateRequests?.size ?? 0) > 0) return "requests already late";
+    if (marked(view.effects, "lateRequests").length > 0) return "requests already late";
     const targets = drawNodes(nodes, view, rng, () => null, "all");
     if (typeof targets === "string") return targets;
     const detail = {

@@ -16,6 +16,7 @@ import {
   partOf,
   probeStates,
 } from "./shared/engine-states.ts";
+import { ifTooMild } from "./shared/too-mild.ts";
 
 const defaultPermille = 500;
 const percent = "[1-9][0-9]{0,2}%";
@@ -39,6 +40,10 @@ export const fault: Fault = {
     "{ fault: limit-memory, to: 64MiB, every: 20s, for: 10s }",
   ],
   needs: "limit-memory",
+  hasOwnTo: true,
+  adviceIfIneffective: ifTooMild(
+    "The nodes never came near the limit. Set a lower `to`; Docker's lowest limit is 6 MiB",
+  ),
   parameters: {
     nodes: nodesSchema,
     to: {

@@ -1,6 +1,7 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import { changeMember, type Standing, standingOf } from "../admin/change-member.ts";
+import { marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import {
   describeAdminCommands,
@@ -81,8 +82,9 @@ export const fault: Fault = {
 };
 
 /** How many more voters can be removed. Nodes that are permanently gone do not count as remaining voters. */
-function spareCount({ nodes, electorate = nodes, voters, retired, away }: ClusterView): number {
-  const useful = (voters ?? electorate).filter((node) => !retired.has(node) && !away.has(node));
+function spareCount({ nodes, electorate = nodes, voters, effects }: ClusterView): number {
+  const gone = [...marked(effects, "retired"), ...marked(effects, "away")];
+  const useful = (voters ?? electorate).filter((node) => !gone.includes(node));
   return useful.length - majoritySize(electorate.length);
 }
 

@@ -14,6 +14,7 @@ export const fault: Fault = {
   summary: "Run an admin command from the system file on nodes, such as a promotion",
   examples: ["{ fault: order, order: promote, nodes: n2, for: 1s }"],
   needs: "written-orders",
+  failsBySetup: true,
   isMomentary: true,
   parameters: {
     order: {

@@ -13,6 +13,7 @@ export const fault: Fault = stopFault({
   summary: "Freeze the processes of nodes and resume them later",
   examples: ["{ fault: pause, nodes: leader, every: 15s, for: 1s..5s }"],
   needs: "pause",
+  healVerb: "resume",
   effect: (paused) => ({ paused }),
   stop: (control, node, done) => control.pause(node, done),
   start: (control, node, done) => control.resume(node, done),

@@ -14,6 +14,10 @@ const stop = stopFault({
     "{ fault: power-loss, nodes: all, survives: [none, torn], every: 10s, restartAfter: 1s }",
   ],
   needs: "power-loss",
+  durationKey: "restartAfter",
+  healVerb: "restart",
+  cutsPower: true,
+  losesUnsynced: ({ survives }) => survives !== "all",
   words: {
     survives: {
       values: survivals,

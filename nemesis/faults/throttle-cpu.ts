@@ -1,5 +1,6 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { ResourceState } from "../../cluster/interfaces/resources.ts";
+import { marked } from "../effect.ts";
 import type { Fault, Observation } from "../fault.ts";
 import { drawNumber } from "../targets/draw-numbers.ts";
 import { orListOf } from "../targets/draw-words.ts";
@@ -12,6 +13,7 @@ import {
   partOf,
   probeStates,
 } from "./shared/engine-states.ts";
+import { ifTooMild } from "./shared/too-mild.ts";
 
 const defaultCpus = 0.05;
 /** The kernel's shortest quota is a hundredth of its period. */
@@ -33,6 +35,10 @@ export const fault: Fault = {
   summary: "Limit nodes to a share of one CPU core",
   examples: ["{ fault: throttle-cpu, nodes: leader, cpus: 0.02..0.1, every: 15s, for: 5s }"],
   needs: "throttle-cpu",
+  display: ({ cpus }) => ({ clause: `was limited to ${cpus} CPUs` }),
+  adviceIfIneffective: ifTooMild(
+    "The nodes never needed more than their share. Set a lower `cpus`",
+  ),
   parameters: {
     nodes: nodesSchema,
     cpus: {
@@ -48,7 +54,7 @@ export const fault: Fault = {
   resolve(view, parameters, rng) {
     const whyNot = whyAsleep(view);
     const targets = drawNodes(parameters["nodes"], view, rng, (node) =>
-      view.throttled?.has(node) === true ? "already throttled" : whyNot(node),
+      marked(view.effects, "throttled").includes(node) ? "already throttled" : whyNot(node),
     );
     if (typeof targets === "string") return targets;
     const cpus = drawNumber(parameters["cpus"], rng, defaultCpus, 100);

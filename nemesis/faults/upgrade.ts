@@ -3,6 +3,7 @@ import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
 import { defaultVersion, type VersionState } from "../../cluster/interfaces/versions.ts";
+import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";
 import { drawEntry, orListOf } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";
@@ -13,6 +14,7 @@ import {
   partOf,
   probeStates,
 } from "./shared/engine-states.ts";
+import { ifTooMild } from "./shared/too-mild.ts";
 
 const pollMs = 200;
 const nameSchema = { title: "the name of a version", type: "string", minLength: 1 };
@@ -39,6 +41,9 @@ export const fault: Fault = {
     "{ fault: upgrade, to: next, nodes: minority, rollback: false, for: 10s }",
   ],
   needs: "upgrade",
+  hasOwnTo: true,
+  display: ({ to = defaultVersion }) => ({ shape: `${to}`, clause: `was upgraded to ${to}` }),
+  adviceIfIneffective: ifTooMild("The nodes already ran that version. Set another `to`"),
   parameters: {
     to: {
       ...orListOf("the name of a version, or a list of names to choose from", nameSchema),
@@ -56,7 +61,7 @@ export const fault: Fault = {
   resolve(view, parameters, rng) {
     const whyNot = whyAsleep(view);
     // Two upgrades at once would stop two nodes at once.
-    if ((view.upgraded?.size ?? 0) > 0) return "another upgrade was active";
+    if (marked(view.effects, "upgraded").length > 0) return "another upgrade was active";
     const targets = drawNodes(parameters["nodes"], view, rng, whyNot, "all");
     if (typeof targets === "string") return targets;
     const to = drawEntry(parameters["to"], rng) ?? defaultVersion;

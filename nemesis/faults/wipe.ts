@@ -9,6 +9,7 @@ const stop = stopFault({
   summary: "Kill nodes and restart them with an empty disk, which Raft does not tolerate",
   examples: ["{ fault: wipe, nodes: minority, every: 12s, for: 1s }"],
   needs: "wipe",
+  healVerb: "restart",
   effect: (targets, hasRealDisks) => ({
     down: targets,
     forgets: targets,

@@ -1,6 +1,7 @@
 import t from "tap";
 import type { NodeStatus, StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Effect } from "../effect.ts";
+import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { createVirtualClock } from "../testing/virtual-clock.ts";
 import { viewCluster } from "./view-cluster.ts";
@@ -54,7 +55,7 @@ t.test("the voters are those that the leader reports, if it reports any", async 
     { away: ["n3"] },
   ]);
   t.same(view.voters, ["n1", "n2"]);
-  t.same([...view.away], ["n3"]);
+  t.same(marked(view.effects, "away"), ["n3"]);
   t.equal(look({ n1: answer("leader", 3) }).voters, null);
 });
 
@@ -65,7 +66,7 @@ t.test("the single node of a subject without elections counts as the leader", as
 t.test("a node that refuses connections is down, but a silent node is not", async (t) => {
   const view = look({ n1: { kind: "refused" }, n2: { kind: "silent" } });
   t.same([...view.down], ["n1"]);
-  t.same([...view.paused], []);
+  t.same(marked(view.effects, "paused"), []);
 });
 
 t.test("nodes and links that other instances affect are known without a request", async (t) => {
@@ -76,7 +77,7 @@ t.test("nodes and links that other instances affect are known without a request"
     { skewed: [{ node: "n2", setting: { offsetMs: 1000, rate: 1 } }] },
   ]);
   t.same([...view.down], ["n2"]);
-  t.same([...view.paused], ["n1"]);
-  t.same(view.cut, [link]);
-  t.same([...view.skewed], ["n2"]);
+  t.same(marked(view.effects, "paused"), ["n1"]);
+  t.same(marked(view.effects, "cut"), [link]);
+  t.match(marked(view.effects, "skewed"), [{ node: "n2" }]);
 });

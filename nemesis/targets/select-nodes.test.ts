@@ -17,7 +17,7 @@ t.test("leader selects the known leader, and never a substitute", async (t) => {
   t.same(select("leader", healthyView), ["n2"]);
   t.equal(select("leader", { ...healthyView, leader: null }), "no leader known");
   t.equal(select("leader", { ...healthyView, down: new Set(["n2"]) }), "n2 already down");
-  t.equal(select("leader", { ...healthyView, paused: new Set(["n2"]) }), "n2 already paused");
+  t.equal(select("leader", { ...healthyView, effects: [{ paused: ["n2"] }] }), "n2 already paused");
 });
 
 t.test("follower selects any one node except the leader", async (t) => {
@@ -44,11 +44,11 @@ t.test("minority, majority, random and all have their sizes, in the cluster's or
 });
 
 t.test("nodes that are down or paused are not selected", async (t) => {
-  const view = { ...healthyView, down: new Set(["n1", "n4"]), paused: new Set(["n5"]) };
+  const view = { ...healthyView, down: new Set(["n1", "n4"]), effects: [{ paused: ["n5"] }] };
   for (const drawn of selectOften("majority", view)) t.same(drawn, ["n2", "n3"]);
   for (const drawn of selectOften("random", view)) t.match(drawn, [/n2|n3/]);
   t.equal(
-    select("all", { ...view, paused: new Set(["n2", "n3", "n5"]) }),
+    select("all", { ...view, effects: [{ paused: ["n2", "n3", "n5"] }] }),
     "n1 already down, n2 already paused, n3 already paused, n4 already down, n5 already paused",
   );
 });
@@ -83,7 +83,7 @@ t.test("only a voter that is up and running can be removed", async (t) => {
   const view = {
     ...healthyView,
     voters: ["n1", "n2", "n4", "n5"],
-    away: new Set(["n4"]),
+    effects: [{ away: ["n4"] }],
     down: new Set(["n5"]),
   };
   const why = fiveNodes.map(whyNoVoter(view));

@@ -1,5 +1,6 @@
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
 import { majoritySize } from "./majority-size.ts";
@@ -89,9 +90,9 @@ function whyNone(nodes: readonly NodeName[], excluded: (node: NodeName) => strin
 /** Explains why a node cannot be the target of a fault that needs a running process. */
 export function whyAsleep(view: ClusterView): (node: NodeName) => string | null {
   return (node) => {
-    if (view.retired.has(node)) return "retired";
+    if (marked(view.effects, "retired").includes(node)) return "retired";
     if (view.down.has(node)) return "already down";
-    return view.paused.has(node) ? "already paused" : null;
+    return marked(view.effects, "paused").includes(node) ? "already paused" : null;
   };
 }
 
@@ -101,7 +102,7 @@ export function whyNoVoter(view: ClusterView): (node: NodeName) => string | null
   // If no leader reports the voters, use those of the healthy cluster: the heal would make any other node a voter too.
   const voters = view.voters ?? view.electorate ?? view.nodes;
   return (node) => {
-    if (view.away.has(node)) return "already removed or demoted";
+    if (marked(view.effects, "away").includes(node)) return "already removed or demoted";
     if (!voters.includes(node)) return "not a voter";
     return whyNot(node);
   };

@@ -1,6 +1,7 @@
 import type { Op } from "porcupine-ts";
 import type { Effect } from "../effect.ts";
-import type { Observation, Observations } from "../fault.ts";
+import type { FaultDisplay, Observation, Observations } from "../fault.ts";
+import { traitsOf } from "../known-faults.ts";
 
 /**
  * The outcome of one fault instance, for the report and the vacuity rules. `faultRecords` derives the records from the nemesis
@@ -13,6 +14,7 @@ export type FaultRecord = {
   readonly targets: readonly string[];
   readonly detail: Observation;
   readonly effect: Effect;
+  readonly display?: FaultDisplay;
   /** The leader when the targets were chosen. Script steps record it. */
   readonly leader?: string;
   readonly trigger?: Triggered;
@@ -115,10 +117,13 @@ type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 /** Applies one line to its record. */
 function applyLine(record: Mutable<FaultRecord>, f: string, time: number, line: Line): void {
   switch (f) {
-    case "inject":
+    case "inject": {
       Object.assign(record, line);
       record.injectedAt = time;
+      const display = traitsOf(record.fault).display?.(record.detail);
+      if (display !== undefined) record.display = display;
       break;
+    }
     case "injected":
       if (line.error === undefined) break;
       record.failure = line.error;

@@ -108,27 +108,44 @@ function labelOf(fault: FaultResult): string {
   return words.join(" ");
 }
 
-function shapeOf({ fault, detail }: FaultResult): string | null {
-  const version = fault === "upgrade" ? detail["to"] : undefined;
-  const shape = detail["shape"] ?? detail["point"] ?? detail["kind"] ?? detail["order"] ?? version;
+type Wording = NonNullable<FaultResult["display"]> & { readonly state?: NodeEffect["state"] };
+
+/** Stands in for what the records of older runs lack: their display text, and in the oldest runs their effect. */
+const olderRuns = new Map<string, (detail: FaultResult["detail"]) => Wording>([
+  ["kill", () => ({ state: "down", clause: "was down" })],
+  ["pause", () => ({ state: "paused", clause: "was paused" })],
+  ["clock", () => ({ state: "skewed", clause: "had clock skew" })],
+  ["partition", () => ({ state: "cut", clause: "was partitioned" })],
+  ["throttle-cpu", ({ cpus }) => ({ clause: `was limited to ${cpus} CPUs` })],
+  ["upgrade", ({ to = "next" }) => ({ shape: `${to}`, clause: `was upgraded to ${to}` })],
+]);
+
+function wordingOf({ fault, detail, display }: FaultResult): Wording {
+  return display ?? olderRuns.get(fault)?.(detail) ?? {};
+}
+
+function shapeOf(fault: FaultResult): string | null {
+  const { shape: named, point, kind, order } = fault.detail;
+  const shape = wordingOf(fault).shape ?? named ?? point ?? kind ?? order;
   return typeof shape === "string" ? shape : null;
 }
 
-/** Uses the declared effect, or failing that the fault's name. */
 function touchedNodes(fault: FaultResult): NodeEffect[] {
   const effect = fault.effect;
-  if (effect === undefined) return fault.targets.flatMap((node) => byName(fault.fault, node));
+  const { state, clause = `had a ${fault.fault} fault` } = wordingOf(fault);
+  if (effect === undefined)
+    return state ? fault.targets.map((one) => touch(one, state, clause)) : [];
   const { down = [], memoryLimited: limited = [], throttled = [], upgraded = [] } = effect;
   // A node under a memory limit may exit, but it need not.
   const stopped = down.filter((node) => !limited.includes(node));
   return [
-    ...(effect.disks ?? []).map((node) => touch(node, "disk", diskClause(fault))),
+    ...(effect.disks ?? []).map((node) =>
+      touch(node, "disk", diskClauses[shapeOf(fault) ?? ""] ?? clause),
+    ),
     ...stopped.map((node) => touch(node, "down", "was down")),
     ...limited.map((node) => touch(node, "low memory", "was under a memory limit")),
-    ...throttled.map((node) =>
-      touch(node, "throttled", `was limited to ${fault.detail["cpus"]} CPUs`),
-    ),
-    ...upgraded.map((node) => touch(node, "upgraded", `was upgraded to ${shapeOf(fault)}`)),
+    ...throttled.map((node) => touch(node, "throttled", clause)),
+    ...upgraded.map((node) => touch(node, "upgraded", clause)),
     ...(effect.paused ?? []).map((node) => touch(node, "paused", "was paused")),
     ...(effect.away ?? []).map((node) => touch(node, "away", "was not a voter")),
     ...cutNodes(effect.cut ?? []),
@@ -168,18 +185,6 @@ const diskClauses: Readonly<Record<string, string>> = {
   "lost-writes": "had a disk that lost writes",
   "misdirected-writes": "had a disk that misdirected writes",
 };
-
-function diskClause(fault: FaultResult): string {
-  return diskClauses[shapeOf(fault) ?? ""] ?? "had a disk fault";
-}
-
-function byName(fault: string, node: string): NodeEffect[] {
-  if (fault === "kill") return [touch(node, "down", "was down")];
-  if (fault === "pause") return [touch(node, "paused", "was paused")];
-  if (fault === "clock") return [touch(node, "skewed", "had clock skew")];
-  if (fault === "partition") return [touch(node, "cut", "was partitioned")];
-  return [];
-}
 
 /** The nodes that any of these links leads from or to. */
 function ends(links: readonly LinkResult[] = []): string[] {

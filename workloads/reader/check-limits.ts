@@ -1,4 +1,5 @@
 import { formatCount } from "../../cluster/interfaces/format-count.ts";
+import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import { operationsMax } from "../workload.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
@@ -6,7 +7,6 @@ import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/uni
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { parseRamp, phaseDurationMs } from "./load/convert.ts";
 import { loadKeys, phaseRatePattern } from "./load/schema.ts";
-import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 
 // Values that are well-formed, but so large that a run would hang or run out of memory.
@@ -127,7 +127,7 @@ export function* checkScheduleLimits(
   for (const list of ["faults", "script"]) {
     for (const [at, entry] of listIn(written[list]).map(mappingIn).entries()) {
       yield* checkLengths(entry, [list, at]);
-      const lengthMs = meanMs(entry[lastingKey(entry["fault"])]) ?? 0;
+      const lengthMs = meanMs(entry[durationKeyOf(entry["fault"])]) ?? 0;
       yield* checkEvery(entry["every"], lengthMs, [list, at, "every"], durationMs);
     }
   }

@@ -1,5 +1,6 @@
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
 import type { Observation } from "../../nemesis/fault.ts";
+import { durationKeyOf, traitsOf } from "../../nemesis/known-faults.ts";
 import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
@@ -10,7 +11,6 @@ import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
 import { checkSteps, refuseEventNode } from "./check-steps.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
-import { lastingKey } from "./nemesis-schema.ts";
 import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
@@ -127,7 +127,7 @@ function* checkFault(
   const { every } = fault;
   if (durationRangeIn(every)?.from === 0)
     yield unexpected([...path, "every"], "more than 0s", every);
-  const lasting = lastingKey(fault["fault"]);
+  const lasting = durationKeyOf(fault["fault"]);
   if (fault["fault"] !== "kill" && durationRangeIn(fault[lasting])?.to === 0) {
     yield unexpected([...path, lasting], "more than 0s", fault[lasting]);
   }
@@ -137,9 +137,7 @@ function* checkFault(
   }
   if (steps !== undefined) yield* checkNodes(fault["step"], [...path, "step"], steps, steps);
   if (fault["fault"] === "upgrade") yield* checkVersion(fault, path, versions);
-  // For these faults, `to` is not a node.
-  const hasOwnTo = fault["fault"] === "upgrade" || fault["fault"] === "limit-memory";
-  const named: Mapping = hasOwnTo ? { nodes: fault["nodes"] } : fault;
+  const named: Mapping = traitsOf(fault["fault"]).hasOwnTo ? { nodes: fault["nodes"] } : fault;
   const { from, to, nodes: some, direction } = named;
   if ((from ?? to) !== undefined && (some ?? direction) !== undefined) {
     yield { path, message: "expected from and to, or nodes and direction, got both" };

@@ -2,6 +2,7 @@ import { Ajv } from "ajv";
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Observation } from "../../nemesis/fault.ts";
+import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";
 import { rangeIn } from "../../nemesis/targets/draw-numbers.ts";
 import {
@@ -12,7 +13,6 @@ import {
   parseExactMs,
   parseParameter,
 } from "../yaml/units.ts";
-import { lastingKey } from "./nemesis-schema.ts";
 import type { Registries } from "./registries.ts";
 import { formatTrigger, parseTrigger, type WrittenTrigger } from "./trigger.ts";
 
@@ -79,7 +79,7 @@ function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepCon
 }
 
 function parseFault({ fault, at, every, when, after, until, ...written }: WrittenFault): FaultSpec {
-  const { [lastingKey(fault)]: lasting, ...parameters } = written;
+  const { [durationKeyOf(fault)]: lasting, ...parameters } = written;
   return {
     fault,
     ...(at !== undefined && { atMs: parseDurationMs(String(at)) }),
@@ -141,7 +141,7 @@ function formatFault(
     when: when && formatTrigger(when),
     after: afterMs && formatDurationRange(afterMs),
     until,
-    [lastingKey(fault)]: formatDurationRange(forMs),
+    [durationKeyOf(fault)]: formatDurationRange(forMs),
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Fault } from "../../nemesis/fault.ts";
+import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
@@ -88,10 +89,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
   });
 }
 
-/** The key that says how long an instance lasts: a killed node is down until its restart. */
-export function lastingKey(fault: unknown): "for" | "restartAfter" {
-  return fault === "kill" || fault === "power-loss" ? "restartAfter" : "for";
-}
+export { durationKeyOf as lastingKey };
 
 function scriptListSchema(faults: Registries["faults"]): Schema {
   return {
@@ -109,7 +107,7 @@ function scriptListSchema(faults: Registries["faults"]): Schema {
 
 /** One entry of `faults`. */
 export function faultSchema({ name, parameters, required }: Fault): Schema {
-  const lasting = lastingKey(name);
+  const lasting = durationKeyOf(name);
   return {
     additionalProperties: false,
     required: [lasting, ...required],

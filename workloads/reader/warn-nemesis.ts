@@ -1,3 +1,4 @@
+import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep } from "../../nemesis/plan/nemesis-spec.ts";
 import { isPlanned } from "../../nemesis/plan/plan-faults.ts";
 import type { PlannedFault } from "../../nemesis/plan/planned-fault.ts";
@@ -5,7 +6,6 @@ import { replaySchedule } from "../../nemesis/plan/replay-schedule.ts";
 import { type Diagnostic, didYouMean, type Path } from "../yaml/diagnostic.ts";
 import { formatDuration, formatDurationRange } from "../yaml/units.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
-import { lastingKey } from "./nemesis-schema.ts";
 
 /**
  * Warns about nemesis settings that are valid but probably unintended, and names the consequence of each. They are not errors,
@@ -40,19 +40,10 @@ function busyShare(entry: FaultSpec): number {
 
 function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Diagnostic {
   const every = everyMs === undefined ? "" : formatDurationRange(everyMs);
-  const lasting = `${lastingKey(fault)} (${formatDurationRange(forMs)})`;
+  const lasting = `${durationKeyOf(fault)} (${formatDurationRange(forMs)})`;
   const message = `every: expected more than ${lasting}, got ${every}. ${noRecovery}`;
   return { path: ["faults", at, "every"], message };
 }
-
-/** Faults that are verified by counters, which cannot distinguish two instances. */
-const counted: ReadonlySet<string> = new Set([
-  "slow-links",
-  "lossy-links",
-  "reset",
-  "late-messages",
-  "late-requests",
-]);
 
 /** Warns about steps that `checkScript` accepts but are probably unintended: faults that do nothing or never run. */
 function* warnScript(
@@ -84,7 +75,7 @@ function* warnScript(
     if (typeof effect === "string") {
       yield { path: pathOf(one, "instance"), message: `${id} has no effect: ${effect}` };
     }
-    const before = counted.has(fault) ? last.get(fault) : undefined;
+    const before = faults.get(fault)?.isExclusive ? last.get(fault) : undefined;
     if (before !== undefined && before.untilMs > one.fromMs) {
       const message = `${id} starts while ${before.id} is active, so the probes cannot verify them separately`;
       yield { path: pathOf(one, "at"), message };

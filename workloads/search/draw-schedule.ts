@@ -1,6 +1,6 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
-import { lastingKey } from "../reader/nemesis-schema.ts";
+import { durationKeyOf, traitsOf } from "../../nemesis/known-faults.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 
 /** What a schedule has to fit. */
@@ -47,7 +47,7 @@ export function drawSchedule(
   const isBrief = setting.failoverMs > 1500 && rng.chance(2, 3);
   const reactions = triggered
     .slice(0, most - 1)
-    .map((entry) => (isBrief ? { ...entry, [lastingKey(entry.fault)]: "1ms..900ms" } : entry));
+    .map((entry) => (isBrief ? { ...entry, [durationKeyOf(entry.fault)]: "1ms..900ms" } : entry));
   const count = rng.int(reactions.length > 0 ? 1 : 2, Math.max(1, most - reactions.length));
   const timed = setting.testsLeases
     ? []
@@ -57,7 +57,7 @@ export function drawSchedule(
     ["membership", "order"].includes(fault),
   );
   const losesNode = progress === "majority" && voters > 2 && !isWeakened && rng.chance(1, 8);
-  const losesWrites = [...timed, ...reactions].some(({ fault }) => fault === "power-loss");
+  const losesWrites = [...timed, ...reactions].some(({ fault }) => traitsOf(fault).cutsPower);
   const faults = [
     ...timed.map((entry) =>
       withTimes(entry, (count + reactions.length) * (voters > 2 ? 1 : 2), setting, rng),
@@ -98,7 +98,7 @@ function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rn
     : rng.pick(entry.fault === "transfer" ? [300] : [300, 600, 900, longMs]);
   // Together, the faults leave the clients some time to succeed.
   const everyMs = Math.max(forMs * 1.5, (Math.max(forMs, failoverMs) * count) / rng.pick([1, 2]));
-  const key = lastingKey(entry.fault);
+  const key = durationKeyOf(entry.fault);
   const lasting = range(key === "for" || forMs > 900 ? forMs * 0.7 : 0, forMs);
   return { ...entry, every: range(everyMs, everyMs * 1.5), [key]: lasting };
 }

@@ -1,6 +1,7 @@
 import { type Link, linkKey, plainLink } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import { marked } from "../../effect.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../../fault.ts";
 import { drawWord, wordsSchema } from "../../targets/draw-words.ts";
 import { drawNodes, drawSelector, nodesSchema, selectNodes } from "../../targets/select-nodes.ts";
@@ -38,10 +39,11 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
       ...parameters,
     },
     required: [],
+    isExclusive: mark !== "cut",
 
     resolve(view, written, rng) {
       // A node's counters cannot distinguish two instances.
-      if (mark !== "cut" && (view[mark] ?? []).length > 0) return `links already ${mark}`;
+      if (mark !== "cut" && marked(view.effects, mark).length > 0) return `links already ${mark}`;
       const ends = drawEnds(view, written, rng);
       if (typeof ends === "string") return ends;
       const links = linksOf(view.nodes, ends);
@@ -81,8 +83,8 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
 }
 
 /** Returns the instance, unless other faults have already cut all of its links. */
-export function unlessCut(instance: Instance, { cut }: ClusterView): Instance | string {
-  const alreadyCut = new Set(cut.map(linkKey));
+export function unlessCut(instance: Instance, { effects }: ClusterView): Instance | string {
+  const alreadyCut = new Set(marked(effects, "cut").map(linkKey));
   const { cut: links = [] } = instance.effect;
   return links.every((link) => alreadyCut.has(linkKey(link))) ? "links already cut" : instance;
 }

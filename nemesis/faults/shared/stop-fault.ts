@@ -2,7 +2,7 @@ import { forEach, mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import type { Control, Counter, Done } from "../../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
-import type { Fault, Observation, Observations } from "../../fault.ts";
+import type { Fault, FaultTraits, Observation, Observations } from "../../fault.ts";
 import { describeHits, wasHit } from "../../probes/counter-probe.ts";
 import { allAre, areGone, describeAnswers, probeStatus } from "../../probes/status-probe.ts";
 import { partOf, probeStops } from "../../probes/stop-probe.ts";
@@ -10,7 +10,10 @@ import { drawWord, wordsSchema } from "../../targets/draw-words.ts";
 import { drawNodes, nodesSchema } from "../../targets/select-nodes.ts";
 
 /** The parts that differ between the faults that stop their targets' processes and start them at the heal. */
-export type StopFault = Pick<Fault, "name" | "summary" | "examples" | "needs"> & {
+export type StopFault = Pick<
+  Fault,
+  "name" | "summary" | "examples" | "needs" | keyof FaultTraits
+> & {
   /** Parameters with a fixed set of values. Each instance gets one random value of each in its detail. */
   readonly words?: Readonly<
     Record<string, { readonly values: readonly string[]; readonly description: string }>

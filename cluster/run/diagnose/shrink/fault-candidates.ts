@@ -1,4 +1,4 @@
-import { lastingKey } from "../../../../workloads/reader/nemesis-schema.ts";
+import { durationKeyOf } from "../../../../nemesis/known-faults.ts";
 import { durationIn, formatDuration } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import type { Rng } from "../../../interfaces/rng.ts";
@@ -105,7 +105,7 @@ function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Vari
       at: time(Math.max(0, dueMs - shiftMs)),
       ...trigger,
       ...byRole(run, one, { kept, hasTrigger, usesNames }),
-      [lastingKey(one.fault)]: time(Math.max(1, lastsMs * (rng?.pick([0.5, 1, 1, 1, 2]) ?? 1))),
+      [durationKeyOf(one.fault)]: time(Math.max(1, lastsMs * (rng?.pick([0.5, 1, 1, 1, 2]) ?? 1))),
     };
   });
   const { swarm, faultLimits } = mappingIn(run.workload["nemesis"]);

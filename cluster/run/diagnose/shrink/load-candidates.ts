@@ -1,5 +1,5 @@
+import { durationKeyOf } from "../../../../nemesis/known-faults.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
-import { lastingKey } from "../../../../workloads/reader/nemesis-schema.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import {
@@ -55,7 +55,7 @@ function shorter(run: FailingRun): Variation[] {
   const entries = isListed(workload) ? entriesIn(workload) : [];
   const retimed = (move: (ms: number) => number, factor: number, endMs = move(loadMs)) => {
     const faults = entries.map((entry) => {
-      const key = lastingKey(entry["fault"]);
+      const key = durationKeyOf(entry["fault"]);
       const at = rounded(move(Number(durationIn(entry["at"]))));
       const lastsMs = Math.min(Number(durationIn(entry[key])) * factor, endMs);
       return { ...entry, at, [key]: rounded(Math.max(1, lastsMs)) };

@@ -1,0 +1,61 @@
+import type { Fault, FaultTraits } from "./fault.ts";
+import { fault as clock } from "./faults/clock.ts";
+import { fault as clog } from "./faults/clog.ts";
+import { fault as crash } from "./faults/crash.ts";
+import { fault as crashPoint } from "./faults/crash-point.ts";
+import { fault as disk } from "./faults/disk.ts";
+import { fault as kill } from "./faults/kill.ts";
+import { fault as lateMessages } from "./faults/late-messages.ts";
+import { fault as lateRequests } from "./faults/late-requests.ts";
+import { fault as limitMemory } from "./faults/limit-memory.ts";
+import { fault as loseMessages } from "./faults/lose-messages.ts";
+import { fault as lossyLinks } from "./faults/lossy-links.ts";
+import { fault as membership } from "./faults/membership.ts";
+import { fault as order } from "./faults/order.ts";
+import { fault as partition } from "./faults/partition.ts";
+import { fault as pause } from "./faults/pause.ts";
+import { fault as powerLoss } from "./faults/power-loss.ts";
+import { fault as reset } from "./faults/reset.ts";
+import { fault as slowLinks } from "./faults/slow-links.ts";
+import { fault as throttleCpu } from "./faults/throttle-cpu.ts";
+import { fault as transfer } from "./faults/transfer.ts";
+import { fault as upgrade } from "./faults/upgrade.ts";
+import { fault as wipe } from "./faults/wipe.ts";
+
+const builtIn: readonly Fault[] = [
+  clock,
+  clog,
+  crash,
+  crashPoint,
+  disk,
+  kill,
+  lateMessages,
+  lateRequests,
+  limitMemory,
+  loseMessages,
+  lossyLinks,
+  membership,
+  order,
+  partition,
+  pause,
+  powerLoss,
+  reset,
+  slowLinks,
+  throttleCpu,
+  transfer,
+  upgrade,
+  wipe,
+];
+
+/** The faults by name. `loadFaults` adds those that a user put next to the built-in ones. */
+export const knownFaults: Map<unknown, Fault> = new Map(builtIn.map((one) => [one.name, one]));
+
+/** What the fault of this name declares. An unknown name, as in unvalidated YAML or a stored run, declares nothing. */
+export function traitsOf(name: unknown): FaultTraits {
+  return knownFaults.get(name) ?? {};
+}
+
+/** The YAML key that says how long an instance of the fault lasts. */
+export function durationKeyOf(name: unknown): "for" | "restartAfter" {
+  return traitsOf(name).durationKey ?? "for";
+}
