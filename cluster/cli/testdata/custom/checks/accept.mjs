@@ -1,0 +1,3 @@
+import { defineChecker } from "whitewater";
+
+export default defineChecker(() => ({ verdict: "valid" }));
