@@ -8,6 +8,7 @@ import { checker as uniqueIds } from "./checkers/collections/unique-ids.ts";
 import { checker as bank } from "./checkers/constraints/bank.ts";
 import { checker as predicate } from "./checkers/constraints/predicate.ts";
 import { checker as logs } from "./checkers/logs.ts";
+import { checker as causal } from "./checkers/order/causal.ts";
 import { checker as conditionalWrites } from "./checkers/order/conditional-writes.ts";
 import { checker as linearizable } from "./checkers/order/linearizable.ts";
 import { checker as sessionGuarantees } from "./checkers/order/session-guarantees.ts";
@@ -24,6 +25,7 @@ import type { Checker } from "./contracts/checker.ts";
 const list: readonly Checker[] = [
   answers,
   bank,
+  causal,
   conditionalWrites,
   counter,
   linearizable,

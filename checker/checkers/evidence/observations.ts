@@ -1,0 +1,109 @@
+import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { Elements, hasAnswer } from "./elements.ts";
+import { timelines } from "./timelines.ts";
+
+/** In place of a writer's row: the state of a register before its first write. */
+export const initialState = -1;
+
+/** A value, version or element of one key. `writers` are the rows that may have created it, in call order. */
+export type Item = { readonly value: unknown; readonly writers: number[]; isRead: boolean };
+
+/** What an operation saw and wrote, if it took effect. */
+export type Observation = {
+  readonly isCollection: boolean;
+  readonly saw: readonly Item[];
+  readonly wrote?: Item | undefined;
+};
+
+export const unsupported = "on-a-counter-or-an-appended-string";
+
+/** By row: the observation, or the reason why the operation has none. `initial` is the first value of every plain register. */
+export function observationsOf(operations: Operations, initial: unknown): (Observation | string)[] {
+  const { count, functions, f, outcome } = operations;
+  const observations = new Array<Observation | string>(count).fill(unsupported);
+  for (const { calls } of timelines(operations)) {
+    const type = typeOf(operations, calls);
+    if (type === null) continue;
+    const observe = observerOf(operations, type === "collection", initial);
+    for (const row of calls) {
+      const name = functions[f[row] ?? 0] ?? "";
+      const isRejected = outcome[row] === outcomes.refused;
+      const isRead = name === "read" || name === "get";
+      if (isRead ? hasAnswer(operations, row) : !isRejected) observations[row] = observe(row, name);
+      else observations[row] = isRejected ? "rejected" : "without-a-response";
+    }
+  }
+  return observations;
+}
+
+/** Null if the reads of the key do not identify the writes that they include. */
+function typeOf(operations: Operations, rows: Int32Array): "register" | "collection" | null {
+  const { functions, f, values, output } = operations;
+  const used = new Set(Array.from(rows, (row) => functions[f[row] ?? 0]));
+  const isAdded = used.has("add") || used.has("append");
+  if (["get", "put", "write", "cas"].some((name) => used.has(name))) {
+    return isAdded ? null : "register";
+  }
+  // A key without writes has the type of the other keys.
+  if (!isAdded && (functions.includes("write") || functions.includes("cas"))) return "register";
+  const reads = rows.filter(
+    (row) => functions[f[row] ?? 0] === "read" && hasAnswer(operations, row),
+  );
+  const results = Array.from(reads, (row) => valueAt(values, output, row));
+  if (results.some(Array.isArray)) return "collection";
+  if (used.has("add") && results.some((result) => typeof result === "number")) return null;
+  return isAdded ? "collection" : "register";
+}
+
+/** Returns the function that interprets the operations of one key, which it must receive in call order. */
+function observerOf(
+  { values, input, output }: Operations,
+  isCollection: boolean,
+  initial: unknown,
+): (row: number, f: string) => Observation {
+  const [itemOf, versionOf] = [itemTable(), itemTable()];
+  const first = itemOf(initial);
+  if (!isCollection) first.writers.push(initialState);
+  versionOf(0).writers.push(initialState);
+  const empty = initial === null ? [itemOf(""), itemOf({ value: null, version: 0 })] : [];
+
+  function read(result: unknown, f: string): Item[] {
+    if (isCollection) {
+      const list = result ?? [];
+      return Array.isArray(list) ? list.map(itemOf) : [{ value: list, writers: [], isRead: true }];
+    }
+    const item = itemOf(result);
+    // The models with `get` have their own values for a missing key.
+    if (f === "get" && !item.isRead && empty.includes(item)) item.writers.unshift(initialState);
+    return [item];
+  }
+
+  return (row, f) => {
+    if (f === "read" || f === "get") {
+      const saw = read(valueAt(values, output, row) ?? null, f);
+      for (const item of saw) item.isRead = true;
+      return { isCollection, saw };
+    }
+    const write = (value: unknown, ...saw: Item[]): Observation => {
+      const wrote = itemOf(value);
+      wrote.writers.push(row);
+      return { isCollection, saw, wrote };
+    };
+    const given = valueAt(values, input, row);
+    if (f === "cas" && Array.isArray(given)) return write(given[1], itemOf(given[0]));
+    if (f !== "put" || input.form[row] !== forms.versioned) return write(given);
+    const version = input.b[row] ?? 0;
+    versionOf(version + 1).writers.push(row);
+    return write({ ...(given as object), version: version + 1 }, versionOf(version));
+  };
+}
+
+function itemTable(): (value: unknown) => Item {
+  const elements = new Elements();
+  const items: Item[] = [];
+  return (value) => {
+    const id = elements.idOf(value);
+    items[id] ??= { value, writers: [], isRead: false };
+    return items[id];
+  };
+}
