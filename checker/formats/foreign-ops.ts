@@ -2,7 +2,7 @@ import type { Op } from "../history/history.ts";
 import { toOp } from "../history/op-codec.ts";
 import { nameOf, type OpFields, refuseMisplacedResult } from "./op-fields.ts";
 import { OpKeys } from "./op-keys.ts";
-import { errorOf } from "./op-lines.ts";
+import { errorOfLine } from "./op-lines.ts";
 import { Processes, refuseSkippedOperation } from "./processes.ts";
 
 /** Whether the first line is an op instead of our header, which means that another tool recorded the file. */
@@ -22,16 +22,16 @@ export class ForeignOps {
 
   /** Throws `HistoryError` with the line. */
   take(fields: OpFields, line: number): Op {
-    const { key: _, error: cause, node: place, ...more } = fields;
+    const { key: _, error: _error, node: place, ...more } = fields;
     const [type, f] = [nameOf(fields["type"]), nameOf(fields["f"])];
     const time = fields["time"] ?? this.#time;
     const common = { ...more, index: this.#index++, time, type, f };
-    const [error, node] = [errorOf(cause), nameOf(place)];
-    const ending = { ...(error !== "" && { error }), ...(node !== "" && { node }) };
     const process = this.processes.numberOf(fields["process"], type, line) ?? "nemesis";
     if (process === "nemesis") refuseSkippedOperation(fields["process"], f, line);
     else if (type === "ok" && f === "read") refuseMisplacedResult(fields, line);
     const own = process === "nemesis" ? {} : this.#keyed(f, fields, type === "invoke", line);
+    const [error, node] = [errorOfLine(f, fields, own["value"]), nameOf(place)];
+    const ending = { ...(error !== "" && { error }), ...(node !== "" && { node }) };
     const op = toOp({ ...common, ...ending, ...own, process }, line);
     this.#time = Math.max(this.#time, op.time);
     return { ...op, time: this.#time };

@@ -103,7 +103,7 @@ export class OpLines {
     event.key = key === null ? -1 : this.#sink.keys.intern(key);
     const node = nameOf(fields["node"]);
     event.node = node === "" ? -1 : this.#sink.nodes.intern(node);
-    const error = errorOf(fields["error"]);
+    const error = errorOfLine(this.#knownAs(f), fields, value);
     event.error = error === "" ? 0 : this.#journal.errorOf(error);
     // The argument of a read: Jepsen writes nil for none.
     const isNone = type === "invoke" && value === null;
@@ -166,6 +166,13 @@ function isKnown(value: unknown): boolean {
 
 function isLineType(name: string): name is keyof typeof lineTypes {
   return Object.hasOwn(lineTypes, name);
+}
+
+/** Jepsen's queue clients report an empty queue as `:exhausted` or `:empty`, in the error or in the value. */
+export function errorOfLine(f: string | null, fields: OpFields, value: unknown): string {
+  const error = errorOf(fields["error"]);
+  if (f !== "dequeue" || nameOf(fields["type"]) !== "fail") return error;
+  return ["exhausted", "empty"].includes(error || errorOf(value)) ? "empty" : error;
 }
 
 /** An error as text, "" for none. */

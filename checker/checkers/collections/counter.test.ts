@@ -1,6 +1,7 @@
 import t from "tap";
+import { operationsOf } from "../../history/operations-of.ts";
 import { done, failed, lost, script, unlimited } from "../../testing/script.ts";
-import { checker } from "./counter.ts";
+import { checkCounter, checker } from "./counter.ts";
 
 const read = (process: number, value: unknown) => done(process, "read", undefined, value);
 
@@ -18,7 +19,7 @@ t.test("a read must be between the acknowledged sum and the possible sum", async
     t.equal(result.verdict, verdict, `read ${value}`);
     if (verdict === "valid") continue;
     const expected = /^3 to 8: .* sum to 5/;
-    t.match(result.anomalies, [{ kind: "wrong-count", operation: 6, related: [0], expected }]);
+    t.match(result.anomalies, [{ kind: "phantom", operation: 6, related: [0], expected }]);
   }
 });
 
@@ -77,34 +78,53 @@ t.test("no subset of adds of 5 sums to 7", async (t) => {
   const ops = script(...done(0, "add", 5), ...lost(1, "add", 5), ...read(2, 7));
   t.match(checker.check(ops, {}, unlimited), {
     verdict: "invalid",
-    anomalies: [{ expected: /multiple of 5/ }],
+    anomalies: [{ expected: /^a sum of whole adds: .* sum to 5, .* adds of 5$/ }],
   });
 });
 
+t.test("vacuous without a read after an acknowledged add", async (t) => {
+  t.equal(
+    checker.check(script(...read(0, 0), ...done(0, "add", 1)), {}, unlimited).verdict,
+    "vacuous",
+  );
+});
+
 t.test(
-  "vacuous without a read after an acknowledged add; a non-integer result is an error",
+  "a non-integer amount is a history error, and a non-integer result an anomaly",
   async (t) => {
-    const cases = {
-      "no read": script(...done(0, "add", 1)),
-      "read first": script(...read(0, 0), ...done(0, "add", 1)),
-      "a register whose writes were left out": script(...read(0, "a")),
-    };
-    for (const [name, ops] of Object.entries(cases)) {
-      t.equal(checker.check(ops, {}, unlimited).verdict, "vacuous", name);
-    }
-    for (const ops of [
-      script(...done(0, "add", 1.5)),
-      script(...done(0, "add", 1), ...read(0, "1")),
-    ]) {
-      t.throws(() => checker.check(ops, {}, unlimited), { code: "E_HISTORY" });
-    }
+    t.throws(() => checker.check(script(...done(0, "add", 1.5)), {}, unlimited), {
+      code: "E_HISTORY",
+    });
+    t.match(checker.check(script(...read(0, "1")), {}, unlimited).anomalies, [
+      { kind: "phantom", expected: "an integer" },
+    ]);
   },
 );
 
-t.test("the reported bounds are possible values", async (t) => {
-  const ops = script(...done(0, "add", 1), ...lost(1, "add", 2), ...read(2, 3), ...read(2, 1));
-  const { anomalies } = checker.check(ops, {}, unlimited);
-  t.match(anomalies, [{ expected: /^3, given an earlier read/ }]);
+t.test(
+  "the caller can select the settled reads, and an impossible sum is listed first",
+  async (t) => {
+    const ops = script(...done(0, "add", 2), ...read(1, 0), ...read(1, 0), ...read(1, 1));
+    const { anomalies } = checkCounter(
+      operationsOf(ops),
+      { settledMs: 0 },
+      unlimited,
+      (row) => row === 2,
+    );
+    t.match(anomalies, [
+      { kind: "phantom", operation: 6 },
+      { kind: "wrong-count", operation: 4 },
+    ]);
+    t.equal(anomalies.length, 2);
+  },
+);
+
+t.test("an add with an unknown outcome takes effect only once", async (t) => {
+  const reads = [1, 0, 1].flatMap((value) => read(2, value));
+  const ops = script(...lost(0, "add", 1), ...lost(1, "add", -1), ...reads);
+  t.equal(checker.check(ops.slice(0, -2), { settledMs: 0 }, unlimited).verdict, "valid");
+  t.equal(checker.check(ops, { settledMs: 0 }, unlimited).verdict, "invalid");
+  t.equal(checker.check(ops, { settledMs: 0 }, { ...unlimited, stepsMax: 1 }).verdict, "unknown");
 });
 
 t.test("a read settledMs after the last add must have caught up", async (t) => {

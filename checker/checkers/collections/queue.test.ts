@@ -1,5 +1,8 @@
 import t from "tap";
+import { ForeignOps } from "../../formats/foreign-ops.ts";
+import { OpLines } from "../../formats/op-lines.ts";
 import type { Op } from "../../history/history.ts";
+import { OperationsBuilder } from "../../history/operations-builder.ts";
 import { drainingHistory } from "../../testing/draining.ts";
 import { createRandom, type Random } from "../../testing/random.ts";
 import { done, failed, lost, script, unlimited } from "../../testing/script.ts";
@@ -67,7 +70,7 @@ t.test("a dequeue of unknown outcome may have taken one element, a drain any num
   );
 
   t.match(one, { verdict: "invalid", stats: { lost: 1, unaccounted: 1 } });
-  t.match(any, { verdict: "valid", stats: { lost: 0, unaccounted: 2 } });
+  t.match(any, { verdict: "vacuous", stats: { lost: 0, unaccounted: 2 } });
   t.match(late, { verdict: "invalid", stats: { lost: 1, unaccounted: 0 } });
 });
 
@@ -161,6 +164,46 @@ t.test("an element is hidden if the queue was found empty while it was there", a
     anomalies: [{ kind: "stale-read", operation: 2, related: [0, 4] }],
   });
   t.match(checker.check(ops, atLeastOnce, unlimited), { verdict: "valid", stats: { hidden: 1 } });
+});
+
+t.test("the queue is not empty if it holds one message or another at each moment", async (t) => {
+  const ops = script(
+    ...enqueue(0, "a"),
+    [1, "invoke", "dequeue"],
+    ...enqueue(0, "b"),
+    ...dequeue(0, "a"),
+    [1, "fail", "dequeue", "empty"],
+    ...dequeue(0, "b"),
+  );
+  t.match(checker.check(ops, {}, unlimited).summary, 'reported empty while it held "a" or "b"');
+});
+
+t.test("a repeated value is searched for within the budget", async (t) => {
+  const ops = script(
+    ...["a", "b", "a"].flatMap((value) => enqueue(0, value)),
+    ...drain(1, ["a", "a", "b"]),
+  );
+  t.equal(checker.check(ops, {}, unlimited).verdict, "invalid");
+  t.equal(checker.check(ops, {}, { ...unlimited, stepsMax: 1 }).verdict, "unknown");
+});
+
+t.test("Jepsen's ways to report an empty queue are read as `empty`", async (t) => {
+  for (const [ending, error] of [
+    [{ value: ":exhausted" }, "empty"],
+    [{ error: ":exhausted" }, "empty"],
+    [{ value: ":empty" }, "empty"],
+    [{ value: ":exhausted", error: ":timeout" }, "timeout"],
+  ] as const) {
+    const builder = new OperationsBuilder();
+    const [lines, foreign] = [new OpLines(builder), new ForeignOps()];
+    const ops = [{ type: ":invoke" }, { type: ":fail", ...ending }].map((rest, line) => {
+      const fields = { process: 0, f: ":dequeue", ...rest };
+      lines.add(fields, line);
+      return foreign.take(fields, line);
+    });
+    t.equal(ops[1]?.error, error);
+    t.equal(builder.finish().count, error === "empty" ? 1 : 0);
+  }
 });
 
 t.test("vacuous when nothing was taken", async (t) => {

@@ -55,7 +55,7 @@ t.test("an element of unknown outcome is known from the first read that lists it
   t.match(checker.check(unseen, {}, unlimited), { verdict: "vacuous", stats: { lost: 0 } });
 });
 
-t.test("an element is stale, not lost, if a concurrent read lists it", async (t) => {
+t.test("of two concurrent reads, the one that starts last decides on a loss", async (t) => {
   const ops = script(
     ...done(0, "add", 1),
     [1, "invoke", "read"],
@@ -63,7 +63,7 @@ t.test("an element is stale, not lost, if a concurrent read lists it", async (t)
     [2, "ok", "read", []],
     [1, "ok", "read", [1]],
   );
-  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { stale: 1, lost: 0 } });
+  t.match(checker.check(ops, {}, unlimited), { verdict: "invalid", stats: { stale: 0, lost: 1 } });
 });
 
 t.test("a read called before the acknowledgement may lack the element", async (t) => {

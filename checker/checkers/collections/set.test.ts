@@ -1,6 +1,7 @@
 import t from "tap";
+import { operationsOf } from "../../history/operations-of.ts";
 import { done, failed, lost, script, unlimited } from "../../testing/script.ts";
-import { checker } from "./set.ts";
+import { checker, checkSet } from "./set.ts";
 
 t.test("an acknowledged element that the final read lacks is lost", async (t) => {
   const ops = script(
@@ -102,12 +103,11 @@ t.test(
   },
 );
 
-t.test("vacuous: no read, no acknowledged add, or another kind of history", async (t) => {
+t.test("vacuous: no read, or no acknowledged add", async (t) => {
   const cases = {
     "no read": script(...done(0, "add", 1)),
     "no add": script(...done(0, "read", undefined, [])),
     "no acknowledged add": script(...lost(0, "add", 1), ...done(1, "read", undefined, [])),
-    "a register whose writes were left out": script(...done(0, "read", undefined, 1)),
   };
   for (const [name, ops] of Object.entries(cases)) {
     t.equal(checker.check(ops, {}, unlimited).verdict, "vacuous", name);
@@ -125,7 +125,37 @@ t.test("each key is a separate set", async (t) => {
   t.match(checker.check(other, {}, unlimited), { verdict: "valid", stats: { judged: 1 } });
 });
 
-t.test("a read that does not return a list is a history error", async (t) => {
-  const ops = script(...done(0, "add", 1), ...done(0, "read", undefined, "1"));
-  t.throws(() => checker.check(ops, {}, unlimited), { code: "E_HISTORY", details: { index: 2 } });
+t.test(
+  "the caller can select the settled reads, and a result that is no list is listed first",
+  async (t) => {
+    const reads = [[], [], "1"].flatMap((value) => done(0, "read", undefined, value));
+    const operations = operationsOf(script(...done(0, "add", 1), ...reads));
+    t.match(checkSet(operations, { settledMs: 0 }, unlimited, (row) => row === 1).anomalies, [
+      { kind: "phantom", operation: 6, expected: "a list" },
+      { kind: "lost-write", operation: 2 },
+    ]);
+  },
+);
+
+t.test("one unknown time does not make every read settled", async (t) => {
+  const operations = operationsOf(script(...done(0, "add", 1), ...done(0, "read", undefined, [])));
+  const verdict = () => checkSet(operations, { settledMs: 1000 }, unlimited).verdict;
+  operations.returnTime.fill(NaN);
+  t.equal(verdict(), "vacuous");
+  operations.callTime.fill(NaN);
+  t.equal(verdict(), "invalid", "without any times, only the order counts");
+});
+
+t.test("the accounting says why an operation was skipped", async (t) => {
+  const ops = script(
+    ...done(0, "add", 1),
+    ...done(0, "read", undefined, [1]),
+    ...done(0, "add", 2),
+    ...failed(0, "add", 3, "refused"),
+    ...lost(0, "read"),
+  );
+  t.same(checker.check(ops, {}, unlimited).accounting, {
+    examined: 2,
+    skipped: { failed: 1, "never-read": 1, "without-a-response": 1 },
+  });
 });

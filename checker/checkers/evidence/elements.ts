@@ -1,6 +1,5 @@
-import { HistoryError } from "../../base/errors.ts";
 import { canonicalJson } from "../../base/json.ts";
-import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 
 /** Numbers JSON values from 0 in order of appearance. Two ids are equal iff their values are. */
 export class Elements {
@@ -40,16 +39,26 @@ export class Elements {
   }
 }
 
-/** The list that an operation returned. Null or no value means an empty list. Throws `HistoryError`. */
-export function listAt(operations: Operations, row: number): readonly unknown[] {
-  const output = valueAt(operations.values, operations.output, row) ?? [];
-  if (Array.isArray(output)) return output;
-  const index = operations.index[row] ?? 0;
-  throw new HistoryError(`op ${index}: expected a list, got ${JSON.stringify(output)}`, { index });
+/** The list that an operation returned, or null if it returned something else. Null or no value means an empty list. */
+export function listAt({ values, output }: Operations, row: number): readonly unknown[] | null {
+  // `valueAt` would keep every list of the history in memory.
+  const isPlain = output.form[row] === forms.plain;
+  const list =
+    (isPlain ? JSON.parse(values.text(output.a[row] ?? 0)) : valueAt(values, output, row)) ?? [];
+  return Array.isArray(list) ? list : null;
 }
 
 /** Whether a read observed the state: it was acknowledged, or rejected because the key was absent. */
 export function hasAnswer({ outcome, error, errors }: Operations, row: number): boolean {
   if (outcome[row] === outcomes.ok) return true;
   return outcome[row] === outcomes.refused && errors[error[row] ?? 0] === "ErrNoKey";
+}
+
+/** Why a row is neither a write that may have happened nor a read with a result; null if it is one of them. */
+export function whyUnused(operations: Operations, row: number): string | null {
+  const { functions, f, outcome } = operations;
+  const isRead = functions[f[row] ?? 0] === "read";
+  if (isRead && hasAnswer(operations, row)) return null;
+  if (outcome[row] === outcomes.refused) return "failed";
+  return isRead ? "without-a-response" : null;
 }

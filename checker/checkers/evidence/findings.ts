@@ -33,6 +33,15 @@ export class Findings {
     this.add(() => anomalyAt(operations, row, observe()), operations.key[row]);
   }
 
+  /** Takes over the findings of `other`, and lists them after its own. */
+  append(other: Findings): void {
+    this.count += other.count;
+    this.#lostWrites += other.#lostWrites;
+    this.anomalies.push(...other.anomalies.slice(0, anomaliesMax - this.anomalies.length));
+    for (const key of other.#keys) this.#keys.add(key);
+    for (const key of other.#keysWithLoss) this.#keysWithLoss.add(key);
+  }
+
   addLostWrites(count: number, key: Key): void {
     this.#lostWrites += count;
     if (count > 0) this.#keysWithLoss.add(key);

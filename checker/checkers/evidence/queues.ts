@@ -1,122 +1,141 @@
-import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { Elements, listAt } from "./elements.ts";
 import type { Timeline } from "./timelines.ts";
 
-/** Scratch columns, indexed by row. All queues of a history share them, because no row belongs to two queues. */
-export type QueueColumns = {
-  /** The element that was enqueued or dequeued; -1 for other operations. */
-  readonly element: Int32Array;
-  /** 1 for dequeues and drains that took something. */
-  readonly isTaker: Uint8Array;
-  /** For a taker: the most recently enqueued element among those taken before its call; -1 for none. */
-  readonly ahead: Int32Array;
+/** An operation, with the positions of its call and its return. */
+export type Span = { readonly row: number; readonly call: number; readonly return: number };
+
+/** An enqueue that may have happened. Two enqueues of one element are two messages. */
+export type Message = Span & {
+  /** The message's place in `QueueTimeline.messages`. */
+  readonly id: number;
+  readonly element: number;
+  readonly isAcknowledged: boolean;
 };
 
-export function queueColumns({ count }: Operations): QueueColumns {
-  return {
-    element: new Int32Array(count).fill(-1),
-    isTaker: new Uint8Array(count),
-    ahead: new Int32Array(count).fill(-1),
-  };
-}
+/** An element that a dequeue or a drain returned. `message` is null while it could be one of several. */
+export type Delivery = Span & { readonly element: number; message: Message | null };
 
-/** The enqueues and dequeues of one queue, by element. */
+/** A dequeue or drain without a result. At any time after its call, a dequeue may take one message, and a drain any number. */
+export type Interrupted = { readonly call: number; readonly isDrain: boolean };
+
+/** The operations of one queue. Lists are in the order of returns, unless stated otherwise. */
 export class QueueTimeline {
   readonly elements: Elements = new Elements();
-  /** The row of the enqueue that was called first; -1 for none. Indexed by element, like the arrays below. */
-  readonly enqueuedBy: number[] = [];
-  /** The row of the earliest-called dequeue or drain that took the element; -1 for none. */
+  readonly messages: Message[] = [];
+  /** By element, in call order. */
+  readonly messagesOf: Message[][] = [];
+  readonly deliveries: Delivery[] = [];
+  /** Deliveries of an element that no client had enqueued, and of one that had been delivered as often as it was enqueued. */
+  readonly phantoms: Delivery[] = [];
+  readonly duplicates: Delivery[] = [];
+  /** The row of the first delivery, and the number of deliveries other than phantoms and duplicates. By element. */
   readonly takenBy: number[] = [];
-  /** Like `takenBy`, for the one that was called last. */
-  readonly lastTakenBy: number[] = [];
-  /** How often the element's enqueue was attempted and acknowledged, and how often it was taken. */
-  readonly attempts: number[] = [];
-  readonly acknowledged: number[] = [];
   readonly taken: number[] = [];
-  /** Rows that took elements, and rows that found the queue empty (drains do both), by call. */
-  readonly takers: number[] = [];
-  readonly empties: number[] = [];
-  /** Rows of dequeues and drains of unknown outcome: each may have taken one element, or any number. */
-  readonly openDequeues: number[] = [];
-  readonly openDrains: number[] = [];
+  /** Drains whose result is not a list. */
+  readonly malformed: number[] = [];
+  /** Drains, and dequeues that found the queue empty. */
+  readonly empties: Span[] = [];
+  /** Drains, and the empty dequeues that end the history. Other dequeues may just miss a message that a consumer holds. */
+  readonly conclusive: readonly Span[];
+  /** The dequeues and drains with an unknown outcome, in call order. */
+  readonly unknown: Interrupted[] = [];
+  /** Also those that failed, because a broker requeues a message that the client never acknowledged. In call order. */
+  readonly interrupted: Interrupted[];
   readonly #operations: Operations;
-  readonly columns: QueueColumns;
-  readonly #drained = new Map<number, readonly number[]>();
 
-  constructor(operations: Operations, { calls }: Timeline, columns: QueueColumns) {
+  /** `failedRows` are this queue's rows in `operations.failed`. With `isExact`, `deliveries` omits the duplicates. */
+  constructor(
+    operations: Operations,
+    { calls, returns }: Timeline,
+    failedRows: readonly number[],
+    isExact: boolean,
+  ) {
     this.#operations = operations;
-    this.columns = columns;
-    const { functions, f } = operations;
-    const names = ["enqueue", "dequeue", "drain"];
-    const [enqueue, dequeue, drain] = names.map((name) => functions.indexOf(name));
-    for (const row of calls) {
-      if (f[row] === enqueue) this.#enqueue(row);
-      else if (f[row] === dequeue) this.#take(row, false);
-      else if (f[row] === drain) this.#take(row, true);
-    }
-  }
-
-  /** The elements that the taker `row` took, in its order. */
-  takenAt(row: number): readonly number[] {
-    return this.#drained.get(row) ?? [this.columns.element[row] ?? -1];
-  }
-
-  /** Whether the element was enqueued at most once and taken exactly once, so that the match is certain. */
-  isUnique(element: number): boolean {
-    return this.attempts[element] === 1 && this.taken[element] === 1;
+    const { functions, f, outcome, call, return: returned, failed } = operations;
+    const [enqueue, dequeue, drain] = ["enqueue", "dequeue", "drain"].map((name) =>
+      functions.indexOf(name),
+    );
+    this.interrupted = failedRows
+      .filter((row) => failed?.f[row] === dequeue || failed?.f[row] === drain)
+      .map((row) => ({ call: failed?.call[row] ?? 0, isDrain: failed?.f[row] === drain }));
+    const rows = [returns, calls.filter((row) => returned[row] === never)];
+    for (const part of rows) for (const row of part) if (f[row] === enqueue) this.#enqueue(row);
+    for (const own of this.messagesOf) if (own.length > 1) own.sort(byCall);
+    for (const part of rows)
+      for (const row of part) if (f[row] !== enqueue) this.#take(row, f[row] === drain, isExact);
+    this.unknown.sort(byCall);
+    this.interrupted.sort(byCall);
+    const sentUntil = this.messages.reduce(
+      (last, one) => Math.max(last, one.isAcknowledged ? one.return : one.call),
+      -1,
+    );
+    const lastTaker =
+      calls.findLast((row) => f[row] === dequeue && outcome[row] === outcomes.ok) ?? -1;
+    this.conclusive = this.empties.filter(
+      (empty) =>
+        f[empty.row] === drain ||
+        (empty.call > sentUntil && empty.return > (call[lastTaker] ?? -1)),
+    );
   }
 
   #enqueue(row: number): void {
-    const { outcome, input, values } = this.#operations;
+    const { outcome, input, values, call, return: returned } = this.#operations;
     if (outcome[row] === outcomes.refused) return;
-    const element = this.#idOf(valueAt(values, input, row));
-    this.columns.element[row] = element;
-    if (this.enqueuedBy[element] === -1) this.enqueuedBy[element] = row;
-    this.attempts[element] = (this.attempts[element] ?? 0) + 1;
-    if (outcome[row] !== outcomes.ok) return;
-    this.acknowledged[element] = (this.acknowledged[element] ?? 0) + 1;
-  }
-
-  #take(row: number, isDrain: boolean): void {
-    const { outcome, output, values, error, errors } = this.#operations;
-    if (outcome[row] === outcomes.refused) {
-      if (errors[error[row] ?? 0] === "empty") this.empties.push(row);
-      return;
-    }
-    if (outcome[row] !== outcomes.ok) {
-      (isDrain ? this.openDrains : this.openDequeues).push(row);
-      return;
-    }
-    this.columns.isTaker[row] = 1;
-    this.takers.push(row);
-    if (!isDrain) {
-      const element = this.#idOf(valueAt(values, output, row));
-      this.columns.element[row] = element;
-      this.#count(element, row);
-      return;
-    }
-    const elements = listAt(this.#operations, row).map((value) => this.#idOf(value));
-    for (const element of elements) this.#count(element, row);
-    this.#drained.set(row, elements);
-    this.empties.push(row);
-  }
-
-  #count(element: number, taker: number): void {
-    this.taken[element] = (this.taken[element] ?? 0) + 1;
-    if (this.takenBy[element] === -1) this.takenBy[element] = taker;
-    this.lastTakenBy[element] = taker;
-  }
-
-  #idOf(value: unknown): number {
-    const id = this.elements.idOf(value);
-    if (id === this.enqueuedBy.length) {
-      this.enqueuedBy.push(-1);
+    const element = this.elements.idOf(valueAt(values, input, row));
+    const isAcknowledged = outcome[row] === outcomes.ok;
+    const message = {
+      row,
+      call: call[row] ?? 0,
+      return: returned[row] ?? never,
+      id: this.messages.length,
+      element,
+      isAcknowledged,
+    };
+    this.messages.push(message);
+    if (element < this.messagesOf.length) this.messagesOf[element]?.push(message);
+    else {
+      this.messagesOf.push([message]);
       this.takenBy.push(-1);
-      this.lastTakenBy.push(-1);
-      this.attempts.push(0);
-      this.acknowledged.push(0);
       this.taken.push(0);
     }
-    return id;
   }
+
+  #take(row: number, isDrain: boolean, isExact: boolean): void {
+    const operations = this.#operations;
+    const { outcome, output, values } = operations;
+    const span = { row, call: operations.call[row] ?? 0, return: operations.return[row] ?? never };
+    if (isEmptyAt(operations, row)) this.empties.push(span);
+    else if (outcome[row] !== outcomes.ok) {
+      const taker = { call: span.call, isDrain };
+      this.interrupted.push(taker);
+      if (outcome[row] !== outcomes.refused) this.unknown.push(taker);
+    } else if (isDrain) {
+      const list = listAt(operations, row);
+      for (const value of list ?? []) this.#deliver(span, value, isExact);
+      if (list === null) this.malformed.push(row);
+      else this.empties.push(span);
+    } else this.#deliver(span, valueAt(values, output, row), isExact);
+  }
+
+  #deliver({ row, call, return: end }: Span, value: unknown, isExact: boolean): void {
+    const element = this.elements.idOf(value);
+    const own = this.messagesOf[element] ?? [];
+    const message = own.length === 1 ? (own[0] ?? null) : null;
+    const delivery = { row, call, return: end, element, message };
+    const taken = this.taken[element] ?? 0;
+    const isSupplied = (own[taken]?.call ?? never) < end;
+    if (isSupplied) this.taken[element] = taken + 1;
+    else (taken === 0 ? this.phantoms : this.duplicates).push(delivery);
+    if (isSupplied && taken === 0) this.takenBy[element] = row;
+    if (isSupplied || (taken > 0 && !isExact)) this.deliveries.push(delivery);
+  }
+}
+
+export function isEmptyAt({ outcome, error, errors }: Operations, row: number): boolean {
+  return outcome[row] === outcomes.refused && errors[error[row] ?? 0] === "empty";
+}
+
+function byCall(a: { readonly call: number }, b: { readonly call: number }): number {
+  return a.call - b.call;
 }

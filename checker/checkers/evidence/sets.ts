@@ -1,8 +1,10 @@
-import { forms, never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { Elements, hasAnswer, listAt } from "./elements.ts";
 import type { Findings } from "./findings.ts";
 import { expectedOfPhantom } from "./phantoms.ts";
 import type { Timeline } from "./timelines.ts";
+
+const notAList = new Int32Array(0);
 
 /**
  * The adds and reads of one set, by element. `append` counts as `add`: a list is treated as a set in which an element appended
@@ -21,8 +23,10 @@ export class SetTimeline {
   readonly #operations: Operations;
   /** How many adds of it may have happened. By element. */
   readonly attempts: number[] = [];
-  /** How often a read may list it: once if it was added, as often as it was appended. By element. */
-  readonly #timesMax: number[] = [];
+  /** For an element that may be listed more than once: the rows that supply its further copies, in call order. */
+  readonly #repeats = new Map<number, number[]>();
+  /** Whether an `add`, as opposed to an `append`, has supplied a copy. By element. */
+  readonly #isAdded: boolean[] = [];
   readonly #times: number[] = [];
   /** The element of each add that may have happened, by its row. */
   readonly elementByAdd: Map<number, number> = new Map();
@@ -39,47 +43,43 @@ export class SetTimeline {
     }
   }
 
-  /** False for a key without adds whose reads returned something other than lists. */
-  get isSet(): boolean {
-    return this.elements.count > 0 || this.holdsLists;
-  }
-
   get holdsLists(): boolean {
-    const { output, values } = this.#operations;
-    return this.reads.every((row) => Array.isArray(valueAt(values, output, row) ?? []));
+    return this.reads.every((row) => this.isList(row));
   }
 
-  /** The elements that a read listed, in its order. */
+  isList(row: number): boolean {
+    return this.listAt(row) !== notAList;
+  }
+
+  /** The elements that a read listed, in its order. Empty if the result is not a list. */
   listAt(row: number): Int32Array {
     const { form, a } = this.#operations.output;
     // Reads with the same result share one list.
     const name = form[row] === forms.plain ? (a[row] ?? 0) : -1 - row;
     let list = this.#lists.get(name);
     if (list === undefined) {
-      list = Int32Array.from(listAt(this.#operations, row), (element) => this.#idOf(element));
+      const ids = listAt(this.#operations, row)?.map((element) => this.#idOf(element));
+      list = ids === undefined ? notAList : new Int32Array(ids);
       this.#lists.set(name, list);
     }
     return list;
   }
 
-  /** Whether any add of the element was called before `row` returned. */
-  isPossible(element: number, row: number): boolean {
-    const { call, return: returned } = this.#operations;
-    const add = this.firstAdd[element] ?? -1;
-    return add >= 0 && (call[add] ?? 0) < (returned[row] ?? 0);
+  /** Visits what a read listed. `copy` counts the earlier occurrences of the element in that list. */
+  visit(row: number, onCopy: (element: number, copy: number) => void): void {
+    const list = this.listAt(row);
+    for (let i = 0; i < list.length; i++) this.#times[list[i] ?? 0] = 0;
+    for (let i = 0; i < list.length; i++) {
+      const element = list[i] ?? 0;
+      const copy = this.#times[element] ?? 0;
+      this.#times[element] = copy + 1;
+      onCopy(element, copy);
+    }
   }
 
-  /** Elements that a read lists too often, each once. */
-  repeatedAt(row: number): number[] {
-    const repeated: number[] = [];
-    const list = this.listAt(row);
-    for (const element of list) this.#times[element] = 0;
-    for (const element of list) {
-      const times = (this.#times[element] ?? 0) + 1;
-      this.#times[element] = times;
-      if (times === Math.max(1, this.#timesMax[element] ?? 0) + 1) repeated.push(element);
-    }
-    return repeated;
+  /** The add from whose call on a read may list this copy of the element; -1 for none. */
+  addOf(element: number, copy: number): number {
+    return (copy === 0 ? this.firstAdd[element] : this.#repeats.get(element)?.[copy - 1]) ?? -1;
   }
 
   #add(row: number, isSet: boolean): void {
@@ -88,8 +88,12 @@ export class SetTimeline {
     const element = this.#idOf(valueAt(values, input, row));
     this.elementByAdd.set(row, element);
     if (this.firstAdd[element] === -1) this.firstAdd[element] = row;
+    else if (!isSet || !this.#isAdded[element]) {
+      if (!this.#repeats.has(element)) this.#repeats.set(element, []);
+      this.#repeats.get(element)?.push(row);
+    }
+    this.#isAdded[element] ||= isSet;
     this.attempts[element] = (this.attempts[element] ?? 0) + 1;
-    this.#timesMax[element] = isSet ? 1 : (this.#timesMax[element] ?? 0) + 1;
     if (outcome[row] === outcomes.open) return;
     const at = returned[row] ?? 0;
     this.lastReturn = Math.max(this.lastReturn, at);
@@ -104,14 +108,14 @@ export class SetTimeline {
       this.firstAdd.push(-1);
       this.acknowledged.push(-1);
       this.attempts.push(0);
-      this.#timesMax.push(0);
+      this.#isAdded.push(false);
       this.#times.push(0);
     }
     return id;
   }
 }
 
-/** Finds elements that no correct set can return, even one that lost data. Reports each element once. */
+/** Finds results that no choice of the adds explains, however stale a read may be. Reports each element once. */
 export function findImpossible(
   operations: Operations,
   set: SetTimeline,
@@ -124,54 +128,25 @@ export function findImpossible(
     found[kind].add(element);
     const name = set.elements.text(element);
     const add = set.firstAdd[element] ?? -1;
-    const expected =
+    const expected = (): string =>
       kind === "duplicate"
         ? `${name} no more often than it was added`
         : (expectedOfPhantom(operations, row, set.elements.value(element)) ??
           `no client had added ${name} before the read${add < 0 ? "" : " returned"}`);
-    findings.addAt(operations, row, () => ({ kind, related: [add], expected }));
+    findings.addAt(operations, row, () => ({ kind, related: [add], expected: expected() }));
   };
+  const { call, return: returned } = operations;
+  let malformed = 0;
   for (const row of reads) {
-    for (const element of set.repeatedAt(row)) report("duplicate", element, row);
-    for (const element of set.listAt(row)) {
-      if (!set.isPossible(element, row)) report("phantom", element, row);
-    }
+    set.visit(row, (element, copy) => {
+      if ((call[set.addOf(element, copy)] ?? Infinity) < (returned[row] ?? 0)) return;
+      report(copy === 0 ? "phantom" : "duplicate", element, row);
+    });
+    if (set.isList(row)) continue;
+    malformed++;
+    findings.addAt(operations, row, () => ({ kind: "phantom", related: [], expected: "a list" }));
   }
-  return { duplicated: found.duplicate.size, phantom: found.phantom.size };
-}
-
-/**
- * For each element, the row of the last of `reads` that lacks it although it was called after `knownBy` returned; -1 for none.
- * `knownBy` holds a row per element, or -1. `reads` must be in call order.
- *
- * Scans the reads backwards, tracking the elements that all later reads list. These are never more than the next read lists,
- * so the time is linear in the listed elements.
- */
-export function lastAbsences(
-  { call, return: returned }: Operations,
-  set: SetTimeline,
-  { reads, knownBy }: { reads: readonly number[]; knownBy: ArrayLike<number> },
-): Int32Array {
-  const absentAt = new Int32Array(knownBy.length).fill(-1);
-  const listedBy = new Int32Array(knownBy.length).fill(-1);
-  let open: number[] = [];
-  for (let element = 0; element < knownBy.length; element++) {
-    if ((knownBy[element] ?? -1) >= 0) open.push(element);
-  }
-  for (let i = reads.length - 1; i >= 0 && open.length > 0; i--) {
-    const read = reads[i] ?? 0;
-    const at = call[read] ?? 0;
-    for (const element of set.listAt(read)) listedBy[element] = read;
-    const left: number[] = [];
-    for (const element of open) {
-      // An element that was not yet known at this read was not known at an earlier read either.
-      if ((returned[knownBy[element] ?? 0] ?? never) > at) continue;
-      if (listedBy[element] === read) left.push(element);
-      else absentAt[element] = read;
-    }
-    open = left;
-  }
-  return absentAt;
+  return { duplicated: found.duplicate.size, phantom: found.phantom.size + malformed };
 }
 
 /** The longest read of a list, and each element's position in it (-1 if it is absent or appears twice). */

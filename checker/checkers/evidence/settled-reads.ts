@@ -5,9 +5,10 @@ export const settledOption = {
   type: "number",
   minimum: 0,
   description:
-    "Check only the reads that start at least this long after the last write to any key. Use it for eventual consistency. Default: all reads are checked.",
+    "Allow stale reads until this long after the last write to any key. Use it for eventual consistency. Default: no such allowance.",
 } as const;
 
+const nsPerMs = 1_000_000;
 const readFunctions: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
@@ -27,11 +28,26 @@ export function settledReads(operations: Operations, settledMs: unknown): (row: 
   for (let row = 0; row < (failed?.count ?? 0); row++) {
     if (isRead[failed?.f[row] ?? 0] !== true) last = Math.max(last, failed?.call[row] ?? 0);
   }
+  // A time is NaN where the clock stepped back. The latest earlier time stands in for it.
+  const later = (ns: number, other = NaN): number => (other > ns ? other : ns);
   let lastNs = -Infinity;
   for (let row = 0; row < count; row++) {
-    if ((call[row] ?? 0) <= last) lastNs = Math.max(lastNs, callTime[row] ?? 0);
-    if ((returned[row] ?? never) <= last) lastNs = Math.max(lastNs, returnTime[row] ?? 0);
+    if ((call[row] ?? 0) <= last) lastNs = later(lastNs, callTime[row]);
+    if ((returned[row] ?? never) <= last) lastNs = later(lastNs, returnTime[row]);
   }
-  return (row) =>
-    (call[row] ?? 0) > last && !((callTime[row] ?? 0) - lastNs < settledMs * 1_000_000);
+  const first = call.findIndex(
+    (at, row) => at > last && !(later(lastNs, callTime[row]) - lastNs < settledMs * nsPerMs),
+  );
+  return (row) => first >= 0 && row >= first;
+}
+
+/** Whether `row` was called at least `settledMs` after `earlier` returned. Without times, only the order counts. */
+export function settledAfter(
+  { call, callTime, return: returned, returnTime }: Operations,
+  settledMs: unknown,
+): (row: number, earlier: number) => boolean {
+  const ns = typeof settledMs === "number" ? settledMs * nsPerMs : 0;
+  return (row, earlier) =>
+    (returned[earlier] ?? never) < (call[row] ?? 0) &&
+    !((callTime[row] ?? 0) - (returnTime[earlier] ?? 0) < ns);
 }

@@ -1,0 +1,215 @@
+import { groupBy } from "../../base/group-by.ts";
+import { countWhile } from "../../base/numbers.ts";
+import { listCounts, plural } from "../../base/plural.ts";
+import { accountFor } from "../../contracts/accounting.ts";
+import type { CheckResult } from "../../contracts/checker.ts";
+import { never, type Operations, outcomes } from "../../history/operations.ts";
+import { whyUnused } from "./elements.ts";
+import { describeRow, Findings } from "./findings.ts";
+import { findImpossible, type SetTimeline } from "./sets.ts";
+import { settledAfter } from "./settled-reads.ts";
+
+/** One occurrence of an element. Only an element that was appended repeatedly has several. Rows are -1 for none. */
+type Copy = {
+  readonly element: number;
+  /** From 0. */
+  readonly number: number;
+  /** The acknowledged add that this copy stands for. */
+  acknowledged: number;
+  /** Of the reads that list the copy: the first to return, and the last to be called. */
+  shown: number;
+  present: number;
+  /** The read in which the current scan last met the copy. */
+  listedBy: number;
+};
+
+class Counts {
+  attempts: number = 0;
+  acknowledged: number = 0;
+  /** Acknowledged before the last fresh read. */
+  judged: number = 0;
+  /** Listed by some read, and not lost. */
+  stable: number = 0;
+  /** Missing from the last fresh read. */
+  lost: number = 0;
+  /** Missing only from earlier fresh reads. */
+  stale: number = 0;
+  /** Acknowledged, but neither listed nor looked for. */
+  neverRead: number = 0;
+  /** Listed, but not acknowledged. */
+  recovered: number = 0;
+  duplicated: number = 0;
+  phantom: number = 0;
+}
+
+type Rules = { readonly settledMs?: unknown; readonly allowsStale: boolean };
+
+/**
+ * Follows each element of some sets through their reads, in time linear in the listed elements. A *fresh* read must list what
+ * was acknowledged before its call, and what a read had listed at least `settledMs` before its call.
+ */
+export class SetAudit {
+  readonly counts: Counts = new Counts();
+  /** For each stale element: from when it was known until the call of the last read without it. */
+  readonly staleMs: number[] = [];
+  /** How many elements some fresh read had to list. */
+  due: number = 0;
+  readonly #operations: Operations;
+  readonly #allowsStale: boolean;
+  readonly #isSettledAfter: (row: number, earlier: number) => boolean;
+  readonly #impossible = new Findings();
+  readonly #missing = new Findings();
+  readonly #unreadAdds = new Set<number>();
+
+  constructor(operations: Operations, { settledMs, allowsStale }: Rules) {
+    this.#operations = operations;
+    this.#allowsStale = allowsStale;
+    this.#isSettledAfter = settledAfter(operations, settledMs);
+  }
+
+  /** `fresh` must be in call order. */
+  examine(set: SetTimeline, fresh: readonly number[]): void {
+    const { call, return: returned } = this.#operations;
+    const { duplicated, phantom } = findImpossible(
+      this.#operations,
+      set,
+      set.reads,
+      this.#impossible,
+    );
+    this.counts.duplicated += duplicated;
+    this.counts.phantom += phantom;
+    const copies = copiesOf(this.#operations, set);
+    const reads = fresh.filter((read) => set.isList(read)).reverse();
+    const isAcknowledgedAt = (read: number, copy: Copy): boolean =>
+      (returned[copy.acknowledged] ?? never) < (call[read] ?? -1);
+    let open: Copy[] = [];
+    for (const own of copies) for (const copy of own) open.push(copy);
+    for (const copy of open) this.#count(copy, isAcknowledgedAt(reads[0] ?? -1, copy));
+    // Backwards, because a copy that is not due at one read is not due at an earlier read either.
+    for (const read of reads) {
+      set.visit(read, (element, number) => {
+        const copy = copies[element]?.[number];
+        if (copy !== undefined) copy.listedBy = read;
+      });
+      open = open.filter((copy) => {
+        if (!isAcknowledgedAt(read, copy) && !this.#isSettledAfter(read, copy.shown)) return false;
+        if (read === reads[0]) this.due++;
+        if (copy.listedBy !== read) this.#miss(set, copy, read, read === reads[0]);
+        return copy.listedBy === read;
+      });
+    }
+  }
+
+  /** Ends the audit. The verdict and the summary apply only if there is no anomaly. */
+  result(verdict: "valid" | "vacuous", summary: string, figures: object): CheckResult {
+    const { judged, acknowledged, lost, stale, duplicated, phantom } = this.counts;
+    // Waiting cannot cure an impossible read, so those come first.
+    const findings = this.#impossible;
+    findings.append(this.#missing);
+    const { anomalies } = findings;
+    const stats = { ...this.counts, ...figures, ...findings.totals(judged === acknowledged) };
+    const accounting = accountFor(this.#operations, (row) =>
+      this.#unreadAdds.has(row) ? "never-read" : whyUnused(this.#operations, row),
+    );
+    const [first] = anomalies;
+    if (first === undefined) return { verdict, summary, anomalies, stats, accounting };
+    const wrong = `${listCounts({ lost, stale, duplicated, phantom })} among ${plural(acknowledged, "acknowledged element")}; op ${first.operation}: expected ${first.expected}`;
+    return { verdict: "invalid", summary: wrong, anomalies, stats, accounting };
+  }
+
+  #count({ acknowledged, shown }: Copy, isJudged: boolean): void {
+    this.counts.attempts++;
+    if (acknowledged >= 0) this.counts.acknowledged++;
+    else if (shown >= 0) this.counts.recovered++;
+    if (isJudged) this.counts.judged++;
+    if (shown >= 0) this.counts.stable++;
+    else if (acknowledged >= 0 && !isJudged) {
+      this.counts.neverRead++;
+      this.#unreadAdds.add(acknowledged);
+    }
+  }
+
+  #miss(set: SetTimeline, copy: Copy, read: number, isLost: boolean): void {
+    const operations = this.#operations;
+    const { call, callTime, return: returned, returnTime, key } = operations;
+    const { element, number, acknowledged, shown, present } = copy;
+    const acknowledgedAt = returned[acknowledged] ?? never;
+    if (isLost) {
+      this.counts.lost++;
+      if (shown >= 0) this.counts.stable--;
+      if (acknowledged >= 0) this.#missing.addLostWrites(1, key[read]);
+    } else {
+      const known = acknowledgedAt < (returned[shown] ?? never) ? acknowledged : shown;
+      this.counts.stale++;
+      this.staleMs.push(((callTime[read] ?? NaN) - (returnTime[known] ?? NaN)) / 1e6);
+      if (this.#allowsStale) return;
+    }
+    const [proof, how] =
+      acknowledgedAt < (call[read] ?? 0) ? [acknowledged, "acknowledged"] : [shown, "read"];
+    this.#missing.addAt(operations, read, () => ({
+      kind: isLost ? "lost-write" : "stale-read",
+      related: [set.addOf(element, 0), proof, isLost ? -1 : present],
+      expected: `${number === 0 ? "" : `copy ${number + 1} of `}${set.elements.text(element)}, which was ${how} earlier (${describeRow(operations, proof)})`,
+    }));
+  }
+}
+
+/** The copies that the adds may have made, by element. */
+function copiesOf(operations: Operations, set: SetTimeline): Copy[][] {
+  const { return: returned } = operations;
+  const copies = set.acknowledged.map((acknowledged, element) => {
+    const own: Copy[] = [];
+    for (let number = 0; set.addOf(element, number) >= 0; number++) {
+      own.push({ element, number, acknowledged, shown: -1, present: -1, listedBy: -1 });
+    }
+    return own;
+  });
+  for (const read of set.reads) {
+    set.visit(read, (element, number) => {
+      const copy = copies[element]?.[number];
+      if (copy === undefined) return;
+      if (copy.shown < 0 || (returned[read] ?? 0) < (returned[copy.shown] ?? 0)) copy.shown = read;
+      copy.present = read;
+    });
+  }
+  if (copies.every((own) => own.length < 2)) return copies;
+  for (const [element, adds] of groupBy(
+    set.elementByAdd.keys(),
+    (row) => set.elementByAdd.get(row) ?? 0,
+  )) {
+    matchAcknowledged(operations, copies[element] ?? [], adds);
+  }
+  return copies;
+}
+
+/** Gives each acknowledged add of one element the first free copy that no read had shown before the add was called. */
+function matchAcknowledged(
+  operations: Operations,
+  copies: readonly Copy[],
+  adds: readonly number[],
+): void {
+  const { functions, f, outcome, call, return: returned } = operations;
+  const isAppend = (row: number): boolean => functions[f[row] ?? 0] === "append";
+  const acknowledged = adds
+    .filter((row) => outcome[row] === outcomes.ok)
+    .sort((a, b) => (returned[a] ?? 0) - (returned[b] ?? 0));
+  // All `add`s make one copy together, between their first call and their first acknowledgement.
+  const [firstCalled = -1, firstAcknowledged] = [adds, acknowledged].map((rows) =>
+    rows.find((row) => !isAppend(row)),
+  );
+  for (const copy of copies) copy.acknowledged = -1;
+  const resumeAt = new Map<number, number>();
+  for (const row of acknowledged) {
+    if (!isAppend(row) && row !== firstAcknowledged) continue;
+    const calledAt = call[isAppend(row) ? row : firstCalled] ?? 0;
+    const shown = countWhile(
+      copies.length,
+      (i) => (returned[copies[i]?.shown ?? -1] ?? never) < calledAt,
+    );
+    let free = resumeAt.get(shown) ?? shown;
+    while ((copies[free]?.acknowledged ?? -1) >= 0) free++;
+    resumeAt.set(shown, free);
+    const copy = copies[free];
+    if (copy !== undefined) copy.acknowledged = row;
+  }
+}
