@@ -41,10 +41,21 @@ export class TextTable {
   }
 
   text(id: number): string {
+    return decoder.decode(this.bytes(id));
+  }
+
+  /** A view of the arena, so never mutate it. */
+  bytes(id: number): Uint8Array {
     if (!(id >= 0 && id < this.count)) {
       throw new RangeError(`unknown string id ${id}, expected 0..${this.count - 1}`);
     }
-    return decoder.decode(this.#bytes.subarray(this.#ends[id], this.#ends[id + 1]));
+    return this.#bytes.subarray(this.#ends[id], this.#ends[id + 1]);
+  }
+
+  /** Where the text `id` ends in `bytes` if it starts at `from`; -1 if it does not. */
+  endIn(id: number, bytes: Uint8Array, from: number): number {
+    const to = from + (this.#ends[id + 1] as number) - (this.#ends[id] as number);
+    return to <= bytes.length && this.#is(id, bytes, from, to) ? to : -1;
   }
 
   #is(id: number, bytes: Uint8Array, from: number, to: number): boolean {
@@ -70,7 +81,9 @@ export class TextTable {
       const wanted = Math.min(bytesMax, Math.max(end, this.#bytes.length * 2));
       this.#bytes = enlarged(this.#bytes, new Uint8Array(wanted));
     }
-    this.#bytes.set(bytes.subarray(from, to), start);
+    // A short text is copied faster than a view of it is created.
+    if (to - from > 32) this.#bytes.set(bytes.subarray(from, to), start);
+    else for (let at = from; at < to; at++) this.#bytes[start + at - from] = bytes[at] as number;
     if (id === this.#hashes.length) {
       this.#hashes = enlarged(this.#hashes, new Int32Array(id * 2));
       this.#ends = enlarged(this.#ends, new Int32Array(id * 2 + 1));

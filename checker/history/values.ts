@@ -7,6 +7,8 @@ export interface Values {
   readonly count: number;
   /** Returns canonical JSON. Two values are equal iff these strings are equal, and iff their ids are. */
   text(id: number): string;
+  /** Returns `text` as UTF-8, if it is stored that way. Never mutate it. */
+  bytes?(id: number): Uint8Array;
   /** Returns the value. This is the same object each time, so never mutate it. */
   value(id: number): unknown;
 }
@@ -51,6 +53,10 @@ export class ValueTable implements Values, ValueInterner {
 
   text(id: number): string {
     return this.#texts.text(id);
+  }
+
+  bytes(id: number): Uint8Array {
+    return this.#texts.bytes(id);
   }
 
   value(id: number): unknown {

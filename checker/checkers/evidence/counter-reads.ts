@@ -89,8 +89,11 @@ export class CounterReads {
     const counter = this.#counter;
     if (counter.adds.length === counter.acknowledged.length) return null;
     const all = counter.calledBy(never);
+    const obstacles = new Set<number>();
+    const isExplained = this.#explains(all, read, obstacles);
+    if (isExplained && !this.#rules.allowance.isSpent) return null;
     const earlier = this.#readsBefore(read);
-    // Usually one earlier read is enough for a contradiction, which is quicker to find and easier to verify.
+    // Usually one earlier read is enough for a contradiction, which needs little search and is easy to verify.
     const witness = earlier.findLast((other) => {
       const sum = counter.resultOf(read) - counter.resultOf(other);
       const high = this.#isFinal(other) ? minus(all, this.#certain) : all;
@@ -101,8 +104,7 @@ export class CounterReads {
       const expected = `a sum that builds on an earlier read (${describeRow(this.#operations, witness)})${since === 0 ? "" : ` and on the later acknowledged adds, which sum to ${since}`}`;
       return { kind: "wrong-count", related: [witness], expected };
     }
-    const obstacles = new Set<number>();
-    if (this.#explains(all, read, obstacles)) return null;
+    if (isExplained) return null;
     const related = [...obstacles].slice(0, relatedMax);
     const results = related.map((row) => counter.resultOf(row)).join(", ");
     return {
@@ -123,6 +125,7 @@ export class CounterReads {
     const sum = counter.resultOf(read);
     if (!this.#isFinal(read)) return maySum(counter, { low, high, sum }, allowance);
     const accepts = (choice: Choice): boolean => {
+      if (allowance.isSpent) return true;
       const name = `${read} ${choice}`;
       if (!this.#explained.has(name)) {
         const obstacle = this.#readsBefore(read).findLast(
@@ -143,12 +146,13 @@ export class CounterReads {
         this.#counter.calledBy(position),
         minus(this.#counter.certainBy(position), this.#certain),
       );
-    return until(countWhile(never, (position) => this.#counter.sumOf(until(position)) < sum));
+    const end = (this.#operations.call[this.#counter.adds.at(-1) ?? 0] ?? 0) + 1;
+    return until(countWhile(end, (position) => this.#counter.sumOf(until(position)) < sum));
   }
 
   #readsBefore(read: number): number[] {
     const counter = this.#counter;
-    if (!this.#rules.allowance.spend(counter.reads.length)) return [];
+    this.#rules.allowance.spend(counter.reads.length);
     const reads = counter.reads.filter((other) => this.#rules.follows(read, other));
     const final = this.finalReads(reads).filter(
       (other) => counter.resultOf(other) !== counter.resultOf(read),

@@ -1,5 +1,5 @@
 import { canonicalJson } from "../../base/json.ts";
-import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { type Operations, outcomes } from "../../history/operations.ts";
 
 /** Numbers JSON values from 0 in order of appearance. Two ids are equal iff their values are. */
 export class Elements {
@@ -37,15 +37,6 @@ export class Elements {
     }
     return id;
   }
-}
-
-/** The list that an operation returned, or null if it returned something else. Null or no value means an empty list. */
-export function listAt({ values, output }: Operations, row: number): readonly unknown[] | null {
-  // `valueAt` would keep every list of the history in memory.
-  const isPlain = output.form[row] === forms.plain;
-  const list =
-    (isPlain ? JSON.parse(values.text(output.a[row] ?? 0)) : valueAt(values, output, row)) ?? [];
-  return Array.isArray(list) ? list : null;
 }
 
 /** Whether a read observed the state: it was acknowledged, or rejected because the key was absent. */

@@ -1,5 +1,5 @@
-import { never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import { Elements, listAt } from "./elements.ts";
+import { never, type Operations, outcomes } from "../../history/operations.ts";
+import { ElementTable } from "./element-table.ts";
 import type { Timeline } from "./timelines.ts";
 
 /** An operation, with the positions of its call and its return. */
@@ -21,7 +21,7 @@ export type Interrupted = { readonly call: number; readonly isDrain: boolean };
 
 /** The operations of one queue. Lists are in the order of returns, unless stated otherwise. */
 export class QueueTimeline {
-  readonly elements: Elements = new Elements();
+  readonly elements: ElementTable;
   readonly messages: Message[] = [];
   /** By element, in call order. */
   readonly messagesOf: Message[][] = [];
@@ -52,6 +52,7 @@ export class QueueTimeline {
     isExact: boolean,
   ) {
     this.#operations = operations;
+    this.elements = new ElementTable(operations.values);
     const { functions, f, outcome, call, return: returned, failed } = operations;
     const [enqueue, dequeue, drain] = ["enqueue", "dequeue", "drain"].map((name) =>
       functions.indexOf(name),
@@ -80,9 +81,9 @@ export class QueueTimeline {
   }
 
   #enqueue(row: number): void {
-    const { outcome, input, values, call, return: returned } = this.#operations;
+    const { outcome, input, call, return: returned } = this.#operations;
     if (outcome[row] === outcomes.refused) return;
-    const element = this.elements.idOf(valueAt(values, input, row));
+    const element = this.elements.idAt(input, row);
     const isAcknowledged = outcome[row] === outcomes.ok;
     const message = {
       row,
@@ -103,7 +104,7 @@ export class QueueTimeline {
 
   #take(row: number, isDrain: boolean, isExact: boolean): void {
     const operations = this.#operations;
-    const { outcome, output, values } = operations;
+    const { outcome, output } = operations;
     const span = { row, call: operations.call[row] ?? 0, return: operations.return[row] ?? never };
     if (isEmptyAt(operations, row)) this.empties.push(span);
     else if (outcome[row] !== outcomes.ok) {
@@ -111,15 +112,14 @@ export class QueueTimeline {
       this.interrupted.push(taker);
       if (outcome[row] !== outcomes.refused) this.unknown.push(taker);
     } else if (isDrain) {
-      const list = listAt(operations, row);
-      for (const value of list ?? []) this.#deliver(span, value, isExact);
+      const list = this.elements.listAt(output, row);
+      for (const element of list ?? []) this.#deliver(span, element, isExact);
       if (list === null) this.malformed.push(row);
       else this.empties.push(span);
-    } else this.#deliver(span, valueAt(values, output, row), isExact);
+    } else this.#deliver(span, this.elements.idAt(output, row), isExact);
   }
 
-  #deliver({ row, call, return: end }: Span, value: unknown, isExact: boolean): void {
-    const element = this.elements.idOf(value);
+  #deliver({ row, call, return: end }: Span, element: number, isExact: boolean): void {
     const own = this.messagesOf[element] ?? [];
     const message = own.length === 1 ? (own[0] ?? null) : null;
     const delivery = { row, call, return: end, element, message };

@@ -70,15 +70,7 @@ export class SetAudit {
   /** `fresh` must be in call order. */
   examine(set: SetTimeline, fresh: readonly number[]): void {
     const { call, return: returned } = this.#operations;
-    const { duplicated, phantom } = findImpossible(
-      this.#operations,
-      set,
-      set.reads,
-      this.#impossible,
-    );
-    this.counts.duplicated += duplicated;
-    this.counts.phantom += phantom;
-    const copies = copiesOf(this.#operations, set);
+    const copies = this.#copiesOf(set);
     const reads = fresh.filter((read) => set.isList(read)).reverse();
     const isAcknowledgedAt = (read: number, copy: Copy): boolean =>
       (returned[copy.acknowledged] ?? never) < (call[read] ?? -1);
@@ -117,6 +109,33 @@ export class SetAudit {
     return { verdict: "invalid", summary: wrong, anomalies, stats, accounting };
   }
 
+  /** Reports impossible results, and returns the copies that the adds may have made, by element. */
+  #copiesOf(set: SetTimeline): Copy[][] {
+    const operations = this.#operations;
+    const { return: returned } = operations;
+    const copies = set.acknowledged.map((acknowledged, element) => {
+      const own: Copy[] = [
+        { element, number: 0, acknowledged, shown: -1, present: -1, listedBy: -1 },
+      ];
+      while (set.addOf(element, own.length) >= 0)
+        own.push({ ...(own[0] as Copy), number: own.length });
+      return own;
+    });
+    const onListed = (read: number, element: number, number: number): void => {
+      const copy = copies[element]?.[number] as Copy;
+      if (copy.shown < 0 || (returned[read] ?? 0) < (returned[copy.shown] ?? 0)) copy.shown = read;
+      copy.present = read;
+    };
+    const found = findImpossible(operations, set, set.reads, this.#impossible, onListed);
+    this.counts.duplicated += found.duplicated;
+    this.counts.phantom += found.phantom;
+    if (copies.every((own) => own.length < 2)) return copies;
+    const adds = groupBy(set.elementByAdd.keys(), (row) => set.elementByAdd.get(row));
+    for (const [element, own] of copies.entries())
+      matchAcknowledged(operations, own, adds.get(element) ?? []);
+    return copies;
+  }
+
   #count({ acknowledged, shown }: Copy, isJudged: boolean): void {
     this.counts.attempts++;
     if (acknowledged >= 0) this.counts.acknowledged++;
@@ -152,34 +171,6 @@ export class SetAudit {
       expected: `${number === 0 ? "" : `copy ${number + 1} of `}${set.elements.text(element)}, which was ${how} earlier (${describeRow(operations, proof)})`,
     }));
   }
-}
-
-/** The copies that the adds may have made, by element. */
-function copiesOf(operations: Operations, set: SetTimeline): Copy[][] {
-  const { return: returned } = operations;
-  const copies = set.acknowledged.map((acknowledged, element) => {
-    const own: Copy[] = [];
-    for (let number = 0; set.addOf(element, number) >= 0; number++) {
-      own.push({ element, number, acknowledged, shown: -1, present: -1, listedBy: -1 });
-    }
-    return own;
-  });
-  for (const read of set.reads) {
-    set.visit(read, (element, number) => {
-      const copy = copies[element]?.[number];
-      if (copy === undefined) return;
-      if (copy.shown < 0 || (returned[read] ?? 0) < (returned[copy.shown] ?? 0)) copy.shown = read;
-      copy.present = read;
-    });
-  }
-  if (copies.every((own) => own.length < 2)) return copies;
-  for (const [element, adds] of groupBy(
-    set.elementByAdd.keys(),
-    (row) => set.elementByAdd.get(row) ?? 0,
-  )) {
-    matchAcknowledged(operations, copies[element] ?? [], adds);
-  }
-  return copies;
 }
 
 /** Gives each acknowledged add of one element the first free copy that no read had shown before the add was called. */

@@ -1,5 +1,6 @@
-import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import { Elements, hasAnswer, listAt } from "./elements.ts";
+import { forms, never, type Operations, outcomes } from "../../history/operations.ts";
+import { ElementTable } from "./element-table.ts";
+import { hasAnswer } from "./elements.ts";
 import type { Findings } from "./findings.ts";
 import { expectedOfPhantom } from "./phantoms.ts";
 import type { Timeline } from "./timelines.ts";
@@ -11,7 +12,7 @@ const notAList = new Int32Array(0);
  * twice may appear twice.
  */
 export class SetTimeline {
-  readonly elements: Elements = new Elements();
+  readonly elements: ElementTable;
   /** Row of the add that was called first; -1 for an element that nobody added. By element. */
   readonly firstAdd: number[] = [];
   /** Row of the add that was acknowledged first; -1 for none. By element. */
@@ -34,6 +35,7 @@ export class SetTimeline {
 
   constructor(operations: Operations, { calls }: Timeline) {
     this.#operations = operations;
+    this.elements = new ElementTable(operations.values);
     const { functions, f } = operations;
     const [add, append, read] = ["add", "append", "read"].map((name) => functions.indexOf(name));
     for (let i = 0; i < calls.length; i++) {
@@ -58,8 +60,9 @@ export class SetTimeline {
     const name = form[row] === forms.plain ? (a[row] ?? 0) : -1 - row;
     let list = this.#lists.get(name);
     if (list === undefined) {
-      const ids = listAt(this.#operations, row)?.map((element) => this.#idOf(element));
-      list = ids === undefined ? notAList : new Int32Array(ids);
+      const ids = this.elements.listAt(this.#operations.output, row);
+      this.#grow();
+      list = ids === null ? notAList : new Int32Array(ids);
       this.#lists.set(name, list);
     }
     return list;
@@ -83,9 +86,10 @@ export class SetTimeline {
   }
 
   #add(row: number, isSet: boolean): void {
-    const { outcome, input, values, return: returned } = this.#operations;
+    const { outcome, input, return: returned } = this.#operations;
     if (outcome[row] === outcomes.refused) return;
-    const element = this.#idOf(valueAt(values, input, row));
+    const element = this.elements.idAt(input, row);
+    this.#grow();
     this.elementByAdd.set(row, element);
     if (this.firstAdd[element] === -1) this.firstAdd[element] = row;
     else if (!isSet || !this.#isAdded[element]) {
@@ -102,16 +106,14 @@ export class SetTimeline {
     if (first === -1 || at < (returned[first] ?? 0)) this.acknowledged[element] = row;
   }
 
-  #idOf(value: unknown): number {
-    const id = this.elements.idOf(value);
-    if (id === this.firstAdd.length) {
+  #grow(): void {
+    while (this.firstAdd.length < this.elements.count) {
       this.firstAdd.push(-1);
       this.acknowledged.push(-1);
       this.attempts.push(0);
       this.#isAdded.push(false);
       this.#times.push(0);
     }
-    return id;
   }
 }
 
@@ -121,6 +123,7 @@ export function findImpossible(
   set: SetTimeline,
   reads: readonly number[],
   findings: Findings,
+  onPossible?: (read: number, element: number, copy: number) => void,
 ): { readonly duplicated: number; readonly phantom: number } {
   const found = { duplicate: new Set<number>(), phantom: new Set<number>() };
   const report = (kind: keyof typeof found, element: number, row: number): void => {
@@ -138,9 +141,10 @@ export function findImpossible(
   const { call, return: returned } = operations;
   let malformed = 0;
   for (const row of reads) {
+    const end = returned[row] ?? 0;
     set.visit(row, (element, copy) => {
-      if ((call[set.addOf(element, copy)] ?? Infinity) < (returned[row] ?? 0)) return;
-      report(copy === 0 ? "phantom" : "duplicate", element, row);
+      if ((call[set.addOf(element, copy)] ?? never) < end) onPossible?.(row, element, copy);
+      else report(copy === 0 ? "phantom" : "duplicate", element, row);
     });
     if (set.isList(row)) continue;
     malformed++;

@@ -123,7 +123,10 @@ export function collectionHistory(
 
 export function setHistory(random: Random): Op[] {
   const functions = random.pick([["add"], ["append"], ["add", "append"]]);
-  const values = [1, "1", [1, 2], null, 5, 6].slice(0, 1 + random.below(6));
+  const values = [1, 12, "1", [1, 2], null, 'é",]\\', { a: [], b: "}" }].slice(
+    0,
+    1 + random.below(7),
+  );
   return collectionHistory(
     random,
     () => ({ f: random.pick(functions), input: random.pick(values) }),
