@@ -52,7 +52,11 @@ export function checkCounter(
   const [first] = anomalies;
   if (first !== undefined) {
     const summary = `${formatCount(findings.count)} of ${plural(counts.reads, "read")} returned an impossible value; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
-    return { ...common, verdict: "invalid", summary };
+    // The other keys may be wrong too, unless their search was completed.
+    const count = stats.totals?.keys.count ?? 1;
+    const isExact = (mayLag && !allowance.isSpent) || count >= operations.keys.length;
+    const totals = { keys: { count, isExact } };
+    return { ...common, verdict: "invalid", summary, stats: { ...stats, totals } };
   }
   const order = mayLag ? null : checkLinearizable(model, operations, { ...budget, stepsMax });
   if (order?.verdict === "invalid") {

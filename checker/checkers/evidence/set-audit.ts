@@ -16,11 +16,11 @@ type Copy = {
   readonly number: number;
   /** The acknowledged add that this copy stands for. */
   acknowledged: number;
-  /** Of the reads that list the copy: the first to return, and the last to be called. */
+  /** Of the reads that list the copy, the first to return. */
   shown: number;
-  present: number;
-  /** The read in which the current scan last met the copy. */
-  listedBy: number;
+  /** The latest unbroken series of fresh reads that list the copy, as places among those reads. `to` is exclusive. */
+  from: number;
+  to: number;
 };
 
 class Counts {
@@ -70,25 +70,24 @@ export class SetAudit {
   /** `fresh` must be in call order. */
   examine(set: SetTimeline, fresh: readonly number[]): void {
     const { call, return: returned } = this.#operations;
-    const copies = this.#copiesOf(set);
-    const reads = fresh.filter((read) => set.isList(read)).reverse();
+    const copies = copiesOf(set);
+    const reads = fresh.filter((read) => set.isList(read));
+    this.#follow(set, copies, reads);
+    const last = reads.at(-1) ?? -1;
     const isAcknowledgedAt = (read: number, copy: Copy): boolean =>
-      (returned[copy.acknowledged] ?? never) < (call[read] ?? -1);
-    let open: Copy[] = [];
-    for (const own of copies) for (const copy of own) open.push(copy);
-    for (const copy of open) this.#count(copy, isAcknowledgedAt(reads[0] ?? -1, copy));
-    // Backwards, because a copy that is not due at one read is not due at an earlier read either.
-    for (const read of reads) {
-      set.visit(read, (element, number) => {
-        const copy = copies[element]?.[number];
-        if (copy !== undefined) copy.listedBy = read;
-      });
-      open = open.filter((copy) => {
-        if (!isAcknowledgedAt(read, copy) && !this.#isSettledAfter(read, copy.shown)) return false;
-        if (read === reads[0]) this.due++;
-        if (copy.listedBy !== read) this.#miss(set, copy, read, read === reads[0]);
-        return copy.listedBy === read;
-      });
+      copy.acknowledged >= 0 && (returned[copy.acknowledged] ?? never) < (call[read] ?? -1);
+    const isDueAt = (read: number, copy: Copy): boolean =>
+      isAcknowledgedAt(read, copy) || (copy.shown >= 0 && this.#isSettledAfter(read, copy.shown));
+    for (const own of copies) {
+      for (const copy of own) {
+        this.#count(copy, isAcknowledgedAt(last, copy));
+        if (!isDueAt(last, copy)) continue;
+        this.due++;
+        // A copy that is not due at the last read without it is not due at an earlier read either.
+        const absent =
+          copy.to < reads.length ? last : copy.from > 0 ? reads[copy.from - 1] : undefined;
+        if (absent !== undefined && isDueAt(absent, copy)) this.#miss(set, copy, absent, last);
+      }
     }
   }
 
@@ -109,31 +108,26 @@ export class SetAudit {
     return { verdict: "invalid", summary: wrong, anomalies, stats, accounting };
   }
 
-  /** Reports impossible results, and returns the copies that the adds may have made, by element. */
-  #copiesOf(set: SetTimeline): Copy[][] {
+  /** Reports impossible results, and fills in the copies. */
+  #follow(set: SetTimeline, copies: readonly Copy[][], fresh: readonly number[]): void {
     const operations = this.#operations;
     const { return: returned } = operations;
-    const copies = set.acknowledged.map((acknowledged, element) => {
-      const own: Copy[] = [
-        { element, number: 0, acknowledged, shown: -1, present: -1, listedBy: -1 },
-      ];
-      while (set.addOf(element, own.length) >= 0)
-        own.push({ ...(own[0] as Copy), number: own.length });
-      return own;
-    });
+    let place = 0;
     const onListed = (read: number, element: number, number: number): void => {
       const copy = copies[element]?.[number] as Copy;
       if (copy.shown < 0 || (returned[read] ?? 0) < (returned[copy.shown] ?? 0)) copy.shown = read;
-      copy.present = read;
+      while ((fresh[place] ?? never) < read) place++;
+      if (fresh[place] !== read) return;
+      if (copy.to < place) copy.from = place;
+      copy.to = place + 1;
     };
     const found = findImpossible(operations, set, set.reads, this.#impossible, onListed);
     this.counts.duplicated += found.duplicated;
     this.counts.phantom += found.phantom;
-    if (copies.every((own) => own.length < 2)) return copies;
+    if (copies.every((own) => own.length < 2)) return;
     const adds = groupBy(set.elementByAdd.keys(), (row) => set.elementByAdd.get(row));
     for (const [element, own] of copies.entries())
       matchAcknowledged(operations, own, adds.get(element) ?? []);
-    return copies;
   }
 
   #count({ acknowledged, shown }: Copy, isJudged: boolean): void {
@@ -148,10 +142,11 @@ export class SetAudit {
     }
   }
 
-  #miss(set: SetTimeline, copy: Copy, read: number, isLost: boolean): void {
+  #miss(set: SetTimeline, copy: Copy, read: number, last: number): void {
+    const isLost = read === last;
     const operations = this.#operations;
     const { call, callTime, return: returned, returnTime, key } = operations;
-    const { element, number, acknowledged, shown, present } = copy;
+    const { element, number, acknowledged, shown } = copy;
     const acknowledgedAt = returned[acknowledged] ?? never;
     if (isLost) {
       this.counts.lost++;
@@ -167,10 +162,20 @@ export class SetAudit {
       acknowledgedAt < (call[read] ?? 0) ? [acknowledged, "acknowledged"] : [shown, "read"];
     this.#missing.addAt(operations, read, () => ({
       kind: isLost ? "lost-write" : "stale-read",
-      related: [set.addOf(element, 0), proof, isLost ? -1 : present],
+      related: [set.addOf(element, 0), proof, last],
       expected: `${number === 0 ? "" : `copy ${number + 1} of `}${set.elements.text(element)}, which was ${how} earlier (${describeRow(operations, proof)})`,
     }));
   }
+}
+
+/** The copies that the adds may have made, by element. Call this before any read is listed, which may number phantoms. */
+function copiesOf(set: SetTimeline): Copy[][] {
+  return set.acknowledged.map((acknowledged, element) => {
+    const first = { element, number: 0, acknowledged, shown: -1, from: 0, to: 0 };
+    const own = [first];
+    while (set.addOf(element, own.length) >= 0) own.push({ ...first, number: own.length });
+    return own;
+  });
 }
 
 /** Gives each acknowledged add of one element the first free copy that no read had shown before the add was called. */
