@@ -82,6 +82,8 @@ export type Checker = {
    * `invalid`. Throws `HistoryError` (code `E_HISTORY`) if the history is not well-formed.
    */
   check(ops: readonly Op[], options: CheckOptions, budget: Budget): CheckResult;
+  /** Set if `check` needs only what every file format records. A checker with `checkOperations` accepts any format anyway. */
+  readonly acceptsAnyFormat?: true;
   /** Like `check`, but takes operations in columns. For checkers that need nothing else from a history. */
   checkOperations?(operations: Operations, options: CheckOptions, budget: Budget): CheckResult;
 };

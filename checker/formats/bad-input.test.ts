@@ -143,7 +143,8 @@ t.test("a file that is not a history is rejected with the list of formats", asyn
   for (const bytes of ["", "hello\n", "\0\0\0\0", '"string"', "\u007fELF\n{:type"]) {
     t.throws(() => detectFormat(new TextEncoder().encode(bytes)), {
       name: "HistoryError",
-      message: /line 1: expected one of these formats, got [\s\S]*jsonl[\s\S]*jepsen-log/,
+      message:
+        /line 1: (expected one of these formats, got|the file is binary,) [\s\S]*jsonl[\s\S]*jepsen-log/,
     });
   }
 });

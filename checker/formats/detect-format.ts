@@ -1,7 +1,7 @@
 import { HistoryError, refuse } from "../base/errors.ts";
 import { ToUtf8 } from "../base/to-utf8.ts";
 import type { HistoryReader, OperationSink } from "../history/operation-sink.ts";
-import { compressionOf } from "./compressed.ts";
+import { describeBinary, isControl, sampleBytes } from "./binary.ts";
 import { DecodedReader } from "./decoded-reader.ts";
 import { EdnReader } from "./edn/edn-reader.ts";
 import { isJepsenLogLine, JepsenLogReader } from "./edn/jepsen-log-reader.ts";
@@ -91,12 +91,12 @@ export const formats: Readonly<Record<string, Format>> = Object.fromEntries(
 );
 
 /**
- * Detects a file's format from its first bytes (64 KiB are enough). Throws `HistoryError` for a compressed file, or with the
+ * Detects a file's format from its first bytes (64 KiB are enough). Throws `HistoryError` for a binary file, or with the
  * list of all formats if none matches.
  */
 export function detectFormat(start: Uint8Array): Format {
-  const packed = compressionOf(start);
-  if (packed !== null) refuse(1, `the file is ${packed}`);
+  const problem = whyNotText(start);
+  if (problem !== null) refuse(1, `the file is ${problem}`);
   const text = startOf(start);
   const lines = new TextDecoder().decode(text).split(/\r?\n/);
   if (lines.length === 1 && /\r\S/.test(lines[0] ?? "")) {
@@ -105,10 +105,19 @@ export function detectFormat(start: Uint8Array): Format {
   const format = list.find(({ isLike }) => isLike(lines));
   if (format !== undefined) return format;
   const end = text.indexOf(0x0a);
-  const got =
-    text.length === 0 ? "an empty file" : excerpt(text, 0, end === -1 ? text.length : end);
+  const isBinary = text.some(isControl) || lines[0]?.includes("\ufffd");
+  const first = isBinary
+    ? "data that is not UTF-8 text"
+    : excerpt(text, 0, end === -1 ? text.length : end);
+  const got = text.length === 0 ? "an empty file" : first;
   const known = list.map(({ name, summary }) => `\n  ${name.padEnd(10)}  ${summary}`);
   refuse(1, `expected one of these formats, got ${got}${known.join("")}`);
+}
+
+/** If a file that starts with these bytes is not text, says what it is and names the supported formats. */
+export function whyNotText(start: Uint8Array): string | null {
+  const what = describeBinary(start, startOf(start.subarray(0, sampleBytes)));
+  return what && `${what}. The supported formats are: ${Object.keys(formats).join(", ")}`;
 }
 
 /** Converts the bytes to UTF-8, dropping an incomplete character at the end. */

@@ -4,6 +4,7 @@ import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { never, outcomes } from "../history/operations.ts";
 import { leftOut } from "../history/operations-builder.ts";
 import { refusals } from "../history/pairing.ts";
+import { observations } from "../history/served.ts";
 
 /** Codes of the kinds of lines. */
 export const lineTypes = { invoke: 0, ok: 1, fail: 2, info: 3 } as const;
@@ -95,7 +96,8 @@ export class Journal {
   /** The id of an error. */
   errorOf(text: string): number {
     const { errors } = this.#sink;
-    const isFull = errors.list.length >= errorsMax && !refusals.has(text) && text !== "ErrMaybe";
+    const isFull =
+      errors.list.length >= errorsMax && !observations.has(text) && text !== "ErrMaybe";
     return errors.intern(isFull ? "(another error)" : text);
   }
 

@@ -36,8 +36,7 @@ export class ObjectLines {
     this.#line = line;
     this.#target ??= this.#open(fields, line);
     if (this.#target instanceof Records) {
-      const exact = quoteLongIntegers(text);
-      this.#target.add(exact === text ? fields : JSON.parse(exact), line);
+      this.#target.add(quoteLongIntegers(text), namesOf(fields), line);
       return;
     }
     refuseInexact(fields["value"], line);
@@ -61,6 +60,8 @@ export class ObjectLines {
       const advice = `Extract it, for example with jq .${list[0]}`;
       refuse(line, `expected an operation, got an object with the list "${list[0]}". ${advice}`);
     }
-    return isEvent ? new OpLines(this.#sink, { nil }) : new Records(this.#sink, this.#options);
+    return isEvent
+      ? new OpLines(this.#sink, { nil })
+      : new Records(this.#sink, this.#options, { parse: JSON.parse });
   }
 }

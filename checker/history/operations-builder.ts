@@ -109,22 +109,8 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
   finish(values: Values = this.values): Operations {
     const failed = this.#failedCalls();
     this.#resize(this.#compact());
-    const { inputForm, inputA, inputB, outputForm, outputA, outputB } = this;
     return {
-      count: this.count,
-      index: this.index,
-      process: this.process,
-      f: this.f,
-      key: this.key,
-      input: { form: inputForm, a: inputA, b: inputB },
-      output: { form: outputForm, a: outputA, b: outputB },
-      error: this.error,
-      outcome: this.outcome,
-      call: this.call,
-      return: this.return,
-      callTime: this.callTime,
-      returnTime: this.returnTime,
-      node: this.node,
+      ...this.#rows(this.count, (column) => column),
       functions: this.functions.list,
       keys: this.keys.list,
       errors: this.errors.list,
@@ -134,28 +120,39 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
     };
   }
 
-  /** Copies the fields of the dropped rows that explanations need. Returns null if no rows were dropped. */
+  /** Copies the dropped rows. Returns null if no rows were dropped. */
   #failedCalls(): FailedCalls | null {
-    const outcomes = this.outcome.subarray(0, this.count);
+    const endings = this.outcome.subarray(0, this.count);
     let count = 0;
-    for (const outcome of outcomes) if (outcome === leftOut) count++;
+    for (const outcome of endings) if (outcome === leftOut) count++;
     if (count === 0) return null;
     const rows = new Int32Array(count);
     for (let row = 0, next = 0; next < count; row++)
-      if (outcomes[row] === leftOut) rows[next++] = row;
+      if (endings[row] === leftOut) rows[next++] = row;
     const copy = <C extends Column>(column: C): C => {
       const copied = new (column.constructor as new (length: number) => C)(count);
       for (let i = 0; i < count; i++) copied[i] = column[rows[i] ?? 0] ?? 0;
       return copied;
     };
+    return { ...this.#rows(count, copy), outcome: new Uint8Array(count).fill(outcomes.refused) };
+  }
+
+  #rows(count: number, copy: <C extends Column>(column: C) => C): FailedCalls {
     return {
       count,
       index: copy(this.index),
       process: copy(this.process),
       f: copy(this.f),
       key: copy(this.key),
-      call: copy(this.call),
       input: { form: copy(this.inputForm), a: copy(this.inputA), b: copy(this.inputB) },
+      output: { form: copy(this.outputForm), a: copy(this.outputA), b: copy(this.outputB) },
+      error: copy(this.error),
+      outcome: copy(this.outcome),
+      call: copy(this.call),
+      return: copy(this.return),
+      callTime: copy(this.callTime),
+      returnTime: copy(this.returnTime),
+      node: copy(this.node),
     };
   }
 

@@ -3,6 +3,7 @@ import type { Operation } from "./operation.ts";
 import { never, type Operations, outcomes } from "./operations.ts";
 import { leftOut, OperationsBuilder } from "./operations-builder.ts";
 import { outcomeOf, pairOperations } from "./pairing.ts";
+import { observations } from "./served.ts";
 
 /** The operations of a history as columns, with times and nodes. Throws `HistoryError` like `pairOperations`. */
 export function operationsOf(ops: readonly Op[]): Operations {
@@ -39,7 +40,7 @@ export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): 
     builder.returnTime[row] = completion.time;
     if (completion.node !== undefined) builder.node[row] = builder.nodes.intern(completion.node);
   }
-  for (const { index, process, f, key, value } of failedInvocations(ops)) {
+  for (const [{ index, time, process, f, key, value }, end] of failedLines(ops)) {
     const row = builder.addRow();
     builder.index[row] = index;
     builder.process[row] = Number(process);
@@ -48,19 +49,24 @@ export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): 
     builder.setInput(row, value);
     builder.outcome[row] = leftOut;
     builder.call[row] = index;
+    builder.return[row] = end.index;
+    builder.callTime[row] = time;
+    builder.returnTime[row] = end.time;
+    // Other errors are free text, and could overflow the table.
+    if (observations.has(end.error)) builder.error[row] = builder.errors.intern(end.error ?? "");
   }
   return builder.finish();
 }
 
-/** The invocations of operations that did nothing and saw nothing. */
-function failedInvocations(ops: readonly Op[]): Op[] {
-  const failed: Op[] = [];
+/** The invocation and the completion of each operation that did nothing and saw nothing. */
+function failedLines(ops: readonly Op[]): [Op, Op][] {
+  const failed: [Op, Op][] = [];
   const pending = new Map<Op["process"], Op>();
   for (const op of ops) {
     if (op.process === "nemesis") continue;
     const invocation = pending.get(op.process);
     if (op.type === "invoke") pending.set(op.process, op);
-    else if (invocation !== undefined && outcomeOf(op) === null) failed.push(invocation);
+    else if (invocation !== undefined && outcomeOf(op) === null) failed.push([invocation, op]);
   }
   return failed;
 }

@@ -65,13 +65,18 @@ export type Operations = {
 };
 
 /**
- * Operations that, according to their clients, certainly did nothing and saw nothing. No check uses them, but an explanation
- * names a failed operation if its value was observed anyway.
+ * Operations that, according to their clients, certainly did nothing and saw nothing. Models never see them. An explanation
+ * names one if its value was observed anyway, and a checker may give its error a meaning.
  */
-export type FailedCalls = Pick<
+export type FailedCalls = Omit<
   Operations,
-  "count" | "index" | "process" | "f" | "key" | "call" | "input"
+  "functions" | "keys" | "errors" | "nodes" | "values" | "failed"
 >;
+
+/** The failed operations as a history of their own, in which every outcome is `refused`. */
+export function failedOf({ failed, ...operations }: Operations): Operations {
+  return { ...operations, count: 0, ...failed };
+}
 
 /** Returns one row as an object, for models and for display. */
 export function operationAt(operations: Operations, row: number): Operation {
@@ -96,7 +101,11 @@ export function operationAt(operations: Operations, row: number): Operation {
 }
 
 /** The argument or result of one row; `undefined` where there is none. */
-export function valueAt(values: Values, { form, a, b }: ValueColumn, row: number): unknown {
+export function valueAt(
+  values: Pick<Values, "value">,
+  { form, a, b }: ValueColumn,
+  row: number,
+): unknown {
   const first = a[row] ?? 0;
   const second = b[row] ?? 0;
   switch (form[row]) {
@@ -109,6 +118,16 @@ export function valueAt(values: Values, { form, a, b }: ValueColumn, row: number
     default:
       return undefined;
   }
+}
+
+/** Like `valueAt`, but the table does not keep the parsed value. This saves memory if each value is needed once. */
+export function passingValueAt(values: Values, column: ValueColumn, row: number): unknown {
+  return valueAt({ value: (id) => parseValue(values.text(id)) }, column, row);
+}
+
+/** `JSON.parse` is slow for short strings, because it interns them. */
+function parseValue(text: string): unknown {
+  return text[0] === '"' && !text.includes("\\") ? text.slice(1, -1) : JSON.parse(text);
 }
 
 /** Rows grouped by key, in call order within each key. Rows without a key form one more part. */

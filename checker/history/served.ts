@@ -1,13 +1,11 @@
 import type { Op } from "./history.ts";
+import { refusals } from "./pairing.ts";
 
 /** Rejections that reveal the store's contents. A node that returns one is serving requests. */
-const observations: ReadonlySet<string> = new Set([
-  "ErrVersion",
-  "ErrNoKey",
-  "held",
-  "fenced",
-  "empty",
+export const observations: ReadonlySet<string | undefined> = new Set([
+  ...refusals,
   "exists",
+  "not-held",
 ]);
 
 /** Whether the store performed the operation, or rejected it because of its current contents. */

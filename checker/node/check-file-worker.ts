@@ -13,7 +13,7 @@ import { refuseForeign } from "../contracts/refuse-foreign.ts";
 import { type ClientNames, withClientNames } from "../formats/processes.ts";
 import type { Op } from "../history/history.ts";
 import { mapOps } from "../history/mapped-sink.ts";
-import { type Operations, operationAt } from "../history/operations.ts";
+import { failedOf, type Operations, operationAt } from "../history/operations.ts";
 import { pairOperations } from "../history/pairing.ts";
 import { models } from "../models.ts";
 import type {
@@ -30,6 +30,7 @@ import { findWitness } from "./find-witness.ts";
 import { lineOf } from "./line-of.ts";
 import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
+import { hasEventLines, readOther } from "./read-history.ts";
 import { formatOf, readOperations } from "./read-operations.ts";
 import { weakEvidenceOf } from "./weak-evidence.ts";
 
@@ -136,7 +137,8 @@ async function run(): Promise<void> {
   const highest = highestRssBytes();
   // A high-water mark that did not rise predates the file, so only the current size is known.
   const peakRssBytes = highest > highestBefore ? highest : process.memoryUsage.rss();
-  const core = operations === null ? [] : coreOf(result, operations);
+  const tables = operations === null ? [] : [operations, failedOf(operations)];
+  const core = tables.flatMap((table) => coreOf(result, table)).sort((a, b) => a.call - b.call);
   send({ kind: "checked", result, core, checkMs: tookMs, peakRssBytes });
 }
 
@@ -192,7 +194,9 @@ async function load(checker: Checker): Promise<Loaded> {
     operations,
     operationCount: operations.count,
     check: (options, budget) =>
-      operations.count === 0 ? nothingToJudge : checkOperations(operations, options, budget),
+      operations.count === 0 && operations.failed === undefined
+        ? nothingToJudge
+        : checkOperations(operations, options, budget),
   };
 }
 
@@ -232,6 +236,13 @@ function loadLarge(checker: Checker): Loaded | null {
 /** For a checker that reads the lines themselves, including the fields specific to Whitewater's format. */
 async function loadJournal(checker: Checker): Promise<Loaded> {
   const format = formatOf(input.fd, input.format).name;
+  if (checker.acceptsAnyFormat && !(format === "jsonl" && hasEventLines(input.file))) {
+    // A read of nil got a response, so it must not be dropped like a failure.
+    const { ops, source } = readOther(input.file, input.file, { ...input, nil: "absent" });
+    const operationCount = ops.filter(({ type }) => type === "invoke").length;
+    const check: Loaded["check"] = (options, budget) => checker.check(ops, options, budget);
+    return { ...source, model: null, operationCount, operations: null, check };
+  }
   if (format !== "jsonl") {
     throw new HistoryError(`checker ${checker.name} supports only the jsonl format, got ${format}`);
   }
@@ -257,7 +268,9 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     operationCount: paired.length,
     operations: null,
     check: (options, budget) =>
-      paired.length === 0 ? nothingToJudge : checker.check(ops, options, budget),
+      ops.every(({ process }) => process === "nemesis")
+        ? nothingToJudge
+        : checker.check(ops, options, budget),
   };
 }
 

@@ -166,7 +166,10 @@ t.test("input that cannot be checked is rejected", async (t) => {
     [{ file: "." }, /expected a file, got a directory$/],
     [{ file: "pipe" }, /expected a file, got a pipe: save its output to a file first$/],
     [{ file: "gzip" }, /cannot decompress .*gzip: the gzip file is truncated/],
-    [{ file: "zstd", format: "edn" }, /zstd is compressed \(zstd\): decompress it first$/],
+    [
+      { file: "zstd", format: "edn" },
+      /zstd is compressed \(zstd\): decompress it first\. The supported/,
+    ],
     [{ file: "gaps", options: { model: "kv" } }, /^line 4: op 0: model kv has no function "write"/],
     [{ file: "orphan", checker: "stats" }, /^line 2: process 0 completes/],
     [{ file: "foreign.edn", ...register }, /^line 5: op 2: model register has no function "get"/],

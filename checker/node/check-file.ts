@@ -16,7 +16,7 @@ import type {
 import { type FileThread, keepThread, takeThread } from "./file-threads.ts";
 import { memoryRanOut } from "./limits.ts";
 import { withPlainFile } from "./plain-file.ts";
-import { refuseCompressed } from "./refuse-file.ts";
+import { refuseBinary } from "./refuse-file.ts";
 import { Supervisor } from "./supervisor.ts";
 
 export type CheckFileInput = {
@@ -85,7 +85,7 @@ async function checkPlainFile(input: CheckFileInput): Promise<CheckedFile> {
   const { file, memoryBytes } = input;
   const fd = openSync(file, "r");
   try {
-    refuseCompressed(fd, file);
+    refuseBinary(fd, file);
     const stop = new Int32Array(new SharedArrayBuffer(4));
     const workerInput: FileWorkerInput = {
       fd,

@@ -8,7 +8,7 @@ import { IntegerValues } from "../history/values.ts";
 import { OpReader } from "./op-reader.ts";
 import { withPlainFile } from "./plain-file.ts";
 import { type Reading, readInto, withFile } from "./read-operations.ts";
-import { refuseCompressed } from "./refuse-file.ts";
+import { refuseBinary } from "./refuse-file.ts";
 
 export type ReadHistoryOptions = Partial<Reading>;
 
@@ -42,17 +42,30 @@ export async function readHistory(
 }
 
 function hasHeader(file: string): boolean {
+  return /^[^\n[{]*\{[^\n]*"whitewater"\s*:/.test(startOf(file));
+}
+
+/** Whether a JSON Lines file has a line for each event, and not one for each whole operation. */
+export function hasEventLines(file: string): boolean {
+  return /"whitewater"\s*:|":?(?:invoke|nemesis)"\s*[,}]/.test(startOf(file));
+}
+
+function startOf(file: string): string {
   const start = Buffer.alloc(4096);
   const length = withFile(file, (fd) => readSync(fd, start));
   // Without its zero bytes, ASCII text in UTF-16 looks the same.
-  const text = start.toString("latin1", 0, length).replaceAll("\0", "");
-  return /^[^\n[{]*\{[^\n]*"whitewater"\s*:/.test(text);
+  return start.toString("latin1", 0, length).replaceAll("\0", "");
 }
 
-function readOther(plain: string, file: string, reading: Reading): ReadHistory {
+/** Reads the clients' operations from the uncompressed file `plain`, which messages call `file`. */
+export function readOther(
+  plain: string,
+  file: string,
+  reading: Reading,
+): History & Required<Pick<ReadHistory, "source">> {
   const builder = new OpsBuilder();
   const { integersMax, model, ...source } = withFile(plain, (fd) => {
-    refuseCompressed(fd, file);
+    refuseBinary(fd, file);
     return readInto(fd, reading, builder, () => {});
   });
   const run = basename(file);

@@ -1,7 +1,8 @@
 import { createReadStream, readSync, statSync } from "node:fs";
 import { HistoryError } from "../base/errors.ts";
 import { ToUtf8 } from "../base/to-utf8.ts";
-import { compressionOf } from "../formats/compressed.ts";
+import { sampleBytes } from "../formats/binary.ts";
+import { whyNotText } from "../formats/detect-format.ts";
 
 /**
  * Throws `HistoryError`, with advice, if the path is not a regular file. Call this before opening it: opening a pipe would
@@ -16,7 +17,7 @@ export function refuseSpecial(file: string): void {
   throw new HistoryError(`${refusal} ${kind}: save its output to a file first`);
 }
 
-/** Yields a file in chunks, as UTF-8 without a byte order mark (see `ToUtf8`). Throws `HistoryError` if it is compressed. */
+/** Yields a file in chunks, as UTF-8 without a byte order mark (see `ToUtf8`). Throws `HistoryError` if it is binary. */
 export async function* uncompressed(file: string): AsyncGenerator<Uint8Array> {
   const converter = new ToUtf8();
   let isFirst = true;
@@ -28,13 +29,13 @@ export async function* uncompressed(file: string): AsyncGenerator<Uint8Array> {
   yield converter.end();
 }
 
-/** Throws `HistoryError` if an open file is compressed, whatever format was specified. */
-export function refuseCompressed(fd: number, file: string): void {
-  const start = new Uint8Array(8);
+/** Throws `HistoryError` if an open file is binary, whatever format was specified. */
+export function refuseBinary(fd: number, file: string): void {
+  const start = new Uint8Array(sampleBytes);
   refuseStart(start.subarray(0, readSync(fd, start, 0, start.length, 0)), file);
 }
 
 function refuseStart(start: Uint8Array, file: string): void {
-  const problem = compressionOf(start);
+  const problem = whyNotText(start);
   if (problem !== null) throw new HistoryError(`${file} is ${problem}`);
 }

@@ -12,7 +12,7 @@ import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
 import { StreamSink } from "../streaming/stream-sink.ts";
-import { refuseCompressed, refuseSpecial } from "./refuse-file.ts";
+import { refuseBinary, refuseSpecial } from "./refuse-file.ts";
 
 export type StreamHistoryInput = {
   readonly file: string;
@@ -64,7 +64,7 @@ export async function streamHistory(input: StreamHistoryInput): Promise<Streamed
   refuseSpecial(input.file);
   const handle = await open(input.file);
   try {
-    refuseCompressed(handle.fd, input.file);
+    refuseBinary(handle.fd, input.file);
     return await readAll(handle, input);
   } finally {
     await handle.close();

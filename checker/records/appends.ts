@@ -1,69 +1,138 @@
+import { groupBy } from "../base/group-by.ts";
 import type { Damage } from "./damage.ts";
-import { covers, type FileHistory, type Mutation, padding, textAt } from "./files.ts";
+import { covers, type FileHistory, type Mutation, padding, type Region, textAt } from "./files.ts";
 
-type Place = Pick<Damage, "file" | "read" | "region">;
+type Place = Pick<Damage, "file" | "read" | "region"> & {
+  /** The file's appends by their text, and the lengths of these texts. */
+  readonly records: ReadonlyMap<string, readonly Mutation[]>;
+  readonly lengths: readonly number[];
+  readonly duplicates: Set<Mutation>;
+};
 
 /** The maximum length shown of data that is not a record. */
 const shownMax = 24;
 
 /**
- * Checks that every record acknowledged before a read is intact at its offset in each replica. Everything else must be
- * padding, or a whole record that a client tried to append. Yields the first damage in each region, and fills `duplicates`
- * with the records that also appear at another offset.
+ * Checks that every record acknowledged before a read is intact at its offset in each replica. The gaps between these records
+ * must consist of padding and of whole records that clients tried to append. Yields the first damage in each region, and fills
+ * `duplicates` with the records that also appear at another offset.
  */
 export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Generator<Damage> {
-  const records = new Map(file.appends.map((append) => [append.text, append]));
-  const lengths = [...new Set(file.appends.map(({ text }) => text.length))].sort((a, b) => b - a);
-
-  /** The records that match at `offset`. If the record acknowledged at that offset matches, returns only that one. */
-  function recordsAt({ region, read }: Place, offset: number): Mutation[] {
-    const found: Mutation[] = [];
-    for (const length of lengths) {
-      const record = records.get(textAt(region, offset, length));
-      if (record?.text.length !== length || record.call.index > read.end.index) continue;
-      if (record.offset === offset) return [record];
-      found.push(record);
-    }
-    return found;
-  }
-
-  /** One record may begin like another, so every way to split the region is tried. */
-  function findStray(place: Place): Damage | undefined {
-    const { from, data } = place.region;
-    const reached = new Set(firstOffsets(place));
-    let last = from;
-    for (let offset = from; offset < from + data.length; offset++) {
-      if (!reached.delete(offset)) continue;
-      last = offset;
-      if (textAt(place.region, offset, 1) === padding) reached.add(offset + 1);
-      for (const record of recordsAt(place, offset)) {
-        if (record.offset >= 0 && record.offset !== offset) duplicates.add(record);
-        reached.add(offset + (typeof data === "string" ? record.text.length : 1));
-      }
-      if (offset + (lengths[0] ?? 0) > place.region.to && isCutRecord(place, offset))
-        return undefined;
-    }
-    return reached.size > 0 ? undefined : stray(place, last);
-  }
-
+  const records = groupBy(file.appends, ({ text }) => text);
+  const lengths = [...new Set(file.appends.map(({ text }) => text.length))];
   for (const read of file.reads) {
-    for (const region of read.regions) {
-      const place = { file, read, region };
-      const damage =
-        findMissing(place, (offset) => recordsAt(place, offset).length > 0) ?? findStray(place);
+    for (const region of read.distinct) {
+      const damage = findDamage({ file, read, region, records, lengths, duplicates });
       if (damage !== undefined) yield damage;
     }
   }
 }
 
+function findDamage(place: Place): Damage | undefined {
+  const { file, read, region } = place;
+  let gap = region.from;
+  let damage: Damage | undefined;
+  for (const due of file.placed) {
+    const { offset, text } = due;
+    const end = offset + (file.isText ? text.length : 1);
+    if (due.done > read.call || Math.max(offset, region.from) >= Math.min(end, region.to)) continue;
+    if (!holds(place, offset, text)) return missing(place, due);
+    if (gap < offset) damage ??= findStray(place, gap, offset);
+    gap = end;
+  }
+  return damage ?? findStray(place, gap, Infinity);
+}
+
+/** Whether the region shows this record at `offset`. Its range may cut the record, unless another region continues there. */
+function holds({ read, region }: Place, offset: number, text: string): boolean {
+  const { from, to, data } = region;
+  if (typeof data === "string" && offset >= from && data.startsWith(text, offset - from))
+    return true;
+  const end = offset + widthOf(region, text);
+  if (offset >= from && end <= to) return textAt(region, offset, text.length) === text;
+  const isJoined = read.regions.some(
+    (other) => (offset < from && other.to === from) || (end > to && other.from === to),
+  );
+  const start = Math.max(offset, from);
+  const part = text.slice(start - offset, to - offset);
+  return !isJoined && textAt(region, start, part.length) === part;
+}
+
+function widthOf({ data }: Region, text: string): number {
+  return typeof data === "string" ? text.length : 1;
+}
+
+/** The records that were called in time, and that can begin at `offset`. */
+function recordsAt(place: Place, offset: number): Mutation[] {
+  const { file, read, region, records, lengths } = place;
+  const isCut =
+    typeof region.data === "string" &&
+    (offset < region.from || lengths.some((one) => offset + one > region.to));
+  const start = Math.max(offset, region.from);
+  const first = textAt(region, start, 1);
+  const candidates = isCut
+    ? file.appends.filter(({ text }) => text[start - offset] === first)
+    : lengths.map((length) => records.get(textAt(region, offset, length))?.[0]);
+  return candidates.filter(
+    (one): one is Mutation =>
+      one !== undefined && one.call < read.end && holds(place, offset, one.text),
+  );
+}
+
+/** One record may begin like another, so every way to split the gap is tried. */
+function findStray(place: Place, start: number, end: number): Damage | undefined {
+  const { region, records, lengths, duplicates } = place;
+  const goal = Math.min(end, region.from + region.data.length);
+  if (start >= goal) return undefined;
+  // Most gaps hold exactly one record whose append is in flight or has an unknown outcome.
+  const only = records.get(textAt(region, start, goal - start))?.[0];
+  const isInPlace = only !== undefined && (only.offset < 0 || only.offset === start);
+  if (isInPlace && only.call < place.read.end && start + widthOf(region, only.text) === goal)
+    return undefined;
+  const reached = new Set<number>();
+  const mayBeCut = start === region.from && typeof region.data === "string";
+  const earliest = mayBeCut ? Math.max(0, start + 1 - Math.max(1, ...lengths)) : start;
+  for (let first = start; first >= earliest; first--) {
+    const open = [first];
+    for (const offset of open) {
+      if (offset > end || reached.has(offset)) continue;
+      if (offset >= goal) return undefined;
+      reached.add(offset);
+      if (offset >= start && textAt(region, offset, 1) === padding) open.push(offset + 1);
+      for (const record of recordsAt(place, offset)) {
+        const next = offset + widthOf(region, record.text);
+        const isWhole = offset >= start && next <= goal;
+        const isCopy = records
+          .get(record.text)
+          ?.every((one) => one.offset >= 0 && one.offset !== offset);
+        if (isWhole && isCopy) duplicates.add(record);
+        open.push(next);
+      }
+    }
+  }
+  return stray(
+    place,
+    [...reached].reduce((a, b) => Math.max(a, b)),
+  );
+}
+
+/** Two different records that were acknowledged at overlapping positions, in the order of their acknowledgements. */
+export function findCollision({ placed, isText }: FileHistory): [Mutation, Mutation] | undefined {
+  for (let at = 1; at < placed.length; at++) {
+    const [a, b] = [placed[at - 1] as Mutation, placed[at] as Mutation];
+    const collides =
+      a.offset === b.offset ? a.text !== b.text : isText && b.offset < a.offset + a.text.length;
+    if (collides) return a.done < b.done ? [a, b] : [b, a];
+  }
+  return undefined;
+}
+
 /**
- * Acknowledged records that are missing from every replica in the reads that started after index `lastMutation`. A
+ * Acknowledged records that are missing from every replica in the reads that started after position `lastMutation`. A
  * record that is torn or corrupt, or that one replica still holds, is not counted.
  */
 export function countLostRecords({ appends, reads }: FileHistory, lastMutation: number): number {
-  const final = reads
-    .filter(({ call }) => call.index > lastMutation)
-    .flatMap(({ regions }) => regions);
+  const final = reads.filter(({ call }) => call > lastMutation).flatMap(({ regions }) => regions);
   return appends.filter(({ offset, text }) => {
     const found = final
       .filter((region) => covers(region, offset))
@@ -75,53 +144,12 @@ export function countLostRecords({ appends, reads }: FileHistory, lastMutation: 
   }).length;
 }
 
-/** Whether the read asked for a range of text that does not reach this offset. */
-function isBeyondRange({ read, region }: Place, offset: number): boolean {
-  return (
-    typeof region.data === "string" &&
-    offset >= 0 &&
-    !read.regions.some((one) => covers(one, offset))
-  );
-}
-
-/** The offsets at which the first whole record may begin, because a range may start inside a record. */
-function* firstOffsets(place: Place): Generator<number> {
-  const { from, to } = place.region;
-  yield from;
-  if (!isBeyondRange(place, from - 1)) return;
-  const first = textAt(place.region, from, 1);
-  for (const { text } of place.file.appends) {
-    for (let cut = text.indexOf(first, 1); cut > 0; cut = text.indexOf(first, cut + 1)) {
-      const rest = text.slice(cut, cut + to - from);
-      if (textAt(place.region, from, rest.length) === rest) yield from + rest.length;
-    }
-  }
-}
-
-/** Whether one of these records begins at `offset` and is cut off by the end of the range. */
-function isCutRecord(place: Place, offset: number, records = place.file.appends): boolean {
-  const { region } = place;
-  const room = region.to - offset;
-  return (
-    isBeyondRange(place, region.to) &&
-    records.some(({ text }) => text.length > room && text.startsWith(textAt(region, offset, room)))
-  );
-}
-
-function findMissing(place: Place, isRecordAt: (offset: number) => boolean): Damage | undefined {
-  const { file, read, region } = place;
-  const due = file.appends.find(
-    (one) =>
-      one.done < read.call.index &&
-      covers(region, one.offset) &&
-      textAt(region, one.offset, one.text.length) !== one.text &&
-      !isCutRecord(place, one.offset, [one]),
-  );
-  if (due === undefined) return undefined;
-  const { offset, text, call } = due;
-  const found = textAt(region, offset, text.length);
-  const why = `where ${JSON.stringify(text.slice(0, 60))} had been acknowledged to client ${call.process}`;
-  const kind = isRecordAt(offset) ? "lost-write" : harmOf(found, text);
+function missing(place: Place, due: Mutation): Damage {
+  const offset = Math.max(due.offset, place.region.from);
+  const text = due.text.slice(offset - due.offset);
+  const found = textAt(place.region, offset, text.length);
+  const why = `where ${JSON.stringify(text.slice(0, 60))} had been acknowledged to client ${due.process}`;
+  const kind = recordsAt(place, offset).length > 0 ? "lost-write" : harmOf(found, text);
   return { ...place, kind, offset, length: text.length, due, why };
 }
 
@@ -133,15 +161,6 @@ function harmOf(found: string, text: string): Damage["kind"] {
 }
 
 function stray(place: Place, offset: number): Damage {
-  const failed = place.file.failed.find(
-    ({ call, text }) =>
-      call.index < place.read.end.index && textAt(place.region, offset, text.length) === text,
-  );
-  if (failed !== undefined) {
-    const why = `which is a read of a failed write: its append by client ${failed.call.process} was recorded as failed`;
-    const { length } = failed.text;
-    return { ...place, kind: "corrupt-data", offset, length, due: undefined, failed, why };
-  }
   const [found = ""] = textAt(place.region, offset, shownMax).split(padding);
   const isPiece = place.file.appends.some(
     ({ text }) => found !== text && harmOf(found, text) === "torn-record",

@@ -1,5 +1,6 @@
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { StoryRow } from "../contracts/story.ts";
+import { failedOf, type Operations, operationAt, outcomes } from "../history/operations.ts";
 import {
   covers,
   type FileHistory,
@@ -19,8 +20,8 @@ export type Damage = {
   readonly length: number;
   /** The mutation that belongs at this position, if known. */
   readonly due: Mutation | undefined;
-  /** The append that wrote what is there, if it was recorded as failed. */
-  readonly failed?: Mutation;
+  /** A read that saw something else there. */
+  readonly other?: Read;
   /** The reason, worded to follow a description of the data. */
   readonly why: string;
 };
@@ -29,14 +30,13 @@ export type Damage = {
 const around = 2;
 
 /** Builds an anomaly that shows the replicas side by side. */
-export function anomalyOf(damage: Damage): Anomaly {
-  const { kind, file, read, region, offset, length, due, failed, why } = damage;
+export function anomalyOf(operations: Operations, damage: Damage): Anomaly {
+  const failed = damage.due === undefined ? blameFailed(operations, damage) : undefined;
+  const { kind, file, read, region, offset, length, due, why } = { ...damage, ...failed };
   const write = due ?? failed;
-  const { key = "the file", index } = read.call;
+  const { key = "the file", index } = operationAt(operations, read.row);
   const replicas = read.regions.filter((one) => covers(one, offset));
-  const near = file.appends
-    .filter((one) => one.done < index && covers(region, one.offset))
-    .sort((a, b) => a.offset - b.offset);
+  const near = file.placed.filter((one) => one.done < read.call && covers(region, one.offset));
   const found = textAt(region, offset, length);
   const rowOf = (
     at: number,
@@ -62,7 +62,9 @@ export function anomalyOf(damage: Damage): Anomaly {
     kind,
     key,
     operation: index,
-    related: write === undefined ? [] : [write.call.index],
+    related: [write?.index ?? index, operations.index[(damage.other ?? read).row] ?? index].filter(
+      (one) => one !== index,
+    ),
     reason: `${region.replica} has ${/^\.*$/.test(found) ? "nothing" : JSON.stringify(found.slice(0, 60))} at offset ${offset} of ${key}, ${why}`,
     story: {
       title: `The replicas of ${key} (a dot is padding)`,
@@ -70,4 +72,20 @@ export function anomalyOf(damage: Damage): Anomaly {
       rows,
     },
   };
+}
+
+/** A better explanation of stray data, if it is the record of an append that failed. */
+function blameFailed(operations: Operations, { read, region, offset }: Damage) {
+  for (const table of [failedOf(operations), operations]) {
+    for (let row = 0; row < table.count; row++) {
+      if (table.outcome[row] !== outcomes.refused || table.key[row] !== operations.key[read.row])
+        continue;
+      const { index, process, call, input: text } = operationAt(table, row);
+      if (call > read.end || typeof text !== "string" || text === "") continue;
+      if (textAt(region, offset, text.length) !== text) continue;
+      const why = `which is a read of a failed write: its append by client ${process} was recorded as failed`;
+      return { kind: "corrupt-data", index, length: text.length, why } as const;
+    }
+  }
+  return undefined;
 }

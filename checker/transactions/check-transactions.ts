@@ -1,4 +1,5 @@
 import { formatCount, plural } from "../base/plural.ts";
+import type { Accounting } from "../contracts/accounting.ts";
 import type { Budget, CheckResult } from "../contracts/checker.ts";
 import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { decidingLevel, LevelDecision } from "./decide-levels.ts";
@@ -31,6 +32,24 @@ export function checkTransactions(
   budget: Budget = defaultBudget,
 ): CheckResult {
   if (recorded.count === 0) return nothingToJudge;
+  return { ...judge(recorded, options, budget), accounting: accountingOf(recorded) };
+}
+
+/** A transaction that did not commit matters only through its writes, which others may have read. */
+function accountingOf({ count, ending, kind, from, to }: Transactions): Accounting {
+  const skipped: Record<string, number> = {};
+  let examined = count;
+  for (let t = 0; t < count; t++) {
+    if (ending[t] === endings.committed || kind.subarray(from[t], to[t]).includes(access.write))
+      continue;
+    const reason = ending[t] === endings.aborted ? "failed" : "without-a-response";
+    skipped[reason] = (skipped[reason] ?? 0) + 1;
+    examined--;
+  }
+  return { examined, skipped };
+}
+
+function judge(recorded: Transactions, options: TransactionOptions, budget: Budget): CheckResult {
   const transactions = withInitial(recorded, options.initial ?? null);
   const decision = new LevelDecision(transactions, options, budget);
   const { tally } = decision;

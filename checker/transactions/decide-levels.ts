@@ -92,6 +92,7 @@ export class LevelDecision {
       return verdict === "invalid";
     });
     this.#checkWeakLevels();
+    this.#checkTransitiveReads();
     for (const level of refuted.reverse()) this.#addRefuted(level, onInvalid);
   }
 
@@ -139,6 +140,28 @@ export class LevelDecision {
       } else if (transactions.keyKind !== "list-append")
         this.#provenWithoutSearch |= impliedBy(level);
     }
+  }
+
+  /** Parallel snapshot isolation includes causality without sessions. That is slow to check, so the level must be requested. */
+  #checkTransitiveReads(): void {
+    const [roles, { tally }, level] = [this.#roles, this, this.#options.consistency];
+    if (level !== "parallel-snapshot-isolation" || !tally.isOpen(level)) return;
+    const isCausal = tally.isOpen("causal") && !this.undecided.has("causal");
+    if (isCausal || has(this.proven, level)) return;
+    const process = this.#transactions.process.map((_, row) => row);
+    const transactions = { ...this.#transactions, process };
+    const accesses = {
+      reads: outsideReadsOf(transactions),
+      writes: lastWritesOf(transactions, roles),
+    };
+    const input = { transactions, roles, accesses, graph: this.graph };
+    const result = checkVisibility(input, "causal", this.#limitsOf(level));
+    if (result === "unknown") this.undecided.add(level);
+    if (typeof result === "string") return;
+    const { rows, cycle } = result;
+    const [name, excludes] = ["causality-violation", [level, "causal"]] as const;
+    const details = { reason: cycle.map((edge) => edge.reason).join("; "), cycle, excludes };
+    tally.add(name, () => anomalyOf(this.#transactions, name, rows, details), excludes);
   }
 
   /** Adds a finding that excludes further levels. It is explained only if no other anomaly violates the requested level. */

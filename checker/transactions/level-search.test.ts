@@ -225,6 +225,16 @@ t.test("a level without a complete check says so, and is not among the strongest
   t.match(stats, { limitation: String, levels: { causal: "proven", "update-atomic": "unknown" } });
 });
 
+t.test("parallel snapshot isolation makes the causes of a visible write visible", async (t) => {
+  const options = { consistency: "parallel-snapshot-isolation" };
+  const missed = concurrent("w x1", "r x1 w y1", "r y1 r x0");
+  const overwritten = concurrent("w x1 w u1", "r u1 w x2 w z1", "r z1 w y1", "r y1 r x1");
+
+  t.match(check(missed, options), { verdict: "invalid", accounting: { examined: 3 } });
+  t.match(check(overwritten, options), { isolation: { name: "causality-violation" } });
+  t.equal(check(sequential("w x1", "r x0"), options).verdict, "valid");
+});
+
 t.test("an allowed anomaly is not a violation, but the level is not proven", async (t) => {
   const skew = concurrent("r x0 w y1", "r y0 w x1");
   t.match(check(skew, { allow: "G2-item" }), {

@@ -54,7 +54,7 @@ t.test("records need no separators, and a range may cut them", async (t) => {
     value: [{ from: 1, to: 6, data }, ...more],
   });
   t.equal(found(...done, range("bcdab")), "valid");
-  t.equal(found(...done, range("xcdab")), "corrupt-data");
+  t.equal(found(...done, range("xcdab")), "lost-write");
   t.equal(found(...done, range("bcda")), "torn-record");
   t.not(found(...done, range("bcdab", { from: 6, data: "" })), "valid");
 });
@@ -97,11 +97,20 @@ t.test("names are linearizable", async (t) => {
   t.not(check(create, { f: "delete", type: "info" }, absent).verdict, "invalid");
 });
 
-t.test("results of the wrong shape are rejected, not checked", async (t) => {
-  t.throws(() => check(append("<one>", -1)), { message: /op 1: expected an offset/ });
-  t.throws(() => check(append("<one>", 0), { f: "delete" }), { message: /never deleted/ });
-  t.throws(() => check({ f: "append", given: "<one>" }), { message: /op 1: expected an offset/ });
-  t.throws(() => check({ f: "read", value: ["<one>"] }), {
-    message: /op 1: expected a list such as/,
+t.test("a loss can show without a read of the data", async (t) => {
+  const one = append("<one>", 0);
+  t.match(check(one, append("<two>", 0)).anomalies, [{ operation: 2, related: [0] }]);
+  t.equal(found(one, { f: "read", type: "fail", error: "ErrNoKey" }), "lost-write");
+  t.equal(check(one, { f: "stat", value: false }).verdict, "invalid");
+  t.equal(found(one, { f: "read", value: [{ from: 5, data: "" }] }), "vacuous");
+});
+
+t.test("a result of the wrong form is an anomaly, and such an argument is bad input", async (t) => {
+  t.match(check(append("<one>", -1)), { verdict: "invalid", summary: /must be an offset/ });
+  t.match(check({ f: "read", value: ["<one>"] }), {
+    verdict: "invalid",
+    summary: /must be a list/,
   });
+  t.throws(() => check(write("a", -1)), { message: /op 0: expected an offset/ });
+  t.throws(() => check(append("<one>", 0), { f: "delete" }), { message: /never deleted/ });
 });

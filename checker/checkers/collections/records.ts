@@ -1,66 +1,120 @@
 import { formatCount, plural } from "../../base/plural.ts";
+import { type Accounting, accountFor, whyNoResult } from "../../contracts/accounting.ts";
+import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
-import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
-import { exchangesOf } from "../../history/exchanges.ts";
-import type { Op } from "../../history/history.ts";
-import { operationsOf } from "../../history/operations-of.ts";
-import { checkAppends, countLostRecords } from "../../records/appends.ts";
-import { anomalyOf, type Damage } from "../../records/damage.ts";
-import { filesOf, type Mutation } from "../../records/files.ts";
-import { namesIn, namespace } from "../../records/namespace.ts";
+import { columnChecker } from "../../contracts/refuse-foreign.ts";
+import { failedOf, type Operations, outcomes, splitByKey } from "../../history/operations.ts";
+import { checkAppends, countLostRecords, findCollision } from "../../records/appends.ts";
+import { anomalyOf } from "../../records/damage.ts";
+import { covers, type FileHistory, fileOf, type Mutation } from "../../records/files.ts";
+import { namesIn, namespace, revealsName } from "../../records/namespace.ts";
 import { checkWrites } from "../../records/writes.ts";
-import { Findings } from "../evidence/findings.ts";
+import { anomalyAt, describeRow, Findings } from "../evidence/findings.ts";
 import { checkLinearizable } from "../order/linearizable.ts";
 
 /**
  * Checks any log or file store against the guarantees of the Google File System (Ghemawat et al. 2003). An acknowledged record
- * is intact at its offset on every replica, and may also appear elsewhere. Names are linearizable. `vacuous`: no read followed
- * an acknowledged mutation of its file.
+ * is intact at its offset on every replica, and may also appear elsewhere. Names are linearizable. `vacuous`: no read covered
+ * a mutation that had been acknowledged.
  */
-export const checker: Checker = {
+export const checker: Checker = columnChecker({
   name: "records",
   summary: "each record is appended whole, at least once, and at the same offset on every replica",
   options: {},
   required: [],
-  functions: ["append", "write", "read", "read-tail", ...namespace.functions],
-  check,
-};
+  functions: namespace.functions,
+  checkOperations,
+});
 
-function check(ops: readonly Op[], _: CheckOptions, budget: Budget): CheckResult {
-  const exchanges = exchangesOf(ops);
-  refuseForeignLines(checker, ops);
+/** The anomaly of one file, and the position at which it showed. */
+type Flaw = { readonly at: number; readonly describe: () => Anomaly };
+
+function checkOperations(operations: Operations, _: CheckOptions, budget: Budget): CheckResult {
+  const { functions, f, call, keys } = operations;
+  const flaws: (Flaw & { readonly key: string | undefined })[] = [];
   const duplicates = new Set<Mutation>();
-  const damages: Damage[] = [];
   const findings = new Findings();
-  const lastMutation = ops.findLast(({ f }) => f === "append" || f === "write")?.index ?? -1;
+  const lastMutation =
+    call[f.findLastIndex((id) => ["append", "write"].includes(functions[id] ?? ""))] ?? -1;
+  const { from, rows } = splitByKey(operations);
   let mutations = 0;
-  for (const file of filesOf(exchanges)) {
-    const found = [
-      ...(file.writes.length > 0 ? checkWrites(file) : checkAppends(file, duplicates)),
-    ];
-    // Every later read shows the same damage. Prefer a read that includes the other replicas.
-    const best = found.find(({ read }) => read.regions.length > 1) ?? found[0];
-    if (best !== undefined) {
-      damages.push(best);
-      findings.addLostWrites(countLostRecords(file, lastMutation), best.read.call.key);
-    }
-    const lastRead = file.reads.findLast(({ regions }) => regions.length > 0)?.call.index ?? -1;
-    mutations += [...file.appends, ...file.writes].filter(({ done }) => done < lastRead).length;
+  for (let part = 1; part < from.length; part++) {
+    const own = rows.subarray(from[part - 1], from[part]);
+    const key = keys[operations.key[own[0] as number] as number];
+    const file = fileOf(operations, own);
+    mutations += countReadBack(file);
+    const flaw = findFlaw(operations, file, key, duplicates);
+    if (flaw === undefined) continue;
+    flaws.push({ ...flaw, key });
+    findings.addLostWrites(countLostRecords(file, lastMutation), key);
   }
-  for (const damage of damages.sort((a, b) => a.read.end.index - b.read.end.index))
-    findings.add(() => anomalyOf(damage), damage.read.call.key);
+  for (const { describe, key } of flaws.sort((a, b) => a.at - b.at)) findings.add(describe, key);
   const { count, anomalies } = findings;
   const stats = { mutations, duplicates: duplicates.size, ...findings.totals() };
+  const accounting = accountingOf(operations);
   if (count > 0) {
     const summary = `${plural(count, "damaged file")}: ${anomalies[0]?.reason}`;
-    return { verdict: "invalid", summary, anomalies, stats };
+    return { verdict: "invalid", summary, anomalies, stats, accounting };
   }
-  const names = checkLinearizable(namespace, operationsOf(namesIn(ops)), budget);
-  if (names.verdict === "invalid" || names.verdict === "unknown") return names;
+  const names = checkLinearizable(namespace, namesIn(operations), budget);
+  if (names.verdict === "invalid" || names.verdict === "unknown") return { ...names, accounting };
   if (mutations === 0) {
     const summary = "no acknowledged write was read back";
-    return { verdict: "vacuous", summary, anomalies, stats };
+    return { verdict: "vacuous", summary, anomalies, stats, accounting };
   }
   const summary = `${plural(mutations, "acknowledged write")} intact on every replica that was read (${formatCount(duplicates.size)} duplicated)`;
-  return { verdict: "valid", summary, anomalies, stats };
+  return { verdict: "valid", summary, anomalies, stats, accounting };
+}
+
+function findFlaw(
+  operations: Operations,
+  file: FileHistory,
+  key: string | undefined,
+  duplicates: Set<Mutation>,
+): Flaw | undefined {
+  if (file.malformed[0] !== undefined) {
+    const { row, expected } = file.malformed[0];
+    const reason = `${describeRow(operations, row).slice(0, 160)}, but the result must be ${expected}`;
+    const describe = () =>
+      anomalyAt(operations, row, { kind: "corrupt-data", related: [], reason });
+    return { at: operations.return[row] as number, describe };
+  }
+  const found = file.writes.length > 0 ? checkWrites(file) : [...checkAppends(file, duplicates)];
+  // Every later read shows the same damage. Prefer a read that includes the other replicas.
+  const best = found.find(({ read }) => read.regions.length > 1) ?? found[0];
+  if (best !== undefined) return { at: best.read.end, describe: () => anomalyOf(operations, best) };
+  const pair = findCollision(file);
+  if (pair === undefined) return undefined;
+  const [first, second] = pair;
+  const both = pair.map(
+    ({ text, offset }) => `${JSON.stringify(text.slice(0, 60))} at offset ${offset}`,
+  );
+  const anomaly: Anomaly = {
+    kind: "lost-write",
+    ...(key !== undefined && { key }),
+    operation: second.index,
+    related: [first.index],
+    reason: `${both.join(" and ")} were both acknowledged, but ${key ?? "the file"} can hold only one of them there`,
+  };
+  return { at: second.done, describe: () => anomaly };
+}
+
+function countReadBack({ placed, writes, reads }: FileHistory): number {
+  return [...placed, ...writes].filter(({ done, offset }) =>
+    reads.findLast(
+      ({ call, distinct }) => done < call && distinct.some((one) => covers(one, offset)),
+    ),
+  ).length;
+}
+
+function accountingOf(operations: Operations): Accounting {
+  const { functions, f, outcome } = operations;
+  const failed = failedOf(operations);
+  const revealing = failed.f.subarray(0, failed.count).filter((_, row) => revealsName(failed, row));
+  const onlyObserves = functions.map((name) => name === "stat" || name.startsWith("read"));
+  const whySkipped = (row: number): string | null => {
+    if (outcome[row] === outcomes.refused) return revealsName(operations, row) ? null : "failed";
+    return onlyObserves[f[row] as number] ? whyNoResult(operations, row) : null;
+  };
+  return accountFor(operations, whySkipped, revealing.length);
 }

@@ -1,15 +1,16 @@
 import { plural } from "../../base/plural.ts";
+import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
 import type { Checker, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
-import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { forms, type Operations, outcomes, passingValueAt } from "../../history/operations.ts";
 import { Elements } from "../evidence/elements.ts";
 import { describeRow, Findings } from "../evidence/findings.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
- * Checks that no two acknowledged `generate`s on one key returned the same id. Ids may be any JSON values.
+ * Checks that no two acknowledged `generate`s on one key returned the same id. An id is any JSON value but null.
  *
- * `invalid`: an id was returned twice; the anomaly names both operations. `vacuous`: no key has two ids to compare. `range` is
+ * `invalid`: an id was returned twice, or a response has none. `vacuous`: no key has two ids to compare. `range` is
  * the smallest and largest id, if all are numbers or all are strings. An id whose response was lost is unknown and cannot be
  * compared.
  */
@@ -23,49 +24,61 @@ export const checker: Checker = columnChecker({
 });
 
 function checkOperations(operations: Operations): CheckResult {
-  const { functions, f, outcome, output, values } = operations;
-  const generate = functions.indexOf("generate");
+  const { count: attempts, key, outcome, output, values } = operations;
   const findings = new Findings();
   const issued: unknown[] = [];
-  let attempts = 0;
-  let compared = 0;
-  for (const { calls, returns } of timelines(operations)) {
-    for (const row of calls) if (f[row] === generate) attempts++;
-    const ids = new Elements();
-    const firstAt: number[] = [];
+  let duplicates = 0;
+  let hasCompared = false;
+  /** By value: the first row that returned it, on the last key that has it. */
+  const firstRows = new Int32Array(values.count + attempts).fill(-1);
+  // A pair or a versioned value has no single number in `values`.
+  const compounds = new Elements();
+  for (const { returns } of timelines(operations)) {
+    const before = issued.length;
     for (const row of returns) {
-      if (f[row] !== generate || outcome[row] !== outcomes.ok) continue;
-      const value = valueAt(values, output, row);
-      const id = ids.idOf(value);
+      if (outcome[row] !== outcomes.ok) continue;
+      const value = passingValueAt(values, output, row) ?? null;
       issued.push(value);
-      if (id === firstAt.length) {
-        firstAt.push(row);
-        if (id > 0) compared++;
-        continue;
+      hasCompared ||= issued.length > before + 1;
+      const id =
+        output.form[row] === forms.plain
+          ? (output.a[row] as number)
+          : values.count + compounds.idOf(value);
+      const first = firstRows[id] as number;
+      if (value === null) {
+        findings.addAt(operations, row, () => ({
+          kind: "phantom",
+          related: [],
+          expected: "an id",
+        }));
+      } else if (first < 0 || key[first] !== key[row]) firstRows[id] = row;
+      else {
+        duplicates++;
+        findings.addAt(operations, row, () => ({
+          kind: "duplicate",
+          related: [first],
+          expected: `a new id, but ${JSON.stringify(value)} had already been issued (${describeRow(operations, first)})`,
+        }));
       }
-      compared++;
-      const first = firstAt[id] ?? 0;
-      findings.addAt(operations, row, () => ({
-        kind: "duplicate",
-        related: [first],
-        expected: `a new id, but ${ids.text(id)} had already been issued (${describeRow(operations, first)})`,
-      }));
     }
   }
-  const { count: duplicates, anomalies } = findings;
-  const acknowledged = issued.length;
-  const stats = { attempts, acknowledged, duplicates, range: rangeOf(issued) };
-  const [first] = anomalies;
+  const common = {
+    anomalies: findings.anomalies,
+    stats: { attempts, acknowledged: issued.length, duplicates, range: rangeOf(issued) },
+    accounting: accountFor(operations, (row) => whyNoResult(operations, row)),
+  };
+  const ids = plural(issued.length, "id");
+  const [first] = findings.anomalies;
   if (first !== undefined) {
-    const summary = `${plural(duplicates, "duplicate")} among ${plural(acknowledged, "id")}; op ${first.operation}: ${first.observed}`;
-    return { verdict: "invalid", summary, anomalies, stats };
+    const counted =
+      first.kind === "duplicate"
+        ? plural(duplicates, "duplicate")
+        : plural(findings.count - duplicates, "null");
+    const summary = `${counted} among ${ids}; op ${first.operation}: ${first.observed}`;
+    return { verdict: "invalid", summary, ...common };
   }
-  if (compared === 0) {
-    const summary = "fewer than two ids were acknowledged";
-    return { verdict: "vacuous", summary, anomalies, stats };
-  }
-  const summary = `${plural(acknowledged, "id")}, all unique`;
-  return { verdict: "valid", summary, anomalies, stats };
+  if (hasCompared) return { verdict: "valid", summary: `${ids}, all unique`, ...common };
+  return { verdict: "vacuous", summary: "fewer than two ids were acknowledged", ...common };
 }
 
 /** The minimum and maximum, if all ids are numbers or all are strings. */

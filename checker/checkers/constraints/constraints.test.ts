@@ -13,7 +13,7 @@ const read = (value: unknown, key = "k") => ({ f: "read", key, value });
 
 t.test("every read of a bank has its total", async (t) => {
   t.equal(check(bank, [read({}), transfer, read({ a: -3, b: 3 })]).verdict, "valid");
-  t.equal(check(bank, [read([5, 5]), transfer, read([1], "other")]).verdict, "valid");
+  t.equal(check(bank, [read([5, 5]), transfer, read([1], "other"), read([4, 6])]).verdict, "valid");
   t.match(check(bank, [read([5, 5]), transfer, read([2, 5])]), {
     verdict: "invalid",
     anomalies: [{ kind: "wrong-total", operation: 4, related: [0], observed: "a total of 7" }],
@@ -25,10 +25,23 @@ t.test("every read of a bank has its total", async (t) => {
   });
   t.equal(check(bank, [transfer, read([0, 9])], { negativeBalances: false }).verdict, "valid");
   t.equal(check(bank, [transfer, read({})]).verdict, "vacuous");
-  t.throws(() => check(bank, [read({ a: "5" })]), {
-    code: "E_HISTORY",
-    message: /integer balances/,
+  t.equal(check(bank, [read([5, 5]), read([5, 5]), transfer]).verdict, "vacuous");
+  t.equal(check(bank, [transfer, read([5, 5])]).verdict, "vacuous", "the read sets its own total");
+});
+
+t.test("money moves only with transfers that did not fail", async (t) => {
+  const pay = (amount: number): Turn => ({
+    f: "transfer",
+    given: { from: ":a", to: ":b", amount },
   });
+  const after = (turn: Turn, seen: unknown) => check(bank, [read({ a: 9 }), turn, read(seen)]);
+
+  t.equal(after(pay(4), { a: 5, b: 4 }).verdict, "valid");
+  t.match(after(pay(4), { a: 5, c: 4 }).anomalies, [{ related: [0], reason: /4 in account c/ }]);
+  t.match(after(pay(4), { a: 6, b: 3 }).anomalies, [{ related: [0, 2] }]);
+  t.match(after(pay(4), { a: null, b: 9 }).summary, /null as the balance of account a/);
+  t.equal(after({ ...pay(4), type: "fail" }, { a: 5, b: 4 }).verdict, "invalid");
+  t.throws(() => after(pay(0.5), {}), { code: "E_HISTORY", message: /integer amount/ });
 });
 
 t.test("only one insert per key may succeed", async (t) => {
@@ -38,6 +51,10 @@ t.test("only one insert per key may succeed", async (t) => {
   t.match(check(predicate, [insert, refused, insert]), {
     verdict: "invalid",
     anomalies: [{ kind: "write-skew", operation: 4, related: [0] }],
+  });
+  t.match(check(predicate, [refused, insert, { ...insert, type: "fail" }]), {
+    anomalies: [{ kind: "phantom", operation: 0, related: [2] }],
+    accounting: { examined: 2, skipped: { failed: 1 } },
   });
   t.equal(check(predicate, [insert, { ...insert, key: "other" }]).verdict, "vacuous");
 });

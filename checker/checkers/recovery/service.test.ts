@@ -102,6 +102,22 @@ t.test("the store is not blamed while the machine stalls or there is no majority
   t.match(verdictOf(history(slow, outage), options), /^valid/);
 });
 
+t.test("a request without a completion is an error, unless it has only just begun", async (t) => {
+  const whole = history([...calls(8, 5, "not-held"), ...calls(3, 900), [74, 900]]);
+
+  t.match(checker.check(whole.slice(0, -4), { errorsBelow: "20%" }, unlimited), {
+    verdict: "invalid",
+    stats: { errors: 3 },
+    accounting: { examined: 11, skipped: { "still-in-flight": 1 } },
+  });
+});
+
+t.test("a history without times cannot test a latency bound", async (t) => {
+  const ops = history(calls(200, 5)).map((op) => ({ ...op, time: 0 }));
+
+  t.match(verdictOf(ops, { p99BelowMs: 1 }), /^vacuous: the history has no times/);
+});
+
 t.test("without a bound nothing is claimed", async (t) => {
   t.match(verdictOf(history(calls(200, 5)), {}), /^unknown: no limit is set/);
 });

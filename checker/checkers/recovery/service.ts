@@ -12,6 +12,8 @@ import { quantilesOf } from "../evidence/quantiles.ts";
 import { unservedTimes } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;
+/** A request that the end of the history cuts off is an error after this time at the latest. */
+const patienceMs = 1000;
 
 /**
  * Checks how well clients were served: latency, error rate, and the longest outage.
@@ -56,6 +58,7 @@ export const checker: Checker = {
     },
   },
   required: [],
+  acceptsAnyFormat: true,
   check,
 };
 
@@ -70,19 +73,32 @@ type Judgement = {
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
   const { phase } = options;
-  if (typeof phase !== "string") return checkLimits(ops, options);
-  const invoked = opsOfPhase(ops, phase);
+  const invoked = typeof phase === "string" ? opsOfPhase(ops, phase) : ops;
+  const { calls, skipped } = callsIn(invoked ?? [], ops.at(-1)?.time ?? 0);
+  const countIn = (lines: readonly Op[]): number =>
+    lines.filter(({ type, process }) => type === "invoke" && process !== "nemesis").length;
+  const reasons = Object.entries({
+    ...skipped,
+    "in-another-phase": countIn(ops) - countIn(invoked ?? []),
+  });
+  const accounting = {
+    examined: calls.length,
+    skipped: Object.fromEntries(reasons.filter(([, count]) => count > 0)),
+  };
   const result: CheckResult =
     invoked === null
       ? { verdict: "vacuous", summary: `phase ${phase} never started`, anomalies: [] }
-      : checkLimits(invoked, options);
-  return { ...result, stats: { ...result.stats, phase } };
+      : checkLimits(invoked, calls, options);
+  return { ...result, accounting, ...(invoked !== ops && { stats: { ...result.stats, phase } }) };
 }
 
-function checkLimits(ops: readonly Op[], options: CheckOptions): CheckResult {
+function checkLimits(
+  ops: readonly Op[],
+  calls: readonly Call[],
+  options: CheckOptions,
+): CheckResult {
   const { p99BelowMs, errorsBelow, goneAtMostMs } = options;
   const stalls = stallsIn(ops);
-  const calls = callsIn(ops, [...stalls, ...outagesIn(ops)]);
   const judged = [
     ...(typeof p99BelowMs === "number" ? [judgeTimes(calls, p99BelowMs)] : []),
     ...(typeof errorsBelow === "string" ? [judgeErrors(calls, errorsBelow)] : []),
@@ -104,31 +120,44 @@ function checkLimits(ops: readonly Op[], options: CheckOptions): CheckResult {
 
 type Call = { readonly ms: number; readonly isServed: boolean };
 
-/** The completed operations, except those that were in flight during an `excused` period. */
-function callsIn(ops: readonly Op[], excused: readonly Stretch[]): Call[] {
-  const coming = [...excused].sort((a, b) => a.fromNs - b.fromNs);
+/** The operations for which the system is responsible, and the number of the others. The history ends at `endNs`. */
+function callsIn(ops: readonly Op[], endNs: number) {
+  const coming = [...stallsIn(ops), ...outagesIn(ops)].sort((a, b) => a.fromNs - b.fromNs);
   const invokedNs = new Map<Op["process"], number>();
   const calls: Call[] = [];
+  const skipped = { "during-a-stall-or-without-a-majority": 0, "still-in-flight": 0 };
   let next = 0;
   /** The latest end among the periods that have begun. */
   let excusedNs = -Infinity;
+  function add(fromNs: number, toNs: number, isServed: boolean): void {
+    for (; (coming[next]?.fromNs ?? Infinity) <= toNs; next++) {
+      excusedNs = Math.max(excusedNs, coming[next]?.toNs ?? 0);
+    }
+    if (fromNs <= excusedNs) skipped["during-a-stall-or-without-a-majority"]++;
+    else calls.push({ ms: (toNs - fromNs) / nsPerMs, isServed });
+  }
   for (const op of ops) {
     if (op.process === "nemesis") continue;
     if (op.type === "invoke") {
       invokedNs.set(op.process, op.time);
       continue;
     }
-    for (; (coming[next]?.fromNs ?? Infinity) <= op.time; next++) {
-      excusedNs = Math.max(excusedNs, coming[next]?.toNs ?? 0);
-    }
-    const fromNs = invokedNs.get(op.process) ?? op.time;
-    if (fromNs <= excusedNs) continue;
-    calls.push({ ms: (op.time - fromNs) / nsPerMs, isServed: isServed(op) });
+    add(invokedNs.get(op.process) ?? op.time, op.time, isServed(op));
+    invokedNs.delete(op.process);
   }
-  return calls;
+  const slowestMs = calls.reduce((most, call) => Math.max(most, call.isServed ? call.ms : 0), 0);
+  for (const fromNs of invokedNs.values()) {
+    if (endNs - fromNs < Math.min(slowestMs, patienceMs) * nsPerMs) skipped["still-in-flight"]++;
+    else add(fromNs, endNs, false);
+  }
+  return { calls, skipped };
 }
 
 function judgeTimes(calls: readonly Call[], belowMs: number): Judgement {
+  if (calls.length > 0 && calls.every(({ ms }) => ms === 0)) {
+    const text = "the history has no times, so it cannot test a latency limit";
+    return { verdict: "vacuous", text, stats: { p99Ms: null } };
+  }
   const known = calls.filter((call) => call.isServed || call.ms >= belowMs);
   const slow = known.filter(({ ms }) => ms >= belowMs).length;
   const p99 = quantilesOf(known.map(({ ms }) => ms))?.p99 ?? null;

@@ -3,6 +3,7 @@ import { plural } from "../../base/plural.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../../history/operation-sink.ts";
 import { quoteLongIntegers } from "../json-values.ts";
 import { halfWritten, TextLines } from "../lines.ts";
+import type { OpFields } from "../op-fields.ts";
 import { type ColumnNames, hasCallTime, type RecordField, refuseMissing } from "./columns.ts";
 import { type ObjectOptions, Records } from "./records.ts";
 import { SpreadsheetTimes } from "./spreadsheet-times.ts";
@@ -66,9 +67,10 @@ export class CsvReader implements HistoryReader {
 
   constructor(sink: OperationSink, options: ObjectOptions = {}) {
     this.#columns = options.columns ?? {};
-    this.#records = new Records(sink, options, (cell, field, line) =>
-      this.#read(cell, field, line),
-    );
+    this.#records = new Records(sink, options, {
+      parse: (text) => this.#parse(text),
+      readCell: (cell, field, line) => this.#read(cell, field, line),
+    });
   }
 
   get line(): number {
@@ -129,8 +131,13 @@ export class CsvReader implements HistoryReader {
     if (!isEnded) {
       this.#notes.push(`line ${line} has no line end; make sure that its last cell is complete`);
     }
-    const entries = names.map((name, place) => [name, cells[place] || null]);
-    this.#records.add(Object.fromEntries(entries.filter(([name]) => name !== "")), line);
+    this.#records.add(text, names, line);
+  }
+
+  #parse(text: string): OpFields {
+    const { names, delimiter } = this.#header as Header;
+    const cells = cellsOf(text, delimiter);
+    return Object.fromEntries(names.map((name, place) => [name, cells?.[place] || null]));
   }
 
   #findHeader(text: string, line: number): void {

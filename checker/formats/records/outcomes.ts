@@ -1,5 +1,5 @@
 import { refuse } from "../../base/errors.ts";
-import { isRefusal } from "../../history/pairing.ts";
+import { observations } from "../../history/served.ts";
 import { shown } from "../op-fields.ts";
 import { errorOf } from "../op-lines.ts";
 import type { RecordField } from "./columns.ts";
@@ -39,7 +39,7 @@ export function outcomeOf(cell: (field: RecordField) => unknown, context: Contex
   }
   if (stated === "fail") return stated;
   if (isNoReturn(cell("return")) || cell("unknown") === true) return "info";
-  if (stated !== "ok" && isRefusal(error)) return "fail";
+  if (stated !== "ok" && observations.has(error)) return "fail";
   if (
     stated === "info" ||
     (stated === undefined && error !== "" && outcomeOfWord(error) !== "ok")

@@ -11,13 +11,12 @@ import {
   type ColumnNames,
   cellOf,
   findColumns,
-  namesOf,
   type RecordField,
   refuseMissing,
 } from "./columns.ts";
 import { type Lane, Lanes } from "./lanes.ts";
 import { type Outcome, outcomeOf, outcomeOfWord } from "./outcomes.ts";
-import { clockOf, type Interval, isNoReturn, parseTime, unitOfColumn } from "./times.ts";
+import { clockOf, isNoReturn, parseTime, unitOfColumn } from "./times.ts";
 
 export type ObjectOptions = {
   readonly nil?: NilReading | undefined;
@@ -27,14 +26,25 @@ export type ObjectOptions = {
 /** How a format turns its cells into values. */
 export type CellReader = (cell: unknown, field: RecordField, line: number) => unknown;
 
+/** How a format turns the text of a record into its fields, and these into values. */
+type Syntax = { readonly parse: (text: string) => OpFields; readonly readCell?: CellReader };
+
 type Row = { readonly fields: OpFields; readonly line: number };
-type Call = Interval & {
-  readonly line: number;
+/** The call of record i is event i, and its return is event `count + i`. An event that never happened has the time NaN. */
+type Schedule = {
+  readonly times: Float64Array;
+  readonly description: string;
+  readonly hasKeys: boolean;
+};
+type Call = {
   readonly client: unknown;
-  readonly common: OpFields;
+  readonly f: string;
+  readonly key: string | null;
   readonly input: unknown;
-  readonly ending: OpFields & { readonly type: Outcome };
-  lane?: Lane;
+  readonly type: Outcome;
+  readonly output: unknown;
+  readonly error: unknown;
+  readonly node: unknown;
 };
 
 /** The functions whose `value` is a result. For all others, it is the argument. */
@@ -50,37 +60,55 @@ export class Records {
   readonly #sink: OperationSink;
   readonly #options: ObjectOptions;
   readonly #readCell: CellReader;
-  readonly #rows: Row[] = [];
+  readonly #parse: Syntax["parse"];
+  /** Records stay text until they are needed, because their objects take several times as much memory. */
+  readonly #texts: string[] = [];
+  readonly #lines: number[] = [];
   readonly #names = new Set<string>();
   #kv: boolean | undefined;
   #arguments: ReadonlySet<unknown> | undefined;
 
-  constructor(sink: OperationSink, options: ObjectOptions, readCell: CellReader = (cell) => cell) {
+  constructor(
+    sink: OperationSink,
+    options: ObjectOptions,
+    { parse, readCell = (cell) => cell }: Syntax,
+  ) {
+    this.#parse = parse;
     this.#sink = sink;
     this.#options = options;
     this.#readCell = readCell;
   }
 
-  add(fields: OpFields, line: number): void {
+  /** `names` are those of the record's fields. */
+  add(text: string, names: readonly string[], line: number): void {
     this.line = line;
-    this.#rows.push({ fields, line });
-    for (const name of namesOf(fields)) this.#names.add(name);
+    this.#texts.push(text);
+    this.#lines.push(line);
+    for (const name of names) if (name !== "") this.#names.add(name);
+  }
+
+  #rowAt(place: number): Row {
+    return { fields: this.#parse(this.#texts[place] ?? ""), line: this.#lines[place] ?? 0 };
+  }
+
+  #someRow(holds: (row: Row) => boolean): boolean {
+    return this.#lines.some((_, place) => holds(this.#rowAt(place)));
   }
 
   /** `headerLine` is blamed for a missing column. `onCellsRead` may reject the cells as a whole. Throws `HistoryError`. */
-  end(headerLine: number = this.#rows[0]?.line ?? 1, onCellsRead?: () => void): LinesSummary {
-    if (this.#rows.length === 0) return { skipped: 0 };
+  end(headerLine: number = this.#lines[0] ?? 1, onCellsRead?: () => void): LinesSummary {
+    if (this.#lines.length === 0) return { skipped: 0 };
     const names = [...this.#names];
     const holdsOutcomes = (name: string): boolean =>
-      this.#rows.every(({ fields, line }) => {
+      !this.#someRow(({ fields, line }) => {
         const cell = this.#readCell(cellOf(fields, name), "status", line) ?? "ok";
-        return typeof cell === "string" && outcomeOfWord(cell) !== undefined;
-      }) && this.#rows.some(({ fields }) => (cellOf(fields, name) ?? null) !== null);
+        return typeof cell !== "string" || outcomeOfWord(cell) === undefined;
+      }) && this.#someRow(({ fields }) => (cellOf(fields, name) ?? null) !== null);
     const given = this.#options.columns ?? {};
     const columns = findColumns(names, given, { line: headerLine, holdsOutcomes });
-    const calls = this.#rows.map((row) => this.#callOf(row, columns, headerLine));
-    onCellsRead?.();
-    const { notes = [], ...summary } = this.#replay(calls);
+    const callOf = (row: Row): Call => this.#callOf(row, columns, headerLine);
+    const schedule = this.#schedule(columns, callOf, onCellsRead);
+    const { notes = [], ...summary } = this.#replay(schedule, callOf);
     return { ...summary, notes: [describeColumns(columns, names), ...notes] };
   }
 
@@ -115,23 +143,17 @@ export class Records {
     const output = valueIn("output");
     // A read whose result only says ok has its value in the other column.
     const isAck = isRead && columns.value !== undefined && isOkWord(output);
-    const time = (field: "call" | "return") =>
-      parseTime(cell(field), unitOfColumn(columns[field] ?? ""), line);
     const key = cell("key") ?? null;
     const keyText = typeof key === "string" || key === null ? key : canonicalJson(key);
     return {
-      line,
-      call: time("call"),
-      return: isNoReturn(cell("return")) ? null : time("return"),
       client: clientOf(cell("process") ?? null),
-      common: { f, key: isSteps ? null : keyText },
+      f,
+      key: isSteps ? null : keyText,
       input: isRead ? undefined : input,
-      ending: {
-        type,
-        value: type === "ok" ? ((isAck && !isData(output) ? null : output) ?? result) : undefined,
-        error: type === "ok" ? undefined : cell("error"),
-        node: cell("node"),
-      },
+      type,
+      output: type === "ok" ? ((isAck && !isData(output) ? null : output) ?? result) : undefined,
+      error: type === "ok" ? undefined : cell("error"),
+      node: cell("node"),
     };
   }
 
@@ -139,18 +161,19 @@ export class Records {
   #isData(result: unknown, columns: ColumnNames): boolean {
     if (/value$/i.test(columns.output ?? "") && columns.output?.includes(".")) return true;
     this.#arguments ??= new Set(
-      this.#rows.flatMap(({ fields, line }) =>
-        (["input", "value", "to"] as const).flatMap((field) =>
+      this.#lines.flatMap((line, place) => {
+        const { fields } = this.#rowAt(place);
+        return (["input", "value", "to"] as const).flatMap((field) =>
           this.#readCell(cellOf(fields, columns[field]), field, line),
-        ),
-      ),
+        );
+      }),
     );
     return this.#arguments.has(result);
   }
 
   /** Whether `append` extends a string, not a list. */
   #isKv({ f }: ColumnNames): boolean {
-    this.#kv ??= this.#rows.some(({ fields, line }) => {
+    this.#kv ??= this.#someRow(({ fields, line }) => {
       const name = this.#functionOf(cellOf(fields, f), line);
       return (this.#sink.knownAs?.(name) ?? name) === "get";
     });
@@ -167,41 +190,70 @@ export class Records {
       : name;
   }
 
-  #replay(calls: readonly Call[]): LinesSummary {
-    const clock = clockOf(calls);
-    const events = calls.flatMap((call) => {
-      const start = { call, isReturn: 0, time: clock.nsOf(call.call) };
-      // A failure without a return time had no effect, so any time will do.
-      const end = call.return ?? (call.ending.type === "fail" ? call.call : null);
-      return end === null ? [start] : [start, { call, isReturn: 1, time: clock.nsOf(end) }];
+  /** Validates every record, in the order of the file, and keeps only the times. */
+  #schedule(columns: ColumnNames, callOf: (row: Row) => Call, onCellsRead?: () => void): Schedule {
+    const callUnit = unitOfColumn(columns.call ?? "");
+    const returnUnit = unitOfColumn(columns.return ?? "");
+    let hasKeys = false;
+    const intervals = this.#lines.map((line, place) => {
+      const row = this.#rowAt(place);
+      const { key, type } = callOf(row);
+      hasKeys ||= key !== null;
+      const cell = (field: RecordField) =>
+        this.#readCell(cellOf(row.fields, columns[field]), field, line);
+      const [call, end] = [parseTime(cell("call"), callUnit, line), cell("return")];
+      return { call, return: isNoReturn(end) ? null : parseTime(end, returnUnit, line), type };
     });
-    events.sort((a, b) => a.time - b.time || a.isReturn - b.isReturn);
-    const hasKeys = calls.some(({ common }) => common["key"] !== null);
+    onCellsRead?.();
+    const { nsOf, description } = clockOf(intervals);
+    const times = new Float64Array(2 * intervals.length);
+    for (const [place, { call, return: returned, type }] of intervals.entries()) {
+      // A failure without a return time had no effect, so any time will do.
+      const end = returned ?? (type === "fail" ? call : null);
+      times[place] = nsOf(call);
+      times[intervals.length + place] = end === null ? NaN : nsOf(end);
+    }
+    return { times, description, hasKeys };
+  }
+
+  #replay({ times, description, hasKeys }: Schedule, callOf: (row: Row) => Call): LinesSummary {
+    const count = this.#lines.length;
+    const events = new Int32Array(2 * count)
+      .map((_, event) => event)
+      .filter((event) => !Number.isNaN(times[event]));
+    // At equal times, calls stay before returns.
+    events.sort((a, b) => (times[a] as number) - (times[b] as number));
     const { nil = "absent" } = this.#options;
     const lines = new OpLines(this.#sink, { keyPlace: hasKeys ? "field" : "nowhere", nil });
     const lanes = new Lanes();
-    for (const { call, isReturn, time } of events) {
-      const { line, common, client, ending } = call;
-      this.line = line;
-      call.lane ??= lanes.take(client);
-      const own = isReturn ? ending : { type: "invoke", value: call.input };
-      lines.add({ ...common, ...own, time, process: call.lane.process }, line);
+    const inFlight: ({ readonly call: Call; readonly lane: Lane } | undefined)[] = new Array(count);
+    let [unknown, hasClients] = [0, false];
+    for (const event of events) {
+      const place = event % count;
+      this.line = this.#lines[place] as number;
+      const call = inFlight[place]?.call ?? callOf(this.#rowAt(place));
+      const { client, f, key, type, input, output, error, node } = call;
+      const lane = inFlight[place]?.lane ?? lanes.take(client);
+      const [time, process] = [times[event], lane.process];
+      if (event < count)
+        lines.add({ f, key, time, process, type: "invoke", value: input }, this.line);
+      else lines.add({ f, key, time, process, type, value: output, error, node }, this.line);
+      const isOver = event >= count || Number.isNaN(times[count + place]);
+      inFlight[place] = isOver ? undefined : { call, lane };
+      if (!isOver) continue;
       // Reusing a process for transactions of unknown clients would invent a session.
-      const isOwn = client !== null || common["f"] !== transactionFunction;
-      if (isReturn || (call.return === null && ending.type === "info")) {
-        lanes.release(call.lane, isOwn && ending.type !== "info");
-      }
+      lanes.release(lane, type !== "info" && (client !== null || f !== transactionFunction));
+      if (type === "info") unknown++;
+      hasClients ||= client !== null;
     }
-    const unknown = calls.filter(({ ending }) => ending.type === "info").length;
-    const hasClients = calls.some(({ client }) => client !== null);
     const notes = [
-      clock.description,
+      description,
       unknown > 0 && `${plural(unknown, "operation")} may or may not have taken effect`,
       lanes.overlaps > 0 &&
         `${plural(lanes.overlaps, "call")} did not start after the same client's previous return; such operations count as concurrent`,
       !hasClients && "no column names the client, so the client numbers are arbitrary",
     ].filter((note) => note !== false);
-    const sourceLines = events.map(({ call }) => call.line);
+    const sourceLines = Array.from(events, (event) => this.#lines[event % count] as number);
     return { ...lines.summary, notes, sourceLines, hasClients };
   }
 }

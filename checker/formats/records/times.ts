@@ -98,10 +98,11 @@ export function clockOf(intervals: readonly Interval[]): Clock {
     const advice = "Use one clock and one unit for both, and no return time if there was none.";
     refuse(call.line, `the return (${end.text}) is before the call (${call.text}). ${advice}`);
   }
-  const [start = 0n, ...others] = intervals.map(({ call }) => exact(call));
-  const first = others.reduce((a, b) => (a < b ? a : b), start);
+  const earliest = times.reduce((a, b) => (exact(b) < exact(a) ? b : a));
+  const first = exact(earliest);
   const assumed = `times have no unit and count as ${bare}, which affects no order`;
-  const written = [...new Set(times.map(({ unit }) => kinds[unit ?? ""] ?? `in ${unit ?? bare}`))];
+  const used = new Set(times.map(({ unit }) => unit));
+  const written = [...used].map((unit) => kinds[unit ?? ""] ?? `in ${unit ?? bare}`);
   return {
     description: isBare && !isEpoch ? assumed : `each time is ${written.join(" or ")}`,
     nsOf: (time) => {
@@ -134,16 +135,15 @@ function refuseMixed(times: readonly Time[], kindOf: (time: Time) => string): vo
 
 /** With returns in a finer unit than calls, all operations overlap, and almost any history would be valid. */
 function refuseScaledReturns(intervals: readonly Interval[]): void {
-  const ratios = intervals.flatMap(({ call, return: end }) =>
-    end === null || call.billionths <= 0n
-      ? []
-      : [{ call, end, ratio: Number(end.billionths) / Number(call.billionths) }],
-  );
-  const scaled = ratios.filter(({ ratio }) =>
-    [1e3, 1e6, 1e9].some((by) => ratio >= by && ratio < 3 * by),
-  );
+  const scaled: { readonly call: Time; readonly end: Time }[] = [];
+  for (const { call, return: end } of intervals) {
+    if (end === null || call.billionths <= 0n) continue;
+    const ratio = Number(end.billionths) / Number(call.billionths);
+    if (ratio < 1e3) return;
+    if ([1e3, 1e6, 1e9].some((by) => ratio >= by && ratio < 3 * by)) scaled.push({ call, end });
+  }
   const [first] = scaled;
-  if (first === undefined || scaled.length < 2 || ratios.some(({ ratio }) => ratio < 1e3)) return;
+  if (first === undefined || scaled.length < 2) return;
   const problem = `every return is at least 1,000 times its call, here ${first.end.text} and ${first.call.text}`;
   refuse(first.call.line, `mixed time units: ${problem}. ${oneUnit}`);
 }

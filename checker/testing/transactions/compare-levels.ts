@@ -68,6 +68,12 @@ export function compareLevels(kind: Kind, seeds: number): LevelComparison {
     const states = stats["levels"] as Record<Level, string>;
     if ((verdict === "invalid") !== (states[consistency] === "violated"))
       wrong.push(`seed ${seed}: ${verdict}`);
+    // A level may stay unproven, which would hide a missed violation of the causality that this one includes.
+    if (!hasOrder(history, kind, { sees: "transitively" }, [])) {
+      const options = { consistency: "parallel-snapshot-isolation", assume: [] } as const;
+      if (checkTransactions(transactionsOf(ops), options).verdict !== "invalid")
+        wrong.push(`seed ${seed}: ${options.consistency} passes without causality`);
+    }
     for (const level of levels) {
       const searched = searchedLevels.find((one) => one === level);
       const holds = searched

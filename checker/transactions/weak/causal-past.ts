@@ -99,7 +99,8 @@ class CausalPast {
       this.steps += 1 + (other.length >> 3);
     }
     this.#emitHidden(row, clock, emit);
-    this.#enter(row, clock, session);
+    // A session of one transaction that nobody read would only use up a lane.
+    if (this.#uses[row] !== 0 || session.previous !== -1) this.#enter(row, clock, session);
     if (this.#uses[row] !== 0) this.#clocks.set(row, clock);
     this.release(parents);
   }
