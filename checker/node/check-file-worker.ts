@@ -127,7 +127,7 @@ async function run(): Promise<void> {
     onInvalid,
   };
   const options = {
-    ...(checker === transactions && input.initial !== null && { initial: input.initial }),
+    ...("initial" in checker.options && input.initial !== null && { initial: input.initial }),
     ...(checker === transactions && input.witness && { witness: true }),
     ...input.options,
     ...(facts.model !== null && { model: facts.model }),
@@ -149,8 +149,9 @@ function chosenChecker(): Checker {
     throw new HistoryError(`unknown checker "${input.checker}", expected one of: ${known}`);
   }
   if (checker !== linearizable) {
-    if (input.initial === null || checker === transactions) return checker;
-    const message = `checker ${checker.name} does not accept an initial value; only linearizable and transactions do`;
+    if (input.initial === null || "initial" in checker.options) return checker;
+    const others = Object.values(checkers).filter(({ options }) => "initial" in options);
+    const message = `checker ${checker.name} does not accept an initial value; these do: linearizable, ${others.map(({ name }) => name).join(", ")}`;
     throw new HistoryError(message);
   }
   if (input.initial === null && !input.witness) return checker;

@@ -1,5 +1,9 @@
 import type { Operations } from "../../history/operations.ts";
-import { describeRow, Findings } from "./findings.ts";
+import { describeRow } from "./findings.ts";
+import type { Violation } from "./registers/effects.ts";
+import { linkWrites, someNewer } from "./registers/precedence.ts";
+import type { Access, Register } from "./registers/register.ts";
+import { isReadAt } from "./versions.ts";
 
 export type Guarantee =
   | "monotonic-reads"
@@ -7,40 +11,162 @@ export type Guarantee =
   | "monotonic-writes"
   | "writes-follow-reads";
 
-/** For each guarantee, what it requires of an operation, and what the client had done before. */
-const wording: Readonly<Record<Guarantee, readonly [required: string, done: string]>> = {
-  "monotonic-reads": ["nothing older than", "read"],
-  "read-your-writes": ["nothing older than", "written"],
-  "monotonic-writes": ["a position after", "written"],
-  "writes-follow-reads": ["a position after", "read"],
-};
+export type Breach = Violation & { readonly guarantee: Guarantee };
 
-/** Counts the violations of each session guarantee, and keeps the first few in full. */
-export class SessionFindings extends Findings {
-  /** Operations that were compared with earlier ones of their process. */
-  compared: number = 0;
-  readonly broken: Record<Guarantee, number> = {
-    "monotonic-reads": 0,
-    "read-your-writes": 0,
-    "monotonic-writes": 0,
-    "writes-follow-reads": 0,
+/** `compared` counts the reads and conditions that had to reflect some write, on a key that was read. */
+export type SessionJudgement = { compared: number; readonly breaches: Breach[] };
+
+/** The operation at `row` must reflect what a client did `before` it, or before a write `through` that it shows. */
+export type Demand = { readonly row: number; readonly before: number; readonly through: number };
+
+/** Describes an unmet demand. `what` is the thing that was due, and `others` are further rows of evidence. */
+export function breachOf(
+  operations: Operations,
+  { row, before, through }: Demand,
+  what: string,
+  others: readonly number[] = [],
+): Breach {
+  const wasRead = isReadAt(operations, before);
+  const own = wasRead ? "monotonic-reads" : "read-your-writes";
+  const guarantee = through === row ? own : wasRead ? "writes-follow-reads" : "monotonic-writes";
+  const expected = (): string => {
+    const who = through === row ? "this client" : "the writer of another part of the result";
+    const rows = through === row ? [before] : [before, through];
+    const earlier = rows.map((one) => describeRow(operations, one)).join(", then ");
+    return `${what} ${who} had ${wasRead ? "read" : "written"} before (${guarantee.replaceAll("-", " ")}: ${earlier})`;
   };
-  readonly #operations: Operations;
+  return {
+    kind: "broken-session",
+    guarantee,
+    row,
+    related: [before, through, ...others],
+    expected,
+  };
+}
 
-  constructor(operations: Operations) {
-    super();
-    this.#operations = operations;
+/** What a client has read or written since it last saw the whole value, newest first. Anything earlier precedes these. */
+type Past = { readonly access: Access; readonly rest: Past } | null;
+
+/**
+ * Builds one order of a register's writes, read by read. Each write that a read must reflect is part of its result, or
+ * precedes the write that its result starts with. A read violates a guarantee if that would close a cycle.
+ */
+export function sessionsOfRegister(register: Register, isCausal: boolean): SessionJudgement {
+  const { operations, initial, accesses } = register;
+  const judgement: SessionJudgement = { compared: 0, breaches: [] };
+  const order = new WriteOrder(register, isCausal);
+  const pastOfAppend = pastsOfAppends(accesses);
+  const pasts = new Map<number, Past>();
+  for (const access of accesses) {
+    const past = pasts.get(access.process) ?? null;
+    const before = judgement.breaches.length;
+    if (access.kind === "read" || access.knownBy !== null) judge(access, past);
+    // A client that was sent back is still owed what it had seen.
+    if (judgement.breaches.length === before) pasts.set(access.process, extended(past, access));
+  }
+  return accesses.some(({ kind }) => kind === "read") ? judgement : { ...judgement, compared: 0 };
+
+  function judge({ row, shown }: Access, ownPast: Past): void {
+    const base = shown?.[0];
+    if (shown === null || base === undefined) return;
+    const pieces = shown.length > 1 ? new Set(shown) : null;
+    let isCompared = false;
+    const meets = (past: Past, through: number): boolean => {
+      for (let at = past; at !== null; at = at.rest) {
+        for (const write of at.access.kind === "read" ? (at.access.shown ?? []) : [at.access]) {
+          isCompared ||= write !== initial;
+          const cycle = pieces?.has(write) ? null : order.add(write, base, [at.access.row, row]);
+          if (cycle === null) continue;
+          const demand = { row, before: at.access.row, through };
+          judgement.breaches.push(breachOf(operations, demand, "nothing older than what", cycle));
+          return false;
+        }
+      }
+      return true;
+    };
+    if (meets(ownPast, row) && pieces !== null && isInOrder(row, shown)) {
+      // A client's last append depends on everything that its earlier appends depend on.
+      const lasts = new Map(shown.slice(1).map((append) => [append.process, append]));
+      [...lasts.values()].every((append) => meets(pastOfAppend.get(append) ?? null, append.row));
+    }
+    if (isCompared) judgement.compared++;
   }
 
-  /** Records that `row` is older than `before` of the same process. `missing` is an element that it lacks. */
-  addViolation(guarantee: Guarantee, row: number, before: number, missing?: string): void {
-    this.broken[guarantee]++;
-    this.addAt(this.#operations, row, () => {
-      const [required, done] = wording[guarantee];
-      const what = missing === undefined ? `${required} what` : `${missing}, which`;
-      const earlier = describeRow(this.#operations, before);
-      const expected = `${what} this client had ${done} before (${guarantee.replaceAll("-", " ")}: ${earlier})`;
-      return { kind: "broken-session", related: [before], expected };
+  function isInOrder(row: number, pieces: readonly Access[]): boolean {
+    return pieces.slice(1).every((piece, at) => {
+      const previous = pieces[at] ?? initial;
+      const cycle = order.add(previous, piece, [row]);
+      if (cycle === null) return true;
+      const [first, second] = [piece, previous].map(({ value }) => JSON.stringify(value));
+      const expected = (): string =>
+        `${first} before ${second}, which is the order of their writes`;
+      const related = [piece.row, previous.row, ...cycle];
+      judgement.breaches.push({
+        kind: "broken-session",
+        guarantee: "monotonic-writes",
+        row,
+        related,
+        expected,
+      });
+      return false;
     });
+  }
+}
+
+function extended(past: Past, access: Access): Past {
+  if (!access.isCertain || (access.kind === "read" && !access.shown?.length)) return past;
+  return { access, rest: access.kind === "append" ? past : null };
+}
+
+function pastsOfAppends(accesses: readonly Access[]): Map<Access, Past> {
+  const [byClient, byAppend] = [new Map<number, Past>(), new Map<Access, Past>()];
+  for (const access of accesses) {
+    const past = byClient.get(access.process) ?? null;
+    if (access.kind === "append") byAppend.set(access, past);
+    byClient.set(access.process, extended(past, access));
+  }
+  return byAppend;
+}
+
+/** A partial order of writes, which starts with what supersedes what. */
+class WriteOrder {
+  readonly #isCausal: boolean;
+  /** The rows that forced each added edge, by its older and its newer write. */
+  readonly #reasons = new Map<Access, Map<Access, readonly number[]>>();
+  /** No write that was called after this position leads to an added edge. */
+  #horizon = -1;
+
+  constructor(register: Register, isCausal: boolean) {
+    this.#isCausal = isCausal;
+    linkWrites(register, isCausal);
+  }
+
+  /** Puts `older` before `newer`. If they have the opposite order, returns the rows of the reads that forced it, if any. */
+  add(older: Access, newer: Access, reason: readonly number[]): number[] | null {
+    if (older === newer || this.#isPlainlyOlder(older, newer)) return null;
+    if (this.#isPlainlyOlder(newer, older)) return [];
+    const reasons = this.#reasons.get(older) ?? new Map<Access, readonly number[]>();
+    if (reasons.has(newer)) return null;
+    this.#horizon = Math.max(this.#horizon, older.doneBy);
+    if (someNewer([newer], this.#horizon, (write) => write === older))
+      return this.#explain(newer, older);
+    older.next.push(newer);
+    this.#reasons.set(older, reasons.set(newer, reason));
+    return null;
+  }
+
+  #isPlainlyOlder(a: Access, b: Access): boolean {
+    const isTimed = !this.#isCausal || (a.isCertain && a.process === b.process);
+    return a.row < 0 || a.version < b.version || (isTimed && a.doneBy < b.call);
+  }
+
+  #explain(from: Access, to: Access): number[] {
+    const vias = new Map<Access, Access>();
+    someNewer([from], this.#horizon, (write, via) => vias.set(write, via).has(to));
+    const rows: number[] = [];
+    for (let at = to; at !== from; at = vias.get(at) ?? from) {
+      rows.push(...(this.#reasons.get(vias.get(at) ?? from)?.get(at) ?? []));
+    }
+    return rows;
   }
 }

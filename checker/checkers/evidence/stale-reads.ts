@@ -1,94 +1,192 @@
 import { countWhile } from "../../base/numbers.ts";
-import type { Operations } from "../../history/operations.ts";
-import { sweep, type Timeline } from "./timelines.ts";
-import { type Order, roles, type Versions } from "./versions.ts";
+import { never, type Operations, outcomes } from "../../history/operations.ts";
+import { describeRow } from "./findings.ts";
+import type { Collection } from "./registers/collection.ts";
+import type { Violation } from "./registers/effects.ts";
+import { linkWrites, someNewer } from "./registers/precedence.ts";
+import type { Register } from "./registers/register.ts";
+import { settledAfter } from "./settled-reads.ts";
 
-/** A read that returned an old version although a newer one was known at its call. */
+/** What `staleness` requires. A bound that is not set is Infinity. */
+export type Freshness = {
+  readonly versionsMax: number;
+  readonly withinMs: number;
+  readonly settledMs: number;
+  readonly isBounded: boolean;
+  readonly isCausal: boolean;
+  readonly mustAgree: boolean;
+  readonly isSettled: (row: number) => boolean;
+};
+
+/** A read that missed writes that were known at its call. */
 export type StaleRead = {
   readonly row: number;
-  /** The row of the operation whose return first made a newer version known. */
+  /** The row of the operation whose return first made a missed write known. */
   readonly since: number;
-  /** Newer versions known at its call, at least 1. */
+  /** The rows of that write, and of the write that it superseded. */
+  readonly writes: readonly number[];
+  /** The number of missed writes, at least 1. */
   readonly versions: number;
-  /** The time from when the first newer version was known until the read's call; NaN without times. */
+  /** The time from the return of `since` until the read's call; NaN without times. */
   readonly ms: number;
 };
 
-const nsPerMs = 1_000_000;
+export type Lags = {
+  readonly reads: number;
+  /** Whether a read started after a write was known. */
+  readonly couldLag: boolean;
+  readonly stale: readonly StaleRead[];
+  readonly disagreements: readonly Violation[];
+};
 
-/** The stale reads of one key, in the order of their calls: O(n log n). */
-export function findStaleReads(
-  operations: Operations,
-  { timeline, versions, order }: { timeline: Timeline; versions: Versions; order: Order },
-): StaleRead[] {
-  const { callTime, returnTime } = operations;
-  const { role, from, to } = versions;
+/** Counting stops here once the verdict is certain. Otherwise a frozen replica would take quadratic time. */
+const countedMax = 1000;
+
+export function lagsOfRegister(register: Register, freshness: Freshness): Lags {
+  const { operations, accesses } = register;
+  const { versionsMax, withinMs, isBounded, isSettled } = freshness;
+  const isDue = dueTest(operations, freshness);
+  const reads = accesses.filter(({ kind, row }) => kind === "read" && isSettled(row));
+  if (reads.length > 0) linkWrites(register, freshness.isCausal);
   const stale: StaleRead[] = [];
-  const known = order === "numbers" ? null : new KnownMoments(operations, timeline);
-  /** Rows that raised the newest version known, by their return. */
-  const raises: number[] = [];
-  let newest = -Infinity;
-  sweep(operations, timeline, {
-    onReturn: (row) => {
-      if (role[row] === roles.none) return;
-      const version = from[row] ?? 0;
-      known?.add(version);
-      if (version <= newest) return;
-      newest = version;
-      raises.push(row);
-    },
-    onCall: (row) => {
-      const version = to[row] ?? 0;
-      if (role[row] !== roles.read || version >= newest) return;
-      const since = raises[firstAbove(raises, version, from)] ?? row;
-      const ms = ((callTime[row] ?? NaN) - (returnTime[since] ?? NaN)) / nsPerMs;
-      const behind = known === null ? newest - version : known.countAfter(version);
-      stale.push({ row, since, versions: behind, ms });
-    },
-  });
-  return stale;
-}
-
-/** The first of `rows` whose value is above `bound`. Their values must be ascending. */
-function firstAbove(rows: ArrayLike<number>, bound: number, values: ArrayLike<number>): number {
-  return countWhile(rows.length, (at) => (values[rows[at] ?? 0] ?? 0) <= bound);
-}
-
-/** The call positions of writes that are known to have happened, as a Fenwick tree over the calls of one key. */
-class KnownMoments {
-  readonly #timeline: Timeline;
-  readonly #call: Int32Array;
-  readonly #isKnown: Uint8Array;
-  /** Known writes, summed as in a Fenwick tree, from 1. */
-  readonly #sums: Int32Array;
-  #count = 0;
-
-  constructor({ call }: Operations, timeline: Timeline) {
-    this.#timeline = timeline;
-    this.#call = call;
-    this.#isKnown = new Uint8Array(timeline.calls.length);
-    this.#sums = new Int32Array(timeline.calls.length + 1);
-  }
-
-  /** Records that the write called at `moment` happened. */
-  add(moment: number): void {
-    const place = this.#placeAfter(moment - 1);
-    if (moment < 0 || this.#isKnown[place] === 1) return;
-    this.#isKnown[place] = 1;
-    this.#count++;
-    for (let at = place + 1; at < this.#sums.length; at += at & -at) {
-      this.#sums[at] = (this.#sums[at] ?? 0) + 1;
+  const fresh: Answer[] = [];
+  for (const { row, call, shown, value, version } of reads) {
+    if (shown === null || shown.length === 0) continue;
+    const lag = { row, since: -1, writes: [-1], versions: 0, ms: 0 };
+    someNewer(shown, call, ({ row: missed, knownBy }) => {
+      if (knownBy === null || !isDue(knownBy.row, row)) return false;
+      if (knownBy.end < (operations.return[lag.since] ?? never)) {
+        lag.since = knownBy.row;
+        lag.writes = [shown.at(-1)?.row ?? -1, missed];
+        lag.ms = msBetween(operations, knownBy.row, row);
+      }
+      return (
+        ++lag.versions >= countedMax &&
+        (lag.versions > versionsMax || lag.ms > withinMs || !isBounded)
+      );
+    });
+    if (lag.versions > 0) stale.push(lag);
+    else if (freshness.mustAgree) {
+      const newest = shown.reduce((a, b) =>
+        (a.knownBy?.end ?? -1) > (b.knownBy?.end ?? -1) ? a : b,
+      );
+      // Null and the empty string may both stand for the initial state.
+      const state = `${version} ${shown.length === 1 ? newest.value : value}`;
+      fresh.push({ row, state, knownBy: newest.knownBy?.row ?? -1 });
     }
   }
+  const lastCall = reads.at(-1)?.call ?? -1;
+  const couldLag = accesses.some(({ knownBy }) => (knownBy?.end ?? never) < lastCall);
+  return {
+    reads: reads.length,
+    couldLag,
+    stale,
+    disagreements: findDisagreement(operations, fresh, isDue),
+  };
+}
 
-  countAfter(moment: number): number {
-    let before = 0;
-    for (let at = this.#placeAfter(moment); at > 0; at -= at & -at) before += this.#sums[at] ?? 0;
-    return this.#count - before;
+export function lagsOfCollection(collection: Collection, freshness: Freshness): Lags {
+  const { operations, set, isList } = collection;
+  const isDue = dueTest(operations, freshness);
+  const reads = set.reads.filter(freshness.isSettled);
+  const { known, placeOf } = knownCopies(collection);
+  const listedBy = new Int32Array(known.length).fill(-1);
+  const stale: StaleRead[] = [];
+  const fresh: Answer[] = [];
+  let couldLag = false;
+  for (const row of reads) {
+    const dueCount = countWhile(known.length, (at) => isDue(known[at]?.by ?? -1, row));
+    couldLag ||= dueCount > 0;
+    const copies = collection.copiesAt(row);
+    let [versions, newest] = [dueCount, -1];
+    for (const copy of copies) {
+      const place = placeOf[copy] ?? 0;
+      listedBy[place] = row;
+      newest = Math.max(newest, place);
+      if (place < dueCount) versions--;
+    }
+    const missed = versions > 0 ? known.find((_, place) => listedBy[place] !== row) : undefined;
+    if (missed !== undefined) {
+      const { by: since, add } = missed;
+      stale.push({ row, since, writes: [add], versions, ms: msBetween(operations, since, row) });
+    } else if (freshness.mustAgree && isList && !freshness.isCausal) {
+      // Reads that miss nothing have the same elements, so only their order is left to compare.
+      fresh.push({ row, state: copies.join(), knownBy: known[newest]?.by ?? -1 });
+    }
   }
+  return {
+    reads: reads.length,
+    couldLag,
+    stale,
+    disagreements: findDisagreement(operations, fresh, isDue),
+  };
+}
 
-  /** The index of the first call after `moment`. */
-  #placeAfter(moment: number): number {
-    return firstAbove(this.#timeline.calls, moment, this.#call);
+/** The copies in the order in which they became known, and the place of each in that order. */
+function knownCopies({ operations, timeline, set, adds, copies, elementOf, copiesAt }: Collection) {
+  const { call, outcome, return: returned } = operations;
+  const known: { readonly add: number; readonly by: number }[] = [];
+  const placeOf = new Int32Array(elementOf.length).fill(-1);
+  const [reads, counted] = [new Set(set.reads), new Set<number>()];
+  const acknowledgedAt = (add: number): number =>
+    outcome[add] === outcomes.ok ? (returned[add] ?? 0) : never;
+  for (const by of timeline.returns) {
+    if (reads.has(by)) {
+      for (const copy of copiesAt(by)) {
+        if (placeOf[copy] !== -1) continue;
+        // Of several equal appends, the one that is acknowledged next demands the least of later reads.
+        const [add = -1] = (adds[elementOf[copy] ?? 0] ?? [])
+          .filter((one) => !counted.has(one) && (call[one] ?? 0) < (returned[by] ?? 0))
+          .sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
+        learn(copy, { add, by });
+      }
+    } else if (outcome[by] === outcomes.ok && !counted.has(by)) {
+      const copy = copies[set.elementByAdd.get(by) ?? -1]?.find((one) => placeOf[one] === -1);
+      if (copy !== undefined) learn(copy, { add: by, by });
+    }
   }
+  return { known, placeOf };
+
+  function learn(copy: number, proof: (typeof known)[number]): void {
+    placeOf[copy] = known.push(proof) - 1;
+    counted.add(proof.add);
+  }
+}
+
+/** A read's result, and the row that made the last of its writes known; -1 for the initial state. */
+type Answer = { readonly row: number; readonly state: string; readonly knownBy: number };
+
+/** Finds two reads that differ although the writes of each were due at the other. */
+function findDisagreement(
+  operations: Operations,
+  answers: readonly Answer[],
+  isDue: DueTest,
+): Violation[] {
+  // Of equal answers, the last has the fewest excuses.
+  const distinct = new Map(answers.map((one) => [`${one.knownBy} ${one.state}`, one]));
+  const earlier: Answer[] = [];
+  for (const answer of [...distinct.values()].sort((a, b) => a.row - b.row)) {
+    const { row, state, knownBy } = answer;
+    const other = earlier.find(
+      (one) => one.state !== state && isDue(one.knownBy, row) && isDue(knownBy, one.row),
+    );
+    earlier.push(answer);
+    if (other === undefined) continue;
+    const expected = (): string =>
+      `the same value as another read after the last write (${describeRow(operations, other.row)})`;
+    return [{ kind: "stale-read", row, related: [other.row, other.knownBy, knownBy], expected }];
+  }
+  return [];
+}
+
+/** Whether a read must reflect the write that the row `knownBy` made known. Without times, only the order counts. */
+type DueTest = (knownBy: number, read: number) => boolean;
+
+function dueTest(operations: Operations, { settledMs }: Freshness): DueTest {
+  const isAfter = settledAfter(operations, settledMs);
+  return (knownBy, read) => knownBy < 0 || isAfter(read, knownBy);
+}
+
+function msBetween({ callTime, returnTime }: Operations, since: number, read: number): number {
+  return ((callTime[read] ?? NaN) - (returnTime[since] ?? NaN)) / 1_000_000;
 }

@@ -52,3 +52,15 @@ t.test("a value that was written twice may be replaced twice", async (t) => {
   t.not(checker.check(pairs, {}, unlimited).verdict, "invalid");
   t.equal(checker.check(nothing, {}, unlimited).verdict, "vacuous");
 });
+
+t.test("a condition needs a state that existed, which may be the initial one", async (t) => {
+  const ops = script(...cas(0, "a", "b"), ...cas(0, "b", "a"), ...cas(1, "a", "c"));
+  t.match(checker.check(ops, {}, unlimited).anomalies, [{ kind: "phantom", operation: 0 }]);
+  t.equal(checker.check(ops, { initial: "a" }, unlimited).verdict, "valid");
+});
+
+t.test("a value that was replaced more often than written needs no search", async (t) => {
+  const rounds = Array.from({ length: 30 }, () => [...done(0, "write", "a"), ...cas(0, "a", "b")]);
+  const ops = script(...rounds.flat(), ...cas(0, "a", "c"));
+  t.equal(checker.check(ops, {}, { ...unlimited, stepsMax: 0 }).verdict, "invalid");
+});

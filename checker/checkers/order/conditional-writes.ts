@@ -1,83 +1,96 @@
-import { formatCount, plural } from "../../base/plural.ts";
-import type { Checker, CheckResult } from "../../contracts/checker.ts";
+import { groupBy } from "../../base/group-by.ts";
+import { formatCount, plural, times } from "../../base/plural.ts";
+import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
-import { forms, type Operations, outcomes } from "../../history/operations.ts";
-import { describeRow, Findings } from "../evidence/findings.ts";
-import { type Timeline, timelines } from "../evidence/timelines.ts";
+import type { Operations } from "../../history/operations.ts";
+import { findReplacedTwice, proofOf, type Violation } from "../evidence/registers/effects.ts";
+import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
+import type { Access, Register } from "../evidence/registers/register.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
 
 /**
- * Checks that each version is replaced only once. If two acknowledged writes name the same version to replace, one of them is
- * lost. This holds however stale reads may be.
+ * Checks that each `cas` or `put` with a version that took effect replaced a state that existed, and that no two replaced the
+ * same state. Reads only prove that writes took effect, so they may be arbitrarily stale.
  *
- * Checks `put` with a version, and `cas` from a value that was written at most once (null counts as written at the start).
- * `invalid`: a version was replaced twice, which no linearizable history allows. `vacuous`: no such write was acknowledged.
+ * `vacuous`: no conditional write is known to have taken effect.
  */
 export const checker: Checker = columnChecker({
   name: "conditional-writes",
   summary: "no two acknowledged writes replaced the same version",
-  options: {},
+  options: { initial: initialOption },
   required: [],
   functions: versionedFunctions,
   checkOperations,
 });
 
-function checkOperations(operations: Operations): CheckResult {
-  const findings = new Findings();
-  let judged = 0;
-  for (const timeline of timelines(operations)) {
-    const replacedBy = new Map<string, number>();
-    const replacedAt = replacements(operations, timeline);
-    for (const row of timeline.calls) {
-      const replaced = operations.outcome[row] === outcomes.ok ? replacedAt(row) : null;
-      if (replaced === null) continue;
-      judged++;
-      const first = replacedBy.get(replaced);
-      if (first === undefined) {
-        replacedBy.set(replaced, row);
-        continue;
-      }
-      findings.addAt(operations, row, () => ({
-        kind: "duplicate-version",
-        related: [first],
-        expected: `${replaced} to be replaced only once (${describeRow(operations, first)})`,
-      }));
-    }
+type Judgement = {
+  readonly judged: number;
+  readonly twice: number;
+  readonly violations: readonly Violation[];
+};
+
+function checkOperations(
+  operations: Operations,
+  options: CheckOptions,
+  budget: Budget,
+): CheckResult {
+  const keys = new JudgedKeys<Judgement>(operations, options, budget, {
+    onRegister,
+    onCollection: () => ({ judged: 0, twice: 0, violations: [] }),
+    holds: ({ twice }) => twice === 0,
+  });
+  let [judged, twice] = [0, 0];
+  for (const one of keys.judgements) {
+    judged += one.judged;
+    twice += one.twice;
+    keys.report(one.violations);
   }
-  const stats = { judged, twice: findings.count, ...findings.totals() };
-  const [first] = findings.anomalies;
-  if (first !== undefined) {
-    const summary = `${formatCount(findings.count)} of ${plural(judged, "conditional write")} replaced a version that was already replaced; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
-    return { verdict: "invalid", summary, anomalies: findings.anomalies, stats };
-  }
-  if (judged === 0) {
-    const summary = "no conditional write was acknowledged";
-    return { verdict: "vacuous", summary, anomalies: [], stats };
-  }
-  const summary = `${plural(judged, "conditional write")}, no version replaced twice`;
-  return { verdict: "valid", summary, anomalies: [], stats };
+  const writes = plural(judged, "conditional write");
+  return keys.result({
+    verdict: judged === 0 ? "vacuous" : "valid",
+    summary:
+      judged === 0
+        ? "no conditional write was acknowledged"
+        : `${writes}, no version replaced twice`,
+    violated:
+      twice === 0
+        ? null
+        : `${formatCount(twice)} of ${writes} replaced a version that was already replaced`,
+    stats: { judged, twice },
+  });
 }
 
-/** A string that identifies what a write replaced; null if it named nothing, or named a value that may recur. */
-function replacements(
-  { functions, f, input, outcome, values }: Operations,
-  { calls }: Timeline,
-): (row: number) => string | null {
-  const [put, cas, write] = ["put", "cas", "write"].map((name) => functions.indexOf(name));
-  const isCas = (row: number): boolean => f[row] === cas && input.form[row] === forms.pair;
-  /** How often each value may have been written; 0 is null, which every key begins with. */
-  const times = new Map<number, number>([[0, 1]]);
-  /** A two-element list written as a plain value has no id here. In that case no value is known to be written once. */
-  let areNumbered = true;
-  for (const row of calls) {
-    if (outcome[row] === outcomes.refused || (f[row] !== write && !isCas(row))) continue;
-    areNumbered &&= isCas(row) || input.form[row] === forms.plain || input.form[row] === forms.none;
-    const value = (isCas(row) ? input.b[row] : input.a[row]) ?? 0;
-    times.set(value, (times.get(value) ?? 0) + 1);
+function onRegister(register: Register): Judgement {
+  const writes = register.accesses.filter((one) => one.condition !== null && one.knownBy !== null);
+  const judged = writes.length;
+  if (register.type === "versioned") {
+    // The shared rule has reported these, because a version must name one state.
+    return {
+      judged,
+      twice: judged - new Set(writes.map(({ version }) => version)).size,
+      violations: [],
+    };
   }
-  return (row) => {
-    if (f[row] === put && input.form[row] === forms.versioned) return `version ${input.b[row]}`;
-    const from = input.a[row] ?? 0;
-    return areNumbered && isCas(row) && (times.get(from) ?? 0) <= 1 ? values.text(from) : null;
-  };
+  const shared = findReplacedTwice(register, ({ shown }) => shown?.[0]);
+  const isOpen = shared.length === 0 && writes.some(({ shown }) => shown === null);
+  const violations = isOpen ? findShortages(register, writes) : shared;
+  return { judged, twice: violations.length, violations };
+}
+
+/** Finds values that were replaced more often than they can have been written. The search would try every pairing first. */
+function findShortages({ initial, accesses }: Register, writes: readonly Access[]): Violation[] {
+  const sources = [initial, ...accesses.filter(({ kind }) => kind === "write")];
+  const writers = groupBy(sources, ({ value }): unknown => value);
+  return [...groupBy(writes, ({ condition }) => condition)].flatMap(([value, takers]) => {
+    takers.sort((a, b) => a.doneBy - b.doneBy);
+    const count = takers.findIndex(
+      (one, at) => (writers.get(value)?.[at]?.call ?? Infinity) > one.doneBy,
+    );
+    const extra = takers[count];
+    if (extra === undefined || count === 0) return [];
+    const related = takers.slice(0, count).slice(-3).map(proofOf);
+    const expected = (): string =>
+      `${value} to be replaced no more often than it was written (${times(count)})`;
+    return { kind: "duplicate-version", row: proofOf(extra), related, expected };
+  });
 }

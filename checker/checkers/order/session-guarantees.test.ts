@@ -28,15 +28,17 @@ const broken = {
     operation: 4,
     related: [2],
   },
-  "versions, monotonic-writes": {
-    ops: script(...put(0, "a", 3), ...put(0, "b", 1)),
-    operation: 2,
-    related: [0],
-  },
-  "versions, writes-follow-reads": {
-    ops: script(...get(0, "a", 4), ...put(0, "b", 2)),
-    operation: 2,
-    related: [0],
+  "registers, monotonic-reads in either order of the writes": {
+    ops: script(
+      [0, "invoke", "write", "a"],
+      ...write(1, "b"),
+      [0, "ok", "write"],
+      ...read(2, "a"),
+      ...read(2, "b"),
+      ...read(2, "a"),
+    ),
+    operation: 8,
+    related: [4, 6],
   },
   "registers, monotonic-reads": {
     ops: script(...write(0, "a"), ...write(0, "b"), ...read(1, "b"), ...read(1, "a")),
@@ -81,18 +83,18 @@ const broken = {
   },
   "lists, monotonic-writes": {
     ops: script(...append(0, 1), ...append(0, 2), ...read(1, [2, 1])),
-    operation: 2,
-    related: [0],
+    operation: 4,
+    related: [0, 2],
   },
   "lists, monotonic-writes of what is not there": {
     ops: script(...append(0, 1), ...append(0, 2), ...read(1, [2])),
-    operation: 2,
-    related: [0],
+    operation: 4,
+    related: [0, 2],
   },
   "lists, writes-follow-reads": {
     ops: script(...append(0, 1), ...read(1, [1]), ...append(1, 2), ...read(2, [2, 1])),
-    operation: 4,
-    related: [2],
+    operation: 6,
+    related: [2, 4],
   },
   "sets, monotonic-reads": {
     ops: script(...done(0, "add", 1), ...read(1, [1]), ...read(1, [])),
@@ -133,7 +135,6 @@ const kept = {
     ...lost(1, "write", "a"),
     ...read(2, "b"),
     ...read(2, "a"),
-    ...read(2, "b"),
   ),
   "null may have been written": script(
     ...write(0, "a"),
@@ -164,11 +165,11 @@ for (const [name, ops] of Object.entries(kept)) {
   });
 }
 
-t.test("vacuous if no process has two operations, or no version order is known", async (t) => {
+t.test("vacuous if no read had to reflect a write", async (t) => {
   const cases = {
-    "once each": script(...put(0, "a", 0), ...get(1, "b", 1)),
+    "once each": script(...put(0, "a", 0), ...get(1, "a", 1)),
     locks: script(...done(0, "acquire"), ...done(0, "release")),
-    "values not known": script(...write(0, "a"), ...lost(3, "write", "a"), ...read(0, "a")),
+    "no read": script(...write(0, "a"), ...write(0, "b")),
   };
   for (const [name, ops] of Object.entries(cases)) {
     t.equal(checker.check(ops, {}, unlimited).verdict, "vacuous", name);

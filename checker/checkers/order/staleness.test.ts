@@ -1,6 +1,7 @@
 import t from "tap";
+import { operationsOf } from "../../history/operations-of.ts";
 import { done, lost, script, unlimited } from "../../testing/script.ts";
-import { checker } from "./staleness.ts";
+import { checker, checkStaleness } from "./staleness.ts";
 
 const get = (process: number, value: unknown, version: number) =>
   done(process, "get", undefined, { value, version });
@@ -19,11 +20,13 @@ const behind = {
   "versions that only a read showed": {
     ops: script(
       ...lost(0, "put", { value: "a", version: 0 }),
-      ...get(1, "x", 7),
+      ...lost(3, "put", { value: "b", version: 1 }),
+      ...lost(4, "put", { value: "x", version: 2 }),
+      ...get(1, "x", 3),
       ...get(2, "a", 1),
     ),
-    worst: { operation: 4, versions: 6, ms: 10 },
-    since: 2,
+    worst: { operation: 8, versions: 2, ms: 10 },
+    since: 6,
   },
   "an absent key": {
     ops: script(...put(0, "a", 0), ...get(1, null, 0)),
@@ -73,8 +76,9 @@ for (const [name, { ops, worst, since }] of Object.entries(behind)) {
     t.match(open.stats, { stale: 1, worst: [worst], ms: { max: worst.ms } });
     t.match(strict, {
       verdict: "invalid",
-      anomalies: [{ kind: "stale-read", operation: worst.operation, related: [since] }],
+      anomalies: [{ kind: "stale-read", operation: worst.operation }],
     });
+    t.equal(strict.anomalies[0]?.related.at(-1), since);
     t.equal(late.verdict, "invalid");
     t.equal(within.verdict, "valid");
   });
@@ -127,15 +131,14 @@ t.test("null is not known to be old if it may have been written", async (t) => {
     ...read(1, null),
     ...write(1, "a"),
     ...read(2, null),
-    ...read(2, "a"),
   );
-  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { reads: 1 } });
+  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { reads: 2 } });
 });
 
-t.test("a list that is not a prefix of the longest list has no version", async (t) => {
+t.test("a list lags by the elements that it lacks, wherever they belong", async (t) => {
   const appends = [1, 2, 3].flatMap((element) => done(0, "append", element));
   const ops = script(...appends, ...read(1, [1, 2, 3]), ...read(1, [3]));
-  t.match(checker.check(ops, {}, unlimited), { verdict: "valid", stats: { reads: 1 } });
+  t.match(checker.check(ops, {}, unlimited), { stats: { reads: 2, worst: [{ versions: 2 }] } });
 });
 
 t.test("a time bound cannot be checked on a history without times", async (t) => {
@@ -145,10 +148,11 @@ t.test("a time bound cannot be checked on a history without times", async (t) =>
   t.match(stats, { stale: 1, ms: null, worst: [{ ms: null }] });
 });
 
-t.test("vacuous where no read's version is known", async (t) => {
+t.test("vacuous where no read could have been stale", async (t) => {
   const cases = {
     "no read": script(...put(0, "a", 0)),
-    "values written twice": script(...write(0, "a"), ...write(0, "a"), ...read(1, "a")),
+    "no read after a write": script(...read(1, null), ...write(0, "a")),
+    counters: script(...done(0, "add", 2), ...read(1, 2)),
     locks: script(...done(0, "acquire"), ...done(0, "release")),
   };
   for (const [name, ops] of Object.entries(cases)) {
@@ -165,4 +169,56 @@ t.test("a read settledMs after the last write must have caught up", async (t) =>
   t.match(judge(10, ...get(1, "b", 2)), { verdict: "invalid", stats: { reads: 1, stale: 1 } });
   t.equal(judge(11, ...get(1, "b", 2)).verdict, "vacuous", "nobody read so late");
   t.equal(judge(0).verdict, "vacuous");
+});
+
+const settled = { versionsMax: 0, settledMs: 0, order: "causal" };
+
+t.test("in causal order, a write supersedes only what its client had seen", async (t) => {
+  const blind = script(...write(0, "a"), ...write(1, "b"), ...read(2, "a"));
+  const informed = script(...write(0, "a"), ...read(1, "a"), ...write(1, "b"), ...read(2, "a"));
+
+  t.equal(checker.check(blind, settled, unlimited).verdict, "valid");
+  t.equal(checker.check(blind, { versionsMax: 0 }, unlimited).verdict, "invalid");
+  t.match(checker.check(informed, settled, unlimited).anomalies, [
+    { operation: 6, related: [0, 4] },
+  ]);
+});
+
+t.test("settled reads agree, unless an unknown write takes effect between them", async (t) => {
+  const reads = [...read(2, "a"), ...read(3, "b")];
+  const late = [...write(0, "a"), ...lost(1, "write", "b"), ...reads];
+  const verdictOf = (...lines: typeof late) =>
+    checker.check(script(...lines), settled, unlimited).verdict;
+
+  t.equal(verdictOf(...write(0, "a"), ...write(1, "b"), ...reads), "invalid");
+  t.equal(verdictOf(...late), "valid");
+  t.equal(verdictOf(...late, ...read(2, "a")), "invalid");
+});
+
+t.test(
+  "a read that need not be fresh must still be explainable, and is listed first",
+  async (t) => {
+    const ops = script(...write(0, "a"), ...read(1, null), ...read(1, null), ...read(1, "x"));
+    const { anomalies } = checkStaleness(operationsOf(ops), settled, unlimited, (row) => row === 2);
+    t.same(
+      anomalies.map(({ kind, operation }) => `${kind} ${operation}`),
+      ["phantom 6", "stale-read 4"],
+    );
+  },
+);
+
+t.test("a key that is undecided or not understood does not pass", async (t) => {
+  const ops = script(...write(0, "a"), ...write(0, "a"), ...read(1, "a"));
+  const mixed = script(...write(0, "a"), ...read(1, "a"), ...done(0, "acquire")).map((op) =>
+    op.f === "acquire" ? { ...op, key: "lock" } : op,
+  );
+
+  t.match(checker.check(ops, settled, { ...unlimited, stepsMax: 1 }), {
+    verdict: "unknown",
+    accounting: { examined: 0, skipped: { undecided: 3 } },
+  });
+  t.match(checker.check(mixed, settled, unlimited), {
+    verdict: "unknown",
+    accounting: { examined: 2, skipped: { unsupported: 1 } },
+  });
 });

@@ -1,29 +1,28 @@
 import { numberOrNull } from "../../base/numbers.ts";
 import { formatCount, plural } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
-import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
-import type { Totals } from "../../contracts/totals.ts";
 import type { Operations } from "../../history/operations.ts";
-import { anomaliesMax, anomalyAt, describeRow } from "../evidence/findings.ts";
+import { anomalyAt, describeRow } from "../evidence/findings.ts";
 import { type Quantiles, quantilesOf } from "../evidence/quantiles.ts";
+import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
+import { orderOption } from "../evidence/registers/precedence.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
-import { findStaleReads, type StaleRead } from "../evidence/stale-reads.ts";
-import { timelines } from "../evidence/timelines.ts";
-import { emptyVersions, findVersions, roles, versionedFunctions } from "../evidence/versions.ts";
+import {
+  type Freshness,
+  lagsOfCollection,
+  lagsOfRegister,
+  type StaleRead,
+} from "../evidence/stale-reads.ts";
+import { versionedFunctions } from "../evidence/versions.ts";
 
 /**
- * Measures how stale reads were, to diagnose an eventually consistent store.
+ * Measures how stale reads were. A read misses each write that was known at its call and that supersedes what it returned. Its
+ * lag is the number of those writes, and the time since the first was known. docs/checkers.md has the definition.
  *
- * A read is stale if a newer version was known before its call, that is, an operation that created or saw one had returned.
- * Staleness is the number of newer versions known by then, and the time from when the first of them was known until the call.
- * Both are lower bounds. Versions are ordered as in `session-guarantees`: by version (including numbers that were never seen),
- * by length for lists, and by real time for registers whose values are written once.
- *
- * `invalid`: a read was staler than `versionsMax` or `withinMs` allow. `valid`: no read was, or, without bounds, no read was
- * stale at all. `unknown`: some reads were stale and no bound is set, or the bound is a time and the history has no times.
- * `vacuous`: no read's version is known. A linearizable history has no stale reads. With `settledMs`, only reads called at
- * least that long after the last write count, which gives a lagging store time to catch up.
+ * `invalid`: a read exceeds a bound, settled reads disagree, or the writes cannot explain a read. `unknown`: some reads were
+ * stale and no bound is set, or the bound is a time and the history has no times. `vacuous`: no read could have been stale.
  */
 export const checker: Checker = columnChecker({
   name: "staleness",
@@ -41,34 +40,44 @@ export const checker: Checker = columnChecker({
       description: "How long an old version may still be read after a newer version is known.",
     },
     settledMs: settledOption,
+    order: orderOption,
+    initial: initialOption,
   },
   required: [],
   functions: versionedFunctions,
-  checkOperations,
+  checkOperations: checkStaleness,
 });
 
 const worstCount = 10;
 
-function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
-  const versionsMax = boundOf(options["versionsMax"]);
-  const withinMs = boundOf(options["withinMs"]);
-  const stale: StaleRead[] = [];
-  const versions = emptyVersions(operations);
-  const counts = settledReads(operations, options["settledMs"]);
-  let reads = 0;
-  for (const timeline of timelines(operations)) {
-    const order = findVersions(operations, timeline, versions);
-    if (order === null) continue;
-    for (const row of timeline.calls) {
-      if (versions.role[row] === roles.read && counts(row)) reads++;
-    }
-    for (const read of findStaleReads(operations, { timeline, versions, order })) {
-      if (counts(read.row)) stale.push(read);
-    }
-  }
-  const beyond = stale.filter(
-    (read) => read.versions > (versionsMax ?? Infinity) || read.ms > (withinMs ?? Infinity),
-  );
+/**
+ * `isSettled` selects the reads that must be fresh, in place of `settledMs`. The anomalies that waiting cannot cure come first.
+ * All others have the kind `stale-read`.
+ */
+export function checkStaleness(
+  operations: Operations,
+  options: CheckOptions,
+  budget: Budget,
+  isSettled: (row: number) => boolean = settledReads(operations, options["settledMs"]),
+): CheckResult {
+  const freshness = freshnessOf(options, isSettled);
+  const { versionsMax, withinMs, isBounded } = freshness;
+  const isBeyond = (read: StaleRead): boolean => read.versions > versionsMax || read.ms > withinMs;
+  const isAllowed = (read: StaleRead): boolean =>
+    isBounded && read.versions <= versionsMax && (withinMs === Infinity || read.ms <= withinMs);
+  const keys = new JudgedKeys(operations, options, budget, {
+    onRegister: (register) => lagsOfRegister(register, freshness),
+    onCollection: (collection) => lagsOfCollection(collection, freshness),
+    holds: ({ stale, disagreements }) => disagreements.length === 0 && stale.every(isAllowed),
+  });
+  const stale = keys.judgements.flatMap((one) => one.stale);
+  stale.sort((a, b) => b.versions - a.versions || a.row - b.row);
+  const beyond = stale.filter(isBeyond);
+  for (const read of beyond)
+    keys.findings.add(() => describe(operations, read), operations.key[read.row]);
+  const disagreements = keys.judgements.flatMap((one) => one.disagreements);
+  keys.report(disagreements);
+  const reads = keys.judgements.reduce((sum, one) => sum + one.reads, 0);
   const stats = {
     reads,
     stale: stale.length,
@@ -76,47 +85,49 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
     beyond: beyond.length,
     versions: quantilesOf(stale.map((read) => read.versions)),
     ms: quantilesOf(stale.map((read) => read.ms)),
-    worst: worstFirst(stale)
-      .slice(0, worstCount)
-      .map(({ row, versions: behind, ms }) => {
-        return { operation: operations.index[row] ?? 0, versions: behind, ms: numberOrNull(ms) };
-      }),
+    worst: stale.slice(0, worstCount).map(({ row, versions, ms }) => {
+      return { operation: operations.index[row] ?? 0, versions, ms: numberOrNull(ms) };
+    }),
   };
-  if (reads === 0) {
-    const summary = "no read returned a known version";
-    return { verdict: "vacuous", summary, anomalies: [], stats };
-  }
   const measured = summarize(stats);
+  const violated =
+    disagreements.length === 0
+      ? null
+      : `settled reads of ${plural(disagreements.length, "key")} disagree`;
+  const result = keys.result({ verdict: "valid", summary: measured, violated, stats });
   if (beyond.length > 0) {
-    const bounds = describeBounds(versionsMax, withinMs);
-    const keys = new Set(beyond.map(({ row }) => operations.key[row]));
-    const totals: Totals = { keys: { count: keys.size, isExact: true } };
-    return {
-      verdict: "invalid",
-      summary: `${plural(beyond.length, "read was", "reads were")} staler than ${bounds}: ${measured}`,
-      anomalies: worstFirst(beyond)
-        .slice(0, anomaliesMax)
-        .map((read) => describe(operations, read)),
-      stats: { ...stats, totals },
-    };
+    const summary = `${plural(beyond.length, "read was", "reads were")} staler than ${describeBounds(freshness)}: ${measured}`;
+    return { ...result, summary };
   }
-  const isBounded = versionsMax !== null || withinMs !== null;
-  const hasNoTimes = withinMs !== null && stale.some(({ ms }) => Number.isNaN(ms));
-  if (stale.length === 0 || (isBounded && !hasNoTimes)) {
-    return { verdict: "valid", summary: measured, anomalies: [], stats };
+  if (result.verdict !== "valid") return result;
+  if (!keys.judgements.some(({ couldLag }) => couldLag)) {
+    const which = options["settledMs"] === undefined ? "read" : "settled read";
+    return { ...result, verdict: "vacuous", summary: `no ${which} followed a write to its key` };
   }
+  if (stale.every(isAllowed)) return result;
   const why = isBounded
     ? "the history has no timestamps"
     : "set versionsMax or within to get a verdict";
-  return { verdict: "unknown", summary: `${measured}; ${why}`, anomalies: [], stats };
+  return { ...result, verdict: "unknown", summary: `${measured}; ${why}` };
 }
 
-function worstFirst(stale: readonly StaleRead[]): readonly StaleRead[] {
-  return [...stale].sort((a, b) => b.versions - a.versions || a.row - b.row);
-}
-
-function boundOf(option: unknown): number | null {
-  return typeof option === "number" ? option : null;
+function freshnessOf(options: CheckOptions, isSettled: Freshness["isSettled"]): Freshness {
+  const versionsMax = Number(options["versionsMax"] ?? Infinity);
+  const withinMs = Number(options["withinMs"] ?? Infinity);
+  const settledMs = Number(options["settledMs"] ?? 0);
+  const isBounded = Math.min(versionsMax, withinMs) < Infinity;
+  // Reads that the bounds allow to lag may also differ.
+  const mayLag = isBounded && versionsMax > 0 && withinMs >= settledMs;
+  const mustAgree = options["settledMs"] !== undefined && !mayLag;
+  return {
+    versionsMax,
+    withinMs,
+    settledMs,
+    isBounded,
+    isCausal: options["order"] === "causal",
+    mustAgree,
+    isSettled,
+  };
 }
 
 type Figures = {
@@ -134,18 +145,21 @@ function summarize({ reads, stale, share, versions, ms }: Figures): string {
   return `${formatCount(stale)} of ${plural(reads, "read")} (${(100 * share).toFixed(1)}%) ${stale === 1 ? "was" : "were"} stale, ${most}`;
 }
 
-function describeBounds(versionsMax: number | null, withinMs: number | null): string {
+function describeBounds({ versionsMax, withinMs }: Freshness): string {
   const bounds: string[] = [];
-  if (versionsMax !== null) bounds.push(plural(versionsMax, "version"));
-  if (withinMs !== null) bounds.push(`${withinMs} ms`);
+  if (versionsMax < Infinity) bounds.push(plural(versionsMax, "version"));
+  if (withinMs < Infinity) bounds.push(`${withinMs} ms`);
   return bounds.join(" or ");
 }
 
-function describe(operations: Operations, { row, since, versions, ms }: StaleRead): Anomaly {
+function describe(
+  operations: Operations,
+  { row, since, writes, versions, ms }: StaleRead,
+): Anomaly {
   const time = Number.isNaN(ms) ? "" : ` ${Math.round(ms)} ms earlier`;
   return anomalyAt(operations, row, {
     kind: "stale-read",
-    related: [since],
+    related: [...writes, since],
     expected: `the version that was known${time} (${describeRow(operations, since)}), or a newer one`,
     observed: `${describeRow(operations, row)}, ${plural(versions, "version")} behind`,
   });

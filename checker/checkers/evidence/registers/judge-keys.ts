@@ -1,0 +1,140 @@
+import { plural } from "../../../base/plural.ts";
+import { accountFor } from "../../../contracts/accounting.ts";
+import type { Budget, CheckOptions, CheckResult } from "../../../contracts/checker.ts";
+import { type Operations, outcomes } from "../../../history/operations.ts";
+import { Allowance } from "../allowance.ts";
+import { hasAnswer } from "../elements.ts";
+import { Findings } from "../findings.ts";
+import { timelines } from "../timelines.ts";
+import { dataTypeOf, isReadAt } from "../versions.ts";
+import { type Collection, collectionOf } from "./collection.ts";
+import { traceEffects, type Violation } from "./effects.ts";
+import { type Register, registerOf } from "./register.ts";
+import { chooseSources } from "./search.ts";
+import { findSources } from "./sources.ts";
+
+export const initialOption = {
+  type: ["string", "number", "boolean", "array"],
+  description: "The value that every key holds before the first operation. Default: no value.",
+} as const;
+
+/** One guarantee, for each family of data types. On a register, choosing more sources must never remove a violation. */
+export type Rules<Judgement> = {
+  onRegister(register: Register): Judgement;
+  onCollection(collection: Collection): Judgement;
+  holds(judgement: Judgement): boolean;
+};
+
+/** The steps of the search for sources, which take some seconds in all. A step is one operation in one attempt. */
+const stepsMax = { perKey: 10_000_000, inAll: 30_000_000 };
+
+class OutOfSteps extends Error {}
+
+/** Applies a guarantee to each key, after the rule that every read must be explainable. */
+export class JudgedKeys<Judgement> {
+  readonly judgements: Judgement[] = [];
+  /** Starts with the violations of the shared rule. */
+  readonly findings: Findings = new Findings();
+  readonly #operations: Operations;
+  readonly #budget: Budget;
+  readonly #skipped = new Map<number | undefined, "unsupported" | "undecided">();
+  readonly #allowance: Allowance;
+
+  constructor(
+    operations: Operations,
+    { initial = null }: CheckOptions,
+    budget: Budget,
+    rules: Rules<Judgement>,
+  ) {
+    this.#operations = operations;
+    this.#budget = budget;
+    this.#allowance = new Allowance(budget, stepsMax.inAll);
+    const keys = timelines(operations);
+    const isWritten = keys.map(({ calls }) => calls.some((row) => !isReadAt(operations, row)));
+    const types = keys.map(({ calls }) => dataTypeOf(operations, calls));
+    // A key that nobody wrote has the data type that all written keys have.
+    const [common, other] = new Set(types.filter((_, at) => isWritten[at]));
+    for (const [at, timeline] of keys.entries()) {
+      const isOwn = isWritten[at] || common === undefined || other !== undefined;
+      const type = isOwn ? (types[at] ?? null) : common;
+      const key = operations.key[timeline.calls[0] ?? 0];
+      if (type === null) this.#skipped.set(key, "unsupported");
+      else if (budget.shouldStop()) this.#skipped.set(key, "undecided");
+      else if (type === "list" || type === "set") {
+        const collection = collectionOf(
+          { operations, timeline, isList: type === "list" },
+          initial,
+          this.findings,
+        );
+        if (collection !== null) this.judgements.push(rules.onCollection(collection));
+      } else {
+        try {
+          this.#judge(registerOf(operations, timeline, { type, initial }), rules);
+        } catch (error) {
+          if (!(error instanceof OutOfSteps)) throw error;
+          this.#skipped.set(key, "undecided");
+        }
+      }
+    }
+  }
+
+  report(violations: readonly Violation[]): void {
+    for (const { row, kind, related, expected } of violations) {
+      this.findings.addAt(this.#operations, row, () => ({ kind, related, expected: expected() }));
+    }
+  }
+
+  /** The check's result. `verdict` and `summary` apply if nothing was found or left out. `violated` sums up the findings. */
+  result({
+    violated,
+    ...clean
+  }: Omit<CheckResult, "anomalies"> & { readonly violated: string | null }): CheckResult {
+    const operations = this.#operations;
+    const accounting = accountFor(operations, (row) => {
+      const reason = this.#skipped.get(operations.key[row]);
+      if (reason !== undefined) return reason;
+      if (isReadAt(operations, row) && hasAnswer(operations, row)) return null;
+      if (operations.outcome[row] === outcomes.refused) return "failed";
+      return isReadAt(operations, row) ? "without-a-response" : null;
+    });
+    const { anomalies, count } = this.findings;
+    const result = {
+      ...clean,
+      anomalies,
+      accounting,
+      stats: { ...clean.stats, ...this.findings.totals() },
+    };
+    const [first] = anomalies;
+    if (first !== undefined) {
+      const what = violated ?? `the writes cannot explain ${plural(count, "result")}`;
+      const summary = `${what}; op ${first.operation}: expected ${first.expected}; ${first.observed}`;
+      return { ...result, verdict: "invalid", summary };
+    }
+    const { undecided, unsupported } = accounting.skipped;
+    if (undecided !== undefined) {
+      const summary = `a limit stopped the check of ${plural(undecided, "operation")}; if values repeat, write unique values or use more keys`;
+      return { ...result, verdict: "unknown", summary };
+    }
+    if (unsupported === undefined) return result;
+    const summary = `skipped ${plural(unsupported, "operation")} on keys that are not registers, versioned keys, strings, lists or sets`;
+    return { ...result, verdict: this.judgements.length === 0 ? "vacuous" : "unknown", summary };
+  }
+
+  #judge(register: Register, rules: Rules<Judgement>): void {
+    const own = new Allowance(this.#budget, stepsMax.perKey);
+    const spend = (steps: number): void => {
+      if (!own.spend(steps) || !this.#allowance.spend(steps)) throw new OutOfSteps();
+    };
+    const holds = (): boolean =>
+      traceEffects(register).length === 0 && rules.holds(rules.onRegister(register));
+    const choices = findSources(register, spend);
+    if (choices.length > 0 && holds()) {
+      chooseSources(choices, () => {
+        spend(register.accesses.reduce((sum, { shown }) => sum + (shown?.length ?? 1), 0));
+        return holds();
+      });
+    }
+    this.report(traceEffects(register));
+    this.judgements.push(rules.onRegister(register));
+  }
+}
