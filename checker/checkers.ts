@@ -18,8 +18,10 @@ import { checker as znodes } from "./checkers/order/znodes.ts";
 import { checker as liveness } from "./checkers/recovery/liveness.ts";
 import { checker as recovery } from "./checkers/recovery/recovery.ts";
 import { checker as service } from "./checkers/recovery/service.ts";
-import { checker as stats } from "./checkers/stats.ts";
+import { createChecker as createStats } from "./checkers/stats.ts";
 import type { Checker } from "./contracts/checker.ts";
+import type { Op } from "./history/history.ts";
+import { models } from "./models.ts";
 
 // One line per checker. A test asserts that this list matches the files in checkers/ and its subdirectories.
 const list: readonly Checker[] = [
@@ -40,7 +42,7 @@ const list: readonly Checker[] = [
   set,
   setFull,
   staleness,
-  stats,
+  createStats(isReadOnly),
   transactions,
   uniqueIds,
   znodes,
@@ -50,3 +52,15 @@ const list: readonly Checker[] = [
 export const checkers: Readonly<Record<string, Checker>> = Object.fromEntries(
   list.map((checker) => [checker.name, checker]),
 );
+
+/** The functions that a model or a checker declares to be reads. */
+const readFunctions: ReadonlySet<string> = new Set(
+  [...Object.values(models), ...list].flatMap(({ reads = [] }) => reads),
+);
+
+/** Whether an operation changes nothing: a read, or a transaction of reads. */
+export function isReadOnly({ f, value, custom }: Pick<Op, "f" | "value" | "custom">): boolean {
+  if (custom !== undefined) return custom === "read";
+  if (readFunctions.has(f)) return true;
+  return f === "txn" && Array.isArray(value) && value.every((part) => part?.[0] === "r");
+}

@@ -5,7 +5,7 @@ export { stallsIn } from "./checkers/evidence/excuses.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
-export { checkers } from "./checkers.ts";
+export { checkers, isReadOnly, isReadOnly as onlyLooks } from "./checkers.ts";
 export type { Accounting } from "./contracts/accounting.ts";
 export type {
   Anomaly,
@@ -17,6 +17,7 @@ export type {
 } from "./contracts/anomaly.ts";
 export { beginWith } from "./contracts/begin-with.ts";
 export type {
+  AnomalyClassText,
   Budget,
   Checker,
   CheckOptions,
@@ -56,7 +57,6 @@ export { forms, outcomes } from "./history/operations.ts";
 export { operationsOf, toColumns } from "./history/operations-of.ts";
 export { pairOperations } from "./history/pairing.ts";
 // `onlyLooks` is the former name, which released programs use.
-export { isReadOnly, isReadOnly as onlyLooks } from "./history/read-only.ts";
 export { isServed } from "./history/served.ts";
 export { takeApart } from "./history/value-form.ts";
 export { ValueTable } from "./history/values.ts";

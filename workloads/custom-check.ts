@@ -1,4 +1,5 @@
 import { basename, resolve } from "node:path";
+import { checkers } from "porcupine-ts";
 import { splitWords } from "../cluster/interfaces/split-words.ts";
 import type { CheckSpec, Workload } from "./workload.ts";
 
@@ -30,7 +31,7 @@ export function customCheckOf({ checker, options }: CheckSpec): CustomCheck | nu
   if (isPath(checker)) {
     return { kind: "checker", name: basename(checker), timeoutMs, file: checker, options: own };
   }
-  if (checker !== "linearizable" || !isPath(model)) return null;
+  if (!checkers[checker]?.linearizes || !isPath(model)) return null;
   return { kind: "model", name: basename(model), timeoutMs, file: model, initial };
 }
 

@@ -40,6 +40,8 @@ export const checker: Checker = {
     },
   },
   required: [],
+  needsLogs: true,
+  advice: "List the system's log files under `logs` in its system file, or remove the check",
   check,
 };
 

@@ -1,6 +1,9 @@
 import t from "tap";
+import { isReadOnly } from "../checkers.ts";
 import type { Op } from "../history/history.ts";
-import { checker } from "./stats.ts";
+import { createChecker } from "./stats.ts";
+
+const checker = createChecker(isReadOnly);
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 

@@ -2,8 +2,9 @@ import { formatCount, plural } from "../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 import { pairOperations } from "../history/pairing.ts";
-import { isReadOnly } from "../history/read-only.ts";
 
+/** The registry passes this in, because it depends on what all other checkers declare. */
+type IsReadOnly = (op: Op) => boolean;
 type Count = { invoke: number; ok: number; fail: number; info: number };
 
 /**
@@ -11,7 +12,7 @@ type Count = { invoke: number; ok: number; fail: number; info: number };
  * if there are fewer acknowledged mutations than `okAtLeast`, if reads were invoked but none was acknowledged, or if the rate
  * was lower than requested.
  */
-export const checker: Checker = {
+export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
   name: "stats",
   summary: "counts operations, and checks that there were enough for a meaningful result",
   options: {
@@ -35,10 +36,11 @@ export const checker: Checker = {
     },
   },
   required: [],
-  check,
-};
+  onlyCounts: true,
+  check: (ops, options) => check(ops, options, isReadOnly),
+});
 
-function check(ops: readonly Op[], options: CheckOptions): CheckResult {
+function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly): CheckResult {
   pairOperations(ops);
   if (ops.length === 0) {
     return { verdict: "vacuous", summary: "the history is empty", anomalies: [] };

@@ -63,7 +63,34 @@ export type CheckResult = {
 /** Settings of one check in a workload, e.g. `{ model: "versioned-kv" }`; each checker parses its own. */
 export type CheckOptions = Readonly<Record<string, unknown>>;
 
-export type Checker = {
+/** The name of a class of anomalies in headlines, and its definition in one or two sentences. */
+export type AnomalyClassText = { readonly title: string; readonly meaning: string };
+
+/** What other code needs to know about a checker, so that it compares no names. */
+export type CheckerTraits = {
+  /** Those of its `functions` that change nothing. A name must mean the same in all models and checkers. */
+  readonly reads?: readonly string[];
+  /** Its own classes of anomalies, by the name that an anomaly has in `class`. */
+  readonly anomalyClasses?: Readonly<Record<string, AnomalyClassText>>;
+  /** What to change if a run's check is `vacuous`, without a period. Default: a longer run or more clients. */
+  readonly advice?: string;
+  /** Set if it does not apply once a cluster has lost too much data to make progress. */
+  readonly needsLiveness?: true;
+  /** Set if it takes the nodes' logs in the option `logs`. */
+  readonly needsLogs?: true;
+  /** Set if the history must say which client sent each operation. */
+  readonly needsClients?: true;
+  /** Set if it proves nothing when most of the scheduled operations were never sent. */
+  readonly needsWholeLoad?: true;
+  /** Set if no later operation can undo a finding. Other checkers may mistake the missing end of a history for lost data. */
+  readonly soundOnPrefix?: true;
+  /** Set if it only counts responses, so that it cannot be a run's only check of custom operations. */
+  readonly onlyCounts?: true;
+  /** Set if it decides linearizability for its option `model`. That model may be a custom one, and a stream can check it. */
+  readonly linearizes?: true;
+};
+
+export type Checker = CheckerTraits & {
   /** Kebab-case; equals the file's name. */
   readonly name: string;
   /** A few words for `whitewater list checkers`. */

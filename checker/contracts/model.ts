@@ -18,6 +18,8 @@ export type Model<State = unknown> = {
   readonly summary: string;
   /** The supported functions (`f`); any other causes a `HistoryError`. An empty list allows all functions. */
   readonly functions: readonly string[];
+  /** Those of the functions that change nothing. A name must mean the same in all models and checkers. */
+  readonly reads?: readonly string[];
   /** True when the operations of different keys do not influence each other. */
   readonly partitionByKey: boolean;
   /** What is wrong with the argument or the result of an operation, if the model cannot read it. */

@@ -31,6 +31,7 @@ export const model: Model<List> = {
   name: "append-list",
   summary: "a list: append one element, read the whole list",
   functions: ["append", "read"],
+  reads: ["read"],
   partitionByKey: true,
   malformed: ({ f, outcome, output }) =>
     f !== "read" || outcome !== "ok" || output === null || Array.isArray(output)

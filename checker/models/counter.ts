@@ -10,6 +10,7 @@ export const model: Model<number> = {
   name: "counter",
   summary: "a counter: add an integer, read the sum",
   functions: ["add", "read"],
+  reads: ["read"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
     if (f === "read" && outcome !== "ok") return undefined;

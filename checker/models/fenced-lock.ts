@@ -24,6 +24,7 @@ export const model: Model<State> = {
   name: "fenced-lock",
   summary: "a lock with a lease, whose fencing tokens keep earlier holders from writing",
   functions: ["acquire", "release", "write", "read"],
+  reads: ["read"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
     const isResult = f === "acquire" || f === "read";

@@ -17,6 +17,7 @@ export const model: Model<string> = {
   name: "kv",
   summary: "strings by key: get, put and append",
   functions: ["get", "put", "append"],
+  reads: ["get"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
     if (f === "get" && outcome !== "ok") return undefined;

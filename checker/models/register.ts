@@ -14,6 +14,7 @@ export const model: Model<unknown> = {
   name: "register",
   summary: "a register: read and write one value",
   functions: ["read", "write"],
+  reads: ["read"],
   partitionByKey: true,
   init: () => null,
   callsTo: (value) => [{ f: "write", input: value }],

@@ -16,6 +16,7 @@ export const model: Model<State> = {
   name: "set",
   summary: "a set: add one element, read all elements",
   functions: ["add", "read"],
+  reads: ["read"],
   partitionByKey: true,
   malformed: ({ f, outcome, output }) =>
     f !== "read" || outcome !== "ok" || Array.isArray(output ?? [])

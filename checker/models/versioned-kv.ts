@@ -20,6 +20,7 @@ export const model: Model<State> = {
   name: "versioned-kv",
   summary: "versioned values by key: get and conditional put",
   functions: ["get", "put"],
+  reads: ["get"],
   partitionByKey: true,
   maybeIsEvaluated: true,
   malformed: ({ f, outcome, input, output }) => {

@@ -181,13 +181,12 @@ async function load(checker: Checker): Promise<Loaded> {
   if (checkOperations === undefined) return loadJournal(checker);
   const read = readOperations(input.fd, input, sendReading);
   const { integersMax: _, operations, ...summary } = { nilReads: 0, ...read };
-  if (checker.name === "session-guarantees" && read.hasClients === false) {
+  if (checker.needsClients && read.hasClients === false) {
     const advice = "Name its column with whitewater check --columns process=NAME.";
     throw new HistoryError(`checker ${checker.name} needs each operation's client. ${advice}`);
   }
   const model = modelFor(checker, read.model, read.format);
-  const weakEvidence =
-    checker.name === "linearizable" ? weakEvidenceOf(operations, model) : undefined;
+  const weakEvidence = checker.linearizes ? weakEvidenceOf(operations, model) : undefined;
   return {
     ...summary,
     ...(weakEvidence !== undefined && { weakEvidence }),
@@ -206,7 +205,7 @@ async function load(checker: Checker): Promise<Loaded> {
  * explained using the operations of its key. Returns null if the file must be loaded whole after all.
  */
 function loadLarge(checker: Checker): Loaded | null {
-  if (checker.name !== "linearizable" || fstatSync(input.fd).size < largeBytes) return null;
+  if (!checker.linearizes || fstatSync(input.fd).size < largeBytes) return null;
   const start = performance.now();
   const { result, ...facts } = checkLarge({
     ...input,

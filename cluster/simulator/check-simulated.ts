@@ -1,18 +1,14 @@
 import { type CheckResult, checkers, models, type Op, skipCustom } from "porcupine-ts";
-import { expectationsOf } from "../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../reports/result.ts";
 import { customCheckOf } from "../../workloads/custom-check.ts";
-import type { CheckSpec, Workload } from "../../workloads/workload.ts";
+import type { CheckSpec } from "../../workloads/workload.ts";
 import { runCustomCheckNow } from "../checks/run-blocking.ts";
 import type { Invariants, Violation } from "../raft/invariants.ts";
 import { invariantsResult } from "../raft/trace-check/invariants-result.ts";
-import { voterNames } from "../run/planning/node-names.ts";
-import { checkAvailability, needsLiveness } from "../run/verdict/availability.ts";
-import { judge } from "../run/verdict/judge.ts";
+import { type Evaluation, evaluateRunNow } from "../run/verdict/evaluate-run.ts";
+import { explainRun } from "../run/verdict/explain-run.ts";
 import type { Judged } from "../run/verdict/judged.ts";
-import { logsToCheck, withLogs } from "../run/verdict/logs-to-check.ts";
-import { namedMoments } from "../run/verdict/named-moments.ts";
-import { exitsResult } from "../run/verdict/node-exits.ts";
+import { logsToCheck } from "../run/verdict/logs-to-check.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
 import { type Simulated, simulate } from "./simulate.ts";
 
@@ -30,57 +26,35 @@ export function simulateAndCheck(
   return { simulated, judged: judgeSimulated(plan, simulated) };
 }
 
-/** Runs all checks on a simulated run: the workload's checkers, Raft's invariants and unexpected node exits. */
-export function checkSimulated(
+/** Decides the verdict of a simulated run, by the same rules as for any other run. */
+export function evaluateSimulated(
   { workload, subject }: SimPlan,
   simulated: Simulated,
-): CheckerResult[] {
-  const { load, unhealthy, invariants, watch, exits } = simulated;
-  const { safeUntilNs, liveness } = expectationsOf(voterNames(workload), load.records);
-  const { logs, stats } = simulated;
-  const asked = withLogs(
-    workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker)),
-    () => logsToCheck(logs, { ...load, startedMs: 0, endNs: stats.virtualNs, safeUntilNs }),
-  );
-  const isSafe = safeUntilNs === Number.POSITIVE_INFINITY;
-  const ops = judgedOps(workload, simulated);
-  const checks =
-    unhealthy === null
-      ? asked.map((spec) => checkNow(spec, ops))
-      : [finding("liveness", unhealthy)];
-  if (subject.checkTraces !== null) {
-    const before = observedBefore(invariants, safeUntilNs);
-    const moments = namedMoments(checks, load.ops);
-    const untilNs = isSafe ? null : safeUntilNs;
-    checks.push(
-      invariantsResult(before, { problem: null, notes: [], tookMs: 0, moments, untilNs }),
-    );
-  }
-  // A node that discovers that it has lost data is allowed to exit.
-  if (!isSafe) return checks;
-  if (subject.protocol !== undefined && watch !== undefined) {
-    checks.push({ ...watch.judge(ops), checker: subject.protocol.checker, tookMs: 0 });
-  }
-  if (exits.length > 0) checks.push(exitsResult(exits));
-  return [...checks, ...checkAvailability(workload, load)];
+): Evaluation {
+  const { load, unhealthy, invariants, watch, exits, logs, stats } = simulated;
+  const { protocol, checkTraces } = subject;
+  return evaluateRunNow({
+    workload,
+    load,
+    ...(unhealthy === null ? { checkHistory } : { bootFailure: unhealthy }),
+    checkInvariants: (moments, safeUntilNs) => {
+      if (checkTraces === null) return [];
+      const before = observedBefore(invariants, safeUntilNs);
+      const untilNs = Number.isFinite(safeUntilNs) ? safeUntilNs : null;
+      return [invariantsResult(before, { problem: null, notes: [], tookMs: 0, moments, untilNs })];
+    },
+    checkProtocol: () =>
+      protocol && watch ? [{ ...watch.judge(load.ops), checker: protocol.checker, tookMs: 0 }] : [],
+    logs: (safeUntilNs) =>
+      logsToCheck(logs, { ...load, startedMs: 0, endNs: stats.virtualNs, safeUntilNs }),
+    crashes: exits,
+  });
 }
 
-/** Returns the part of the history in which safety is guaranteed. It ends when a node that lost durable data rejoins. */
-export function judgedOps(workload: Workload, { load }: Simulated): readonly Op[] {
-  const { safeUntilNs } = expectationsOf(voterNames(workload), load.records);
-  if (safeUntilNs === Number.POSITIVE_INFINITY) return load.ops;
-  return load.ops.filter(({ time }) => time < safeUntilNs);
-}
-
-/** Computes the verdict of a simulated run, by the same rules as for any other run. */
+/** The verdict of a simulated run, with its explanation. */
 export function judgeSimulated(plan: SimPlan, simulated: Simulated): Judged {
-  const { workload } = plan;
-  const checks = checkSimulated(plan, simulated);
-  const { load, stats, unhealthy, lives } = simulated;
-  const durationMs = Math.round(stats.virtualNs / 1e6);
-  const judged = judge({ workload, load, checks, durationMs, environment: [], lives });
-  // If the cluster never came up, that is the only finding, so drop the reasons for a vacuous run.
-  return unhealthy === null ? judged : { ...judged, vacuous: [], vacuousCodes: [] };
+  const durationMs = Math.round(simulated.stats.virtualNs / 1e6);
+  return explainRun(evaluateSimulated(plan, simulated), { durationMs, lives: simulated.lives });
 }
 
 /** Returns the invariants without the violations from `untilNs` onwards. */
@@ -96,14 +70,12 @@ function observedBefore(invariants: Invariants, untilNs: number): Invariants {
   };
 }
 
-function finding(checker: string, summary: string): CheckerResult {
-  return { checker, verdict: "invalid", summary, anomalies: [], tookMs: 0 };
-}
-
-function checkNow({ checker: name, options }: CheckSpec, ops: readonly Op[]): CheckerResult {
-  const custom = customCheckOf({ checker: name, options });
-  if (custom !== null) return runCustomCheckNow(custom, ops);
-  return { ...checkSafely(name, options, ops), checker: name, tookMs: 0 };
+function checkHistory(checks: readonly CheckSpec[], ops: readonly Op[]): CheckerResult[] {
+  return checks.map(({ checker, options }) => {
+    const custom = customCheckOf({ checker, options });
+    if (custom !== null) return runCustomCheckNow(custom, ops);
+    return { ...checkSafely(checker, options, ops), checker, tookMs: 0 };
+  });
 }
 
 /** The verdict is `unknown` if the checker throws. */

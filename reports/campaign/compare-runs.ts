@@ -1,4 +1,4 @@
-import { classes } from "../explanation/anomaly-classes.ts";
+import { classNamed } from "../explanation/anomaly-classes.ts";
 import { formatCount } from "../wording/describe.ts";
 import { type CampaignRun, outcomeOf } from "./campaign.ts";
 import { anomalyClassOf, cellName, findingsIn, scheduleName, subjectName } from "./cells.ts";
@@ -58,7 +58,7 @@ export function compareRuns(left: CampaignRun, right: CampaignRun): Comparison {
 
 function titleOf(run: CampaignRun): string | null {
   const found = anomalyClassOf(run);
-  return found === null ? null : classes[found].title;
+  return found === null ? null : classNamed(found).title;
 }
 
 function figureRows(row: (name: string, pick: Pick2) => ComparedRow): ComparedRow[] {

@@ -1,11 +1,13 @@
-import type { Anomaly } from "porcupine-ts";
+import type { Anomaly, AnomalyClassText } from "porcupine-ts";
 import { formatKey } from "../wording/describe.ts";
+import { declaredClasses } from "./declared-classes.ts";
 
-/** The common name for a type of anomaly. */
-export type AnomalyClass = keyof typeof classes;
+/** The common name for a type of anomaly: one of the shared classes below, or one that a checker declares. */
+export type AnomalyClass = string;
 
 /** The display name and the definition of each class. Finding names use the titles, so changing one renames findings in baselines. */
-export const classes = {
+export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
+  ...declaredClasses,
   "stale-read": {
     title: "Stale read",
     meaning: "The read returned a value that had been overwritten before the read started.",
@@ -157,7 +159,12 @@ export const classes = {
     meaning:
       "Each response is possible alone, but no order of the operations explains all of them.",
   },
-} as const;
+};
+
+/** A stored run may have a class that this version does not know. */
+export function classNamed(name: AnomalyClass): AnomalyClassText {
+  return (isAnomalyClass(name) && classes[name]) || { title: name, meaning: "" };
+}
 
 /** The class that follows from the checker's `kind` alone, without examining the operations. */
 export function classOfKind(kind: Anomaly["kind"]): AnomalyClass {
@@ -185,6 +192,6 @@ export function headlineOf(title: string, key: string | null, after?: string): s
 
 /** Starts a run's summary with the name of its anomaly, which the summaries of earlier versions lack. */
 export function withAnomalyName(name: AnomalyClass | null, summary: string): string {
-  if (name === null || summary.startsWith(classes[name].title)) return summary;
-  return `${classes[name].title}: ${summary}`;
+  if (name === null || summary.startsWith(classNamed(name).title)) return summary;
+  return `${classNamed(name).title}: ${summary}`;
 }

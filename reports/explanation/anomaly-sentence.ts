@@ -1,4 +1,4 @@
-import type { Anomaly } from "porcupine-ts";
+import { type Anomaly, checkers } from "porcupine-ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "../nodes/fault-bands.ts";
 import { reportedRoleClause } from "../nodes/reported-roles.ts";
 import { groupClause } from "../operations/load-structure.ts";
@@ -71,7 +71,9 @@ export function raftHeldIn(checks: readonly CheckerResult[]): boolean {
 
 /** Whether the history is linearizable. */
 export function dataSoundIn(checks: readonly CheckerResult[]): boolean {
-  return checks.some(({ checker, verdict }) => checker === "linearizable" && verdict === "valid");
+  return checks.some(
+    ({ checker, verdict }) => checkers[checker]?.linearizes && verdict === "valid",
+  );
 }
 
 /** Explains one anomaly in one sentence of at most about 350 characters. */

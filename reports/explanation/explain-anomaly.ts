@@ -9,6 +9,7 @@ import { explainLock } from "./locks/explain-lock.ts";
 import { explainStuck, lastServed } from "./nodes/explain-stuck.ts";
 import { assertionClaim } from "./nodes/failed-assertion.ts";
 import { logClaim } from "./nodes/logged-error.ts";
+import { isOfRestarts } from "./nodes/node-checks.ts";
 import { exitClaim, insideClaim } from "./raft/broken-invariant.ts";
 import { explainAnswer } from "./values/explain-answer.ts";
 import { explainList } from "./values/explain-list.ts";
@@ -30,7 +31,7 @@ export function explainAnomaly(
   if (anomaly.kind === "broken-invariant") {
     return { class: "broken-invariant", text: insideClaim(anomaly), culprit: null, rival: null };
   }
-  if (check.checker === "restarts") {
+  if (isOfRestarts(check)) {
     return { class: "failed-restart", text: anomaly.observed ?? "", culprit: null, rival: null };
   }
   if (anomaly.kind === "failed-assertion") {

@@ -29,6 +29,7 @@ import {
 import { headOf } from "./by-checker/explain-by-checker.ts";
 import { missingTraces } from "./missing-evidence.ts";
 import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";
+import { isOfExits, isOfOutput, isOfRestarts } from "./nodes/node-checks.ts";
 import type { Traces } from "./nodes/serving-role.ts";
 import { isInside } from "./raft/broken-invariant.ts";
 import type { RunFacts } from "./run-facts.ts";
@@ -212,7 +213,7 @@ function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): strin
 }
 
 function otherFailedRestarts(checks: readonly CheckerResult[], leading: CheckerResult): string {
-  const check = checks.find(({ checker }) => checker === "restarts");
+  const check = checks.find(isOfRestarts);
   const failed = check?.anomalies.slice(check === leading ? 1 : 0) ?? [];
   const nodes = failed.flatMap(({ nodes = [] }) => nodes);
   return nodes.length === 0
@@ -232,7 +233,7 @@ function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): s
 /** The crashes that the summary's example does not describe. */
 export function otherCrashes(checks: readonly CheckerResult[]): Crash[] {
   const leading = leadingCheck(checks);
-  const isExample = leading?.anomalies[0]?.kind === "gave-up" && leading.checker !== "restarts";
+  const isExample = leading?.anomalies[0]?.kind === "gave-up" && !isOfRestarts(leading);
   return crashesOf(checks).slice(isExample ? 1 : 0);
 }
 
@@ -255,7 +256,7 @@ function rankOf(check: CheckerResult): number {
   // A client report that its own responses refute outranks an unexplained missing order.
   if (anomaly?.operation !== undefined && anomaly.kind !== "stuck") return ranks[anomaly.kind] ?? 0;
   // A node exit comes with a reason, and the failed recovery is only its consequence.
-  return ["assertions", "logs", "exits", "restarts"].includes(check.checker) ? 3 : 4;
+  return isOfOutput(check) || isOfExits(check) ? 3 : 4;
 }
 
 /** A node that fails at every start is reported once. */

@@ -8,7 +8,7 @@ import { shrunkInWords } from "../campaign/findings/shrinks.ts";
 import { startingPoint } from "../campaign/starting-point.ts";
 import { eventsInWords } from "../campaign/unreached-events.ts";
 import { variantsOfFinding, variantValues } from "../campaign/variants.ts";
-import { classes } from "../explanation/anomaly-classes.ts";
+import { classNamed } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import {
@@ -78,7 +78,7 @@ function group(outcome: Outcome, cases: readonly Case[]): Block[][] {
   if (isFound) head.push(text("reproduce"));
   for (let at = 0; at < found.length; at += 50) {
     const rows = found.slice(at, at + 50).map((one) => {
-      const title = one.anomaly === null ? "–" : classes[one.anomaly].title;
+      const title = one.anomaly === null ? "–" : classNamed(one.anomaly).title;
       const { repeat } = one.properties;
       const cells = [one.group, one.name, ...(isFound ? [title] : [])].map(text);
       cells.push(text(one.message.slice(0, sentenceMax)));

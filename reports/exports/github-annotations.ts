@@ -1,4 +1,4 @@
-import { classes } from "../explanation/anomaly-classes.ts";
+import { classNamed } from "../explanation/anomaly-classes.ts";
 import type { Suite } from "./suite.ts";
 
 // GitHub Actions: the summary of a step and annotations. Limits as its documentation gives them.
@@ -23,7 +23,7 @@ export function annotations({ cases }: Suite): string[] {
 function commands(kind: "error" | "warning", cases: Suite["cases"]): string[] {
   const shown = cases.length > annotationsMax ? cases.slice(0, annotationsMax - 1) : cases;
   const lines = shown.map(({ group, name, outcome, anomaly, message }) => {
-    const found = anomaly === null ? outcome : classes[anomaly].title;
+    const found = anomaly === null ? outcome : classNamed(anomaly).title;
     return command(kind, `${found}: ${group}, ${name}`, message);
   });
   const rest = cases.length - shown.length;

@@ -1,5 +1,7 @@
 import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { Plugin } from "esbuild";
+import { declaredClasses } from "../explanation/declared-classes.ts";
 import { projectRoot } from "./project-root.ts";
 
 /** The script and styles that are inlined into a page. */
@@ -45,6 +47,15 @@ function fileOf(source: string): URL {
   return new URL(`../page/${source}.bundle`, import.meta.url);
 }
 
+const declaredAsJson: Plugin = {
+  name: "declared-classes",
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /declared-classes\.ts$/ }, () => ({
+      contents: JSON.stringify({ declaredClasses }),
+      loader: "json",
+    })),
+};
+
 async function bundle(entry: Entry): Promise<Bundle> {
   // Import lazily, because an installed package has neither the sources nor their dependencies.
   const { build } = await import("esbuild");
@@ -63,6 +74,7 @@ async function bundle(entry: Entry): Promise<Bundle> {
     legalComments: "none",
     // The checker's sources exist, but its build may not.
     conditions: ["porcupine-source"],
+    plugins: [declaredAsJson],
     logLevel: "silent",
   });
   const textOf = (extension: string) =>

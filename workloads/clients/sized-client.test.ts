@@ -5,7 +5,9 @@ import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { bytesOf, compact, expand } from "../../cluster/interfaces/sized-values.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
-import { withIntegrity } from "../../cluster/run/verdict/integrity.ts";
+import { loadOf } from "../../cluster/run/run-request.ts";
+import { evaluateRunNow } from "../../cluster/run/verdict/evaluate-run.ts";
+import { loadBuiltIn } from "../../cluster/simulator/testing/shipped-workload.ts";
 import type { KeysSpec, OperationSpec } from "../operation-spec.ts";
 import { createGenerator } from "./generator.ts";
 import { createKeyChooser } from "./key-chooser.ts";
@@ -43,6 +45,23 @@ function checkRead(stored: unknown, untilNs = Number.POSITIVE_INFINITY) {
   const ops = lines.map(
     (line, index) => ({ index, time: index, process: 0, key: "k", ...line }) as Op,
   );
+  const workload = { ...loadBuiltIn("quickstart"), operations: sized };
+  const wipe = {
+    id: "wipe-1",
+    fault: "wipe",
+    targets: [],
+    detail: {},
+    effect: { forgets: ["n1"] },
+  };
+  const lost = {
+    index: 4,
+    time: untilNs,
+    process: "nemesis",
+    type: "info",
+    f: "inject",
+    value: wipe,
+  } as const;
+  const load = loadOf(Number.isFinite(untilNs) ? [...ops, lost] : ops, ["n1"]);
   const stats = {
     checker: "stats",
     verdict: "valid",
@@ -50,7 +69,7 @@ function checkRead(stored: unknown, untilNs = Number.POSITIVE_INFINITY) {
     anomalies: [],
     tookMs: 0,
   } as const;
-  return withIntegrity([stats], sized, ops, untilNs)[1];
+  return evaluateRunNow({ workload, load, checkHistory: () => [stats] }).checks[1];
 }
 
 t.test("a value has its exact size, and compresses neither alone nor with another", async (t) => {

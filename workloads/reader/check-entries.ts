@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
+import { checkers } from "porcupine-ts";
 import { customCheckOf, mapPath, pathPattern, requiredFiles } from "../custom-check.ts";
 import { hasOwnChecker } from "../models.ts";
 import type { CheckSpec, Workload } from "../workload.ts";
@@ -63,13 +64,13 @@ export function checkEntrySchema(registries: Registries): Schema {
 /** An entry of `check` that names a built-in checker. */
 export function checkSchema({ checkers, models }: Registries): Schema {
   const sequential = [...models.keys()].filter((name) => !hasOwnChecker(name));
-  const branches = [...checkers.values()].map(({ name, options, required }) => {
+  const branches = [...checkers.values()].map(({ name, options, required, linearizes }) => {
     const keys = Object.entries(options).map(([option, schema]) => [
       writtenOption(option),
       optionSchema(option, schema as Schema, sequential),
     ]);
     const checker = key({ const: name }, "The checker to run.");
-    const limit = name === "linearizable" && { timeout };
+    const limit = linearizes && { timeout };
     const properties = { checker, ...Object.fromEntries(keys), ...limit };
     return { additionalProperties: false, required: required.map(writtenOption), properties };
   });
@@ -128,7 +129,7 @@ export function* checkCustomFiles(written: unknown, folder: string): Generator<D
     const check = { checker: String(entry["checker"]), options: entry };
     const custom = customCheckOf(mapPath(check, (path) => resolve(folder, path)));
     const { timeout: limit, cwd } = entry;
-    if (custom === null && check.checker === "linearizable" && limit !== undefined) {
+    if (custom === null && checkers[check.checker]?.linearizes && limit !== undefined) {
       const message = "timeout: only a custom model, checker or program has this key";
       yield { path: ["check", at, "timeout"], message, at: "key" };
     }

@@ -1,11 +1,11 @@
-import { messageOf } from "porcupine-ts";
+import { checkers, messageOf } from "porcupine-ts";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 
 /** The `logs` checker needs valid regular expressions, and something to search for. Takes the unvalidated workload. */
 export function* checkLogPatterns({ check }: Mapping): Generator<Diagnostic> {
   for (const [at, written] of listIn(check).map(mappingIn).entries()) {
-    if (written["checker"] !== "logs") continue;
+    if (!checkers[String(written["checker"])]?.needsLogs) continue;
     if (written["defaults"] === false && listIn(written["patterns"]).length === 0) {
       const message = `check[${at}]: with defaults: false, expected at least one entry in patterns`;
       yield { path: ["check", at, "defaults"], message };

@@ -142,12 +142,15 @@ function* checkTransactions(
     .map(mappingIn)
     .entries()) {
     const isOfSingle =
-      (checker === "linearizable" && !isPath(checked)) ||
+      (checkers.get(String(checker))?.linearizes && !isPath(checked)) ||
       checkers.get(String(checker))?.functions?.includes("txn") === false;
     const path = ["check", at, "checker"];
     if (hasTransactions && isOfSingle) {
       yield unexpected(path, "transactions, the checker for txn operations", checker);
-    } else if (!hasTransactions && checker === "transactions") {
+    } else if (
+      !hasTransactions &&
+      checkers.get(String(checker))?.functions?.every((f) => f === "txn")
+    ) {
       const fitting = checkers.has(String(model)) ? String(model) : "linearizable";
       yield unexpected(path, `${fitting}, because the workload has no txn operation`, checker);
     } else if (checker === "bank" && total !== 0) {

@@ -89,8 +89,6 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
   });
 }
 
-export { durationKeyOf as lastingKey };
-
 function scriptListSchema(faults: Registries["faults"]): Schema {
   return {
     title: "a list of steps",

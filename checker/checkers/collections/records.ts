@@ -22,6 +22,7 @@ export const checker: Checker = columnChecker({
   summary: "each record is appended whole, at least once, and at the same offset on every replica",
   options: {},
   required: [],
+  reads: ["read", "read-tail", "stat"],
   functions: namespace.functions,
   checkOperations,
 });

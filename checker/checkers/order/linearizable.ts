@@ -33,6 +33,8 @@ export const checker: Checker = {
     },
   },
   required: ["model"],
+  soundOnPrefix: true,
+  linearizes: true,
   check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
 };

@@ -49,6 +49,7 @@ export const checker: Checker = {
     },
   },
   required: [],
+  soundOnPrefix: true,
   functions: [transactionFunction],
   check: (ops, options: CheckOptions, budget) =>
     checkTransactions(transactionsOf(ops), parseOptions(options), budget),

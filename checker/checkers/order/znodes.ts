@@ -39,6 +39,7 @@ export const checker: Checker = {
     },
   },
   required: [],
+  reads: [...reads, ...sessionFunctions],
   functions: [...reads, ...writes, ...sessionFunctions],
   check,
 };

@@ -36,6 +36,7 @@ export const checker: Checker = {
     },
   },
   required: [],
+  needsLiveness: true,
   check,
 };
 

@@ -41,6 +41,8 @@ export const checker: Checker = {
     },
   },
   required: [],
+  needsLiveness: true,
+  onlyCounts: true,
   check,
 };
 

@@ -58,6 +58,8 @@ export const checker: Checker = {
     },
   },
   required: [],
+  needsLiveness: true,
+  needsWholeLoad: true,
   acceptsAnyFormat: true,
   check,
 };

@@ -6,7 +6,7 @@ import {
 } from "../../../reports/campaign/campaign.ts";
 import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { anomalyClassOf, cellName } from "../../../reports/campaign/cells.ts";
-import { classes, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
+import { classNamed, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { cellNameOf, runLabel } from "../../run/campaign/campaign-records.ts";
@@ -94,7 +94,7 @@ export function runLine(run: CampaignRun, place = "", width = 0): string {
 function resultOf(run: CampaignRun): string {
   const { operations, digest } = run;
   const found = anomalyClassOf(run);
-  if (found !== null) return headlineOf(classes[found].title.toLowerCase(), digest?.key ?? null);
+  if (found !== null) return headlineOf(classNamed(found).title.toLowerCase(), digest?.key ?? null);
   const outcome = outcomeOf(run);
   if (outcome === "skipped") return `skipped: ${run.skipped?.replaceAll(/\n */g, " ")}`;
   if (outcome === "environment") return `environment failure: ${run.environment}`;

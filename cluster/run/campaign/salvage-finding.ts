@@ -6,12 +6,13 @@ import type { RunResult } from "../../../reports/result.ts";
 import { removeCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { writeResult } from "../../../reports/store/run-folder.ts";
 import { resultOf } from "../lifecycle/result-of.ts";
+import { checkLimits } from "../lifecycle/saved-evidence.ts";
 import { nodeNames } from "../planning/node-names.ts";
 import type { RunPlan } from "../planning/plan-run.ts";
 import { loadOf } from "../run-request.ts";
-import { judge } from "../verdict/judge.ts";
+import { evaluateRun } from "../verdict/evaluate-run.ts";
+import { explainRun } from "../verdict/explain-run.ts";
 import { termsOf } from "../verdict/run-terms.ts";
-import { soundOnPrefix } from "../verdict/sound-on-prefix.ts";
 
 // A run on a real cluster does not repeat, so what it found must survive a full disk.
 
@@ -28,15 +29,17 @@ export async function findingInPrefix(
   const { workload } = plan;
   const history = await readHistory(join(runDir, "history.jsonl")).catch(() => null);
   if (history === null) return null;
-  const { ops } = history;
-  const sound = workload.check.filter(({ checker }) => soundOnPrefix.has(checker));
-  const all = await runChecks({ ops, checks: sound, timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 });
-  const checks = all.filter(({ verdict }) => verdict === "invalid");
-  if (checks.length === 0) return null;
   const nodes = nodeNames(workload.nodes);
-  const load = loadOf(ops, nodes);
+  const evaluation = await evaluateRun({
+    workload,
+    load: loadOf(history.ops, nodes),
+    ...termsOf(plan),
+    isPrefix: true,
+    checkHistory: (checks, ops) => runChecks({ ops, checks, ...checkLimits }),
+  });
+  if (evaluation.verdict !== "invalid") return null;
   const durationMs = Date.now() - startedAt.getTime();
-  const judged = judge({ workload, load, checks, durationMs, environment: [], ...termsOf(plan) });
+  const judged = explainRun(evaluation, { durationMs });
   return resultOf(plan, {
     judged: { ...judged, environment: [reason] },
     nodes,

@@ -1,5 +1,9 @@
-import { type Anomaly, HistoryStream, type Model, models, OpFeed } from "porcupine-ts";
-import { classes, classOfKind, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
+import { type Anomaly, checkers, HistoryStream, type Model, models, OpFeed } from "porcupine-ts";
+import {
+  classNamed,
+  classOfKind,
+  headlineOf,
+} from "../../../reports/explanation/anomaly-classes.ts";
 import { withClients } from "../../../reports/wording/describe.ts";
 import type { Journal } from "../../../workloads/clients/recorder.ts";
 import { isCustomCheck } from "../../../workloads/custom-check.ts";
@@ -58,14 +62,14 @@ export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions)
 }
 
 function modelOf({ check }: Workload): Model | undefined {
-  const asked = check.find((one) => one.checker === "linearizable" && !isCustomCheck(one));
+  const asked = check.find((one) => checkers[one.checker]?.linearizes && !isCustomCheck(one));
   return models[String(asked?.options["model"])];
 }
 
 /** A one-line description for the live output. */
 export function describeAnomaly(anomaly: Anomaly): string {
   const { kind, key = null, operation, related, expected, observed } = anomaly;
-  const name = headlineOf(classes[classOfKind(kind)].title, key);
+  const name = headlineOf(classNamed(classOfKind(kind)).title, key);
   const others = related.length === 0 ? "" : ` (see op ${related.join(", ")})`;
   const wanted = expected === undefined ? "" : `; expected ${expected}`;
   return `${name} at op ${operation}: ${withClients(`${observed}${wanted}`)}${others}`;

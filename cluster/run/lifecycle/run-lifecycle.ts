@@ -1,48 +1,33 @@
-import { once } from "node:events";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { messageOf, type Op } from "porcupine-ts";
-import { runChecks } from "porcupine-ts/node";
-import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
+import { messageOf } from "porcupine-ts";
 import { type Lives, livesOf } from "../../../reports/nodes/fault-holds.ts";
-import { readLogs } from "../../../reports/nodes/read-logs.ts";
 import { linesOf, readTraces } from "../../../reports/nodes/read-recordings.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { customCheckOf, isCustomCheck } from "../../../workloads/custom-check.ts";
 import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
-import type { CheckSpec } from "../../../workloads/workload.ts";
 import { keepChecks, trustChecks } from "../../checks/keep-checks.ts";
-import { runCustomCheck } from "../../checks/run-custom-checks.ts";
 import type { BootOptions, Cluster, Driver, Software } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
-import type { Moment } from "../../interfaces/trace-check.ts";
-import { nodeNames, voterNames } from "../planning/node-names.ts";
+import { nodeNames } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
-import { type DriverResult, headerOf, type Load, type RunRequest } from "../run-request.ts";
-import { checkAvailability, needsLiveness } from "../verdict/availability.ts";
-import { checkProtocol } from "../verdict/check-protocol.ts";
-import { checkRestarts, failedRestarts, isPartOf } from "../verdict/failed-restarts.ts";
-import { judge } from "../verdict/judge.ts";
-import { withLogs } from "../verdict/logs-to-check.ts";
-import { namedMoments } from "../verdict/named-moments.ts";
-import { exitsResult, startsAgain } from "../verdict/node-exits.ts";
-import { termsOf } from "../verdict/run-terms.ts";
+import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
+import { evaluateRun } from "../verdict/evaluate-run.ts";
+import { explainRun } from "../verdict/explain-run.ts";
+import { startsAgain } from "../verdict/node-exits.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";
 import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { resultOf } from "./result-of.ts";
-import { checkAssertions } from "./saved-assertions.ts";
-import { readSavedLogs, withSavedLogs } from "./saved-logs.ts";
-
-const checkLimits = { timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 };
+import { evidenceOf } from "./saved-evidence.ts";
+import { withSavedLogs } from "./saved-logs.ts";
 
 /**
  * One run from boot to report: up, healthy, workload and nemesis, heal, final reads, down, check.
@@ -51,7 +36,7 @@ const checkLimits = { timeoutMs: 60_000, memoryBytes: 2 * 2 ** 30 };
  * is removed (unless `keep`). Throws a `ClusterError` if the environment failed before there was anything to check.
  */
 export async function runLifecycle(request: RunRequest): Promise<RunResult> {
-  const { runDir, workload, onProgress } = request;
+  const { runDir, onProgress } = request;
   const startedAt = new Date();
   const startedMs = performance.now();
   await writeInputs(request).catch((cause: Error) => {
@@ -69,21 +54,12 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
 
   onProgress(`checking ${plural(load.ops.length, "history line")}`);
   const durationMs = driverResult.durationMs ?? Math.round(performance.now() - startedMs);
-  const { checks, environment } = await checkAndRelease(request, driverResult);
-  const traces = await tracesForAnomaly(runDir, checks);
+  const { evaluation, environment } = await evaluateAndRelease(request, driverResult);
+  const traces = await tracesForAnomaly(runDir, evaluation.checks);
   const { clockErrorNs = 0 } = driverResult;
-  const judged = judge({
-    workload,
-    load,
-    checks,
-    durationMs,
-    environment,
-    clockErrorNs,
-    ...termsOf(request),
-    notJudged: request.notJudged ?? [],
-    isInterrupted: request.drainSignal.aborted,
-    ...traces,
-  });
+  const { notJudged = [] } = request;
+  const circumstances = { durationMs, environment, clockErrorNs, notJudged, ...traces };
+  const judged = explainRun(evaluation, circumstances);
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,
@@ -112,106 +88,15 @@ async function writeInputs({ runDir, workload, subject, faults }: RunRequest): P
 }
 
 /** Releases a cluster that is waiting for the verdict, even if the checks throw. */
-async function checkAndRelease(
-  request: RunRequest,
-  driverResult: DriverResult,
-): Promise<{ readonly checks: readonly CheckerResult[]; readonly environment: readonly string[] }> {
-  const environment: string[] = [];
-  let checks = driverResult.checks ?? [];
-  try {
-    if (driverResult.checks === undefined) {
-      checks = await checkAll(request, driverResult);
-      checks = [...checks, ...(await checkAssertions(request, driverResult.load, checks))];
-    }
-  } finally {
-    const isFound = checks.some(({ verdict }) => verdict === "invalid");
-    environment.push(...((await driverResult.release?.(isFound)) ?? []));
-  }
-  return { checks, environment };
-}
-
-/** Checks the history before the nodes' traces, because more of a trace is kept where a client got a wrong response. */
-async function checkAll(request: RunRequest, driverResult: DriverResult): Promise<CheckerResult[]> {
-  const { workload, runDir } = request;
-  const { load } = driverResult;
-  const { ops, records } = load;
-  const { survivesDataLoss } = termsOf(request);
-  const { safeUntilNs, liveness } = expectationsOf(voterNames(workload), records, survivesDataLoss);
-  const { loadAtMs: startedMs = Number.NaN, collectedNs: endNs = 0 } = driverResult;
-  const asked = withLogs(
-    workload.check.filter(({ checker }) => liveness || !needsLiveness.has(checker)),
-    () => readSavedLogs(runDir, { ...load, startedMs, endNs, safeUntilNs }),
-  );
-  if (Number.isFinite(safeUntilNs)) {
-    // Nodes have lost more data than the system promises to survive, so nothing after that is a finding.
-    return checkHistory(
-      request,
-      asked,
-      ops.filter(({ time }) => time < safeUntilNs),
-    );
-  }
-  const checks = await checkHistory(request, asked, ops);
-  const nodes = await checkNodes(request, driverResult, namedMoments(checks, ops));
-  const others = (await request.findExits?.(runDir, ops)) ?? [];
-  const failed = failedRestarts(load);
-  const crashes = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
-  const exits = checkExits([...crashes, ...others], ops);
-  const restarts = failed.length === 0 ? [] : checkRestarts(load, (await readLogs(runDir)).logs);
-  // Without the workload's checks, availability alone must not make an abandoned run valid.
-  const availability = checks.length === 0 ? [] : checkAvailability(workload, load);
-  return [...checks, ...nodes, ...exits, ...restarts, ...availability];
-}
-
-/** Runs outside this thread, with time and memory limits. The second Ctrl-C aborts it. */
-async function checkHistory(
-  request: RunRequest,
-  asked: readonly CheckSpec[],
-  ops: readonly Op[],
-): Promise<CheckerResult[]> {
-  const { abortSignal } = request;
-  if (abortSignal.aborted) return [];
-  const checks = asked.filter((check) => !isCustomCheck(check));
-  // One signal serves many runs, so each run has to remove its listener.
-  const listening = new AbortController();
-  const results: CheckerResult[] = await Promise.race([
-    runChecks({ ops, checks, ...checkLimits }),
-    once(abortSignal, "abort", { signal: listening.signal }).then(() => []),
-  ]).finally(() => listening.abort());
-  for (const [at, custom] of asked.map(customCheckOf).entries()) {
-    if (custom !== null) results.splice(at, 0, await runCustomCheck(custom, ops, abortSignal));
-  }
-  return results;
-}
-
-/** Checks the nodes' own traces, if the subject records traces that can be checked. */
-async function checkNodes(
-  request: RunRequest,
-  driverResult: DriverResult,
-  moments: readonly Moment[],
-): Promise<CheckerResult[]> {
-  const { subject, runDir, abortSignal } = request;
-  if (abortSignal.aborted || driverResult.collectedNs === undefined) return [];
-  const { nodes } = driverResult.load;
-  const { collectedNs, clockErrorNs = 0 } = driverResult;
-  const near = moments.map(({ node, from, to }) => ({
-    node,
-    from: from - clockErrorNs,
-    to: to + clockErrorNs,
-  }));
-  const untilNs = collectedNs - clockErrorNs;
-  const traces = { runDir, nodes, untilNs, moments: near };
-  return [
-    ...(subject.checkTraces === null ? [] : [await subject.checkTraces(traces)]),
-    ...(subject.protocol === undefined
-      ? []
-      : [await checkProtocol(subject.protocol, traces, driverResult.load.ops)]),
-  ];
-}
-
-/** Reports nodes that crashed, but not nodes that the host killed. */
-function checkExits(exits: Load["exits"], ops: readonly Op[]): CheckerResult[] {
-  const byThemselves = exits.filter((exit) => !exit.isEnvironment && !exit.isStartedAgain);
-  return byThemselves.length === 0 ? [] : [exitsResult(byThemselves, { isUp: ops.length > 0 })];
+async function evaluateAndRelease(request: RunRequest, driverResult: DriverResult) {
+  const evaluation = await evidenceOf(request, driverResult)
+    .then(evaluateRun)
+    .catch(async (error: unknown) => {
+      await driverResult.release?.(false);
+      throw error;
+    });
+  const environment = (await driverResult.release?.(evaluation.verdict === "invalid")) ?? [];
+  return { evaluation, environment };
 }
 
 /** Loads the nodes' roles and uptimes for describing an anomaly, if their traces are readable. */

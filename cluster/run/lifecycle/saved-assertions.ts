@@ -1,30 +1,14 @@
 import { readdir, readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { messageOf } from "porcupine-ts";
-import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
-import type { CheckerResult } from "../../../reports/result.ts";
 import { assertionFolder } from "../../interfaces/assertions.ts";
-import { voterNames } from "../planning/node-names.ts";
-import type { Load, RunRequest } from "../run-request.ts";
-import { assertionsResult, type SourcedRecord } from "../verdict/check-assertions.ts";
-import { termsOf } from "../verdict/run-terms.ts";
+import type { SourcedRecord } from "../verdict/check-assertions.ts";
 
-/** Checks the assertions that the driver saved in the run's folder. Empty unless the system file asks for them. */
-export async function checkAssertions(
-  request: RunRequest,
-  { nodes, records: faults }: Pick<Load, "nodes" | "records">,
-  otherChecks: readonly CheckerResult[],
-): Promise<CheckerResult[]> {
-  const { subject, workload, runDir } = request;
-  if (!("containers" in subject) || subject.containers.hasAssertions !== true) return [];
-  const records = await readRecords(runDir).catch((error: unknown) => [
-    { source: "the system", mono: 0, kind: "lost", message: messageOf(error) } as const,
+/** The records that the driver saved in the run's folder. If they cannot be read, one record says so. */
+export function readAssertions(runDir: string): Promise<SourcedRecord[]> {
+  return readRecords(runDir).catch((error: unknown) => [
+    { source: "the system", mono: 0, kind: "lost", message: messageOf(error) },
   ]);
-  const { survivesDataLoss } = termsOf(request);
-  const { safeUntilNs: untilNs } = expectationsOf(voterNames(workload), faults, survivesDataLoss);
-  const result = assertionsResult(records, { nodes, untilNs });
-  // Without the workload's checks, the assertions alone must not make an abandoned run valid.
-  return otherChecks.length > 0 || result.verdict === "invalid" ? [result] : [];
 }
 
 export async function readRecords(runDir: string): Promise<SourcedRecord[]> {

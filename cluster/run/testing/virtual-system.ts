@@ -17,7 +17,8 @@ import { runPhases } from "../lifecycle/run-phases.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/availability.ts";
-import { judge } from "../verdict/judge.ts";
+import { evaluateRunNow } from "../verdict/evaluate-run.ts";
+import { explainRun } from "../verdict/explain-run.ts";
 import type { Judged } from "../verdict/judged.ts";
 
 const registries = await loadRegistries();
@@ -102,7 +103,7 @@ export function runVirtualSystem(
     ...checkAvailability(workload, load),
   ];
   const durationMs = clock.now() / 1e6;
-  const judged = judge({ workload, load, checks, durationMs, environment: [] });
+  const judged = explainRun(evaluateRunNow({ workload, load, checks }), { durationMs });
   return { ...judged, records: load.records, durationMs };
 }
 

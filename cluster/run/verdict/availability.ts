@@ -21,9 +21,6 @@ export type EndOfRun = {
   readonly reads: FinalReadsOutcome | null;
 };
 
-/** The checkers that do not apply once a cluster has lost too much data to make progress. */
-export const needsLiveness: ReadonlySet<string> = new Set(["liveness", "recovery", "service"]);
-
 /** Whether the system must serve requests once these faults are healed. */
 export function owesService(
   workload: Workload,

@@ -8,8 +8,9 @@ import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.
 import type { Subject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { type Load, loadOf } from "../run-request.ts";
+import { evaluateRunNow } from "./evaluate-run.ts";
+import { explainRun } from "./explain-run.ts";
 import { checkRestarts, withPowerLoss } from "./failed-restarts.ts";
-import { judge } from "./judge.ts";
 import { type RunTerms, termsOf } from "./run-terms.ts";
 
 const text = `
@@ -73,7 +74,7 @@ function loadFrom(lines: readonly Line[][], exits: readonly ProcessExit[] = []):
 }
 
 function verdictOf(load: Load, checks: readonly CheckerResult[], terms: RunTerms = {}) {
-  return judge({ workload, load, checks, durationMs: 20_000, environment: [], ...terms });
+  return explainRun(evaluateRunNow({ workload, load, checks, ...terms }), { durationMs: 20_000 });
 }
 
 function check(load: Load, checker: string, options = {}): CheckerResult {

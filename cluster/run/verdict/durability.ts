@@ -1,4 +1,5 @@
 import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { addedTo } from "../../../nemesis/probes/disk-probe.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { FaultResult } from "../../../reports/result.ts";
@@ -9,7 +10,7 @@ import type { VacuousReason } from "./vacuous-reasons.ts";
 
 /** Whether the fault was a power loss that is proven to have discarded unsynced writes. */
 export function testsDurability({ fault, effective, detail }: FaultRecord): boolean {
-  return fault === "power-loss" && effective === true && detail["survives"] !== "all";
+  return effective === true && traitsOf(fault).losesUnsynced?.(detail) === true;
 }
 
 /** What a power loss of real disks discarded on each node. */

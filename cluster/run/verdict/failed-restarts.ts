@@ -1,4 +1,5 @@
 import { type Anomaly, stallsIn } from "porcupine-ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
@@ -9,8 +10,6 @@ import type { Load } from "../run-request.ts";
 /** A node with intact files that Whitewater started after a power loss, and that never became ready. */
 export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
 
-/** Disk faults that leave a node's files as the node wrote them. */
-const harmless: ReadonlySet<unknown> = new Set(["slow", "full", "stall"]);
 /** The shares of the wait for a node that the machine may stall, and that other faults may last, without excusing the node. */
 const stalledShareMax = 0.1;
 const disturbedShareMax = 0.5;
@@ -25,7 +24,7 @@ export function damagedNodes(
   return new Set(
     records.flatMap(({ fault, detail, targets, injectedAt, effect }) => {
       if (injectedAt === null || injectedAt > untilNs) return [];
-      const isDamage = fault === "disk" && !harmless.has(detail["kind"]);
+      const isDamage = traitsOf(fault).damagesFiles?.(detail);
       const { retired = [], forgets = [], damaged = [] } = effect;
       return isDamage ? targets : [...retired, ...forgets, ...damaged];
     }),
@@ -41,7 +40,7 @@ export function failedRestarts({
   const first = new Map<NodeName, FailedRestart>();
   for (const record of records) {
     const { fault, healed, healedAt, failure, targets, looks } = record;
-    if (fault !== "power-loss" || healed !== false || healedAt === null || failure) continue;
+    if (!traitsOf(fault).cutsPower || healed !== false || healedAt === null || failure) continue;
     const silent = silentIn(looks.after);
     const wasSilent = silentIn(looks.before);
     // If all nodes respond, the `ready` probe failed, and it does not say where.
@@ -74,7 +73,7 @@ export function withPowerLoss(
 ): ProcessExit {
   if (exit.isDiskError !== true) return exit;
   const stop = records.findLast(({ effect }) => effect.down?.includes(exit.node));
-  if (stop?.fault !== "power-loss") return exit;
+  if (stop === undefined || !traitsOf(stop.fault).cutsPower) return exit;
   const isRecent = stop.healed !== true || nowNs - (stop.healedAt ?? 0) < recoversWithinNs;
   return isRecent ? { ...exit, isEnvironment: false } : exit;
 }

@@ -1,4 +1,4 @@
-import { isServed, type Op } from "porcupine-ts";
+import { checkers, isServed, type Op } from "porcupine-ts";
 import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
@@ -16,12 +16,13 @@ export function incompleteLoad(workload: Workload, load: Load): VacuousReason[] 
   ];
 }
 
-/** Dropped operations are not in the history, so the `service` check cannot count them. */
+/** Dropped operations are not in the history, so no check can count them. */
 function mostlyDropped({ check }: Workload, { ops, droppedArrivals }: Load): VacuousReason[] {
-  if (droppedArrivals === 0 || !check.some(({ checker }) => checker === "service")) return [];
+  const affected = check.find(({ checker }) => checkers[checker]?.needsWholeLoad);
+  if (affected === undefined) return [];
   const sent = ops.filter(({ intended }) => intended !== undefined).length;
   if (droppedArrivals <= sent) return [];
-  const text = `the \`service\` check saw only ${formatCount(sent)} of ${formatCount(sent + droppedArrivals)} operations, because all clients were busy`;
+  const text = `the \`${affected.checker}\` check saw only ${formatCount(sent)} of ${formatCount(sent + droppedArrivals)} operations, because all clients were busy`;
   return [{ code: "dropped", text: `${text}. Raise \`clientsMax\`, or lower \`rate\`` }];
 }
 

@@ -14,20 +14,13 @@ import {
 
 const anomaliesMax = 20;
 
-/** Adds the `integrity` check if the history holds tokens instead of values. Responses after `untilNs` are ignored. */
-export function withIntegrity(
-  checks: readonly CheckerResult[],
-  operations: readonly OperationSpec[],
-  ops: readonly Op[],
-  untilNs: number,
-): readonly CheckerResult[] {
-  const hasTokens = operations.some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin);
-  // This check alone must not make an abandoned run valid.
-  if (!hasTokens || checks.length === 0) return checks;
-  return [...checks, checkIntegrity(ops.filter(({ time }) => time < untilNs))];
+/** Whether the history holds tokens instead of values. */
+export function hasTokens(operations: readonly OperationSpec[]): boolean {
+  return operations.some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin);
 }
 
-function checkIntegrity(ops: readonly Op[]): CheckerResult {
+/** Checks that each value behind a token came back intact. */
+export function checkIntegrity(ops: readonly Op[]): CheckerResult {
   const calls = new Map<Op["process"], Op>();
   const writes = new Map<string | undefined, Op>();
   const anomalies: Anomaly[] = [];

@@ -2,7 +2,6 @@ import type { CheckedLog } from "porcupine-ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { stampOf } from "../../../reports/nodes/log-lines.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
-import type { CheckSpec } from "../../../workloads/workload.ts";
 import { damagedNodes } from "./failed-restarts.ts";
 
 /** What decides the times of log lines, and which lines count. Times are nanoseconds. */
@@ -50,11 +49,4 @@ export function logsToCheck(texts: Readonly<Record<string, string>>, run: Logged
 function damagedAt(node: string, records: readonly FaultRecord[]): number {
   const damaging = records.filter((record) => damagedNodes([record]).has(node));
   return Math.min(...damaging.map(({ injectedAt }) => injectedAt ?? 0));
-}
-
-/** Gives the logs to the checks that read them. */
-export function withLogs(checks: readonly CheckSpec[], logs: () => CheckedLog[]): CheckSpec[] {
-  return checks.map((check) =>
-    check.checker === "logs" ? { ...check, options: { ...check.options, logs: logs() } } : check,
-  );
 }

@@ -10,6 +10,11 @@ const goesOn = "a node recovers from its state on disk";
 /** During startup there is not even a fault to recover from. */
 const comesUp = "a node starts successfully";
 
+/** False if the host killed the process, or if the system expects to be started again. */
+export function isCrash({ isEnvironment, isStartedAgain }: ProcessExit): boolean {
+  return !isEnvironment && !isStartedAgain;
+}
+
 /** Reports node crashes. A node that fails the same way on every start is reported once, at the first. */
 export function exitsResult(
   exits: readonly (Exit & Partial<Pick<ProcessExit, "lastLines">>)[],

@@ -5,9 +5,6 @@ import type { CheckSpec, Workload } from "../../../workloads/workload.ts";
 import { customModel, modelOf } from "../../../workloads/workload-model.ts";
 import type { VacuousReason } from "./vacuous-reasons.ts";
 
-/** The checks of every default run. They only count operations. */
-const counting: ReadonlySet<string> = new Set(["stats", "recovery"]);
-
 /** What no check of the workload examines, to be stated with the verdict. */
 export function uncheckedResults(workload: Workload): string[] {
   const { check } = workload;
@@ -35,7 +32,8 @@ export function customReasons(workload: Workload, ops: readonly Op[]): VacuousRe
       return { code: `never-served:${f}`, text: `no ${f} operation was served. ${why}` };
     });
   const isUnchecked =
-    modelOf(workload) === customModel && workload.check.every((one) => counting.has(one.checker));
+    modelOf(workload) === customModel &&
+    workload.check.every((one) => checkers[one.checker]?.onlyCounts);
   const text =
     "no check examined the results of the operations. Add a custom model, checker or program to `check`";
   return isUnchecked ? [...reasons, { code: "no-check", text }] : reasons;

@@ -3,7 +3,10 @@ import t from "tap";
 import type { Effect } from "../../../nemesis/effect.ts";
 import { isolate } from "../../../nemesis/targets/partition-shapes.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
-import { type VacuousOptions, vacuousReasons } from "./vacuous-reasons.ts";
+import { loadBuiltIn } from "../../simulator/testing/shipped-workload.ts";
+import { loadOf } from "../run-request.ts";
+import { vacuousReasons } from "./vacuity-rules.ts";
+import type { VacuousOptions } from "./vacuous-reasons.ts";
 
 const nodes = ["n1", "n2", "n3"];
 const secondNs = 1e9;
@@ -373,6 +376,8 @@ const cases: readonly {
   },
 ];
 
+const workload = loadBuiltIn("quickstart");
+
 for (const { name, stretches = busy, records = [], kinds = [], reasons } of cases) {
   t.test(name, async (t) => {
     const options: VacuousOptions = {
@@ -383,7 +388,8 @@ for (const { name, stretches = busy, records = [], kinds = [], reasons } of case
       okAtLeast: 100,
       withinMs: 10_000,
     };
-    const found = vacuousReasons(options).map(({ code, text }) => `${code} ${text}`);
+    const run = { ...options, workload, load: loadOf([], nodes), isWhole: true };
+    const found = vacuousReasons(run).map(({ code, text }) => `${code} ${text}`);
     t.equal(found.length, reasons.length, found.join("; "));
     for (const [at, reason] of reasons.entries()) t.match(found[at], reason);
   });

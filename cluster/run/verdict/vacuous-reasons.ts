@@ -1,12 +1,11 @@
 import type { Op } from "porcupine-ts";
+import { durationKeyOf, traitsOf } from "../../../nemesis/known-faults.ts";
 import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
 import { formatCount, formatMoment } from "../../../reports/wording/describe.ts";
-import { lastingKey } from "../../../workloads/reader/nemesis-schema.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { linkKey } from "../../interfaces/control.ts";
-import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
 
 /** The inputs for deciding whether a run is vacuous. Times are nanoseconds since the run began. */
 export type VacuousOptions = {
@@ -39,35 +38,17 @@ function reason(code: string, text: string): VacuousReason {
   return { code, text };
 }
 
-/** Why the run is vacuous. Empty if it is not vacuous. */
-export function vacuousReasons(options: VacuousOptions): VacuousReason[] {
+/** Adds the calls, the faults' windows and the outages, which the rules in this file share. */
+export function timelineOf(options: VacuousOptions): Run {
   const windows = windowsOf(options);
   const outages = outagesOf(options, windows);
-  const run = { ...options, windows, outages, calls: pairCalls(options.ops) };
-  // A swarm promises no particular fault, and one that follows events cannot plan for each entry to find a target.
-  const isMixed =
-    options.isSwarm === true &&
-    run.records.some(({ trigger, effective }) => trigger?.kind !== undefined && effective);
-  // The first reason is printed with the verdict, so causes go before their consequences.
-  const reasons = [
-    ...(failedWithoutFaults(run) ? tooFewOk(run) : []),
-    ...(options.noFailover ?? []).map((text) => reason("no-failover", text)),
-    ...neverHappened(run.records.filter(({ unmet }) => !isMixed || unmet !== "trigger")),
-    ...(isMixed ? [] : [...neverBegun(run), ...neverEffective(run)]),
-    ...notSeen(run),
-    ...(isMixed ? [] : triggeredInVain(run.records)),
-    ...noOperations(run),
-    ...tooFewUnderKind(run),
-    ...noneAfterOutage(run),
-    ...tooFewOk(run),
-  ];
-  return [...new Map(reasons.map((one) => [one.text, one])).values()];
+  return { ...options, windows, outages, calls: pairCalls(options.ops) };
 }
 
 type Window = { readonly record: FaultRecord; readonly from: number; readonly to: number };
 /** `okAt` is null when the operation did not end `ok`. */
 type Call = { readonly isRead: boolean; readonly at: number; okAt: number | null; error?: string };
-type Run = VacuousOptions & {
+export type Run = VacuousOptions & {
   readonly windows: readonly Window[];
   readonly outages: readonly Outage[];
   /** In the order of their invocations. */
@@ -75,7 +56,7 @@ type Run = VacuousOptions & {
 };
 
 /** Whether all writes, or all reads, already failed before the first fault. Then no fault is the cause. */
-function failedWithoutFaults({ calls, windows }: Run): boolean {
+export function failedWithoutFaults({ calls, windows }: Run): boolean {
   const firstNs = Math.min(...windows.map(({ from }) => from));
   return [true, false].some((isRead) => {
     const early = calls.filter((call) => call.at < firstNs && call.isRead === isRead);
@@ -90,7 +71,7 @@ function kindsNeverBegun({ kinds, records }: Run): string[] {
   );
 }
 
-function neverBegun(run: Run): VacuousReason[] {
+export function neverBegun(run: Run): VacuousReason[] {
   const kinds = kindsNeverBegun(run);
   if (kinds.length === 0) return [];
   const text = `the load ended before any ${kinds.join(" or ")} fault started. Set a longer \`duration\``;
@@ -98,7 +79,7 @@ function neverBegun(run: Run): VacuousReason[] {
 }
 
 /** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
-function tooFewOk({ calls, okAtLeast }: Run): VacuousReason[] {
+export function tooFewOk({ calls, okAtLeast }: Run): VacuousReason[] {
   const writeCalls = calls.filter(({ isRead }) => !isRead);
   const readCalls = calls.filter(({ isRead }) => isRead);
   const written = writeCalls.filter(isOk).length;
@@ -126,18 +107,8 @@ function moreOk(calls: readonly Call[]): string {
   return error === "timeout" ? `${text}. Set a longer \`timeout\`` : text;
 }
 
-/** More attempts do not help if these faults changed nothing for the nodes. */
-const remediesIfMild: ReadonlyMap<string, string> = new Map([
-  ["throttle-cpu", "The nodes never needed more than their share. Set a lower `cpus`"],
-  [
-    "limit-memory",
-    "The nodes never came near the limit. Set a lower `to`; Docker's lowest limit is 6 MiB",
-  ],
-  ["upgrade", "The nodes already ran that version. Set another `to`"],
-]);
-
 /** A fault kind in the schedule never had an effect that its probe observed. */
-function neverEffective(run: Run): VacuousReason[] {
+export function neverEffective(run: Run): VacuousReason[] {
   const { kinds, records } = run;
   return kinds.flatMap((kind) => {
     if (kindsNeverBegun(run).includes(kind)) return [];
@@ -148,19 +119,11 @@ function neverEffective(run: Run): VacuousReason[] {
     if (idle !== undefined) return missedTraffic(run, idle);
     const failed = own.find(({ failure }) => failure !== undefined);
     if (failed !== undefined) return [notInjected(failed)];
-    const armed = kind === "crash" ? own.find(({ skipped }) => skipped === null) : undefined;
-    if (armed !== undefined) {
-      const missed = `${armed.targets.join(", ")} never reached ${armed.detail["point"]}`;
-      return reason(
-        "no-effect:crash",
-        `no crash took effect: ${missed}. Choose \`nodes\` whose role has that step, or set a longer \`for\``,
-      );
-    }
-    const unproven = own.find(({ skipped, effective }) => skipped === null && effective === null);
-    const tooMild = remediesIfMild.get(kind);
-    if (unproven !== undefined && tooMild !== undefined) {
-      const text = `no ${kind} fault had an observable effect: ${unproven.evidence}. ${tooMild}`;
-      return reason(`no-effect:${kind}`, text);
+    const advice = own
+      .map((record) => record.skipped === null && traitsOf(kind).adviceIfIneffective?.(record))
+      .find(Boolean);
+    if (advice) {
+      return reason(`no-effect:${kind}`, `no ${kind} fault had an observable effect: ${advice}`);
     }
     const skipped = [...new Set(own.flatMap(({ skipped }) => skipped ?? []))];
     const why = skipped.length > 0 ? ` (skipped: ${skipped.join("; ")})` : "";
@@ -191,7 +154,7 @@ function missedTraffic(
 }
 
 /** A fault was injected, its probe saw nothing, and no other fault at the time explains that. */
-function notSeen({ windows }: Run): VacuousReason[] {
+export function notSeen({ windows }: Run): VacuousReason[] {
   return windows.flatMap((window) => {
     const { record } = window;
     if (record.effective !== false) return [];
@@ -204,7 +167,7 @@ function notSeen({ windows }: Run): VacuousReason[] {
     );
     if (isExplained) return [];
     if (record.failure !== undefined) return [notInjected(record)];
-    const longer = `Set a longer \`${lastingKey(record.fault)}\` to give it more time`;
+    const longer = `Set a longer \`${durationKeyOf(record.fault)}\` to give it more time`;
     return reason(
       `no-effect:${record.fault}`,
       `${record.id} was injected without effect: ${record.evidence}. ${checkFiles(record) ?? longer}`,
@@ -249,7 +212,7 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
 }
 
 /** No operation was invoked during a fault that lasted at least a second. */
-function noOperations({ windows, calls }: Run): VacuousReason[] {
+export function noOperations({ windows, calls }: Run): VacuousReason[] {
   return windows
     .filter(({ from, to }) => to - from >= windowMinNs)
     .filter((window) => !calls.some(({ at }) => isWithin(at, window)))
@@ -266,7 +229,7 @@ function noOperations({ windows, calls }: Run): VacuousReason[] {
  * Too few operations succeeded under a fault kind. Checked only if some window kept a majority throughout. Successes in other
  * windows also count while those had a majority.
  */
-function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): VacuousReason[] {
+export function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): VacuousReason[] {
   // No fault is to blame if nothing ever succeeded.
   if (!calls.some(isOk)) return [];
   return [...new Set(windows.map(({ record }) => record.fault))].flatMap((kind) => {
@@ -296,7 +259,7 @@ function longerFault(kind: string, windows: readonly Window[]): string {
   const longer = formatDuration(Math.ceil((3 * longestNs) / 1e9) * 1000);
   return (
     `The longest fault lasted ${formatMoment(longestNs, 1)}, and the system may need longer to recover. ` +
-    `Try \`${lastingKey(kind)}: ${longer}\``
+    `Try \`${durationKeyOf(kind)}: ${longer}\``
   );
 }
 
@@ -316,7 +279,7 @@ function countIn(
 }
 
 /** A majority was connected again for long enough, and still nothing succeeded. */
-function noneAfterOutage(run: Run): VacuousReason[] {
+export function noneAfterOutage(run: Run): VacuousReason[] {
   const { outages } = run;
   return outages.flatMap(({ to }, at) => {
     const next = outages[at + 1]?.from ?? endOf(run.ops);

@@ -1,14 +1,13 @@
 import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
-import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import { eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
 import { createFigureReader } from "../../../reports/campaign/history-figures.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts";
-import { voterNames } from "../../run/planning/node-names.ts";
 import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
+import { checkedRange } from "../../run/verdict/run-evidence.ts";
 import { eventKinds } from "../../subjects/event-kinds.ts";
-import { checkSimulated, simulateAndCheck } from "../check-simulated.ts";
+import { evaluateSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
@@ -49,7 +48,7 @@ export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
   return {
     load: simulated.load,
     ...figuresOf(simulated),
-    checks: checkSimulated(plan, simulated),
+    checks: evaluateSimulated(plan, simulated).checks,
   };
 }
 
@@ -134,7 +133,10 @@ function watchRun(
       },
     },
     onAnomaly: (anomaly) => {
-      const { safeUntilNs } = expectationsOf(voterNames(workload), faultRecords(faultLines));
+      const { safeUntilNs } = checkedRange(workload, {
+        ops: [],
+        records: faultRecords(faultLines),
+      });
       if (nowNs < safeUntilNs) onAnomaly(anomaly);
     },
   });

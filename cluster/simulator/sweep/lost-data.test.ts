@@ -1,5 +1,5 @@
 import t from "tap";
-import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
+import { evaluateSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { createPlan, type SimPlan } from "../sim-plan.ts";
 import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 import { runSeed } from "./run-seed.ts";
@@ -59,7 +59,7 @@ t.test("a cluster that lost a majority may be unavailable, but must stay safe", 
 
     const asked = checks.map(({ checker }) => checker);
     t.same(asked, ["linearizable", "answers", "stats", "raft-invariants"], `seed ${seed}`);
-    t.equal(judgedOps(safetyOnly.workload, simulated).length, ops.length, "to the end");
+    t.equal(evaluateSimulated(safetyOnly, simulated).run.ops.length, ops.length, "to the end");
     t.not(judged.verdict, "invalid");
   }
   t.ok(lostCount > 0, `a majority was lost in ${lostCount} of 4 runs`);

@@ -1,9 +1,9 @@
 import { formatOp, type Verdict } from "porcupine-ts";
 import { type EventCoverage, eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { countOutcomes } from "../../run/verdict/judge.ts";
+import { countOutcomes } from "../../run/verdict/explain-run.ts";
 import { eventKinds } from "../../subjects/event-kinds.ts";
-import { judgedOps, simulateAndCheck } from "../check-simulated.ts";
+import { simulateAndCheck } from "../check-simulated.ts";
 import { Comparison, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";
 import type { Simulated, SimulatedStats } from "../simulate.ts";
@@ -60,7 +60,8 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
   const { verdict, sentence, vacuous, vacuousCodes = [], checks } = judged;
   const isFailure = verdict === "invalid" || verdict === "unknown";
   if (repeats === "all" || (repeats === "failures" && isFailure)) verify(plan, seed, simulated);
-  const { ok, fail, info } = countOutcomes(judgedOps(plan.workload, simulated));
+  const untilNs = judged.checkedUntilNs ?? Number.POSITIVE_INFINITY;
+  const { ok, fail, info } = countOutcomes(simulated.load.ops.filter(({ time }) => time < untilNs));
   const kinds = eventKinds[plan.workload.subject] ?? [];
   return {
     seed,

@@ -1,7 +1,7 @@
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { checkSimulated } from "../check-simulated.ts";
+import { evaluateSimulated } from "../check-simulated.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 
@@ -46,9 +46,11 @@ for (const seed of [1, 2, 3, 4]) {
     }
     const quorums = ops.filter(({ process, f }) => process === "nemesis" && f === "quorum");
     t.ok(quorums.length >= 2 * killed.length, "two of three voters are a majority that is gone");
-    const verdicts = checkSimulated(plan, simulated).map(({ checker, verdict, summary }) => {
-      return { checker, verdict, summary };
-    });
+    const verdicts = evaluateSimulated(plan, simulated).checks.map(
+      ({ checker, verdict, summary }) => {
+        return { checker, verdict, summary };
+      },
+    );
     for (const { checker, verdict, summary } of verdicts) {
       t.equal(verdict, "valid", `${checker}: ${summary}`);
     }

@@ -1,4 +1,4 @@
-import { type AnomalyClass, classes } from "../../explanation/anomaly-classes.ts";
+import { type AnomalyClass, classes, classNamed } from "../../explanation/anomaly-classes.ts";
 import { printable } from "../../wording/describe.ts";
 
 /** The first anomaly of one check in a run. */
@@ -144,7 +144,7 @@ function describe(symptom: Symptom): string {
 
 /** The anomaly's name in the run report. */
 function titleOf(found: AnomalyClass): string {
-  return classes[found].title.toLowerCase();
+  return classNamed(found).title.toLowerCase();
 }
 
 function withDetail(name: string, detail: string): string {

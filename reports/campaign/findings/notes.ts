@@ -1,3 +1,4 @@
+import { isOfOutput } from "../../explanation/nodes/node-checks.ts";
 import type { CampaignRun, Notes } from "../campaign.ts";
 import { cellName, findingsIn, namesIn } from "../cells.ts";
 import type { Finding } from "./findings-over.ts";
@@ -21,9 +22,7 @@ export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
 
 /** Other symptoms usually follow from a run's main finding. But a known finding must not hide a new assertion or logged error. */
 export function isKnownRun(run: CampaignRun, notes?: Notes): boolean {
-  const own = run.digest?.symptoms.filter(({ checker }) =>
-    ["assertions", "logs"].includes(checker),
-  );
+  const own = run.digest?.symptoms.filter(isOfOutput);
   return [findingsIn(run)[0], ...namesIn(cellName(run), own ?? [])].every((name) =>
     isKnown(name, notes),
   );

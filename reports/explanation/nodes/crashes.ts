@@ -1,6 +1,7 @@
 import type { CheckerResult } from "../../result.ts";
 import { formatMoment } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
+import { isOfRestarts } from "./node-checks.ts";
 
 /** A process of the system under test exited although no fault stopped it. `at` is in nanoseconds. */
 export type Crash = { readonly node: string; readonly at: number; readonly reason: string };
@@ -8,7 +9,7 @@ export type Crash = { readonly node: string; readonly at: number; readonly reaso
 /** The first crash of each node. */
 export function crashesOf(checks: readonly CheckerResult[]): Crash[] {
   const crashes = new Map<string, Crash>();
-  const others = checks.filter(({ checker }) => checker !== "restarts");
+  const others = checks.filter((check) => !isOfRestarts(check));
   for (const anomaly of others.flatMap(({ anomalies }) => anomalies)) {
     const { nodes: [node] = [], time: at = 0 } = anomaly;
     const detail = detailOf(anomaly);

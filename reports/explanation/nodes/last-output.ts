@@ -1,5 +1,6 @@
 import type { Anomaly } from "porcupine-ts";
 import type { CheckerResult } from "../../result.ts";
+import { isOfExits } from "./node-checks.ts";
 
 /** The last log lines of a node that exited unexpectedly or failed to restart, oldest first. */
 export type LastWords = { readonly node: string; readonly lines: readonly string[] };
@@ -7,9 +8,7 @@ export type LastWords = { readonly node: string; readonly lines: readonly string
 /** The lines that a real driver kept, by node. Empty in a simulation, which keeps the error instead. */
 export function lastWords(checks: readonly CheckerResult[]): LastWords[] {
   return checks
-    .filter(
-      ({ checker, verdict }) => ["exits", "restarts"].includes(checker) && verdict === "invalid",
-    )
+    .filter((check) => isOfExits(check) && check.verdict === "invalid")
     .flatMap(({ stats }) => Object.entries(stats?.["lastLines"] ?? {}))
     .map(([node, lines]) => ({ node, lines: Array.isArray(lines) ? lines.map(String) : [] }));
 }

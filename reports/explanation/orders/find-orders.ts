@@ -1,4 +1,4 @@
-import { beginWith, type Model, models } from "porcupine-ts";
+import { beginWith, checkers, type Model, models } from "porcupine-ts";
 import type { OperationTable } from "../../operations/operation-table.ts";
 import type { RunResult } from "../../result.ts";
 import { keysOf, lookupOf, noKey } from "../anomaly-analysis.ts";
@@ -44,7 +44,7 @@ export function findOrders(
 
 /** The model of the run's linearizability check, or null if there was no such check. */
 function modelOf({ checks }: RunResult): Model | null {
-  const name = checks.find(({ checker }) => checker === "linearizable")?.stats?.["model"];
+  const name = checks.find(({ checker }) => checkers[checker]?.linearizes)?.stats?.["model"];
   const model = typeof name === "string" ? models[name] : undefined;
   return model?.partitionByKey === true ? model : null;
 }

@@ -10,7 +10,11 @@ import {
   subjectName,
 } from "../../campaign/cells.ts";
 import { mayBe } from "../../campaign/findings/name-finding.ts";
-import { type AnomalyClass, classes, withAnomalyName } from "../../explanation/anomaly-classes.ts";
+import {
+  type AnomalyClass,
+  classNamed,
+  withAnomalyName,
+} from "../../explanation/anomaly-classes.ts";
 import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { withVariantName } from "../../wording/variant.ts";
@@ -106,7 +110,7 @@ function subjectOf(run: CampaignRun): string {
 
 function textOf(run: CampaignRun): string {
   const { workload, schedule, seed, sentence, skipped, environment } = run;
-  const shown = run.digest?.symptoms.map((one) => classes[one.class].title) ?? [];
+  const shown = run.digest?.symptoms.map((one) => classNamed(one.class).title) ?? [];
   return [workload, schedule, subjectOf(run), seed, sentence, skipped, environment]
     .concat(scheduleName(schedule), shown, findingsIn(run))
     .join(" ");
@@ -274,7 +278,7 @@ export function Command({ command, title }: { command: string; title: string }):
 /** Starts with the anomaly's name in bold. */
 export function Summary(props: { anomaly: AnomalyClass | null; sentence: string }): VNode {
   const text = withAnomalyName(props.anomaly, props.sentence);
-  const title = props.anomaly === null ? "" : classes[props.anomaly].title;
+  const title = props.anomaly === null ? "" : classNamed(props.anomaly).title;
   return (
     <span class="sentence" title={text}>
       <b>{title}</b>

@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import {
   type ColumnNames,
+  checkers,
   formats,
   isolationLevels,
   keyAssumptions,
@@ -239,7 +240,7 @@ async function follow(names: readonly string[], flags: CheckFlags): Promise<numb
   }
   const [name = "", ...others] = names;
   const functions = functionsOf(flags);
-  if (checker !== "linearizable") {
+  if (!checkers[checker]?.linearizes) {
     throw new InputError(
       `--follow supports only the linearizable checker, got --checker ${checker}`,
     );

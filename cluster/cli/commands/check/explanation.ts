@@ -1,7 +1,9 @@
 import type { Anomaly, CheckResult, OpenOperation, Progress } from "porcupine-ts";
-import { classOfKind, headlineOf } from "../../../../reports/explanation/anomaly-classes.ts";
-import { headOf } from "../../../../reports/explanation/by-checker/explain-by-checker.ts";
-import { classOfIsolation } from "../../../../reports/explanation/by-checker/isolation-class.ts";
+import { headlineOf } from "../../../../reports/explanation/anomaly-classes.ts";
+import {
+  classByChecker,
+  headOf,
+} from "../../../../reports/explanation/by-checker/explain-by-checker.ts";
 import { loggedErrorOf } from "../../../../reports/explanation/nodes/logged-error.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { anomalyHeading, logExcerpt, operationsShownMax } from "../../terminal/announce-run.ts";
@@ -35,9 +37,8 @@ export function explanationOf(
   ];
 }
 
-function titleOf({ isolation, kind }: Anomaly): string {
-  const name = isolation === undefined ? classOfKind(kind) : classOfIsolation(isolation);
-  return headOf(name, isolation).title;
+function titleOf(anomaly: Anomaly): string {
+  return headOf(classByChecker(anomaly), anomaly.isolation).title;
 }
 
 function anomalyLines(anomaly: Anomaly, isExplained: boolean, placeOf: PlaceOf): string[] {

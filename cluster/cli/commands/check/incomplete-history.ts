@@ -1,9 +1,8 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import type { CheckResult } from "porcupine-ts";
+import { type CheckResult, checkers } from "porcupine-ts";
 import type { FileFacts } from "porcupine-ts/node";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
-import { soundOnPrefix } from "../../../run/verdict/sound-on-prefix.ts";
 
 type ReadLines = Pick<FileFacts, "lines" | "skipped" | "truncatedAtLine">;
 
@@ -22,7 +21,7 @@ export function accountForTruncation(
     `history.jsonl is truncated: result.json records ${plural(recorded, "operation")}, ` +
     `but the file has only ${formatCount(found)} of their ${formatCount(2 * recorded)} lines`;
   const stats = { ...result.stats, missingLines: 2 * recorded - found };
-  if (result.verdict === "invalid" && soundOnPrefix.has(checker)) {
+  if (result.verdict === "invalid" && checkers[checker]?.soundOnPrefix) {
     return { ...result, stats, summary: `${result.summary}; ${gap}` };
   }
   const summary = `${gap}. Restore the complete file, or reproduce the run`;

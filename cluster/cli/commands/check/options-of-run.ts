@@ -14,14 +14,15 @@ export async function optionsOfRun(
   // Tolerate truncated or foreign files: the history also names a model, and everything else has defaults.
   const model = await modelOfResult(folder).catch(() => ({}));
   const written = await optionsOfWorkload(folder, checker, phase).catch(() => ({}));
-  if (checker !== "logs") return { ...model, ...written };
+  if (!checkers[checker]?.needsLogs) return { ...model, ...written };
   const { readLogsOfRun } = await import("../../../run/lifecycle/saved-logs.ts");
   return { ...written, logs: readLogsOfRun(folder) };
 }
 
 async function modelOfResult(folder: string): Promise<CheckOptions> {
   const { checks } = JSON.parse(readFileSync(join(folder, "result.json"), "utf8"));
-  const model: unknown = checks.find((one: Named) => one.checker === "linearizable")?.stats?.model;
+  const model: unknown = checks.find((one: Named) => checkers[String(one.checker)]?.linearizes)
+    ?.stats?.model;
   return typeof model === "string" ? { model } : {};
 }
 

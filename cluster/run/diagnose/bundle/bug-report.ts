@@ -1,3 +1,4 @@
+import { checkers } from "porcupine-ts";
 import { anomalyBlocks } from "../../../../reports/exports/anomaly-blocks.ts";
 import {
   type Block,
@@ -62,10 +63,9 @@ export function formatBugReport(facts: BugFacts): string {
   const kinds = [...new Set(bands.map(({ kind }) => kind))];
   const title = `${focus?.title ?? "Anomaly"} in ${system}${kinds.length === 1 ? ` under a ${kinds[0]} fault` : ""}`;
   const observed = asSentence(focus?.sentence ?? result.sentence);
-  const expected =
-    focus?.checker === "linearizable"
-      ? "The operations are linearizable: each takes effect at one instant between its request and its response."
-      : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
+  const expected = checkers[focus?.checker ?? ""]?.linearizes
+    ? "The operations are linearizable: each takes effect at one instant between its request and its response."
+    : `No anomaly in the ${focus?.checker ?? "configured"} check of the workload below.`;
   // The heading and the meaning are already at the top.
   const context = { bands, headline: focus?.sentence ?? "", again: "" };
   const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);

@@ -4,7 +4,7 @@ import type { CampaignPlace } from "../../../campaign/findings/finding-steps.ts"
 import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
 import type { NotedFinding } from "../../../campaign/findings/notes.ts";
 import { type VariantValue, variantsOfFinding } from "../../../campaign/variants.ts";
-import { type AnomalyClass, classes } from "../../../explanation/anomaly-classes.ts";
+import { type AnomalyClass, classNamed } from "../../../explanation/anomaly-classes.ts";
 import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
 import { StateTag, titleOfFinding } from "../marks.tsx";
@@ -113,7 +113,8 @@ function looksOf({ classes: shown, beside, first, last }: NotedFinding): string[
   const isNewShape = (since: string) => since === last.startedAt && since !== first.startedAt;
   return [
     ...(shapes.length < 2 ? [] : shapes).map(
-      ([one, since]) => `${classes[one].title.toLowerCase()}${isNewShape(since) ? " (new)" : ""}`,
+      ([one, since]) =>
+        `${classNamed(one).title.toLowerCase()}${isNewShape(since) ? " (new)" : ""}`,
     ),
     // The last part of a finding's name is enough here.
     ...Object.keys(beside).map((other) => other.slice(other.lastIndexOf(", ") + 2)),

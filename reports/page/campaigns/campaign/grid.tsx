@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import { type Grid, type GridCell, scheduleName, subjectName } from "../../../campaign/cells.ts";
-import { classes } from "../../../explanation/anomaly-classes.ts";
+import { classNamed } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
 import { Counts, countsInWords, present, ShareBar } from "../marks.tsx";
 import { Section, Table } from "../table.tsx";
@@ -58,7 +58,7 @@ function CellButton(props: {
       <Counts counts={cell.counts} />
       {cell.classes.map(({ class: name, count }) => (
         <span key={name} class="found-class">
-          {classes[name].title}
+          {classNamed(name).title}
           {cell.classes.length > 1 && ` ${count}`}
         </span>
       ))}

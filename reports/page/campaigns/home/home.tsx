@@ -6,7 +6,7 @@ import { namesIn, subjectName } from "../../../campaign/cells.ts";
 import { campaignsOverdue } from "../../../campaign/missed-campaigns.ts";
 import type { HomeData, ListedCampaign, ListedRun, Listing } from "../../../campaign/page-data.ts";
 import { campaignsByPath, type Trend, trendsOf } from "../../../campaign/trend.ts";
-import { classes } from "../../../explanation/anomaly-classes.ts";
+import { classNamed } from "../../../explanation/anomaly-classes.ts";
 import { formatDay, formatRunDuration } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
 import { type HashProps, type HashState, useHashState } from "../hash-state.ts";
@@ -218,7 +218,7 @@ function matchesCampaign(campaign: ListedCampaign, state: HashState): boolean {
   const { name, path, counts, workloads, subjects, bugs, sightings } = campaign;
   const found = sightings.flatMap(({ cell, symptoms }) => [
     ...namesIn(cell, symptoms),
-    ...symptoms.map((symptom) => classes[symptom.class].title),
+    ...symptoms.map((symptom) => classNamed(symptom.class).title),
   ]);
   return (
     (state["campaign"] ?? name) === name &&

@@ -2,7 +2,8 @@ import type { Op } from "porcupine-ts";
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { judge } from "./judge.ts";
+import { evaluateRunNow } from "./evaluate-run.ts";
+import { explainRun } from "./explain-run.ts";
 
 const text = `
 name: reads
@@ -30,7 +31,7 @@ function environmentOf(errors: readonly string[]): readonly string[] {
     exits: [],
     machine: {},
   };
-  return judge({ workload, load, checks: [], durationMs: 4000, environment: [] }).environment;
+  return explainRun(evaluateRunNow({ workload, load }), { durationMs: 4000 }).environment;
 }
 
 t.test(

@@ -1,0 +1,111 @@
+import { checkers } from "porcupine-ts";
+import { kindsRequested } from "../../../nemesis/plan/fault-kinds.ts";
+import { hasSequence } from "../../../nemesis/plan/sequence.ts";
+import type { CheckerResult } from "../../../reports/result.ts";
+import { checkName } from "../../../reports/wording/check-name.ts";
+import { checkOption } from "../../../workloads/check-option.ts";
+import { voterNames } from "../planning/node-names.ts";
+import { unreadAfterPowerLoss } from "./durability.ts";
+import { incompleteLoad } from "./incomplete-load.ts";
+import type { CheckedRange, RunEvidence } from "./run-evidence.ts";
+import { customReasons } from "./unchecked.ts";
+import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
+import {
+  failedWithoutFaults,
+  neverBegun,
+  neverEffective,
+  noneAfterOutage,
+  noOperations,
+  notSeen,
+  type Run,
+  timelineOf,
+  tooFewOk,
+  tooFewUnderKind,
+  type VacuousOptions,
+  type VacuousReason,
+} from "./vacuous-reasons.ts";
+
+/** `ops` and `records` hold only the checked range. */
+type Input = RunEvidence & VacuousOptions & Pick<CheckedRange, "isWhole">;
+type Facts = Input & Run & { readonly promisesEachFault: boolean };
+type Rule = {
+  readonly needs?: "isWhole" | "isRealCluster" | "promisesEachFault";
+  readonly find: (run: Facts, earlier: readonly VacuousReason[]) => readonly VacuousReason[];
+};
+
+/** Every reason for `vacuous`. The first reason is printed with the verdict, so causes go before their consequences. */
+const rules: readonly Rule[] = [
+  { needs: "isWhole", find: ({ workload, load }) => incompleteLoad(workload, load) },
+  { find: (run) => (failedWithoutFaults(run) ? tooFewOk(run) : []) },
+  { find: ({ noFailover = [] }) => noFailover.map((text) => ({ code: "no-failover", text })) },
+  {
+    find: ({ records, promisesEachFault }) =>
+      neverHappened(records.filter(({ unmet }) => promisesEachFault || unmet !== "trigger")),
+  },
+  { needs: "promisesEachFault", find: neverBegun },
+  { needs: "promisesEachFault", find: neverEffective },
+  { find: notSeen },
+  { needs: "promisesEachFault", find: ({ records }) => triggeredInVain(records) },
+  { find: noOperations },
+  { find: tooFewUnderKind },
+  { find: noneAfterOutage },
+  { find: tooFewOk },
+  { needs: "isWhole", find: (run) => unreadAfterPowerLoss(run.workload, run.ops, run.records) },
+  // A simulated run is one of many, and its summary says where its claim ends.
+  { needs: "isRealCluster", find: nothingChecked },
+  { find: ({ workload, load }) => customReasons(workload, load.ops) },
+  // Any other reason also explains why a check had nothing to examine.
+  { find: ({ checks = [] }, earlier) => (earlier.length > 0 ? [] : checks.flatMap(provedNothing)) },
+];
+
+/** Why the run is vacuous. Empty if it is not vacuous. */
+export function vacuousReasons(input: Input): VacuousReason[] {
+  // If the cluster never came up, that is the only finding.
+  if (input.bootFailure !== undefined) return [];
+  // A swarm promises no particular fault, and one that follows events cannot plan for each entry to find a target.
+  const isMixed =
+    input.isSwarm === true &&
+    input.records.some(({ trigger, effective }) => trigger?.kind !== undefined && effective);
+  const run = { ...input, ...timelineOf(input), promisesEachFault: !isMixed };
+  const reasons: VacuousReason[] = [];
+  for (const { needs, find } of rules) {
+    if (needs === undefined || run[needs]) reasons.push(...find(run, reasons));
+  }
+  if (input.isInterrupted && reasons.length > 0) {
+    return [{ code: "interrupted", text: "the run was interrupted before it had tested enough" }];
+  }
+  return [...new Map(reasons.map((one) => [one.text, one])).values()];
+}
+
+/** Adds what the workload asks for. */
+export function vacuityInput(run: RunEvidence & CheckedRange): Input {
+  const { workload, records, isWhole } = run;
+  const { nemesis } = workload;
+  const begun = new Set(records.map(({ fault }) => fault));
+  return {
+    ...run,
+    isSequential: hasSequence(nemesis),
+    isSwarm: nemesis.swarm === true && nemesis.phases === undefined,
+    kinds: isWhole ? kindsRequested(nemesis, records) : [...begun],
+    voters: voterNames(workload),
+    okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
+    withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
+  };
+}
+
+function nothingChecked({ isWhole, records }: Facts): VacuousReason[] {
+  if (isWhole || records.some(({ effective }) => effective === true)) return [];
+  const text =
+    "the first fault made a node forget what it had acknowledged, and nothing after that is checked. " +
+    "If the system tolerates this on a minority of nodes, add `data-loss` to `survives` in its system file";
+  return [{ code: "beyond-limits", text }];
+}
+
+function provedNothing(check: CheckerResult): VacuousReason[] {
+  const { checker, verdict, summary, assertions } = check;
+  if (verdict !== "vacuous") return [];
+  const advice = checkers[checker]?.advice ?? "Set a longer `duration`, or add `clients`";
+  // The summary of the assertions already says what to change.
+  const text = assertions === undefined ? `${summary}. ${advice}` : summary;
+  return [{ code: `check:${checker}`, text: `${checkName(check)}: ${text}` }];
+}
