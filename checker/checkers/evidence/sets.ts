@@ -28,7 +28,6 @@ export class SetTimeline {
   readonly #repeats = new Map<number, number[]>();
   /** Whether an `add`, as opposed to an `append`, has supplied a copy. By element. */
   readonly #isAdded: boolean[] = [];
-  readonly #times: number[] = [];
   /** The element of each add that may have happened, by its row. */
   readonly elementByAdd: Map<number, number> = new Map();
   readonly #lists = new Map<number, Int32Array>();
@@ -68,18 +67,6 @@ export class SetTimeline {
     return list;
   }
 
-  /** Visits what a read listed. `copy` counts the earlier occurrences of the element in that list. */
-  visit(row: number, onCopy: (element: number, copy: number) => void): void {
-    const list = this.listAt(row);
-    for (let i = 0; i < list.length; i++) this.#times[list[i] ?? 0] = 0;
-    for (let i = 0; i < list.length; i++) {
-      const element = list[i] ?? 0;
-      const copy = this.#times[element] ?? 0;
-      this.#times[element] = copy + 1;
-      onCopy(element, copy);
-    }
-  }
-
   /** The add from whose call on a read may list this copy of the element; -1 for none. */
   addOf(element: number, copy: number): number {
     return (copy === 0 ? this.firstAdd[element] : this.#repeats.get(element)?.[copy - 1]) ?? -1;
@@ -112,7 +99,6 @@ export class SetTimeline {
       this.acknowledged.push(-1);
       this.attempts.push(0);
       this.#isAdded.push(false);
-      this.#times.push(0);
     }
   }
 }
@@ -140,12 +126,21 @@ export function findImpossible(
   };
   const { call, return: returned } = operations;
   let malformed = 0;
-  for (const row of reads) {
+  const lists = reads.map((row) => set.listAt(row));
+  // By element: the read that listed it last, and how often that read had listed it before.
+  const listedBy = set.firstAdd.map(() => -1);
+  const repeats = set.firstAdd.map(() => 0);
+  for (const [place, row] of reads.entries()) {
+    const list = lists[place] ?? notAList;
     const end = returned[row] ?? 0;
-    set.visit(row, (element, copy) => {
+    for (let i = 0; i < list.length; i++) {
+      const element = list[i] ?? 0;
+      const copy = listedBy[element] === row ? (repeats[element] ?? 0) + 1 : 0;
+      listedBy[element] = row;
+      repeats[element] = copy;
       if ((call[set.addOf(element, copy)] ?? never) < end) onPossible?.(row, element, copy);
       else report(copy === 0 ? "phantom" : "duplicate", element, row);
-    });
+    }
     if (set.isList(row)) continue;
     malformed++;
     findings.addAt(operations, row, () => ({ kind: "phantom", related: [], expected: "a list" }));
