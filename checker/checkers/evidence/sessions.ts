@@ -40,6 +40,12 @@ export function breachOf(
     guarantee,
     row,
     related: [before, through, ...others],
+    reason:
+      through !== row
+        ? `a read shows a write that is not preceded by what its client had ${wasRead ? "read" : "written"} before`
+        : others.length > 0
+          ? "these operations saw the writes to one key in contradictory orders"
+          : undefined,
     expected,
   };
 }
@@ -106,6 +112,7 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
         guarantee: "monotonic-writes",
         row,
         related,
+        reason: "a read shows writes in an order that other operations rule out",
         expected,
       });
       return false;

@@ -44,10 +44,6 @@ export class SetTimeline {
     }
   }
 
-  get holdsLists(): boolean {
-    return this.reads.every((row) => this.isList(row));
-  }
-
   isList(row: number): boolean {
     return this.listAt(row) !== notAList;
   }
@@ -146,24 +142,4 @@ export function findImpossible(
     findings.addAt(operations, row, () => ({ kind: "phantom", related: [], expected: "a list" }));
   }
   return { duplicated: found.duplicate.size, phantom: found.phantom.size + malformed };
-}
-
-/** The longest read of a list, and each element's position in it (-1 if it is absent or appears twice). */
-export function positionsInLongest(list: SetTimeline): {
-  readonly longest: Int32Array;
-  readonly positions: Int32Array;
-} {
-  let longest: Int32Array = new Int32Array(0);
-  for (const read of list.reads) {
-    const seen = list.listAt(read);
-    if (seen.length > longest.length) longest = seen;
-  }
-  const positions = new Int32Array(list.elements.count).fill(-1);
-  const times = new Uint8Array(positions.length);
-  for (const [position, element] of longest.entries()) {
-    const isFirst = times[element] === 0;
-    times[element] = 1;
-    positions[element] = isFirst ? position : -1;
-  }
-  return { longest, positions };
 }

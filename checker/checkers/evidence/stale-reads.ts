@@ -123,7 +123,7 @@ export function lagsOfCollection(collection: Collection, freshness: Freshness): 
 }
 
 /** The copies in the order in which they became known, and the place of each in that order. */
-function knownCopies({ operations, timeline, set, adds, copies, elementOf, copiesAt }: Collection) {
+function knownCopies({ operations, timeline, set, copiesOf, elementOf, copiesAt }: Collection) {
   const { call, outcome, return: returned } = operations;
   const known: { readonly add: number; readonly by: number }[] = [];
   const placeOf = new Int32Array(elementOf.length).fill(-1);
@@ -132,24 +132,30 @@ function knownCopies({ operations, timeline, set, adds, copies, elementOf, copie
     outcome[add] === outcomes.ok ? (returned[add] ?? 0) : never;
   for (const by of timeline.returns) {
     if (reads.has(by)) {
-      for (const copy of copiesAt(by)) {
-        if (placeOf[copy] !== -1) continue;
-        // Of several equal appends, the one that is acknowledged next demands the least of later reads.
-        const [add = -1] = (adds[elementOf[copy] ?? 0] ?? [])
-          .filter((one) => !counted.has(one) && (call[one] ?? 0) < (returned[by] ?? 0))
-          .sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
-        learn(copy, { add, by });
+      const listed = copiesAt(by);
+      for (let at = 0; at < listed.length; at++) {
+        const copy = listed[at] ?? 0;
+        if (placeOf[copy] === -1) learn(copy, { add: addBehind(elementOf[copy] ?? 0, by), by });
       }
     } else if (outcome[by] === outcomes.ok && !counted.has(by)) {
-      const copy = copies[set.elementByAdd.get(by) ?? -1]?.find((one) => placeOf[one] === -1);
+      const copy = copiesOf(set.elementByAdd.get(by) ?? -1).find((one) => placeOf[one] === -1);
       if (copy !== undefined) learn(copy, { add: by, by });
     }
   }
   return { known, placeOf };
 
+  /** Of several equal appends, the one that is acknowledged next demands the least of later reads. */
+  function addBehind(element: number, read: number): number {
+    const [add = -1] = copiesOf(element)
+      .map((_, copy) => set.addOf(element, copy))
+      .filter((one) => !counted.has(one) && (call[one] ?? 0) < (returned[read] ?? 0))
+      .sort((a, b) => acknowledgedAt(a) - acknowledgedAt(b));
+    return add;
+  }
+
   function learn(copy: number, proof: (typeof known)[number]): void {
     placeOf[copy] = known.push(proof) - 1;
-    counted.add(proof.add);
+    if (copiesOf(elementOf[copy] ?? 0).length > 1) counted.add(proof.add);
   }
 }
 

@@ -14,11 +14,9 @@ export type Collection = {
   readonly timeline: Timeline;
   readonly set: SetTimeline;
   readonly isList: boolean;
-  /** By element: the rows that add it, and its copies. */
-  readonly adds: readonly (readonly number[])[];
-  readonly copies: readonly (readonly number[])[];
   /** By copy. */
   readonly elementOf: readonly number[];
+  copiesOf(element: number): readonly number[];
   copiesAt(read: number): Int32Array;
 };
 
@@ -67,21 +65,22 @@ export function collectionOf(key: Key, initial: unknown, findings: Findings): Co
   }
   if (findings.count === before) findImpossible(operations, set, set.reads, findings);
   if (findings.count > before) return null;
-  const elementOf = Array.from({ length: set.elements.count }, (_, element) => element);
-  const copies = elementOf.map((element) => [element]);
-  const adds = elementOf.map((): number[] => []);
-  for (const [row, element] of set.elementByAdd) {
-    if (isList && adds[element]?.length !== 0) copies[element]?.push(elementOf.push(element) - 1);
-    adds[element]?.push(row);
-  }
+  const elementOf = set.attempts.map((_, element) => element);
+  const repeated = new Map<number, number[]>();
+  set.attempts.forEach((count, element) => {
+    if (!isList || count <= 1) return;
+    const more = Array.from({ length: count - 1 }, () => elementOf.push(element) - 1);
+    repeated.set(element, [element, ...more]);
+  });
+  const copiesOf = (element: number): number[] => repeated.get(element) ?? [element];
   const copiesAt = (read: number): Int32Array => {
-    if (elementOf.length === copies.length) return set.listAt(read);
+    if (repeated.size === 0) return set.listAt(read);
     const counts = new Map<number, number>();
     return set.listAt(read).map((element) => {
       const count = counts.get(element) ?? 0;
       counts.set(element, count + 1);
-      return copies[element]?.[count] ?? element;
+      return copiesOf(element)[count] ?? element;
     });
   };
-  return { ...key, set, adds, copies, elementOf, copiesAt };
+  return { ...key, set, copiesOf, elementOf, copiesAt };
 }

@@ -11,6 +11,8 @@ export type Violation = {
   readonly row: number;
   readonly related: readonly number[];
   readonly expected: () => string;
+  /** Set if no single related operation contradicts `row`, so that a report must show them all. */
+  readonly reason?: string | undefined;
 };
 
 /**

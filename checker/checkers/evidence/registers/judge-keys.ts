@@ -1,10 +1,11 @@
 import { plural } from "../../../base/plural.ts";
 import { accountFor } from "../../../contracts/accounting.ts";
 import type { Budget, CheckOptions, CheckResult } from "../../../contracts/checker.ts";
+import type { Story } from "../../../contracts/story.ts";
 import { type Operations, outcomes } from "../../../history/operations.ts";
 import { Allowance } from "../allowance.ts";
 import { hasAnswer } from "../elements.ts";
-import { Findings } from "../findings.ts";
+import { describeRow, Findings } from "../findings.ts";
 import { timelines } from "../timelines.ts";
 import { dataTypeOf, isReadAt } from "../versions.ts";
 import { type Collection, collectionOf } from "./collection.ts";
@@ -79,8 +80,13 @@ export class JudgedKeys<Judgement> {
   }
 
   report(violations: readonly Violation[]): void {
-    for (const { row, kind, related, expected } of violations) {
-      this.findings.addAt(this.#operations, row, () => ({ kind, related, expected: expected() }));
+    for (const { row, kind, related, expected, reason } of violations) {
+      this.findings.addAt(this.#operations, row, () => ({
+        kind,
+        related,
+        expected: expected(),
+        ...(reason !== undefined && { reason, story: storyAt(this.#operations, row, related) }),
+      }));
     }
   }
 
@@ -137,4 +143,16 @@ export class JudgedKeys<Judgement> {
     this.report(traceEffects(register));
     this.judgements.push(rules.onRegister(register));
   }
+}
+
+function storyAt(operations: Operations, wrong: number, related: readonly number[]): Story {
+  const rows = [...new Set([...related, wrong])]
+    .sort((a, b) => a - b)
+    .map((row) => ({
+      at: `op ${operations.index[row]}`,
+      cells: [
+        { text: describeRow(operations, row), ...(row === wrong && { mark: "wrong" as const }) },
+      ],
+    }));
+  return { title: "The operations in call order", columns: ["operation"], rows };
 }
