@@ -10,6 +10,7 @@ import { checker as predicate } from "./checkers/constraints/predicate.ts";
 import { checker as logs } from "./checkers/logs.ts";
 import { checker as causal } from "./checkers/order/causal.ts";
 import { checker as conditionalWrites } from "./checkers/order/conditional-writes.ts";
+import { checker as convergence } from "./checkers/order/convergence.ts";
 import { checker as linearizable } from "./checkers/order/linearizable.ts";
 import { checker as sessionGuarantees } from "./checkers/order/session-guarantees.ts";
 import { checker as staleness } from "./checkers/order/staleness.ts";
@@ -29,6 +30,7 @@ const list: readonly Checker[] = [
   bank,
   causal,
   conditionalWrites,
+  convergence,
   counter,
   linearizable,
   liveness,

@@ -3,7 +3,7 @@ import type { OperationSpec } from "./operation-spec.ts";
 import type { CheckSpec, Workload } from "./workload.ts";
 
 /** The consistency levels that a system can guarantee, strongest first. */
-export type ConsistencyLevel = "linearizable" | "session" | "eventual";
+export type ConsistencyLevel = "linearizable" | "causal" | "session" | "eventual";
 
 /** One operation of a model. */
 export type ModelOperation = {

@@ -70,8 +70,8 @@ t.test("the manual lists each model's operations, rejections and missing-key val
 t.test("the manual lists the checks of each consistency level", async (t) => {
   const rows = rowsUnder("Consistency levels");
   for (const [name, { promises }] of single) {
-    const cells = [promises.linearizable, promises.session, promises.eventual].map((checks) =>
-      typeof checks === "string" ? "none" : checks.map(cellOfCheck).join(", "),
+    const cells = [promises.linearizable, promises.causal, promises.session, promises.eventual].map(
+      (checks) => (typeof checks === "string" ? "none" : checks.map(cellOfCheck).join(", ")),
     );
     t.same(rows.get(name), cells, name);
   }

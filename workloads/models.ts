@@ -32,17 +32,29 @@ export type ModelName =
   | TransactionModelName
   | ServiceModelName;
 
-/** How long after the last write or heal a system that allows stale reads must have caught up. */
-const settledMs = 1000;
-const converges: CheckSpec = { checker: "staleness", options: { versionsMax: 0, settledMs } };
 /** Reads may be stale, but a conditional write must replace the version that it names. */
 const conditions: CheckSpec = { checker: "conditional-writes", options: {} };
-const sessions: CheckSpec = { checker: "session-guarantees", options: {} };
-const keptAtEnd: CheckSpec = { checker: "set", options: { settledMs } };
+const onlyASum = "a sum does not show which clients' increments it includes";
+const noReads = "this guarantee applies to reads, and a queue has none";
 const onlyOneHolder = "a lock must never have two holders";
 
 function linearizable(model: ModelName): readonly CheckSpec[] {
   return [{ checker: "linearizable", options: { model } }];
+}
+
+function convergence(model: ModelName): CheckSpec {
+  return { checker: "convergence", options: { model } };
+}
+
+/** Each weak level includes convergence. None lets real time decide which of two writes wins. */
+function everyLevel(model: ModelName, ...others: readonly CheckSpec[]): ModelEntry["promises"] {
+  const eventual = [...others, convergence(model)];
+  return {
+    linearizable: linearizable(model),
+    causal: [{ checker: "causal", options: {} }, ...eventual],
+    session: [{ checker: "session-guarantees", options: { order: "causal" } }, ...eventual],
+    eventual,
+  };
 }
 
 const noKey = { ErrNoKey: "the key does not exist" };
@@ -79,11 +91,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       fails("put", { value: v(4), version: 1 }),
       returns("get", { value: v(3), version: 2 }),
     ],
-    promises: {
-      linearizable: linearizable("versioned-kv"),
-      session: [sessions, conditions, converges],
-      eventual: [conditions, converges],
-    },
+    promises: everyLevel("versioned-kv", conditions),
   },
   kv: {
     chooseWhen: "the system stores strings by key, and a missing key reads as the empty string",
@@ -103,11 +111,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       ok("put", v(3)),
       returns("get", v(3)),
     ],
-    promises: {
-      linearizable: linearizable("kv"),
-      session: [sessions, converges],
-      eventual: [converges],
-    },
+    promises: everyLevel("kv"),
   },
   register: {
     chooseWhen:
@@ -125,11 +129,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       ok("write", v(2)),
       returns("read", v(2)),
     ],
-    promises: {
-      linearizable: linearizable("register"),
-      session: [sessions, converges],
-      eventual: [converges],
-    },
+    promises: everyLevel("register"),
   },
   "cas-register": {
     chooseWhen: "the system supports compare-and-set, as in UPDATE ... WHERE value = ...",
@@ -153,11 +153,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       fails("cas", [v(1), v(3)]),
       returns("read", v(2)),
     ],
-    promises: {
-      linearizable: linearizable("cas-register"),
-      session: [sessions, conditions, converges],
-      eventual: [conditions, converges],
-    },
+    promises: everyLevel("cas-register", conditions),
   },
   "append-list": {
     chooseWhen:
@@ -175,11 +171,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       ok("append", v(2)),
       returns("read", [v(1), v(2)]),
     ],
-    promises: {
-      linearizable: linearizable("append-list"),
-      session: [sessions, keptAtEnd],
-      eventual: [keptAtEnd],
-    },
+    promises: everyLevel("append-list"),
   },
   set: {
     chooseWhen: "elements are only added and have no order, like table rows or set members",
@@ -197,11 +189,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
       returns("read", [v(1), v(2)]),
     ],
     matches: (got, expected) => Array.isArray(got) && isDeepStrictEqual([...got].sort(), expected),
-    promises: {
-      linearizable: linearizable("set"),
-      session: [sessions, keptAtEnd],
-      eventual: [keptAtEnd],
-    },
+    promises: everyLevel("set"),
   },
   counter: {
     chooseWhen: "the system increments numbers, as with INCRBY or a counter column",
@@ -216,8 +204,9 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     preflight: () => [returns("read", 0), ok("add", 2), ok("add", 3), returns("read", 5)],
     promises: {
       linearizable: linearizable("counter"),
-      session: "a sum does not show which clients' increments it includes",
-      eventual: [{ checker: "counter", options: { settledMs } }],
+      causal: onlyASum,
+      session: onlyASum,
+      eventual: [convergence("counter")],
     },
   },
   queue: {
@@ -238,7 +227,8 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     ],
     promises: {
       linearizable: [{ checker: "queue", options: {} }],
-      session: "session guarantees apply to reads, and a queue has none",
+      causal: noReads,
+      session: noReads,
       eventual: [{ checker: "queue", options: { delivery: "at-least-once", order: "any" } }],
     },
   },
@@ -257,6 +247,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     preflight: () => [ok("acquire"), ok("release"), ok("acquire"), ok("release")],
     promises: {
       linearizable: linearizable("mutex"),
+      causal: onlyOneHolder,
       session: onlyOneHolder,
       eventual: onlyOneHolder,
     },
@@ -284,6 +275,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     preflight: () => [ok("acquire"), ok("release")],
     promises: {
       linearizable: linearizable("fenced-lock"),
+      causal: onlyOneHolder,
       session: onlyOneHolder,
       eventual: onlyOneHolder,
     },

@@ -27,6 +27,7 @@ const loadMs = 1000;
 const settleMs = 2000;
 const promises: readonly ConsistencyLevel[] = ["linearizable", "session", "eventual"];
 const freshnessOf: Readonly<Record<ConsistencyLevel, Freshness>> = {
+  causal: "newest",
   linearizable: "newest",
   session: "session",
   eventual: "any",
@@ -57,11 +58,13 @@ function play({ model, freshness, forgets = 0 }: RunContext): Op[] {
       durationMs: loadMs,
       timeoutMs: 100,
       route: "pinned",
+      check: [checksFor(model, "eventual")].flat().filter((one) => typeof one !== "string"),
       ...models[model].load,
     },
     generator: createGenerator(models[model].load, model, rng.fork("generator")),
     clock,
     originNs: 0,
+    nodes: ["n1", "n2"],
     rng,
     record: recorder.record,
     openClient: store.openClient,

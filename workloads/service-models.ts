@@ -61,6 +61,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       isDeepStrictEqual(got, { ...(got as object), ...(expected as object) }),
     promises: {
       linearizable: [{ checker: "znodes", options: { fresh: "all" } }],
+      causal: "the session guarantees of this model already order all keys",
       session: [{ checker: "znodes", options: {} }],
       eventual: "session guarantees are part of this model",
     },
@@ -91,6 +92,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
     ],
     promises: {
       linearizable: [{ checker: "records", options: {} }],
+      causal: everywhere,
       session: everywhere,
       eventual: everywhere,
     },

@@ -11,7 +11,12 @@ const byLevel =
   "transactions are checked against an isolation level, which you set in `consistency`";
 
 function checkedBy(checker: string, options: CheckSpec["options"] = {}): ModelEntry["promises"] {
-  return { linearizable: [{ checker, options }], session: byLevel, eventual: byLevel };
+  return {
+    linearizable: [{ checker, options }],
+    causal: byLevel,
+    session: byLevel,
+    eventual: byLevel,
+  };
 }
 
 function transactionOf(write: string): ModelEntry["operations"] {

@@ -22,6 +22,8 @@ export type Anomaly = {
     | "broken-session"
     /** Replicas that must be equal differ. */
     | "split-brain"
+    /** Replicas still differ after they had time to converge. `nodes` are those that deviate. */
+    | "diverged"
     | "torn-record"
     | "corrupt-data"
     | "broken-watch"

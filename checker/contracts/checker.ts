@@ -113,4 +113,9 @@ export type Checker = CheckerTraits & {
   readonly acceptsAnyFormat?: true;
   /** Like `check`, but takes operations in columns. For checkers that need nothing else from a history. */
   checkOperations?(operations: Operations, options: CheckOptions, budget: Budget): CheckResult;
+  /**
+   * Returns a function if these options give a system time to catch up. A run then repeats the final reads of each key through
+   * every node, for as long as that function says that the key's result may improve.
+   */
+  awaits?(options: CheckOptions): ((result: CheckResult) => boolean) | undefined;
 };

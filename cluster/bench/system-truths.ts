@@ -31,6 +31,12 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
     ["redis/log.yaml", "--nemesis", "partitions"],
     "invalid: Lost write",
   ],
+  ["etcd's serializable reads converge", ["etcd/eventual.yaml"], "valid"],
+  [
+    "a detached Redis replica diverges",
+    ["redis/detached-replica.yaml"],
+    "invalid: Diverged replica n3",
+  ],
   ["RabbitMQ's quorum queues keep confirmed messages", ["rabbitmq/system.yaml"], "valid"],
   ["without publisher confirms, RabbitMQ loses messages", ["rabbitmq/unconfirmed.yaml"], "invalid"],
 ];

@@ -88,7 +88,7 @@ export type SimulatedStats = {
 const healthyWithinMs = 30_000;
 /** The time allowed after the load for all waits other than operations. Each wait has its own, much lower limit. */
 const overtimeMs = 600_000;
-/** The maximum number of sequential operations after the load: five attempts for each of 1,000 keys, plus a few. */
+/** The time allowed for the final reads, in timeouts. It suffices for millions of reads that succeed. */
 const lateOperationsMax = 5010;
 /** How far an operation without a response may exceed its timeout. */
 const guardMs = 2000;

@@ -65,7 +65,7 @@ t.test("`from` uses the latest acknowledged calls that have the value", async (t
   const { id } = Object(find.value);
   t.strictSame(find, { f: "find", key: `of-${id}`, value: { id, shelf: -id }, custom: "read" });
   const ids = finalReads().flatMap(({ f, value }) => (f === "find" ? Object(value).id : []));
-  t.same([new Set(ids).size, Math.min(...ids)], [1000, 500]);
+  t.same([new Set(ids).size, Math.min(...ids)], [1500, 0], "the final reads cover all");
   t.match(finalReads().at(-1), { f: "total", key: /^k\d$/, custom: "read" });
 });
 

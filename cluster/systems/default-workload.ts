@@ -1,3 +1,4 @@
+import { awaitedBy } from "../../workloads/clients/read-rounds.ts";
 import { loadOf } from "../../workloads/model-entry.ts";
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
 import type { OperationSpec } from "../../workloads/operation-spec.ts";
@@ -86,7 +87,14 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const { name, promise, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
   const { keys, operations } = model === null ? customLoad : models[model].load;
-  const checks = model === null ? [] : checksFor(model, promise);
+  const promised = model === null ? [] : checksFor(model, promise);
+  // Reading the system file rejects a guarantee that no checker supports.
+  const checks = (typeof promised === "string" ? [] : promised).map((check) => ({
+    ...check,
+    options: { ...check.options, ...checkOptions },
+  }));
+  // The system file's own checks may rely on the pause before the final reads.
+  const needsNoPause = awaitedBy(checks).length > 0 && system.checks.length === 0;
   const recovery = formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs);
   const general = [{ checker: "recovery", within: recovery }, { checker: "stats" }];
   const unpromised = unpromisedFaults(system);
@@ -107,12 +115,9 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
       sequential: true,
       faults: scheduleOf(system).filter(({ fault }) => isPromised(fault)),
     },
-    // Reading the system file rejects a guarantee that no checker supports.
+    ...(needsNoPause && { after: { settle: "0s" } }),
     check: [
-      ...(typeof checks === "string"
-        ? []
-        : checks.map((check) => ({ ...formatCheck(check), ...checkOptions }))),
-      ...system.checks.map(formatCheck),
+      ...[...checks, ...system.checks].map(formatCheck),
       ...general.filter(({ checker }) => !system.checks.some((own) => own.checker === checker)),
     ],
   };

@@ -1,10 +1,11 @@
 import { isolationLevels } from "porcupine-ts";
-import type { ConsistencyLevel } from "../../workloads/models.ts";
+import { type ConsistencyLevel, models } from "../../workloads/models.ts";
 import { sizeSchema } from "../../workloads/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { valueBytesMax } from "../interfaces/sized-values.ts";
 import { readBytes } from "../interfaces/sizes.ts";
+import { builtInModels } from "./custom-operations.ts";
 import { defaultFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
@@ -16,7 +17,7 @@ export const guaranteeKeys: KeySchemas = {
     "promise",
     key(
       oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
-      "The consistency model that the system guarantees: `linearizable`, `session` (each client sees its own writes, and never reads older data than before) or `eventual`. For transactions, the isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
+      "The consistency model that the system guarantees: `linearizable`, `causal` (no client sees an effect without its cause), `session` (each client sees its own writes, and never reads older data than before) or `eventual` (all replicas converge). For transactions, the isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
     ),
   ),
   delivery: key(
@@ -62,7 +63,10 @@ export function parseGuarantees(
   "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll" | "valueBytesMax"
 > {
   const { consistency = "linearizable", delivery, order } = written;
-  const isLevel = isIsolationLevel(consistency);
+  const [model] = builtInModels(written);
+  // `causal` is an isolation level only for transactions.
+  const hasTransactions = model !== undefined && "txn" in models[model].operations;
+  const isLevel = consistency === "causal" ? hasTransactions : isIsolationLevel(consistency);
   return {
     promise: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
     checkOptions: {

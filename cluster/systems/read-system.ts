@@ -295,7 +295,7 @@ function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
 
 /** For some models, no checker can verify a weak guarantee. */
 function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
-  const { promise } = parseGuarantees(written);
+  const { promise, checkOptions } = parseGuarantees(written);
   const [model] = builtInModels(written);
   if (model === undefined) {
     for (const name of ["consistency", "delivery", "order"].filter((key) => key in written)) {
@@ -304,7 +304,7 @@ function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
     return;
   }
   const { promises, operations } = specifications[model];
-  if (isIsolationLevel(written.consistency) && !("txn" in operations)) {
+  if ("consistency" in checkOptions && !("txn" in operations)) {
     const message = `consistency: an isolation level applies only to the models list-append and rw-register, but the model is ${model}`;
     yield { path: ["consistency"], message, at: "key" };
   }

@@ -51,6 +51,11 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     meaning:
       "Two nodes acknowledged or returned different values for the same version or position.",
   },
+  diverged: {
+    title: "Diverged replica",
+    meaning:
+      "Replicas still returned different values after all faults were healed and the time to converge had passed.",
+  },
   "broken-lock": {
     title: "Lock violation",
     meaning:

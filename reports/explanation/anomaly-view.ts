@@ -151,7 +151,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   return {
     checker: checkName(check),
     class: explained.class,
-    ...headOf(explained.class, anomaly.isolation),
+    ...headOf(explained.class, anomaly.isolation, anomaly.nodes),
     cycle: anomaly.isolation?.cycle ?? [],
     forced: anomaly.isolation?.forced ?? [],
     cases: anomaly.isolation?.cases ?? [],

@@ -226,7 +226,7 @@ function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): s
   const total = lost === "" ? "" : ` (${lost})`;
   if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary))) + total;
   const explained = describeAnomaly(check, anomaly, facts());
-  const { title } = headOf(explained.class, anomaly.isolation);
+  const { title } = headOf(explained.class, anomaly.isolation, anomaly.nodes);
   return `${headlineOf(title, keyOf(anomaly, explained), explained.after)}${total}: ${explained.sentence}`;
 }
 

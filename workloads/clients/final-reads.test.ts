@@ -80,7 +80,7 @@ t.test("a retry goes to another client, and waits longer after a timeout", async
   t.match(readAll([read], slow), { failed: 0, count: 3 });
 });
 
-t.test("a queue is read until it is empty, for 30 s at most", async (t) => {
+t.test("a queue is read until it is empty, unless it only repeats itself for 30 s", async (t) => {
   const responses = [ok, ok, refused, ok, { type: "fail", error: "empty" } as const];
 
   t.match(
@@ -89,6 +89,6 @@ t.test("a queue is read until it is empty, for 30 s at most", async (t) => {
   );
   t.match(
     readAll([dequeue], () => ok),
-    { failed: 0, seconds: 30 },
+    { failed: 0, undrained: 1, seconds: 30 },
   );
 });

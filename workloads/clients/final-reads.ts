@@ -6,6 +6,8 @@ export type FinalReadsOutcome = {
   /** The number of final reads, and how many of them never succeeded. */
   readonly total: number;
   readonly failed: number;
+  /** How many queues were not yet empty when their drain was given up. Absent if there were none. */
+  readonly undrained?: number;
 };
 
 export type FinalReadsOptions = Pick<ClosedLoopOptions, "workers" | "threads" | "clock"> & {
@@ -14,12 +16,14 @@ export type FinalReadsOptions = Pick<ClosedLoopOptions, "workers" | "threads" | 
   readonly timeoutMs: number;
   /** The reads are given up when none has succeeded for this long. */
   readonly withinMs: number;
+  readonly onProgress?: ((line: string) => void) | null | undefined;
   /** Called once, when nothing is in flight any more. */
   readonly onEnd: (outcome: FinalReadsOutcome) => void;
 };
 
-/** A queue that redelivers its elements again and again would never be empty. */
-const drainMsMax = 30_000;
+/** A queue that redelivers its elements again and again would never be empty, so a drain ends this long after its last new element. */
+const repeatsMsMax = 30_000;
+const progressMs = 5000;
 /** A limit that is shorter than a few timeouts must not end the reads at their first failure. */
 const failuresMin = 5;
 const betweenRoundsMs = 100;
@@ -30,7 +34,10 @@ const betweenRoundsMs = 100;
  */
 export function runFinalReads(options: FinalReadsOptions): Loop {
   const { workers, threads, clock, reads, withinMs, onEnd } = options;
-  const drainEndNs = clock.now() + drainMsMax * 1e6;
+  const mayGoOn = limitDrain(options);
+  let done = 0;
+  let undrained = 0;
+  let printedNs = clock.now();
   let { timeoutMs } = options;
   let servedNs = clock.now();
   let isStopped = false;
@@ -41,13 +48,14 @@ export function runFinalReads(options: FinalReadsOptions): Loop {
   function runRound(waiting: Invocation[], round: number): void {
     const failed: Invocation[] = [];
     let hasTimedOut = false;
+    let next = 0;
     // Another thread goes first in each round, because a thread may be pinned to a node that is gone for good.
     const first = round % threads.length;
     runClosedLoop({
       workers,
       threads: [...threads.slice(first), ...threads.slice(0, first)],
       clock,
-      draw: () => (isOver() ? undefined : waiting.shift()),
+      draw: () => (isOver() || next === waiting.length ? undefined : waiting[next++]),
       onAnswer: (read, completion) => {
         hasTimedOut ||= completion.type === "info";
         if (!isServed(completion)) {
@@ -57,13 +65,19 @@ export function runFinalReads(options: FinalReadsOptions): Loop {
         }
         failures = 0;
         servedNs = clock.now();
-        if (completion.type === "ok" && !isReadOnly(read) && servedNs < drainEndNs)
-          waiting.push(read);
+        if (completion.type !== "ok" || isReadOnly(read)) done += 1;
+        else if (mayGoOn(completion.value)) waiting.push(read);
+        else undrained += 1;
+        if (servedNs - printedNs < progressMs * 1e6) return;
+        printedNs = servedNs;
+        options.onProgress?.(
+          `finished ${done.toLocaleString("en")} of ${reads.length.toLocaleString("en")} final reads`,
+        );
       },
       onEnd: () => {
-        const left = [...failed, ...waiting];
+        const left = [...failed, ...waiting.slice(next)];
         if (left.length === 0 || isOver()) {
-          onEnd({ total: reads.length, failed: left.length });
+          onEnd({ total: reads.length, failed: left.length, ...(undrained > 0 && { undrained }) });
           return;
         }
         // A system that is only slower than the load's timeout is not unavailable.
@@ -79,5 +93,18 @@ export function runFinalReads(options: FinalReadsOptions): Loop {
     stop: () => {
       isStopped = true;
     },
+  };
+}
+
+/** Takes each dequeued element, and says whether the drain may continue. A queue cannot hold more than the run has sent. */
+function limitDrain({ clock, workers }: FinalReadsOptions): (element: unknown) => boolean {
+  const { ok, info } = workers.counts();
+  const seen = new Set<string>();
+  let newsNs = clock.now();
+  return (element) => {
+    const before = seen.size;
+    if (before < ok + info) seen.add(JSON.stringify(element));
+    if (seen.size > before) newsNs = clock.now();
+    return clock.now() - newsNs < repeatsMsMax * 1e6;
   };
 }

@@ -342,22 +342,13 @@ t.test("a queue is drained at the end, and a dequeue names no element", async (t
   t.same(generator.finalReads(), [{ f: "dequeue", key: "k0" }]);
 });
 
-t.test("final reads cover at most the 1000 most recently used keys", async (t) => {
+t.test("final reads cover every key that was used", async (t) => {
   const keys = { count: 1, choose: "uniform", rotateAfterOps: 1 } as const;
   const { generator } = play({ model: "register", seed: 1, keys }, 2500);
   const reads = generator.finalReads();
 
-  t.equal(reads.length, 1000);
+  t.equal(reads.length, 2500);
   t.same(reads.at(-1), { f: "read", key: "k0-2499" });
-});
-
-t.test("final reads include the keys that were kept, however many follow", async (t) => {
-  const keys = { count: 1, choose: "uniform", rotateAfterOps: 1 } as const;
-  const { generator } = play({ model: "register", seed: 1, keys }, 3);
-  generator.keepRecentKeys?.();
-  for (let count = 0; count < 2500; count++) generator.next({ process: 0, thread: 0 });
-
-  t.match(generator.finalReads().slice(2, 4), [{ key: "k0-2" }, { key: "k0-1503" }]);
 });
 
 t.test("locks that a retired client may hold for ever are replaced by free ones", async (t) => {

@@ -27,17 +27,11 @@ export type Generator = {
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
   replaceBlocked(): void;
   /**
-   * One operation per used key (at most the last 1000) that reveals the key's final contents: a read, or a dequeue to repeat
+   * One operation per used key that reveals the key's final contents: a read, or a dequeue to repeat
    * until the queue is empty. Empty if the model has nothing to read.
    */
   finalReads(): Invocation[];
-  /** Adds the latest keys to the final reads, however many keys are used later. */
-  keepRecentKeys?(): void;
 };
-
-/** Limits the final reads, so that they finish within seconds. */
-const finalReadsMax = 1000;
-const recentKeysMax = 250;
 
 /** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
 type Slot = { generation: number; operations: number; key: string };
@@ -66,13 +60,12 @@ export function createGenerator(
     key: `k${index}`,
   }));
   const touched: string[] = [];
-  let kept: string[] = [];
 
   function drawKey(operation: OperationSpec): string {
     const index = choosers.get(operation.keys ?? keys.count)?.() ?? 0;
     const slot = slots[index] as Slot;
     if (slot.operations === keys.rotateAfterOps) rotate(slot, index);
-    if (slot.operations === 0) touch(slot.key);
+    if (slot.operations === 0) touched.push(slot.key);
     slot.operations += 1;
     return slot.key;
   }
@@ -82,11 +75,6 @@ export function createGenerator(
     slot.generation += 1;
     slot.operations = 0;
     slot.key = `k${index}-${slot.generation}`;
-  }
-
-  function touch(key: string): void {
-    touched.push(key);
-    if (touched.length >= 2 * finalReadsMax) touched.splice(0, touched.length - finalReadsMax);
   }
 
   return {
@@ -102,15 +90,11 @@ export function createGenerator(
     },
     finalReads: () => {
       const f = finalFunctionOf(model);
-      const keys = [...new Set([...kept, ...touched.slice(-finalReadsMax)])];
       const reads =
         f === undefined
           ? []
-          : keys.flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
-      return [...reads, ...withCustom.customFinalReads(keys)];
-    },
-    keepRecentKeys: () => {
-      kept = [...kept, ...touched.slice(-recentKeysMax)].slice(-finalReadsMax);
+          : touched.flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
+      return [...reads, ...withCustom.customFinalReads(touched)];
     },
   };
 }

@@ -4,8 +4,9 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { LoadPhase } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
-import { type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
+import type { FinalReadsOutcome } from "./final-reads.ts";
 import { Load, type LoadOptions } from "./load.ts";
+import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 
 export type OperationCounts = {
@@ -39,15 +40,24 @@ export type Interpreter = {
     limits: { readonly sinceNs: number; readonly withinMs: number },
     onEnd: (isServed: boolean) => void,
   ): void;
-  /** After the load: reads every key, or dequeues until it is empty. Gives up after `withinMs` without a success. */
-  runFinalReads(withinMs: number, onEnd: (outcome: FinalReadsOutcome) => void): void;
+  /**
+   * After the load: reads every key, or dequeues until it is empty. Gives up after `withinMs` without a success. If a check lets
+   * the system catch up, rounds of reads through every node follow, for up to `withinMs`.
+   */
+  runFinalReads(
+    withinMs: number,
+    onEnd: (outcome: FinalReadsOutcome) => void,
+    context?: ReadBackContext,
+  ): void;
   counts(): OperationCounts;
   /** Closes all clients. Must be the last call. */
   close(): void;
 };
 
 export type InterpreterOptions = Omit<WorkersOptions, "timeoutMs"> & {
-  readonly workload: LoadOptions["workload"] & Pick<Workload, "timeoutMs">;
+  readonly workload: LoadOptions["workload"] &
+    Pick<Workload, "timeoutMs"> &
+    Partial<Pick<Workload, "check">>;
   readonly nodes?: readonly NodeName[];
   readonly rng: Rng;
 };
@@ -68,7 +78,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     if (isWrite === hasWrites && isServed(completion)) servedNs = clock.now();
     generator.observe(caller, invocation, completion);
   };
-  const workers = createWorkers({ ...options, generator: { ...generator, observe }, timeoutMs });
+  const { record, start: readBack } = createReadBack(workload.check ?? [], nodes, options.record);
+  const observed = { ...generator, observe };
+  const workers = createWorkers({ ...options, generator: observed, timeoutMs, record });
   const load = new Load({ workload, nodes, workers, generator, clock, rng });
   const { threads } = load;
   let running: Loop = load;
@@ -123,9 +135,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
         onEnd(wasServed());
       });
     },
-    runFinalReads: (withinMs, onEnd) => {
-      const reads = generator.finalReads();
-      running = runFinalReads({ workers, threads, clock, reads, timeoutMs, withinMs, onEnd });
+    runFinalReads: (withinMs, onEnd, context) => {
+      const plan = { ...context, reads: generator.finalReads(), timeoutMs, withinMs };
+      running = readBack({ ...plan, workers, threads, clock, onEnd });
     },
     counts: () => ({ ...workers.counts(), droppedArrivals: load.droppedArrivals }),
     close: workers.close,

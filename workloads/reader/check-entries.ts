@@ -67,7 +67,7 @@ export function checkSchema({ checkers, models }: Registries): Schema {
   const branches = [...checkers.values()].map(({ name, options, required, linearizes }) => {
     const keys = Object.entries(options).map(([option, schema]) => [
       writtenOption(option),
-      optionSchema(option, schema as Schema, sequential),
+      optionSchema(option, schema as Schema, linearizes ? sequential : null),
     ]);
     const checker = key({ const: name }, "The checker to run.");
     const limit = linearizes && { timeout };
@@ -82,9 +82,10 @@ export function writtenOption(name: string): string {
   return name === "goneAtMostMs" ? "maxOutage" : name.replace(/(Ms|PerSecond)$/, "");
 }
 
-function optionSchema(name: string, schema: Schema, models: Iterable<string>): Schema {
+/** `models` is null for a checker that takes no custom model. */
+function optionSchema(name: string, schema: Schema, models: Iterable<string> | null): Schema {
   const { description } = schema;
-  if (name === "model") {
+  if (name === "model" && models !== null) {
     const title = `one of ${[...models].join(", ")}, or the path of a custom model`;
     return { ...when(anyPath, modulePath, oneOf(models)), title, description };
   }

@@ -38,6 +38,9 @@ export const checker: Checker = columnChecker({
   required: [],
   functions: ["enqueue", "dequeue", "drain"],
   checkOperations,
+  // Such a queue may hide a message for a while.
+  awaits: ({ delivery }) =>
+    delivery === "at-least-once" ? ({ stats }) => Number(stats?.["lost"]) > 0 : undefined,
 });
 
 function checkOperations(

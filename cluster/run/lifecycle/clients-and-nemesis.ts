@@ -1,7 +1,6 @@
 import type { Recorded, Requests, Simulated } from "../../../nemesis/actor/exact-replay.ts";
 import { type Nemesis, startNemesis } from "../../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
-import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
@@ -145,13 +144,7 @@ export function createClientsAndNemesis(options: {
     clock: env.clock,
     ...requestsOf(subject, nemesisEnv, options.runOrder),
     simulated: simulatedOf(context, options),
-    record: ({ f, value }) => {
-      // Not in the simulator, where other final reads would change the run of a seed.
-      const isReal = control.probeDisk !== undefined;
-      if (isReal && f === "inject" && traitsOf(value["fault"]).cutsPower)
-        generator.keepRecentKeys?.();
-      recorder.record(nemesisLine(f, value));
-    },
+    record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
   return { interpreter, nemesis, recorder, events, recoveryMs, survivesDataLoss, failure };

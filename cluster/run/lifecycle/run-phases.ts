@@ -1,8 +1,10 @@
+import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
+import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Clock, Timer } from "../../interfaces/node-env.ts";
-import { type EndOfRun, owesService } from "../verdict/availability.ts";
+import { type EndOfRun, owesService, whatIsUnhealed } from "../verdict/availability.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
 import { runLoadPhases } from "./run-load-phases.ts";
 
@@ -99,7 +101,8 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
     onProgress?.("running the final reads");
     // A system that has already missed the limit gets one more try, not the whole limit again.
     const withinMs = isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
-    interpreter.runFinalReads(withinMs, finish);
+    const context = afterFaults(nemesis.records(), healedAt, isOwed && isServing !== false);
+    interpreter.runFinalReads(withinMs, finish, { ...context, onProgress });
   }
 
   function finish(reads: FinalReadsOutcome | null): void {
@@ -122,4 +125,17 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
       afterSettling();
     },
   };
+}
+
+/** Which replicas need not catch up, and whether the faults excuse the others. */
+function afterFaults(
+  records: readonly FaultRecord[],
+  healedAt: number,
+  hasRecovered: boolean,
+): ReadBackContext {
+  const excuse = hasRecovered
+    ? whatIsUnhealed(records)
+    : "the system may not have recovered from the faults";
+  const retired = records.flatMap(({ effect }) => effect.retired ?? []);
+  return { heal: { healedAt, ...(excuse !== null && { excuse }) }, retired };
 }

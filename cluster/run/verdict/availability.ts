@@ -48,6 +48,10 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const end = line.value as EndOfRun;
   const stats = { withinMs: end.withinMs, finalReads: end.reads };
   const problem = problemOf(end);
+  if (problem === null && end.reads?.undrained !== undefined) {
+    const summary = `the final reads are incomplete, because ${plural(end.reads.undrained, "queue")} kept delivering messages and never became empty`;
+    return [{ ...result("unknown", summary), stats }];
+  }
   if (problem === null) return [{ ...result("valid", successOf(end)), stats }];
   const served = load.ops.findLast((op) => op.process !== "nemesis" && isServed(op));
   // Without a single response, the client or its timeout is the likelier cause.
@@ -91,6 +95,11 @@ function successOf({ reads }: EndOfRun): string {
 function excuseOf({ ops, records }: Load, { healedAt }: EndOfRun): string | null {
   if (stallsIn(ops).some(({ toNs }) => toNs >= healedAt))
     return "this machine stalled during that time";
+  return whatIsUnhealed(records);
+}
+
+/** A clause that names a fault which is still in effect, or null. */
+export function whatIsUnhealed(records: readonly FaultRecord[]): string | null {
   const unhealed = records.find(
     ({ injectedAt, healedAt, healed, effect }) =>
       injectedAt !== null && (healedAt === null || (healed === false && effect.cut !== undefined)),

@@ -49,7 +49,12 @@ export function describeByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts)
 export function headOf(
   name: AnomalyClass,
   isolation: IsolationAnomaly | undefined,
+  nodes: readonly string[] = [],
 ): { readonly title: string; readonly meaning: string } {
+  if (name === "diverged") {
+    const { title, meaning } = classNamed(name);
+    return { title: `${title}${nodes.length > 1 ? "s" : ""} ${nodes.join(", ")}`, meaning };
+  }
   if (isolation === undefined) return classNamed(name);
   const variant = capitalized(isolation.title);
   // The catch-all class says less than the checker's title does.

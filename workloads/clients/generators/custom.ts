@@ -7,18 +7,17 @@ import type { Invocation } from "../../../cluster/interfaces/subject.ts";
 import { isMapping, mappingIn } from "../../yaml/yaml-source.ts";
 import type { Caller, Draws, ModelGenerator } from "./model-generator.ts";
 
-/** How many acknowledged operations are kept for each operation that takes arguments from them. */
-const earlierMax = 1000;
+/** During the load, arguments come from this many of the latest acknowledged operations, so that clients contend. */
+const recentMax = 1000;
 
 /** The arguments that one acknowledged operation provides, and its key. */
 type Earlier = { readonly key: string | undefined; readonly args: Record<string, unknown> };
-/** The latest operations `f`, which provide the arguments at `paths` to the operation `user`. */
+/** The acknowledged operations `f`, which provide the arguments at `paths` to the operation `user`. */
 type Source = {
   readonly user: string;
   readonly f: string;
   readonly paths: [name: string, path: readonly string[]][];
   readonly earlier: Earlier[];
-  count: number;
 };
 
 export type CustomGenerator = ModelGenerator & {
@@ -35,7 +34,8 @@ export function withCustomOperations(
   if (operations.size === 0) return { ...model, customFinalReads: () => [] };
   const sources = [...operations].flatMap(([user, { args }]) => sourcesOf(user, args));
   const sourcesFor = (f: string): Source[] => sources.filter(({ user }) => user === f);
-  const pick = ({ earlier }: Source): Earlier => draws.rng.pick(earlier);
+  const pick = ({ earlier }: Source): Earlier =>
+    earlier[draws.rng.int(Math.max(0, earlier.length - recentMax), earlier.length - 1)] as Earlier;
 
   function invoke(f: string, key: string, process: number, earlier: readonly Earlier[]) {
     const { args, hasKey, isReadOnly } = operations.get(f) as CustomOperation;
@@ -56,7 +56,7 @@ export function withCustomOperations(
   const build: ModelGenerator["build"] = (operation, key, caller: Caller) => {
     if (!operations.has(operation.f)) return model.build(operation, key, caller);
     const own = sourcesFor(operation.f);
-    const empty = own.find(({ count }) => count === 0);
+    const empty = own.find(({ earlier }) => earlier.length === 0);
     // This ends, because a system file cannot declare a cycle.
     if (empty !== undefined) return build({ f: empty.f, weight: 1 }, key, caller);
     return invoke(operation.f, key, caller.process, own.map(pick));
@@ -75,10 +75,17 @@ export function withCustomOperations(
     customFinalReads: (keys) =>
       [...operations].flatMap(([f, { isFinal, hasKey }]) => {
         const own = sourcesFor(f);
-        if (!isFinal || own.some(({ count }) => count === 0)) return [];
-        const [first, ...others] = own;
-        if (first === undefined) return (hasKey ? keys : [""]).map((key) => invoke(f, key, 0, []));
-        return first.earlier.map((one) => invoke(f, keys[0] ?? "", 0, [one, ...others.map(pick)]));
+        if (!isFinal || own.some(({ earlier }) => earlier.length === 0)) return [];
+        if (own.length === 0) return (hasKey ? keys : [""]).map((key) => invoke(f, key, 0, []));
+        const length = Math.max(...own.map(({ earlier }) => earlier.length));
+        return Array.from({ length }, (_, at) =>
+          invoke(
+            f,
+            keys[0] ?? "",
+            0,
+            own.map((source) => source.earlier[at] ?? pick(source)),
+          ),
+        );
       }),
   };
 }
@@ -89,7 +96,7 @@ function sourcesOf(user: string, args: CustomOperation["args"]): Source[] {
   for (const [name, argument] of Object.entries(args)) {
     if (argument.kind !== "earlier") continue;
     const { f, path } = argument;
-    const source = sources.get(f) ?? { user, f, paths: [], earlier: [], count: 0 };
+    const source = sources.get(f) ?? { user, f, paths: [], earlier: [] };
     source.paths.push([name, path]);
     sources.set(f, source);
   }
@@ -100,8 +107,7 @@ function remember(source: Source, { key, value }: Invocation, result: unknown): 
   const seen = { ...(isMapping(value) ? value : { value }), result };
   const args = source.paths.map(([name, path]) => [name, path.reduce<unknown>(fieldOf, seen)]);
   if (args.some(([, found]) => found === undefined || found === null)) return;
-  source.earlier[source.count % earlierMax] = { key, args: Object.fromEntries(args) };
-  source.count += 1;
+  source.earlier.push({ key, args: Object.fromEntries(args) });
 }
 
 function fieldOf(value: unknown, name: string): unknown {

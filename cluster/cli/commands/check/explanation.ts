@@ -38,7 +38,7 @@ export function explanationOf(
 }
 
 function titleOf(anomaly: Anomaly): string {
-  return headOf(classByChecker(anomaly), anomaly.isolation).title;
+  return headOf(classByChecker(anomaly), anomaly.isolation, anomaly.nodes).title;
 }
 
 function anomalyLines(anomaly: Anomaly, isExplained: boolean, placeOf: PlaceOf): string[] {

@@ -1,0 +1,71 @@
+import { canonicalJson } from "../../base/json.ts";
+import type { Op } from "../../history/history.ts";
+import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
+
+/** The value of the nemesis line `round`, which ends one round of reads through every node. */
+export type Round = {
+  /** The node that each process of the round sent its reads to. */
+  readonly readers: Readonly<Record<number, string>>;
+};
+
+/** The value of the nemesis line `last-round`: the run has stopped waiting for the replicas. */
+export type EndOfRounds = {
+  /** When the load had ended and all faults were healed, in nanoseconds. */
+  readonly healedAt: number;
+  readonly withinMs: number;
+  /** Why the system is not to blame if its replicas lag, as a clause. */
+  readonly excuse?: string;
+};
+
+export type ReplicaRead = {
+  readonly row: number;
+  /** The node that served the read or, if the client did not name one, the node that the read was sent to. */
+  readonly node: string;
+  readonly sentTo: string;
+};
+
+/** For each key, the reads that got a response in the last round that has any. `rounds` are the lines `round`. */
+export function lastRounds(operations: Operations, rounds: readonly Op[]): ReplicaRead[][] {
+  const { count, call, process, key, outcome, node, nodes } = operations;
+  const byKey = new Map<number, { round: number; reads: ReplicaRead[] }>();
+  let round = 0;
+  for (let row = 0; row < count; row++) {
+    while ((rounds[round]?.index ?? Infinity) < (call[row] ?? 0)) round++;
+    const sentTo = (rounds[round]?.value as Round | undefined)?.readers[process[row] ?? -1];
+    const isServed = outcome[row] === outcomes.ok || outcome[row] === outcomes.refused;
+    if (sentTo === undefined || !isServed) continue;
+    const id = key[row] ?? -1;
+    if (byKey.get(id)?.round !== round) byKey.set(id, { round, reads: [] });
+    byKey.get(id)?.reads.push({ row, sentTo, node: nodes[node[row] ?? -1] ?? sentTo });
+  }
+  return [...byKey.values()].map(({ reads }) => reads);
+}
+
+/** How the results of a model's reads are compared. */
+export type Comparison = { readonly absent: unknown; readonly isUnordered?: boolean };
+
+/** The reads that returned one state. */
+export type Side = { readonly value: unknown; readonly reads: ReplicaRead[] };
+
+/** Groups reads by the state that they returned, with the largest group first. */
+export function sidesOf(
+  { values, output }: Operations,
+  reads: readonly ReplicaRead[],
+  { absent, isUnordered }: Comparison,
+): Side[] {
+  const sides = new Map<string, Side>();
+  for (const read of reads) {
+    const value = valueAt(values, output, read.row) ?? absent;
+    const state = canonicalJson(
+      isUnordered && Array.isArray(value) ? value.map((one) => canonicalJson(one)).sort() : value,
+    );
+    if (!sides.has(state)) sides.set(state, { value, reads: [] });
+    sides.get(state)?.reads.push(read);
+  }
+  return [...sides.values()].sort((a, b) => nodesOf(b.reads).length - nodesOf(a.reads).length);
+}
+
+export function nodesOf(reads: readonly ReplicaRead[]): string[] {
+  const nodes = [...new Set(reads.map(({ node }) => node))];
+  return nodes.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+}

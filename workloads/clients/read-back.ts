@@ -1,0 +1,72 @@
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { CheckSpec } from "../workload.ts";
+import type { Loop } from "./closed-loop.ts";
+import { type FinalReadsOptions, type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
+import { awaitedBy, ReadRounds, type ReadRoundsOptions } from "./read-rounds.ts";
+import type { JournalLine } from "./recorder.ts";
+
+export type ReadBackContext = Partial<Pick<ReadRoundsOptions, "heal" | "onProgress">> & {
+  /** The nodes that are permanently down. */
+  readonly retired?: readonly NodeName[];
+};
+
+export type ReadBack = {
+  /** Records a line of the clients, and keeps it if the rounds will need it. */
+  record(line: JournalLine): void;
+  start(options: FinalReadsOptions & ReadBackContext): Loop;
+};
+
+/** The end of a run: the final reads and, if a check lets the system catch up, rounds of reads through every node. */
+export function createReadBack(
+  checks: readonly CheckSpec[],
+  allNodes: readonly NodeName[],
+  record: ReadBack["record"],
+): ReadBack {
+  const awaited = awaitedBy(checks);
+  if (awaited.length === 0) return { record, start: runFinalReads };
+  const lines = new Map<string | undefined, JournalLine[]>();
+  const linesOf = (key: string | undefined): JournalLine[] => lines.get(key) ?? [];
+  /** By name, because the completion of an abandoned operation is not marked as custom. */
+  const custom = new Set<string>();
+
+  return {
+    record: (line) => {
+      record(line);
+      if (line.custom !== undefined) custom.add(line.f);
+      if (line.key === undefined || custom.has(line.f)) return;
+      if (!lines.has(line.key)) lines.set(line.key, []);
+      linesOf(line.key).push(line);
+    },
+    start: (options) => {
+      const { heal = { healedAt: options.clock.now() }, retired = [] } = options;
+      const nodes = allNodes.filter((node) => !retired.includes(node));
+      const reads = options.reads.filter((read) => read.custom === undefined);
+      let isStopped = false;
+      let running = runFinalReads({ ...options, onEnd: startRounds });
+
+      function startRounds(outcome: FinalReadsOutcome): void {
+        const onEnd = (): void => options.onEnd(outcome);
+        const isIncomplete = outcome.failed > 0 || outcome.undrained !== undefined;
+        if (isStopped || isIncomplete || nodes.length === 0) onEnd();
+        else
+          running = new ReadRounds({
+            ...options,
+            reads,
+            awaited,
+            linesOf,
+            record,
+            heal,
+            nodes,
+            onEnd,
+          });
+      }
+
+      return {
+        stop: () => {
+          isStopped = true;
+          running.stop();
+        },
+      };
+    },
+  };
+}

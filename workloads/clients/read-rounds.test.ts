@@ -1,0 +1,156 @@
+import { checkers, type Op } from "porcupine-ts";
+import t from "tap";
+import { createRng } from "../../cluster/interfaces/rng.ts";
+import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
+import { checksFor } from "../models.ts";
+import type { CheckSpec } from "../workload.ts";
+import { createGenerator } from "./generator.ts";
+import { createInterpreter } from "./interpreter.ts";
+import { createRecorder, nemesisLine } from "./recorder.ts";
+
+const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
+const writes = { "append-list": "append", set: "add", queue: "enqueue" };
+
+type Read = { node: string; all: unknown[]; seconds: number };
+type Setting = {
+  model?: keyof typeof writes;
+  /** Whether the outcome of the first write is unknown. */
+  timesOut?: boolean;
+  stallAt?: number;
+  stopAt?: number;
+};
+
+/** One client writes to one key for 100 ms. The three nodes then have 10 s to converge. */
+function run(respond: (read: Read) => Partial<Completion>, setting: Setting = {}) {
+  const { model = "append-list", timesOut = false, stallAt, stopAt } = setting;
+  const clock = createVirtualClock();
+  const ops: Op[] = [];
+  const all: unknown[] = [];
+  const journal = { append: (op: Op) => ops.push(JSON.parse(JSON.stringify(op))) };
+  const { record } = createRecorder({ clock, originNs: 0, journal, onFailure: t.error });
+  const complete = ({ f, value }: Invocation, node: string): Completion => {
+    if (f === writes[model]) return { type: all.push(value) === 1 && timesOut ? "info" : "ok" };
+    return { type: "ok", node, ...respond({ node, all, seconds: clock.now() / 1e9 }) };
+  };
+  const check = checksFor(model, "eventual") as [CheckSpec];
+  const workload = {
+    ...{ clients: 1, clientsMax: 1, durationMs: 100, timeoutMs: 100, check },
+    route: "pinned",
+    keys: { count: 1, choose: "uniform" },
+    operations: [{ f: writes[model], weight: 1 }],
+  } as const;
+  const rng = createRng(1);
+  const interpreter = createInterpreter({
+    ...{ workload, clock, rng, record, originNs: 0, nodes: ["n1", "n2", "n3"] },
+    generator: createGenerator(workload, model, rng),
+    openClient: (_process, _thread, _timeoutMs, { home = "n1" }) => ({
+      close: () => undefined,
+      invoke: (invocation, done) => clock.setTimer(10, () => done(complete(invocation, home))),
+    }),
+  });
+  let seconds = Number.NaN;
+  if (stallAt) clock.setTimer(stallAt * 1000, () => record(nemesisLine("stall", { ms: 600 })));
+  if (stopAt) clock.setTimer(stopAt * 1000, interpreter.stop);
+  interpreter.start(() =>
+    interpreter.runFinalReads(10_000, () => {
+      seconds = clock.now() / 1e9;
+    }),
+  );
+  clock.run(100_000);
+  return { seconds, ...checkers[check[0].checker]?.check(ops, check[0].options, budget) };
+}
+
+const lagging =
+  (nodes: string[], until = Infinity) =>
+  ({ node, all, seconds }: Read) => ({
+    value: all.slice(nodes.includes(node) && seconds < until ? 2 : 0),
+  });
+
+t.test("the rounds end as soon as the replicas agree, and report how long that took", async (t) => {
+  const slow = run(lagging(["n3"], 7));
+
+  t.match(run(lagging([])), { verdict: "valid", stats: { rounds: 1 } });
+  t.match(slow, { verdict: "valid", summary: /^n1, n2, n3 agreed on 1 key [78]\.\d s after/ });
+  t.equal(run(lagging(["n3"], 10)).verdict, "valid", "the last round starts after the limit");
+  t.equal(
+    run(lagging(["n1", "n2", "n3"], 7)).verdict,
+    "valid",
+    "agreement alone does not end them",
+  );
+});
+
+t.test("the anomaly names the replicas that lag, even if they are the majority", async (t) => {
+  for (const nodes of [["n1"], ["n2", "n3"]]) {
+    const { verdict, anomalies } = run(lagging(nodes));
+
+    t.equal(verdict, "invalid");
+    t.match(anomalies, [{ kind: "diverged", nodes, reason: /missing "v1", "v2"/ }]);
+    t.equal(anomalies?.[0]?.story?.columns[1], nodes.join(", "));
+  }
+  t.match(run(lagging(["n1", "n2", "n3"])).anomalies, [{ kind: "lost-write" }]);
+});
+
+t.test("the order of elements counts for a list, but not for a set", async (t) => {
+  const respond = ({ node, all }: Read) => ({ value: node === "n2" ? all.toReversed() : all });
+
+  t.match(run(respond).anomalies, [{ nodes: ["n2"], reason: /at position 1/ }]);
+  t.equal(run(respond, { model: "set" }).verdict, "valid");
+});
+
+t.test("the summary says which replicas were not compared", async (t) => {
+  const down = ({ node, all }: Read) =>
+    node === "n2" ? ({ type: "fail" } as const) : { value: all };
+
+  t.match(run(down), { verdict: "valid", summary: /^n1, n3 agreed.*n2 served no read of 1 key/ });
+  t.match(
+    run(({ all }) => ({ value: all, node: "n2" })).summary,
+    /not compared, because n2 served/,
+  );
+  t.equal(
+    run((read) => (read.seconds < 5 ? down(read) : lagging(["n2"])(read))).verdict,
+    "invalid",
+  );
+});
+
+t.test(
+  "a write with an unknown outcome gets the limit from when a read first shows it",
+  async (t) => {
+    const late =
+      (everywhere: number) =>
+      ({ node, all, seconds }: Read) => {
+        if (seconds < 9) return { value: all.slice(node === "n3" ? 2 : 1) };
+        return { value: all.slice(node === "n1" || seconds > everywhere ? 0 : 1) };
+      };
+
+    t.equal(run(late(18), { timesOut: true }).verdict, "valid");
+    t.equal(run(late(30), { timesOut: true }).verdict, "invalid");
+    t.equal(run(late(18)).verdict, "invalid");
+  },
+);
+
+t.test("a stall at the end or an interruption leaves the verdict open", async (t) => {
+  const { seconds } = run(lagging(["n3"]));
+
+  t.equal(run(lagging(["n3"]), { stallAt: seconds - 0.5 }).verdict, "unknown");
+  t.equal(run(lagging(["n3"]), { stallAt: 1 }).verdict, "invalid");
+  t.match(run(lagging(["n3"]), { stopAt: 3 }), { verdict: "unknown", seconds: /^[34]\./ });
+});
+
+t.test("a value that nobody wrote needs no waiting", async (t) => {
+  const result = run(({ all }) => ({ value: [...all, "rubbish"] }));
+
+  t.match(result, { verdict: "invalid", anomalies: [{ kind: "phantom" }], seconds: /^0\./ });
+});
+
+t.test("a queue is drained through every node until no message is missing", async (t) => {
+  const hiddenFor =
+    (until: number) =>
+    ({ node, all, seconds }: Read): Partial<Completion> =>
+      all.length > (node === "n3" && seconds > until ? 0 : 2)
+        ? { value: all.pop() }
+        : { type: "fail", error: "empty" };
+
+  t.equal(run(hiddenFor(8), { model: "queue" }).verdict, "valid");
+  t.equal(run(hiddenFor(20), { model: "queue" }).verdict, "invalid");
+});

@@ -1,0 +1,13 @@
+# A replica that was detached from its master keeps serving reads, and never catches up.
+name: detached-replica
+system: ./replicas.yaml
+clients: 3
+duration: 5s
+rate: 100/s
+keys: { count: 4 }
+operations: [{ f: append, value: unique }, { f: read }]
+nemesis:
+  script:
+    - { after: 2s, fault: order, order: detach, nodes: n3 }
+after: { settle: 0s }
+check: [{ checker: convergence, model: append-list }]
