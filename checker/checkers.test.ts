@@ -1,7 +1,7 @@
 import { readdirSync } from "node:fs";
 import { basename } from "node:path";
 import t from "tap";
-import { checkers } from "./checkers.ts";
+import { checkers, isReadOnly } from "./checkers.ts";
 import type { Budget, CheckOptions } from "./contracts/checker.ts";
 import { transactionFunction } from "./contracts/refuse-foreign.ts";
 import type { Op } from "./history/history.ts";
@@ -78,6 +78,11 @@ for (const [name, checker] of Object.entries(checkers)) {
     const second = checker.check(ops, options, unbounded);
     const empty = checker.check([], options, unbounded);
 
+    if (known !== undefined || first.accounting !== undefined) {
+      const { examined = 0, skipped = {} } = first.accounting ?? {};
+      const total = Object.values(skipped).reduce((sum, count) => sum + count, examined);
+      t.equal(total, ops.filter(({ type }) => type === "invoke").length, "accounts for all");
+    }
     t.same(second, first, "deterministic");
     t.same(ops, before, "never mutates its input");
     t.ok(
@@ -99,3 +104,13 @@ for (const [name, checker] of Object.entries(checkers)) {
     );
   });
 }
+
+t.test("a function that one model declares to be a read is a read in every model", async (t) => {
+  for (const { name, functions, reads = [] } of Object.values(models)) {
+    t.same(
+      functions.filter((f) => isReadOnly({ f })),
+      reads,
+      name,
+    );
+  }
+});

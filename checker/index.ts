@@ -40,7 +40,7 @@ export type { Format } from "./formats/detect-format.ts";
 export { detectFormat, formats } from "./formats/detect-format.ts";
 export type { NilReading } from "./formats/op-lines.ts";
 export { type ColumnNames, type RecordField, recordFields } from "./formats/records/columns.ts";
-export { skipCustom } from "./history/custom.ts";
+export { checkWithoutCustom, skipCustom } from "./history/custom.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";

@@ -102,6 +102,18 @@ export type CheckerResult = {
   readonly tookMs: Duration;
 };
 
+/** What became of the acknowledged writes in the checked part of a run. A transaction counts once, and a dequeue is a read. */
+export type WriteAccounting = {
+  /** A read returned the value. */
+  readonly confirmed: Count;
+  /** Another write replaced the value before a read returned it. */
+  readonly overwritten: Count;
+  /** No read of the key succeeded afterwards, so a loss could not show. */
+  readonly neverRead: Count;
+  /** Later responses do not identify the write, as with a sum or a lock, or they lack it. */
+  readonly undetermined: Count;
+};
+
 /** What a run put the system through. */
 export type Exercised = {
   /** How the leader is known: nodes report it, only one accepts writes, several accept writes, or not at all. */
@@ -150,6 +162,8 @@ export type RunResult = {
   /** The command that reproduces the run. */
   readonly repeat: string;
   readonly operations: { readonly ok: Count; readonly fail: Count; readonly info: Count };
+  /** Absent in older files, and for the runs of a sweep. */
+  readonly writes?: WriteAccounting;
   /** Arrivals that the open loop could not start because all clients were busy. */
   readonly droppedArrivals: Count;
   /** All arrivals that the rate called for. Absent in the closed loop and in older files. */

@@ -50,6 +50,8 @@ export type ModelEntry = {
   readonly absent?: unknown;
   /** For a model without reads: the operation that removes one element at a time, until it fails with `empty`. */
   readonly drain?: string;
+  /** The operations, or steps of a transaction, that replace everything that a key holds. */
+  readonly overwrites?: readonly string[];
   /** The default load, used when no workload defines one. */
   readonly load: Pick<Workload, "keys"> & { readonly operations: readonly OperationSpec[] };
   /** Adds the arguments to each operation. Default: every write gets a unique value. */

@@ -30,6 +30,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       "move-session": plain,
       "drop-session": plain,
     },
+    overwrites: ["create", "create-ephemeral", "set", "delete"],
     read: "sync-get",
     absent: { value: null },
     load: loadOf(
@@ -79,6 +80,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       delete: { ...plain, refusals: { ErrNoKey: "the file does not exist" } },
       stat: { ...plain, answers: "whether the file exists" },
     },
+    overwrites: ["delete"],
     read: "read",
     load: loadOf(
       { append: 10, write: 4, read: 2, "read-tail": 4, create: 1, delete: 1, stat: 1 },

@@ -53,6 +53,7 @@ export const transactionModels: Readonly<Record<TransactionModelName, ModelEntry
     summary: "transactions that read values and replace them",
     chooseWhen: "the system has transactions that read and overwrite values",
     operations: transactionOf("w"),
+    overwrites: ["w"],
     read: "txn",
     absent: null,
     load: {

@@ -1,5 +1,6 @@
 import { fieldsOf, isObject } from "../base/json.ts";
 import { formatCount, plural } from "../base/plural.ts";
+import { withSkipped } from "../contracts/accounting.ts";
 import type { Anomaly, AnomalyDetail, AnsweredCopy } from "../contracts/anomaly.ts";
 import type { Checker, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
@@ -37,9 +38,11 @@ function check(ops: readonly Op[]): CheckResult {
   const invocations = new Map<Op["process"], Op>();
   const anomalies: Anomaly[] = [];
   let judgedCount = 0;
+  let invokedCount = 0;
   for (const op of ops) {
     if (op.process === "nemesis") continue;
     if (op.type === "invoke") {
+      invokedCount += 1;
       invocations.set(op.process, op);
       continue;
     }
@@ -51,7 +54,7 @@ function check(ops: readonly Op[]): CheckResult {
     if (found !== null) anomalies.push(anomalyOf(invocation, op, copies, found));
   }
   const [first] = anomalies;
-  return {
+  const result: CheckResult = {
     verdict: first === undefined ? "valid" : "invalid",
     summary:
       first === undefined
@@ -60,7 +63,9 @@ function check(ops: readonly Op[]): CheckResult {
           `such as op ${first.operation} (${first.expected})`,
     anomalies: anomalies.slice(0, anomaliesMax),
     stats: { resent: judgedCount },
+    accounting: { examined: judgedCount, skipped: {} },
   };
+  return withSkipped(result, "without-recorded-attempts-to-write", invokedCount - judgedCount);
 }
 
 /** The `wire` of a completion; null when it has none. */

@@ -12,7 +12,7 @@ export type Accounting = {
  * `failedExamined` is the number of failed operations whose error the check used.
  */
 export function accountFor(
-  { count, failed }: Operations,
+  { count, failed }: Pick<Operations, "count" | "failed">,
   whySkipped: (row: number) => string | null,
   failedExamined = 0,
 ): Accounting {
@@ -31,4 +31,16 @@ export function accountFor(
 export function whyNoResult({ outcome }: Operations, row: number): string | null {
   if (outcome[row] === outcomes.ok) return null;
   return outcome[row] === outcomes.refused ? "failed" : "without-a-response";
+}
+
+/** Adds operations that were hidden from a check to its accounting. */
+export function withSkipped<Result extends { readonly accounting?: Accounting }>(
+  result: Result,
+  reason: string,
+  count = 0,
+): Result {
+  if (result.accounting === undefined || count === 0) return result;
+  const { examined, skipped } = result.accounting;
+  const total = (skipped[reason] ?? 0) + count;
+  return { ...result, accounting: { examined, skipped: { ...skipped, [reason]: total } } };
 }

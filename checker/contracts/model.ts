@@ -20,6 +20,8 @@ export type Model<State = unknown> = {
   readonly functions: readonly string[];
   /** Those of the functions that change nothing. A name must mean the same in all models and checkers. */
   readonly reads?: readonly string[];
+  /** The functions that succeed in every state and return nothing. A history of only these cannot fail. */
+  readonly blindWrites?: readonly string[];
   /** True when the operations of different keys do not influence each other. */
   readonly partitionByKey: boolean;
   /** What is wrong with the argument or the result of an operation, if the model cannot read it. */

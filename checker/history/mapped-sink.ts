@@ -16,6 +16,7 @@ export class MappedSink implements OperationSink {
   readonly errors: Names;
   readonly nodes: Names;
   readonly values: OperationSink["values"];
+  ignoredCount = 0;
   readonly #sink: OperationSink;
   readonly #map: FunctionMap;
   /** Maps the file's function ids to the sink's, or to -1 for ignored functions. */
@@ -33,7 +34,10 @@ export class MappedSink implements OperationSink {
   onCall(event: SinkEvent): number {
     const { f } = event;
     const id = this.#idOf(f);
-    if (id < 0) return ignored;
+    if (id < 0) {
+      this.ignoredCount++;
+      return ignored;
+    }
     event.f = id;
     const operation = this.#sink.onCall(event);
     // The reader compares it with that of the return.
@@ -74,4 +78,10 @@ export function mapOps(ops: readonly Op[], map: FunctionMap): readonly Op[] {
 /** Returns the sink itself if there is nothing to map, because sinks are called millions of times. */
 export function mapFunctions(sink: OperationSink, map: FunctionMap | undefined): OperationSink {
   return map === undefined || map.size === 0 ? sink : new MappedSink(sink, map);
+}
+
+/** How many operations the result of `mapOps` or `mapFunctions` hides. */
+export function countIgnored(mapped: readonly Op[] | OperationSink): number {
+  if ("onCall" in mapped) return mapped instanceof MappedSink ? mapped.ignoredCount : 0;
+  return mapped.filter(({ type, f }) => type === "invoke" && f === "ignored").length;
 }

@@ -32,6 +32,7 @@ export const model: Model<List> = {
   summary: "a list: append one element, read the whole list",
   functions: ["append", "read"],
   reads: ["read"],
+  blindWrites: ["append"],
   partitionByKey: true,
   malformed: ({ f, outcome, output }) =>
     f !== "read" || outcome !== "ok" || output === null || Array.isArray(output)

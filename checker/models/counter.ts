@@ -11,6 +11,7 @@ export const model: Model<number> = {
   summary: "a counter: add an integer, read the sum",
   functions: ["add", "read"],
   reads: ["read"],
+  blindWrites: ["add"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
     if (f === "read" && outcome !== "ok") return undefined;

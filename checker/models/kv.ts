@@ -18,6 +18,7 @@ export const model: Model<string> = {
   summary: "strings by key: get, put and append",
   functions: ["get", "put", "append"],
   reads: ["get"],
+  blindWrites: ["put", "append"],
   partitionByKey: true,
   malformed: ({ f, outcome, input, output }) => {
     if (f === "get" && outcome !== "ok") return undefined;

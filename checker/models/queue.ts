@@ -17,6 +17,7 @@ export const model: Model<State> = {
   name: "queue",
   summary: "a FIFO queue: enqueue and dequeue",
   functions: ["enqueue", "dequeue"],
+  blindWrites: ["enqueue"],
   partitionByKey: true,
   init: () => [],
   callsTo: (value) => initialElements(value).map((input) => ({ f: "enqueue", input })),

@@ -15,6 +15,7 @@ export const model: Model<unknown> = {
   summary: "a register: read and write one value",
   functions: ["read", "write"],
   reads: ["read"],
+  blindWrites: ["write"],
   partitionByKey: true,
   init: () => null,
   callsTo: (value) => [{ f: "write", input: value }],

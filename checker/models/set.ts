@@ -17,6 +17,7 @@ export const model: Model<State> = {
   summary: "a set: add one element, read all elements",
   functions: ["add", "read"],
   reads: ["read"],
+  blindWrites: ["add"],
   partitionByKey: true,
   malformed: ({ f, outcome, output }) =>
     f !== "read" || outcome !== "ok" || Array.isArray(output ?? [])

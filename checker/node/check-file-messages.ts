@@ -5,7 +5,7 @@ import type { NilReading } from "../formats/op-lines.ts";
 import type { ColumnNames } from "../formats/records/columns.ts";
 import type { FunctionMap } from "../history/mapped-sink.ts";
 import type { ReadSummary } from "../history/operation-sink.ts";
-import type { WeakEvidence } from "./weak-evidence.ts";
+import type { WeakEvidence } from "../linearizability/weak-evidence.ts";
 
 /** The input of the `checkFile` worker. */
 export type FileWorkerInput = {
@@ -34,6 +34,8 @@ export type ReadFacts = Omit<ReadSummary, "lines" | "integersMax"> & {
   readonly model: string | null;
   /** Null when time ran out while a large file was read. */
   readonly lines: number | null;
+  /** The operations that `functions` hid. */
+  readonly ignoredCount?: number;
   /** Set if the history cannot violate linearizability, whatever the system did. */
   readonly weakEvidence?: WeakEvidence;
 };

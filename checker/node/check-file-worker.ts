@@ -5,6 +5,7 @@ import { numberOrNull } from "../base/numbers.ts";
 import { checkLinearizable, checker as linearizable } from "../checkers/order/linearizable.ts";
 import { checker as transactions } from "../checkers/order/transactions.ts";
 import { checkers } from "../checkers.ts";
+import { withSkipped } from "../contracts/accounting.ts";
 import { beginWith } from "../contracts/begin-with.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
@@ -12,9 +13,10 @@ import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { refuseForeign } from "../contracts/refuse-foreign.ts";
 import { type ClientNames, withClientNames } from "../formats/processes.ts";
 import type { Op } from "../history/history.ts";
-import { mapOps } from "../history/mapped-sink.ts";
+import { countIgnored, mapOps } from "../history/mapped-sink.ts";
 import { failedOf, type Operations, operationAt } from "../history/operations.ts";
 import { pairOperations } from "../history/pairing.ts";
+import { vacuousIfWeak, weakEvidenceOf } from "../linearizability/weak-evidence.ts";
 import { models } from "../models.ts";
 import type {
   FileFacts,
@@ -32,7 +34,6 @@ import { loadTransactions } from "./load-transactions.ts";
 import { OpReader } from "./op-reader.ts";
 import { hasEventLines, readOther } from "./read-history.ts";
 import { formatOf, readOperations } from "./read-operations.ts";
-import { weakEvidenceOf } from "./weak-evidence.ts";
 
 /** The entry point of the `checkFile` worker thread. It both reads and checks a file, so nothing is copied. */
 
@@ -139,7 +140,8 @@ async function run(): Promise<void> {
   const peakRssBytes = highest > highestBefore ? highest : process.memoryUsage.rss();
   const tables = operations === null ? [] : [operations, failedOf(operations)];
   const core = tables.flatMap((table) => coreOf(result, table)).sort((a, b) => a.call - b.call);
-  send({ kind: "checked", result, core, checkMs: tookMs, peakRssBytes });
+  const accounted = withSkipped(result, "ignored", facts.ignoredCount);
+  send({ kind: "checked", result: accounted, core, checkMs: tookMs, peakRssBytes });
 }
 
 function chosenChecker(): Checker {
@@ -159,7 +161,8 @@ function chosenChecker(): Checker {
     ...checker,
     checkOperations: (operations, options, budget) => {
       const model = modelNamed(String(options["model"]));
-      const result = checkLinearizable(model, operations, budget);
+      const weak = weakEvidenceOf(operations, model);
+      const result = vacuousIfWeak(checkLinearizable(model, operations, budget), weak);
       if (result.verdict !== "valid" || !input.witness) return result;
       const witness = findWitness(model, operations, budget);
       return witness === null ? result : { ...result, stats: { ...result.stats, witness } };
@@ -186,7 +189,9 @@ async function load(checker: Checker): Promise<Loaded> {
     throw new HistoryError(`checker ${checker.name} needs each operation's client. ${advice}`);
   }
   const model = modelFor(checker, read.model, read.format);
-  const weakEvidence = checker.linearizes ? weakEvidenceOf(operations, model) : undefined;
+  const weakEvidence = checker.linearizes
+    ? weakEvidenceOf(operations, modelNamed(model ?? ""))
+    : undefined;
   return {
     ...summary,
     ...(weakEvidence !== undefined && { weakEvidence }),
@@ -226,9 +231,9 @@ function loadLarge(checker: Checker): Loaded | null {
     check: (options, budget) => {
       if (operations === null) return result;
       budget.onInvalid?.(result);
-      const { stats: _, ...explained } =
+      const { verdict, summary, anomalies } =
         checker.checkOperations?.(operations, options, budget) ?? result;
-      return explained.verdict === "invalid" ? { ...result, ...explained } : result;
+      return verdict === "invalid" ? { ...result, summary, anomalies } : result;
     },
   };
 }
@@ -266,6 +271,7 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     truncatedAtLine,
     clientNames,
     operationCount: paired.length,
+    ignoredCount: countIgnored(ops),
     operations: null,
     check: (options, budget) =>
       ops.every(({ process }) => process === "nemesis")

@@ -1,13 +1,15 @@
 import { fstatSync } from "node:fs";
 import { plural } from "../base/plural.ts";
+import { withSkipped } from "../contracts/accounting.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
-import { ignored, mapFunctions } from "../history/mapped-sink.ts";
+import { countIgnored, ignored, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { forms, type Operations } from "../history/operations.ts";
 import { OperationsBuilder } from "../history/operations-builder.ts";
 import { IntegerValues } from "../history/values.ts";
 import { describeOpen } from "../linearizability/progress.ts";
+import { vacuousIfWeak } from "../linearizability/weak-evidence.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
 import { PassingValues } from "../streaming/passing-values.ts";
 import { StreamSink } from "../streaming/stream-sink.ts";
@@ -36,7 +38,8 @@ export function checkLarge(input: LargeInput): LargeHistory {
     const { name, open } = formatOf(fd, format);
     const createStream = (): HistoryStream => new HistoryStream(chooseModel(reader.model, name));
     const sink: StreamSink = new StreamSink({ createStream, isWholeRows: name === "hist1" });
-    const reader: HistoryReader = open(mapFunctions(sink, input.functions), nil, input.columns);
+    const mapped = mapFunctions(sink, input.functions);
+    const reader: HistoryReader = open(mapped, nil, input.columns);
     let read: ReadingProgress = { bytes: 0, fileBytes: fstatSync(fd).size, operations: 0 };
     const isWhole = feed(fd, reader, (bytes) => {
       read = { ...read, bytes, operations: sink.stream?.operations ?? 0 };
@@ -47,10 +50,16 @@ export function checkLarge(input: LargeInput): LargeHistory {
     if (isWhole) sink.end();
     const stream = sink.stream ?? createStream();
     const isKnown = isWhole || stream.anomalies.length > 0;
-    const result = isKnown ? stream.finish() : outOfTime(stream, read);
+    const result = isKnown ? finishStream(stream, mapped) : outOfTime(stream, read);
     const model = stream.model.name;
     return { result, format: name, model, nilReads: 0, ...summary };
   });
+}
+
+/** The result for a file that reached the stream through this sink. */
+export function finishStream(stream: HistoryStream, mapped: OperationSink): CheckResult {
+  const result = vacuousIfWeak(stream.finish(), stream.weakEvidence);
+  return withSkipped(result, "ignored", countIgnored(mapped));
 }
 
 const unread = { lines: null, skipped: 0, truncatedAtLine: null, integersMax: null };

@@ -3,7 +3,7 @@ import { HistoryError } from "../base/errors.ts";
 import { detectFormat, type Format, formats } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { ColumnNames } from "../formats/records/columns.ts";
-import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
+import { countIgnored, type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import type { Operations } from "../history/operations.ts";
 import { OperationsBuilder } from "../history/operations-builder.ts";
@@ -25,6 +25,8 @@ export type Reading = {
 
 /** A reader's summary, plus the file's metadata. */
 export type ReadFile = ReadSummary & {
+  /** The operations that `functions` hid. */
+  readonly ignoredCount?: number;
   readonly format: string;
   /** The model that the file names. */
   readonly model: string | null;
@@ -62,12 +64,14 @@ export function readInto(
 ): ReadFile {
   const fileBytes = fstatSync(fd).size;
   const { name, open } = formatOf(fd, format);
-  const reader = open(mapFunctions(sink, functions), nil, columns);
+  const mapped = mapFunctions(sink, functions);
+  const reader = open(mapped, nil, columns);
   feed(fd, reader, (bytes) => {
     onProgress({ bytes, fileBytes, operations: sink.count });
     return false;
   });
-  return { ...reader.end(), format: name, model: reader.model };
+  const summary = { ...reader.end(), format: name, model: reader.model };
+  return mapped === sink ? summary : { ...summary, ignoredCount: countIgnored(mapped) };
 }
 
 /** The format with this name, or for `auto` the format that the file starts like. Throws `HistoryError` if there is none. */

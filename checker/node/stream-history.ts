@@ -9,9 +9,10 @@ import { detectFormat, type Format } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { ColumnNames } from "../formats/records/columns.ts";
 import { type FunctionMap, mapFunctions } from "../history/mapped-sink.ts";
-import type { HistoryReader, ReadSummary } from "../history/operation-sink.ts";
+import type { HistoryReader, OperationSink, ReadSummary } from "../history/operation-sink.ts";
 import { HistoryStream } from "../streaming/history-stream.ts";
 import { StreamSink } from "../streaming/stream-sink.ts";
+import { finishStream } from "./check-large.ts";
 import { refuseBinary, refuseSpecial } from "./refuse-file.ts";
 
 export type StreamHistoryInput = {
@@ -77,6 +78,7 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
   let reader: HistoryReader | null = null;
   let sink: StreamSink | null = null;
   let format = input.format;
+  let mapped: OperationSink | undefined;
   let bytes = 0;
   const createStream = (): HistoryStream =>
     new HistoryStream(chooseModel(reader?.model ?? null), options);
@@ -85,7 +87,8 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
     if (reader === null || sink === null) {
       format ??= detectFormat(chunk);
       sink = new StreamSink({ createStream, isWholeRows: format.name === "hist1" });
-      reader = format.open(mapFunctions(sink, input.functions), input.nil, input.columns);
+      mapped = mapFunctions(sink, input.functions);
+      reader = format.open(mapped, input.nil, input.columns);
     }
     reader.push(chunk);
     bytes += chunk.length;
@@ -99,7 +102,8 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
   const { integersMax: _, ...facts } = { nilReads: 0, ...reader.end() };
   sink.end();
   const stream = sink.stream ?? createStream();
-  return { result: stream.finish(), format: format.name, model: stream.model.name, ...facts };
+  const result = finishStream(stream, mapped ?? sink);
+  return { result, format: format.name, model: stream.model.name, ...facts };
 }
 
 /** Alternates between two buffers, reading into one while the other is processed. */

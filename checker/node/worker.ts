@@ -1,7 +1,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { checkers } from "../checkers.ts";
 import type { CheckResult } from "../contracts/checker.ts";
-import { skipCustom } from "../history/custom.ts";
+import { checkWithoutCustom } from "../history/custom.ts";
 import { models } from "../models.ts";
 import { checkSafely } from "./check-safely.ts";
 import type { WorkerInput, WorkerMessage } from "./run-checks.ts";
@@ -20,7 +20,7 @@ for (const { checker: name, options } of checks) {
         throw new RangeError(`unknown checker "${name}", expected one of: ${known}`);
       }
       const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
-      return checker.check(skipCustom(ops, known), options, budget);
+      return checkWithoutCustom(ops, known, (own) => checker.check(own, options, budget));
     },
     { ...limits, onInvalid },
   );

@@ -1,4 +1,5 @@
 import { plural } from "../base/plural.ts";
+import { withSkipped } from "../contracts/accounting.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { CheckResult, OpenOperation } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
@@ -6,6 +7,7 @@ import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
 import { refuseFunction } from "../contracts/refuse-foreign.ts";
 import { linearizableSummary } from "../linearizability/minimal-core/unexplained.ts";
 import { describeProgress, listedMax, openOperation } from "../linearizability/progress.ts";
+import type { WeakEvidence } from "../linearizability/weak-evidence.ts";
 import { model as register } from "../models/register.ts";
 import { model as versionedKv } from "../models/versioned-kv.ts";
 import { FailedSetters } from "./failed-setters.ts";
@@ -65,6 +67,10 @@ export class HistoryStream {
   #undecided = 0;
   #refuted = 0;
   #operations = 0;
+  #leftOut = 0;
+  /** Reads that are in flight, or whose outcome is unknown. */
+  #unanswered = 0;
+  #weakEvidence: WeakEvidence | undefined = "no-outcomes";
 
   constructor(model: Model, options: StreamOptions = {}) {
     this.model = model;
@@ -76,6 +82,11 @@ export class HistoryStream {
   /** The number of operations called so far. */
   get operations(): number {
     return this.#operations;
+  }
+
+  /** Set as long as no result could have contradicted the model. */
+  get weakEvidence(): WeakEvidence | undefined {
+    return this.#weakEvidence;
   }
 
   get anomalies(): readonly Anomaly[] {
@@ -118,6 +129,7 @@ export class HistoryStream {
   ): StreamOperation {
     if (f !== this.#recent && f !== this.#recentBefore) this.#refuseUnknown(f, index);
     this.#operations++;
+    if (this.model.reads?.includes(f)) this.#unanswered++;
     const operation = new StreamOperation(
       index,
       process,
@@ -164,7 +176,12 @@ export class HistoryStream {
     operation.outputVersion = outputVersion;
     operation.error = error;
     if (outcome !== "open") operation.return = position;
+    if (outcome !== "open" && this.model.reads?.includes(operation.f)) this.#unanswered--;
+    if (this.#weakEvidence !== undefined && (outcome === "ok" || outcome === "refused")) {
+      this.#weakEvidence = this.model.blindWrites?.includes(operation.f) ? "no-reads" : undefined;
+    }
     if (outcome === "leftOut") {
+      this.#leftOut++;
       this.#operations--;
       this.#failed.add(operation);
     }
@@ -202,6 +219,12 @@ export class HistoryStream {
 
   /** The verdict on the events so far, as far as it is known. */
   result(): CheckResult {
+    const accounting = { examined: this.#operations - this.#unanswered, skipped: {} };
+    const result = withSkipped({ ...this.#verdict(), accounting }, "failed", this.#leftOut);
+    return withSkipped(result, "without-a-response", this.#unanswered);
+  }
+
+  #verdict(): CheckResult {
     const operations = this.#operations;
     const partitions = this.#partitions.size + (this.#keyless === undefined ? 0 : 1);
     const stats = { model: this.model.name, operations, partitions, engine: "stream" };

@@ -6,11 +6,11 @@ import { pathToFileURL } from "node:url";
 import {
   beginWith,
   checkLinearizable,
+  checkWithoutCustom,
   type Model,
   type Op,
   type Operation,
   pairOperations,
-  skipCustom,
   toColumns,
 } from "porcupine-ts";
 import type { CustomCheck } from "../../workloads/custom-check.ts";
@@ -31,7 +31,8 @@ async function run(job: ModuleJob): Promise<unknown> {
     if (["init", "step", "key"].some((name) => typeof exported?.[name] !== "function")) {
       throw new TypeError("expected `export default defineModel({ init, step })`");
     }
-    return job.onlyLoad ? void exported.init() : checkModel(exported, lines, job);
+    if (job.onlyLoad) return void exported.init();
+    return checkWithoutCustom(lines, exported.functions, (own) => checkModel(exported, own, job));
   }
   if (typeof exported !== "function") {
     throw new TypeError("expected `export default defineChecker((history) => ...)`");
@@ -44,7 +45,11 @@ async function run(job: ModuleJob): Promise<unknown> {
   return result;
 }
 
-function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kind: "model" }) {
+function checkModel(
+  own: Model & Rejections,
+  lines: readonly Op[],
+  job: ModuleJob & { kind: "model" },
+) {
   const { rejections = [] } = own;
   const model: Model = {
     reason: (core) => {
@@ -59,7 +64,7 @@ function checkModel(own: Model & Rejections, lines: Op[], job: ModuleJob & { kin
     step: (state, operation) => frozen(checkedStep(own, state, operation)),
   };
   // Pairing keeps only built-in rejections, so the model's own rejections pass through it under such a name.
-  const ops = skipCustom(lines, own.functions).map((op) =>
+  const ops = lines.map((op) =>
     op.type === "fail" && rejections.includes(op.error ?? "") ? { ...op, error: "held" } : op,
   );
   const operations = pairOperations(ops).map((one) =>

@@ -1,4 +1,4 @@
-import { type CheckResult, checkers, models, type Op, skipCustom } from "porcupine-ts";
+import { type CheckResult, checkers, checkWithoutCustom, models, type Op } from "porcupine-ts";
 import type { CheckerResult } from "../../reports/result.ts";
 import { customCheckOf } from "../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../workloads/workload.ts";
@@ -85,7 +85,7 @@ function checkSafely(name: string, options: CheckSpec["options"], ops: readonly 
     throw new RangeError(`unknown checker ${name} in a validated workload`);
   try {
     const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
-    return checker.check(skipCustom(ops, known), options, budget);
+    return checkWithoutCustom(ops, known, (own) => checker.check(own, options, budget));
   } catch (error) {
     const summary = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     return { verdict: "unknown", summary, anomalies: [] };

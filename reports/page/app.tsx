@@ -79,7 +79,7 @@ export function App({ data }: { data: PageData }): VNode {
         {!history.isByPosition && view.series.at.length >= plottedMin && (
           <Plots timeline={timeline} moves={moves} />
         )}
-        <Checks checks={result.checks} />
+        <Checks result={result} />
       </main>
     );
   }
@@ -96,7 +96,7 @@ export function App({ data }: { data: PageData }): VNode {
       <Logs view={view} inside={data.inside} />
       <Plots timeline={timeline} moves={moves} />
       {linearization}
-      <Checks checks={result.checks} />
+      <Checks result={result} />
       <Assertions checks={result.checks} />
       <Environment result={result} />
       {view.diagnosis && <NextSteps diagnosis={view.diagnosis} />}

@@ -1,5 +1,6 @@
 import { faultBands } from "../nodes/fault-bands.ts";
 import type { Exercised, RunResult } from "../result.ts";
+import { describeCoverage } from "./accounting.ts";
 import { formatCount, formatMoment, plural } from "./describe.ts";
 
 const shownMax = 6;
@@ -18,12 +19,14 @@ export function exercisedLines(result: RunResult): Line[] {
     const faults = skipped.filter(({ reason }) => reason === why).map(({ fault }) => fault);
     return ["Skipped", `${[...new Set(faults)].join(", ")}: ${why}`] as const;
   });
+  const coverage = describeCoverage(result);
   return [
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
     ...describePowerLosses(result),
     ...reasons,
+    ...(coverage === null ? [] : [["Examined", coverage] as const]),
   ];
 }
 

@@ -43,6 +43,11 @@ export function createValues(operations: readonly OperationSpec[], rng: Rng): Va
   };
 }
 
+/** The unique values anywhere in an argument or a result, without their sizes. */
+export function uniqueValuesIn(value: unknown): readonly string[] {
+  return JSON.stringify(value)?.match(/v\d+/g) ?? [];
+}
+
 /** Log-uniform, because a uniform choice from `1B..1MB` would almost never give a small value. */
 function drawSize([least, most]: SizeRange, rng: Rng): number {
   return Math.min(most, Math.floor(least * power((most + 1) / least, rng.uint32() / 2 ** 32)));

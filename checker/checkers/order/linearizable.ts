@@ -1,10 +1,11 @@
 import { plural } from "../../base/plural.ts";
+import { accountFor } from "../../contracts/accounting.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Model } from "../../contracts/model.ts";
 import { nothingToJudge } from "../../contracts/nothing-to-judge.ts";
 import { refuseForeignRows } from "../../contracts/refuse-foreign.ts";
-import type { Operations } from "../../history/operations.ts";
+import { type Operations, outcomes } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
 import { countTotals } from "../../linearizability/count-totals.ts";
 import { decide } from "../../linearizability/decide.ts";
@@ -14,6 +15,7 @@ import {
   unexplained,
 } from "../../linearizability/minimal-core/unexplained.ts";
 import { describeProgress, progressOf } from "../../linearizability/progress.ts";
+import { vacuousIfWeak, weakEvidenceOf } from "../../linearizability/weak-evidence.ts";
 import { models } from "../../models.ts";
 import { settledReads } from "../evidence/settled-reads.ts";
 
@@ -50,7 +52,8 @@ function checkOperations(
     const known = Object.keys(models).join(", ");
     throw new RangeError(`unknown model "${options["model"]}", expected one of: ${known}`);
   }
-  return checkLinearizable(model, operations, budget);
+  const result = checkLinearizable(model, operations, budget);
+  return vacuousIfWeak(result, weakEvidenceOf(operations, model));
 }
 
 export type LinearizableOptions = {
@@ -68,15 +71,19 @@ export function checkLinearizable(
   budget: Budget,
   { explain = true }: LinearizableOptions = {},
 ): CheckResult {
-  const { count } = operations;
+  const { count, outcome, f } = operations;
   refuseForeignRows(model, operations);
-  if (count === 0) return nothingToJudge;
+  const isRead = operations.functions.map((name) => model.reads?.includes(name));
+  const accounting = accountFor(operations, (row) =>
+    outcome[row] === outcomes.open && isRead[f[row] ?? 0] ? "without-a-response" : null,
+  );
+  if (count === 0) return { ...nothingToJudge, accounting };
   const decision = decide(model, operations, budget);
   const { partitions, engine, steps } = decision;
   const stats = { model: model.name, operations: count, partitions, engine, steps };
   if (decision.verdict === "invalid") {
     const bare = unexplained(operations, decision.rows);
-    const certain = { verdict: "invalid", anomalies: [bare], stats } as const;
+    const certain = { verdict: "invalid", anomalies: [bare], accounting, stats } as const;
     const unexplainedResult = { ...certain, summary: summaryOf(bare) };
     budget.onInvalid?.(unexplainedResult);
     if (!explain) return unexplainedResult;
@@ -94,10 +101,10 @@ export function checkLinearizable(
     const ended = `${reasons[decision.reason]} ran out after ${plural(steps, "step")}`;
     const summary = `${ended}: ${describeProgress(progress)}`;
     const limited = { ...stats, limit: decision.reason };
-    return { verdict: "unknown", summary, anomalies: [], progress, stats: limited };
+    return { verdict: "unknown", summary, anomalies: [], accounting, progress, stats: limited };
   }
   const summary = linearizableSummary(count, partitions);
-  return { verdict: "valid", summary, anomalies: [], stats };
+  return { verdict: "valid", summary, anomalies: [], accounting, stats };
 }
 
 function summaryOf({ key, operation, observed, reason = "" }: Anomaly): string {

@@ -1,9 +1,16 @@
 import { plural } from "../../base/plural.ts";
+import { type Accounting, accountFor } from "../../contracts/accounting.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
-import { exchangesOf } from "../../history/exchanges.ts";
+import { type Exchange, exchangesOf } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
-import { readAnswers, reads, sessionFunctions, writes } from "../../znodes/answers.ts";
+import {
+  readAnswers,
+  reads,
+  sessionFunctions,
+  writes,
+  type ZnodeHistory,
+} from "../../znodes/answers.ts";
 import { anomalyOf } from "../../znodes/contradiction.ts";
 import { checkExpiry } from "../../znodes/expiry.ts";
 import {
@@ -72,9 +79,10 @@ function check(
     servers.set(session, end.node);
   }
   const stats = { writes: written.length, sessions: servers.size, moves, events: watches.fired };
+  const accounting = accountingOf(exchanges, history);
   if (count > 0) {
     const summary = `${plural(count, "contradiction")}: ${anomalies[0]?.reason}`;
-    return { verdict: "invalid", summary, anomalies, stats };
+    return { verdict: "invalid", summary, anomalies, accounting, stats };
   }
   const kept = `${plural(written.length, "write")} in order, ${plural(servers.size, "session")} with ${plural(moves, "server change")}, ${plural(watches.fired, "watch event")}`;
   const notes = [
@@ -91,6 +99,20 @@ function check(
     verdict: written.length > 0 ? "valid" : "vacuous",
     summary: notes.filter(Boolean).join("; "),
     anomalies,
+    accounting,
     stats,
   };
+}
+
+function accountingOf(exchanges: readonly Exchange[], { answers }: ZnodeHistory): Accounting {
+  const answered = new Set(answers.map(({ call }) => call));
+  return accountFor({ count: exchanges.length }, (row) => {
+    const { call, end } = exchanges[row] as Exchange;
+    if (answered.has(call)) return null;
+    if (sessionFunctions.includes(call.f)) return "without-data";
+    if (end?.type === "fail") return "failed";
+    if (end?.type === "ok") return "without-a-zxid-or-session";
+    // A write with an unknown outcome may explain what others saw.
+    return writes.includes(call.f) ? null : "without-a-response";
+  });
 }

@@ -8,6 +8,7 @@ import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
+import { type ModelName, models } from "../../../workloads/models.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import { keepChecks, trustChecks } from "../../checks/keep-checks.ts";
 import type { BootOptions, Cluster, Driver, Software } from "../../interfaces/control.ts";
@@ -18,6 +19,7 @@ import { isThirdParty } from "../../interfaces/subject.ts";
 import { nodeNames } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
+import { accountForWrites } from "../verdict/account-writes.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain-run.ts";
 import { startsAgain } from "../verdict/node-exits.ts";
@@ -59,7 +61,9 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   const { clockErrorNs = 0 } = driverResult;
   const { notJudged = [] } = request;
   const circumstances = { durationMs, environment, clockErrorNs, notJudged, ...traces };
-  const judged = explainRun(evaluation, circumstances);
+  // Sweeps show no figures for single runs, so only a run with a folder pays for these.
+  const writes = accountForWrites(evaluation.run.ops, models[request.model as ModelName]);
+  const judged = { ...explainRun(evaluation, circumstances), writes };
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,

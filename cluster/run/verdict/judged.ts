@@ -6,6 +6,7 @@ export type Judged = Pick<
   | "verdict"
   | "sentence"
   | "operations"
+  | "writes"
   | "arrivals"
   | "droppedArrivals"
   | "faults"

@@ -1,4 +1,4 @@
-import type { Op } from "porcupine-ts";
+import { isReadOnly, type Op } from "porcupine-ts";
 import { durationKeyOf, traitsOf } from "../../../nemesis/known-faults.ts";
 import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
@@ -26,7 +26,6 @@ export type VacuousOptions = {
   readonly isSwarm?: boolean;
 };
 
-const reads: ReadonlySet<string> = new Set(["get", "read"]);
 /** A shorter window may pass without an operation, or without one that could succeed. */
 const windowMinNs = 1e9;
 const okPerKindMin = 10;
@@ -322,11 +321,11 @@ function windowsOf({ records, ops }: VacuousOptions): Window[] {
 function pairCalls(ops: readonly Op[]): Call[] {
   const calls: Call[] = [];
   const openByProcess = new Map<Op["process"], Call>();
-  for (const { process, type, f, time, error, custom } of ops) {
+  for (const op of ops) {
+    const { process, type, time, error } = op;
     if (process === "nemesis") continue;
     if (type === "invoke") {
-      const isRead = custom === undefined ? reads.has(f) : custom === "read";
-      const call = { isRead, at: time, okAt: null };
+      const call = { isRead: isReadOnly(op), at: time, okAt: null };
       openByProcess.set(process, call);
       calls.push(call);
       continue;

@@ -1,6 +1,7 @@
 import type { VNode } from "preact";
-import type { CheckerResult, FaultResult, RunResult } from "../../result.ts";
+import type { FaultResult, RunResult } from "../../result.ts";
 import type { ViewModel } from "../../view-model.ts";
+import { describeAccounting, writeFates } from "../../wording/accounting.ts";
 import { checkName } from "../../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
 import { exercisedLines } from "../../wording/exercised.ts";
@@ -181,7 +182,7 @@ export function Command({ command }: { command: string }): VNode {
   );
 }
 
-export function Checks({ checks }: { checks: readonly CheckerResult[] }): VNode {
+export function Checks({ result: { checks, writes } }: { result: RunResult }): VNode {
   return (
     <section id="checks" aria-labelledby="checks-title">
       <h2 id="checks-title">Checks</h2>
@@ -203,7 +204,10 @@ export function Checks({ checks }: { checks: readonly CheckerResult[] }): VNode 
                 <td>
                   <span class={`chip ${check.verdict}`}>{check.verdict}</span>
                 </td>
-                <td>{withClients(check.summary)}</td>
+                <td>
+                  {withClients(check.summary)}
+                  {check.accounting && <div>Examined {describeAccounting(check.accounting)}</div>}
+                </td>
                 <td class="figures">
                   <Figures stats={check.stats} />
                 </td>
@@ -213,6 +217,18 @@ export function Checks({ checks }: { checks: readonly CheckerResult[] }): VNode 
           </tbody>
         </table>
       </div>
+      {writes && (
+        <>
+          <h3>Acknowledged writes</h3>
+          <ul>
+            {writeFates.map(([fate, label, meaning]) => (
+              <li key={fate}>
+                <b>{`${formatCount(writes[fate])} ${label}.`}</b> {meaning}
+              </li>
+            ))}
+          </ul>
+        </>
+      )}
     </section>
   );
 }

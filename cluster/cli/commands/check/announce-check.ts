@@ -1,11 +1,13 @@
 import type { CheckResult } from "porcupine-ts";
 import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { describeAccounting } from "../../../../reports/wording/accounting.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
-import { formatCount, withClients } from "../../../../reports/wording/describe.ts";
+import { formatCount, printable, withClients } from "../../../../reports/wording/describe.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 import { verdictRow } from "../../terminal/layout.ts";
 import type { Output } from "../../terminal/output.ts";
 import { explanationOf } from "./explanation.ts";
+import { type StoredVerdict, storedRows } from "./stored-verdict.ts";
 
 type Checked = {
   readonly name: string;
@@ -19,6 +21,7 @@ type Checked = {
   readonly checkMs: number | null;
   /** Further checks of this history, none with a worse verdict. */
   readonly others?: readonly Pick<Checked, "checker" | "result">[];
+  readonly stored?: StoredVerdict | null;
   readonly exitCode?: number;
   readonly isExplained?: boolean;
   /** One of several histories gets no header and no totals. */
@@ -28,9 +31,13 @@ type Checked = {
 /** Prints the result for one history, in the layout of a run. */
 export function announceCheck(output: Output, checked: Checked): void {
   const { name, checker, result, facts, checkMs, isExplained = false, isNamed = false } = checked;
-  const { verdict } = result;
+  const { verdict, accounting } = result;
+  const { stored } = checked;
   const named = (text: string): string => withClients(withClientNames(text, facts?.clientNames));
   const summary = `${isNamed ? `${name}: ` : ""}${named(result.summary)}`;
+  if ((output.isTerse || isNamed) && stored && stored.verdict !== verdict) {
+    output.warn(printable(`${name}: the stored verdict of the whole run is ${stored.verdict}`));
+  }
   if (output.isTerse) {
     output.verdict(verdict, summary);
     return;
@@ -55,5 +62,7 @@ export function announceCheck(output: Output, checked: Checked): void {
     ...(facts === null
       ? []
       : [{ label: "Operations", text: formatCount(facts.operationCount) + took }]),
+    ...(accounting ? [{ label: "Examined", text: describeAccounting(accounting) }] : []),
+    ...(stored ? storedRows(stored, verdict) : []),
   ]);
 }

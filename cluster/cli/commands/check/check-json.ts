@@ -37,6 +37,7 @@ export function checkJson(checked: Checked): object {
     clientNames: facts?.clientNames ?? {},
     truncatedAtLine: facts?.truncatedAtLine ?? null,
     notes: facts === null ? [] : notesOnReading(facts),
+    accounting: result.accounting ?? null,
     progress: progress ?? null,
     // For transactions: the weakest isolation levels that are violated, and the strongest that still hold.
     ...("excluded" in stats && { excluded: stats["excluded"], strongest: stats["strongest"] }),

@@ -19,7 +19,7 @@ t.test("a history that could not have failed says so", async (t) => {
     histories.map(({ verdict, notes }) => [verdict, notes.join().includes("no read succeeded")]),
     [
       ["vacuous", false],
-      ["valid", true],
+      ["vacuous", true],
       ["valid", false],
     ],
   );

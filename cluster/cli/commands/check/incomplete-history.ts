@@ -38,11 +38,3 @@ function recordedOperations(file: string): number {
     return 0;
   }
 }
-
-/** Turns `valid` into `vacuous` if no operation has a known outcome, because every system passes such a check. */
-export function accountForUnknowns(result: CheckResult, facts: FileFacts | null): CheckResult {
-  if (result.verdict !== "valid" || facts?.weakEvidence !== "no-outcomes") return result;
-  const { witness: _, ...stats } = result.stats ?? {};
-  const summary = "no operation succeeded with a result to check";
-  return { ...result, verdict: "vacuous", summary, stats };
-}

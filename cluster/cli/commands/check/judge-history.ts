@@ -6,6 +6,7 @@ import {
   readInto,
   withFile,
 } from "porcupine-ts/node";
+import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { isCustomCheck } from "../../../../workloads/custom-check.ts";
 import type { Output } from "../../terminal/output.ts";
@@ -14,9 +15,10 @@ import { checkJson } from "./check-json.ts";
 import type { CheckRequest, NamedCheck } from "./check-request.ts";
 import { checkerFor } from "./choose-checker.ts";
 import { notesOnReading, printNotes } from "./describe-reading.ts";
-import { accountForTruncation, accountForUnknowns } from "./incomplete-history.ts";
+import { accountForTruncation } from "./incomplete-history.ts";
 import { withHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
+import { storedVerdict } from "./stored-verdict.ts";
 
 export type Judged = { readonly verdict: Verdict; readonly json: object };
 
@@ -36,13 +38,14 @@ export async function judgeHistory(
     try {
       const history = { file, folder, prefix };
       const all = (await checkAll(history, request, output)).map((one) => {
-        const found = accountForUnknowns(one.result, one.facts);
-        return { ...one, name, result: accountForTruncation(found, { ...one, file }) };
+        return { ...one, name, result: accountForTruncation(one.result, { ...one, file }) };
       });
       const verdict = mergeVerdicts(all.map(({ result }) => result.verdict));
       const checked = all.find(({ result }) => result.verdict === verdict) as (typeof all)[0];
       const others = all.filter((one) => one !== checked);
-      announceCheck(output, { ...checked, others, isExplained, isNamed });
+      const repeated = all.map(({ checker, result }) => checkName({ ...result, checker }));
+      const stored = folder === undefined ? null : storedVerdict(folder, repeated);
+      announceCheck(output, { ...checked, stored, others, isExplained, isNamed });
       const report = await reports?.add({
         notes: checked.facts === null ? [] : notesOnReading(checked.facts),
         initial: request.initial,
@@ -52,6 +55,7 @@ export async function judgeHistory(
       });
       const json = {
         ...checkJson({ ...checked, file: name }),
+        ...(stored !== null && { stored }),
         ...(others.length > 0 && {
           otherChecks: others.map((one) => checkJson({ ...one, file: name })),
         }),

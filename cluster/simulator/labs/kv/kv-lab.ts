@@ -1,4 +1,4 @@
-import { checkers, type Op } from "porcupine-ts";
+import { checkLinearizable, type Model, models, type Op, operationsOf } from "porcupine-ts";
 import type { ClientEnv, NodeName, Outcome } from "../../../interfaces/node-env.ts";
 import type { Client, Completion, Invocation, Subject } from "../../../interfaces/subject.ts";
 import { Lab, type LabOptions } from "../lab.ts";
@@ -144,9 +144,9 @@ export class KvLab extends Lab {
   checkHistory(): void {
     const budget = { stepsMax: 1e8, configurationsMax: 1e6, shouldStop: () => false };
     for (const [model, ops] of this.#histories) {
-      const result = checkers["linearizable"]?.check(ops, { model }, budget);
-      if (result?.verdict !== "valid") {
-        this.fail(`the history is ${result?.verdict}: ${result?.summary}`);
+      const result = checkLinearizable(models[model] as Model, operationsOf(ops), budget);
+      if (result.verdict !== "valid") {
+        this.fail(`the history is ${result.verdict}: ${result.summary}`);
       }
     }
   }
