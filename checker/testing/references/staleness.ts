@@ -26,10 +26,24 @@ export const reference: Reference = {
     const order = random.pick(["real-time", "causal"]);
     return { ops, options: { ...options, ...bounds, ...settled, order } };
   },
-  holds: (one) => someExplanation(one, (explanation) => isFresh(one, explanation)),
+  holds(one) {
+    const last = lastWrite(callsOf(one.ops));
+    return someExplanation(one, (explanation) => isFresh(one, explanation, last));
+  },
 };
 
-function isFresh(one: Case, explanation: Explanation): boolean {
+type LastWrite = { readonly triedMs: number; readonly timedMs: number };
+
+/** Checkers get no times for an operation that failed without a rejection, so the event before it stands in. */
+function lastWrite(calls: readonly Call[]): LastWrite {
+  const timesOf = ({ startMs, endMs, error }: Call): number[] =>
+    error === "timeout" ? [startMs] : [startMs, endMs];
+  const triedMs = Math.max(...calls.filter((call) => !isRead(call)).flatMap(timesOf));
+  const timed = calls.filter(({ type, error }) => type !== "fail" || error !== "timeout");
+  return { triedMs, timedMs: Math.max(...timed.flatMap(timesOf).filter((ms) => ms <= triedMs)) };
+}
+
+function isFresh(one: Case, explanation: Explanation, last: LastWrite): boolean {
   const {
     versionsMax = Infinity,
     withinMs = Infinity,
@@ -45,13 +59,9 @@ function isFresh(one: Case, explanation: Explanation): boolean {
         type === "info" ? Infinity : endMs,
       ),
     );
-  const lastWriteMs = Math.max(
-    ...callsOf(one.ops)
-      .filter((call) => !isRead(call))
-      .map((call) => (call.error === "timeout" ? call.startMs : call.endMs)),
-  );
   const reads = explanation.reads.filter(
-    (read) => settledMs === undefined || isAfter(read, lastWriteMs),
+    (read) =>
+      settledMs === undefined || (read.startMs > last.triedMs && isAfter(read, last.timedMs)),
   );
   const isWithinBounds = (read: Call): boolean => {
     const missed = explanation.writes.filter(
