@@ -43,7 +43,7 @@ export type Anomaly = {
     | "failed-assertion"
     /** A process of the subject exited unexpectedly. */
     | "gave-up";
-  /** One of the checker's `anomalyClasses`. Reports then use it instead of `kind`, with `reason` as the explanation. */
+  /** A built-in class, or one of the checker's `anomalyClasses`. Reports then use it instead of `kind`, with `reason` as the explanation. */
   readonly class?: string;
   readonly key?: string;
   /** For an anomaly observed inside the subject: when it occurred, in nanoseconds, and on which nodes. */

@@ -9,6 +9,9 @@ type Place = Pick<Damage, "file" | "read" | "region"> & {
   readonly duplicates: Set<Mutation>;
 };
 
+/** The start of a region that needs no second check, and how many of the `placed` records precede its end. */
+type Verified = { text: string; count: number; call: number };
+
 /** The maximum length shown of data that is not a record. */
 const shownMax = 24;
 
@@ -20,34 +23,50 @@ const shownMax = 24;
 export function* checkAppends(file: FileHistory, duplicates: Set<Mutation>): Generator<Damage> {
   const records = groupBy(file.appends, ({ text }) => text);
   const lengths = [...new Set(file.appends.map(({ text }) => text.length))];
+  const prefixes = new Map<number, Verified>();
   for (const read of file.reads) {
     for (const region of read.distinct) {
-      const damage = findDamage({ file, read, region, records, lengths, duplicates });
+      // A region that continues another may not start inside a record, so it has its own prefix.
+      const id = 2 * region.from + Number(read.regions.some(({ to }) => to === region.from));
+      const verified = prefixes.get(id) ?? { text: "", count: 0, call: 0 };
+      prefixes.set(id, verified);
+      const damage = findDamage({ file, read, region, records, lengths, duplicates }, verified);
       if (damage !== undefined) yield damage;
     }
   }
 }
 
-function findDamage(place: Place): Damage | undefined {
+/** Starts after the `verified` prefix if the region repeats it, and updates it. */
+function findDamage(place: Place, verified: Verified): Damage | undefined {
   const { file, read, region } = place;
-  let gap = region.from;
+  const { from, to, data } = region;
+  // A read that started earlier owes fewer records, so it may split the same text in another way.
+  const isRepeated =
+    verified.call <= read.call && data.slice(0, verified.text.length) === verified.text;
+  let gap = from + (isRepeated ? verified.text.length : 0);
   let damage: Damage | undefined;
-  for (const due of file.placed) {
+  let areAllDue = true;
+  for (let at = isRepeated ? verified.count : 0; at < file.placed.length; at++) {
+    const due = file.placed[at] as Mutation;
     const { offset, text } = due;
     const end = offset + (file.isText ? text.length : 1);
-    if (due.done > read.call || Math.max(offset, region.from) >= Math.min(end, region.to)) continue;
+    if (Math.max(offset, from) >= Math.min(end, to)) continue;
+    areAllDue &&= due.done < read.call;
+    if (due.done > read.call) continue;
     if (!holds(place, offset, text)) return missing(place, due);
     if (gap < offset) damage ??= findStray(place, gap, offset);
     gap = end;
+    if (!areAllDue || damage || typeof data !== "string" || end > from + data.length) continue;
+    verified.text = data.slice(0, end - from);
+    verified.count = at + 1;
+    verified.call = read.call;
   }
   return damage ?? findStray(place, gap, Infinity);
 }
 
 /** Whether the region shows this record at `offset`. Its range may cut the record, unless another region continues there. */
 function holds({ read, region }: Place, offset: number, text: string): boolean {
-  const { from, to, data } = region;
-  if (typeof data === "string" && offset >= from && data.startsWith(text, offset - from))
-    return true;
+  const { from, to } = region;
   const end = offset + widthOf(region, text);
   if (offset >= from && end <= to) return textAt(region, offset, text.length) === text;
   const isJoined = read.regions.some(

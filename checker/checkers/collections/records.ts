@@ -77,7 +77,12 @@ function findFlaw(
     const { row, expected } = file.malformed[0];
     const reason = `${describeRow(operations, row).slice(0, 160)}, but the result must be ${expected}`;
     const describe = () =>
-      anomalyAt(operations, row, { kind: "corrupt-data", related: [], reason });
+      anomalyAt(operations, row, {
+        kind: "corrupt-data",
+        class: "corrupt-data",
+        related: [],
+        reason,
+      });
     return { at: operations.return[row] as number, describe };
   }
   const found = file.writes.length > 0 ? checkWrites(file) : [...checkAppends(file, duplicates)];
@@ -92,6 +97,7 @@ function findFlaw(
   );
   const anomaly: Anomaly = {
     kind: "lost-write",
+    class: "lost-write",
     ...(key !== undefined && { key }),
     operation: second.index,
     related: [first.index],

@@ -39,7 +39,9 @@ export const checker: Checker = columnChecker({
 
 type Tally = { readonly findings: Findings; transfers: number; reads: number; isTested: boolean };
 /** An anomaly whose `related` are rows. `what` describes the result of the read. */
-type Flaw = Pick<Anomaly, "kind" | "related" | "expected" | "observed"> & { readonly what: string };
+type Flaw = Pick<Anomaly, "kind" | "class" | "related" | "expected" | "observed"> & {
+  readonly what: string;
+};
 
 function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
   const { functions, f, outcome } = operations;
@@ -110,7 +112,7 @@ function checkBank(
     lastRight = row;
     // A list does not say which balance belongs to which account.
     const mismatch = Array.isArray(result) ? null : ledger?.read(row, balances);
-    return mismatch ? { kind: "phantom", ...mismatch } : null;
+    return mismatch ? { kind: "phantom", class: "phantom", ...mismatch } : null;
   }
 
   sweep(operations, timeline, {
@@ -137,7 +139,7 @@ function checkBank(
 
 function rubbish(value: unknown, role: string): Flaw {
   const what = `${JSON.stringify(value).slice(0, 80)} as ${role}, but a bank has integer balances, such as {"a":5,"b":-5}`;
-  return { kind: "phantom", related: [], what };
+  return { kind: "phantom", class: "phantom", related: [], what };
 }
 
 /** Null for an argument of another form. Throws `HistoryError` for a fraction, because sums of fractions are inexact. */

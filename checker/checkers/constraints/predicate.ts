@@ -58,7 +58,10 @@ function checkOperations(operations: Operations): CheckResult {
     const reason = `client ${failed.process[row]} found a row for ${keys[own] ?? "the key"}, ${why}`;
     const related = creator < 0 ? [] : [index[creator] as number];
     findings.add(
-      () => ({ ...anomalyAt(failed, row, { kind: "phantom", related: [], reason }), related }),
+      () => ({
+        ...anomalyAt(failed, row, { kind: "phantom", class: "phantom", related: [], reason }),
+        related,
+      }),
       own,
     );
   }

@@ -137,7 +137,9 @@ export class CsvReader implements HistoryReader {
   #parse(text: string): OpFields {
     const { names, delimiter } = this.#header as Header;
     const cells = cellsOf(text, delimiter);
-    return Object.fromEntries(names.map((name, place) => [name, cells?.[place] || null]));
+    const fields: Record<string, unknown> = {};
+    for (const [place, name] of names.entries()) fields[name] = cells?.[place] || null;
+    return fields;
   }
 
   #findHeader(text: string, line: number): void {

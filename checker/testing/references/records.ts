@@ -1,6 +1,6 @@
 import type { Random } from "../random.ts";
 import type { Reference } from "../reference.ts";
-import { type Call, callsOf, interleave, permutations } from "./calls.ts";
+import { type Call, callsOf, interleave } from "./calls.ts";
 import { type Ending, unreliably } from "./outcomes.ts";
 
 type Part = { readonly from?: number; readonly to?: number; readonly data: string | string[] };
@@ -146,14 +146,15 @@ function isPosition(at: number, all: readonly Call[], reads: readonly Read[]): b
   const agreed = new Map<number, string>();
   return reads.every((read) => {
     const begun = writes.filter(({ start }) => start < read.end);
-    const possible = new Set<string | undefined>();
-    for (const order of permutations([...begun, read])) {
-      if (order.some((one, i) => order.slice(i).some(({ end }) => end < one.start))) continue;
-      // A write with an unknown outcome may have done nothing.
-      const before = order.slice(0, order.indexOf(read));
-      const certain = before.findLastIndex(({ type }) => type === "ok");
-      for (const cell of [".", ...before.map(cellOf)].slice(certain + 1)) possible.add(cell);
-    }
+    // What the read can see in every order that respects real time. A write with an unknown outcome may do nothing.
+    const results = (left: readonly Call[], cell: string | undefined): (string | undefined)[] =>
+      left.flatMap((next, i) => {
+        if (left.some(({ end }) => end < next.start)) return [];
+        if (next === read) return [cell];
+        const cells = next.type === "ok" ? [cellOf(next)] : [cellOf(next), cell];
+        return cells.flatMap((one) => results(left.toSpliced(i, 1), one));
+      });
+    const possible = new Set(results([...begun, read], "."));
     const isQuiet = begun.every(({ type, end }) => type === "ok" && end < read.start);
     return read.parts
       .flatMap((part) => cellAt(part, at) ?? [])
