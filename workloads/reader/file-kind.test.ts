@@ -43,3 +43,8 @@ t.test("a Compose file is recognized, whatever other keys it has", async (t) => 
   t.throws(() => fileKindOf(source), { message });
   t.match(findOtherKind(source.value, "workload"), [{ message }]);
 });
+
+t.test("a workload with a system file and a model file needs no `check`", async (t) => {
+  const text = "name: w\nsystem: ./s.yaml\nmodel: ./m.mjs\noperations: [{ f: reserve }]";
+  t.equal(fileKindOf(parseYamlSource("w.yaml", text)), "workload");
+});

@@ -1,6 +1,6 @@
 import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
-import { isMapping, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
+import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 
 /** The kinds of YAML file that a user can write. */
 export type FileKind = "workload" | "campaign" | "schedule" | "system";
@@ -45,6 +45,8 @@ export function fileKindOf({ value, locate }: YamlSource): FileKind {
   if (isCompose(value)) throw new WorkloadError([locate({ path: [], message: aboutCompose })]);
   const kind = kindByKeys(value);
   if (kind !== undefined) return kind;
+  // A workload with a system file and a model file needs no key of its own. A system has a mapping or names as operations.
+  if (listIn(mappingIn(value)["operations"]).some(isMapping)) return "workload";
   const got = Object.keys(mappingIn(value)).join(", ") || "no keys";
   const needs = names.map((name) => `a ${name} needs ${kinds[name].needs}`).join("; ");
   const message = `expected a workload, campaign, schedule or system, got ${got}: ${needs}`;

@@ -41,6 +41,12 @@ export const afterKeys: KeySchemas = {
   ),
 };
 
+const isSearch = { required: ["search"], properties: { search: { const: true } } };
+const hasModelFile = {
+  required: ["model"],
+  properties: { model: { type: "string", pattern: pathPattern.source } },
+};
+
 /** The JSON Schema of a workload file. The registries provide the names that it accepts. */
 export function workloadSchema(registries: Registries): Schema {
   const { subjects, schedules, models } = registries;
@@ -105,7 +111,6 @@ export function workloadSchema(registries: Registries): Schema {
       items: checkEntrySchema(registries),
     },
   };
-  const isSearch = { required: ["search"], properties: { search: { const: true } } };
   const title = "a workload: a mapping with at least name, subject, duration, operations and check";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
@@ -114,7 +119,7 @@ export function workloadSchema(registries: Registries): Schema {
     else: { required: ["operations"], properties: { operations: { title: operations.title } } },
     allOf: [
       {
-        if: isSearch,
+        if: { anyOf: [isSearch, hasModelFile] },
         else: { required: ["check"], properties: { check: { title: keys.check.title } } },
       },
       ...[...subjects.values()].map(subjectOptions),
