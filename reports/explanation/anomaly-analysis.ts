@@ -36,6 +36,8 @@ export type AnomalyAnalysis = {
   readonly source?: PairedOperation;
   /** The text is the checker's reason, and the part of each operation is unknown. */
   readonly isByChecker?: true;
+  /** For a lost write: the two operations alone show only a stale read. */
+  readonly looksStale?: boolean;
   /** Set for a lock if its clients' requests prove a mistake. */
   readonly mistake?: LockMistake;
 };

@@ -20,6 +20,11 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Lost write",
     meaning: "An acknowledged write is missing from later operations.",
   },
+  // Baselines know this lost write as a stale read, so it needs a class of its own.
+  rollback: {
+    title: "Lost write",
+    meaning: "A key went back to an older value, and the newer writes were never seen again.",
+  },
   "stale-write": {
     title: "Stale write",
     meaning:

@@ -39,6 +39,7 @@ import type { Explained, RunFacts } from "./run-facts.ts";
 import { killClause, lostAtKill } from "./values/lost-at-kill.ts";
 import { activeClause, lostAtOrder } from "./values/lost-at-order.ts";
 import { lostAtPowerLoss } from "./values/lost-at-power-loss.ts";
+import { lostToClock } from "./values/lost-to-clock.ts";
 import { withLoss } from "./values/lost-write.ts";
 import { answeredFrom, bearingOn, type Served } from "./values/related-violation.ts";
 import {
@@ -82,12 +83,22 @@ export function describeAnomaly(
   anomaly: Anomaly,
   facts: RunFacts,
 ): Explained {
-  const explained = describeWithoutGroups(check, anomaly, facts);
+  const explained = withClock(describeWithoutGroups(check, anomaly, facts), anomaly, facts);
   const { culprit, rival, sentence, cause = "" } = explained;
   const groups = groupClause(facts.groups ?? {}, [culprit?.process, rival?.process]);
   if (groups === "") return explained;
   const extended = (text: string): string => joinClauses([text.replace(/\.$/, ""), groups]);
   return { ...explained, sentence: extended(sentence), cause: extended(cause) };
+}
+
+/** The nodes' roles and a power loss explain more than timestamps do. */
+function withClock(explained: Explained, anomaly: Anomaly, facts: RunFacts): Explained {
+  if (explained.serving !== null || explained.after !== undefined) return explained;
+  const skew = lostToClock(explained, anomaly, facts);
+  if (skew === null) return explained;
+  // The cause must not be dropped for its length.
+  const sentence = joinClauses([`${explained.text}; ${skew.clause}`]);
+  return { ...explained, sentence, cause: joinClauses([skew.clause]), fault: skew.fault };
 }
 
 function describeWithoutGroups(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Explained {
@@ -119,8 +130,8 @@ function describeWithoutPowerLoss(
   facts: RunFacts,
 ): Explained {
   if (isDescribedByChecker(anomaly)) return describeByChecker(anomaly, facts);
-  const { lookup, traces } = facts;
-  const plain = withLoss(explainAnomaly(check, anomaly, lookup, facts.copies), lookup, traces);
+  const { lookup } = facts;
+  const plain = withLoss(explainAnomaly(check, anomaly, lookup, facts.copies), facts);
   const finding = withMistake(plain, lookup, facts.copies);
   if (anomaly.kind === "broken-invariant") {
     return describeInvariantViolation(finding, withRecord(check, anomaly), facts);

@@ -5,6 +5,7 @@ import type { Lookup } from "./anomaly-analysis.ts";
 import { type AnomalyClass, classOfKind } from "./anomaly-classes.ts";
 import { explainAnomaly } from "./explain-anomaly.ts";
 import type { Traces } from "./nodes/serving-role.ts";
+import type { RunFacts } from "./run-facts.ts";
 import { withLoss } from "./values/lost-write.ts";
 
 /** Adds the class of each check's first anomaly, derived from the operations and the nodes' roles. */
@@ -13,12 +14,14 @@ export function classified(
   lookup: Lookup,
   traces: Traces = {},
   copies?: Attempts,
+  faults: Pick<RunFacts, "bands" | "nodes"> = { bands: [] },
 ): CheckerResult[] {
   return checks.map((check) => {
     const anomaly = leadingAnomaly(check);
     if (anomaly === null) return check;
     const finding = explainAnomaly(check, anomaly, lookup, copies);
-    return { ...check, class: withLoss(finding, lookup, traces).class };
+    const found = withLoss(finding, { ...faults, lookup, traces });
+    return { ...check, class: found.looksStale ? "rollback" : found.class };
   });
 }
 

@@ -1,7 +1,10 @@
 import { checkers } from "porcupine-ts";
 import { type FileFacts, withClientNames } from "porcupine-ts/node";
+import { lookupOf } from "../explanation/anomaly-analysis.ts";
 import { headlineOf } from "../explanation/anomaly-classes.ts";
+import { explainAnomaly } from "../explanation/explain-anomaly.ts";
 import { findOrders } from "../explanation/orders/find-orders.ts";
+import { withLoss } from "../explanation/values/lost-write.ts";
 import { anomalyBlocks } from "../exports/anomaly-blocks.ts";
 import { heading, list, text } from "../exports/markdown.ts";
 import { plainSections } from "../html/plain-page.ts";
@@ -82,6 +85,18 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
     orders: findOrders(files.result, drawn.byPosition, initial),
   });
   return { html, sentence, undrawn };
+}
+
+/** The result in which each stale read that the report calls a lost write has that kind. */
+export function withLostWrites(checked: CheckedHistory): CheckedHistory["result"] {
+  const { result, checker } = checked;
+  const facts = { lookup: lookupOf(operationsOf(checked).table), bands: [], traces: {} };
+  const anomalies = result.anomalies.map((one) => {
+    if (one.kind !== "stale-read") return one;
+    const found = withLoss(explainAnomaly({ ...result, checker }, one, facts.lookup), facts);
+    return found.class === "lost-write" ? { ...one, kind: found.class } : one;
+  });
+  return { ...result, anomalies };
 }
 
 function operationsOf({

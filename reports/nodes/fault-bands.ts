@@ -47,6 +47,7 @@ export type NodeEffect = {
     | "retired";
   /** A clause with the node as its subject: `was isolated`. */
   readonly clause: string;
+  readonly skew?: { readonly offsetMs: number; readonly rate: number };
   /** The node lost its links to all others, in both directions. */
   readonly isIsolated?: true;
   /** The period of the effect, if it differs from that of the fault. */
@@ -149,9 +150,10 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
     ...(effect.paused ?? []).map((node) => touch(node, "paused", "was paused")),
     ...(effect.away ?? []).map((node) => touch(node, "away", "was not a voter")),
     ...cutNodes(effect.cut ?? []),
-    ...(effect.skewed ?? []).map(({ node, setting }) =>
-      touch(node, "skewed", `had clock skew (${formatSetting(setting)})`),
-    ),
+    ...(effect.skewed ?? []).map(({ node, setting }) => ({
+      ...touch(node, "skewed", `had clock skew (${formatSetting(setting)})`),
+      skew: setting,
+    })),
     ...ends(effect.slow).map((node) => touch(node, "slow", "had slow links")),
     ...ends(effect.lossy).map((node) => touch(node, "lossy", "had packet loss")),
     ...ends(effect.reset).map((node) => touch(node, "reset", "had its connections reset")),

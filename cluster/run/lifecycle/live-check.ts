@@ -69,7 +69,10 @@ function modelOf({ check }: Workload): Model | undefined {
 /** A one-line description for the live output. */
 export function describeAnomaly(anomaly: Anomaly): string {
   const { kind, key = null, operation, related, expected, observed } = anomaly;
-  const name = headlineOf(classNamed(classOfKind(kind)).title, key);
+  // Only later operations show whether the newer value is gone.
+  const title =
+    kind === "stale-read" ? "Stale read or lost write" : classNamed(classOfKind(kind)).title;
+  const name = headlineOf(title, key);
   const others = related.length === 0 ? "" : ` (see op ${related.join(", ")})`;
   const wanted = expected === undefined ? "" : `; expected ${expected}`;
   return `${name} at op ${operation}: ${withClients(`${observed}${wanted}`)}${others}`;

@@ -42,6 +42,7 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
   unordered: "",
   "stale-read": "old answers",
   "non-monotonic-read": "old answers",
+  rollback: "old answers",
   duplicate: "done twice",
   "broken-lock": "broken lock",
   "wrong-count": "wrong count",
@@ -142,9 +143,9 @@ function describe(symptom: Symptom): string {
   return withDetail(kind === "broken invariant" ? title : `${title} (${kind})`, symptom.rule ?? "");
 }
 
-/** The anomaly's name in the run report. */
+/** The anomaly's name in the run report. A rollback shares its title with a different finding. */
 function titleOf(found: AnomalyClass): string {
-  return classNamed(found).title.toLowerCase();
+  return found === "rollback" ? found : classNamed(found).title.toLowerCase();
 }
 
 function withDetail(name: string, detail: string): string {

@@ -5,7 +5,6 @@ const classByName: { readonly [name in IsolationAnomaly["name"]]?: AnomalyClass 
   "garbage-read": "phantom",
   "future-read": "phantom",
   "duplicate-elements": "duplicate",
-  "incompatible-order": "split-brain",
   G0: "dirty-write",
   "dirty-update": "dirty-read",
   G1a: "dirty-read",
@@ -22,6 +21,8 @@ const classByName: { readonly [name in IsolationAnomaly["name"]]?: AnomalyClass 
 
 /** Anomalies whose own name is the usual one, and more precise than the name of their class. */
 const classOfSelfNamed: typeof classByName = {
+  // A rollback causes this too.
+  "incompatible-order": "split-brain",
   "fractured-read": "read-skew",
   "non-monotonic-view": "read-skew",
   "causality-violation": "stale-read",

@@ -38,7 +38,7 @@ t.test(
   "a write that a settled leader of a later term lacks is a lost write, not a stale read",
   async (t) => {
     const traces = { ...led("n1", 1, 1), ...led("n2", 30, 2) };
-    const found = withLoss(stale, lookupIn([put, read]), traces);
+    const found = withLoss(stale, { lookup: lookupIn([put, read]), traces, bands: [] });
     t.equal(found.class, "lost-write");
     t.equal(
       found.text,
@@ -46,11 +46,27 @@ t.test(
     );
 
     const seen = op(2, 50, { node: "n2", output: { value: "b", version: 2 } });
-    t.equal(withLoss(stale, lookupIn([put, read, seen]), traces), stale, "it was there after all");
+    t.equal(
+      withLoss(stale, { lookup: lookupIn([put, read, seen]), traces, bands: [] }),
+      stale,
+      "it was there after all",
+    );
     const fresh = { ...traces, ...led("n2", 39, 2) };
-    t.equal(withLoss(stale, lookupIn([put, read]), fresh), stale, "it may not have found out yet");
+    t.equal(
+      withLoss(stale, { lookup: lookupIn([put, read]), traces: fresh, bands: [] }),
+      stale,
+      "it may not have found out yet",
+    );
     const same = { ...led("n1", 1, 2), ...led("n2", 30, 2) };
-    t.equal(withLoss(stale, lookupIn([put, read]), same), stale, "no later term");
-    t.equal(withLoss(stale, lookupIn([put, read]), {}), stale, "without traces nothing is claimed");
+    t.equal(
+      withLoss(stale, { lookup: lookupIn([put, read]), traces: same, bands: [] }),
+      stale,
+      "no later term",
+    );
+    t.equal(
+      withLoss(stale, { lookup: lookupIn([put, read]), traces: {}, bands: [] }),
+      stale,
+      "without traces nothing is claimed",
+    );
   },
 );

@@ -9,27 +9,46 @@ import {
   nodeOf,
   who,
 } from "../anomaly-analysis.ts";
-import { type Serving, servingOf, type Traces } from "../nodes/serving-role.ts";
+import { isDeposed, type Serving, servingOf, type Traces } from "../nodes/serving-role.ts";
+import type { RunFacts } from "../run-facts.ts";
+import { isRollback } from "./rollback.ts";
 import { isSame, valueKnown } from "./versions.ts";
 
 /** After leading for this long, a leader is assumed to know the current state. */
 const settledNs = 2e9;
 
+/** Calls a finding a lost write if the later operations or the nodes' roles show that writes are gone. */
+export function withLoss(
+  finding: AnomalyAnalysis,
+  facts: Pick<RunFacts, "lookup" | "traces" | "bands" | "nodes">,
+): AnomalyAnalysis {
+  const byRoles = lostAtElection(finding, facts.lookup, facts.traces);
+  const [then, now] = servingsOf(finding, facts.traces);
+  const hasTwoLeaders =
+    [then, now].some((one) => one != null && isDeposed(one)) ||
+    (then?.role === "leader" &&
+      now?.role === "leader" &&
+      then.node !== now.node &&
+      then.term === now.term);
+  if (hasTwoLeaders || !isRollback(byRoles, facts)) return byRoles;
+  return { ...finding, class: "lost-write", looksStale: finding.class !== "split-brain" };
+}
+
+function servingsOf({ rival, culprit }: AnomalyAnalysis, traces: Traces): (Serving | null)[] {
+  return [rival, culprit].map((one) =>
+    one?.node == null ? null : servingOf(traces, one.node, one.call, endOf(one)),
+  );
+}
+
 /**
  * Upgrades a stale read to a lost write if a settled leader of a later term lacks an acknowledged write, and no client saw the
  * write afterwards. Other findings are returned unchanged.
  */
-export function withLoss(
-  finding: AnomalyAnalysis,
-  lookup: Lookup,
-  traces: Traces,
-): AnomalyAnalysis {
+function lostAtElection(finding: AnomalyAnalysis, lookup: Lookup, traces: Traces): AnomalyAnalysis {
   const { class: kind, culprit, rival } = finding;
   if (kind !== "stale-read" || culprit === null || rival === null) return finding;
   if (!isRead(culprit) || isRead(rival) || rival.outcome !== "ok") return finding;
-  const [then, now] = [rival, culprit].map(({ node, call, ...rest }) =>
-    node === null ? null : servingOf(traces, node, call, rest.return ?? call),
-  );
+  const [then, now] = servingsOf(finding, traces);
   if (then == null || now == null || !isSettled(now, culprit.call) || now.term <= then.term) {
     return finding;
   }
