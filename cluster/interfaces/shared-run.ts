@@ -3,7 +3,10 @@ export type ShareOptions = {
   readonly runDir: string;
   /** The run whose system it used: the same run, or the one that it was shrunk from. */
   readonly systemDir: string;
+  /** The file to copy as the history. */
+  readonly history: string;
   readonly into: string;
+  readonly allowUnknownSecrets?: boolean | undefined;
   /** The limit for build contexts and large files. */
   readonly mebibytesMax: number;
   readonly startedMs: number;

@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { stringify } from "yaml";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
@@ -27,7 +29,7 @@ export const secrets: Readonly<Record<string, unknown>> = new Proxy(
 );
 
 /** The names of the environment variables that a template uses as secrets. */
-export function* secretsUsedIn(text: string): Generator<string> {
+function* secretsUsedIn(text: string): Generator<string> {
   for (const [, code = ""] of text.matchAll(expression))
     for (const [, name = ""] of code.matchAll(secretUse)) yield name;
 }
@@ -72,4 +74,12 @@ function hideTexts(texts: object): unknown {
     if (isHidden) addSecret(String(text));
     return isHidden ? "***" : text;
   });
+}
+
+/** Masks the variables that the run's system file uses as secrets from now on, and returns their names. */
+export function hideDeclaredSecrets(runDir: string): string[] {
+  const file = join(runDir, "system.yaml");
+  const names = existsSync(file) ? [...secretsUsedIn(readFileSync(file, "utf8"))] : [];
+  for (const name of names) addSecret(process.env[name] ?? "");
+  return names;
 }

@@ -21,6 +21,7 @@ import type { NextTarget } from "../wording/next-steps.ts";
 import { writeWhole } from "../write-whole.ts";
 import { readDiagnosis } from "./diagnosis.ts";
 import { runsFolder } from "./runs-folder.ts";
+import { shownHistory } from "./shown-history.ts";
 import { writeRunExports } from "./write-exports.ts";
 
 // Writes and reads the folder of a run.
@@ -126,7 +127,7 @@ function recomputeSummary(files: RunFiles): RunResult {
   const facts = factsOf(files);
   const checks =
     result.verdict === "invalid"
-      ? classified(result.checks, facts.lookup, facts.traces, facts.copies)
+      ? classified(result.checks, facts.lookup, facts.traces, facts.copies, facts)
       : result.checks;
   const sentence = sentenceOf(result, () => facts);
   const isSame =
@@ -142,7 +143,7 @@ function recomputeSummary(files: RunFiles): RunResult {
 export async function readRun(runDir: string, written?: RunResult): Promise<RunFiles> {
   const folder = resolve(runDir);
   const result = written ?? (await readResult(folder));
-  const history = join(folder, "history.jsonl");
+  const history = shownHistory(folder);
   await expectHistory(folder, history);
   const table = await readTable(history);
   const copies = await readAttempts(history, anomalyKeys(result.checks));

@@ -13,7 +13,11 @@ import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verbatimRow } from "../terminal/layout.ts";
 import { createOutput, type Output, type OutputFlags, visiblePath } from "../terminal/output.ts";
 
-type BundleFlags = OutputFlags & { readonly out?: string; readonly contextLimit: string };
+type BundleFlags = OutputFlags & {
+  readonly out?: string;
+  readonly contextLimit: string;
+  readonly allowUnknownSecrets?: boolean;
+};
 
 export function declareBundle(command: Command): void {
   command
@@ -26,6 +30,10 @@ export function declareBundle(command: Command): void {
       "--context-limit <MiB>",
       "the size limit for Docker build contexts and large files; 0 leaves them out",
       "20",
+    )
+    .option(
+      "--allow-unknown-secrets",
+      "pack the run even if the value of a secret is unknown, so that it may stay unmasked",
     )
     .option("--json", "print the result as JSON")
     .addHelpText(
@@ -42,7 +50,8 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
   const { drainSignal: signal, dispose } = watchInterrupts(() => undefined);
   try {
     output.progress("removing secrets and packing the run");
-    const options = { out: flags.out, signal, faults, mebibytesMax, share: shareRun };
+    const { out, allowUnknownSecrets } = flags;
+    const options = { out, allowUnknownSecrets, signal, faults, mebibytesMax, share: shareRun };
     const bundle = await writeBundle(run, options);
     announce(output, run, bundle);
     const [archive, bugReport] = [relative(".", bundle.archive), relative(".", bundle.bugReport)];

@@ -14,6 +14,7 @@ import { readTable } from "../../../reports/operations/read-table.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { readRun, writtenPage } from "../../../reports/store/run-folder.ts";
+import { shownHistory } from "../../../reports/store/shown-history.ts";
 import { factsOf } from "../../../reports/view-model.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import {
@@ -160,7 +161,7 @@ async function expectedRejections(
   if (verdict !== "valid" || operations.fail === 0) return "";
   const defined = Object.values(models).flatMap((model) => Object.values(model.operations));
   const names = new Set(defined.flatMap(({ refusals }) => Object.keys(refusals)));
-  const file = join(runDir, "history.jsonl");
+  const file = shownHistory(runDir);
   const table = await readTable(file);
   // Only the history says which errors of custom operations are rejections.
   const ops = table.custom.length === 0 ? [] : (await readHistory(file)).ops;

@@ -3,11 +3,14 @@ import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import type { RunResult } from "../../../reports/result.ts";
+import { maskedHistoryName } from "../../../reports/store/shown-history.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
+import { noteSecrets } from "../../interfaces/history-secrets.ts";
+import { maskOp, maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
@@ -47,7 +50,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   const live = watchJournal({
     workload: request.workload,
     journal,
-    onAnomaly: (anomaly) => request.onViolation(describeAnomaly(anomaly)),
+    onAnomaly: (anomaly) => request.onViolation(describeAnomaly(maskResult(anomaly))),
   });
   const actors = createClientsAndNemesis({
     context: request,
@@ -79,6 +82,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     machine = watch.stop();
     live.stop();
     journal.close();
+    if (noteSecrets(request.runDir)) await writeMaskedHistory(request.runDir);
   }
   if (actors.failure.error !== null) throw actors.failure.error;
 
@@ -94,6 +98,16 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     exits: [...exits, ...lastExits],
     machine,
   };
+}
+
+async function writeMaskedHistory(runDir: string): Promise<void> {
+  const { header, ops } = await readHistory(join(runDir, "history.jsonl"));
+  const copy = openJournalFile(join(runDir, maskedHistoryName), header);
+  try {
+    for (const op of ops) copy.append(maskOp(op));
+  } finally {
+    copy.close();
+  }
 }
 
 /** The load of a run whose nodes crashed before any client could send a request. */

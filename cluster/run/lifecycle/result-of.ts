@@ -1,4 +1,5 @@
 import type { Exercised, RunResult } from "../../../reports/result.ts";
+import { maskResult } from "../../interfaces/mask-data.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
 import { whyNot } from "../planning/plan-run.ts";
@@ -20,7 +21,7 @@ type Plan = Pick<
   | "skipReasons"
 >;
 
-/** Builds `result.json`: what ran, in which environment, and with which verdict. */
+/** Builds `result.json`: what ran, in which environment, and with which verdict. Every run ends here, so this masks the secrets. */
 export async function resultOf(
   plan: Plan,
   of: Pick<RunResult, "nodes" | "durationMs" | "interrupted" | "provenance"> & {
@@ -33,7 +34,7 @@ export async function resultOf(
   const { workload, subject } = plan;
   const { clockErrorNs: errorNs } = of;
   const variant = isThirdParty(subject) ? subject.variant : undefined;
-  const { vacuousCodes: _, ...judged } = of.judged;
+  const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   return {
     whitewater: 1,
     run: plan.run,

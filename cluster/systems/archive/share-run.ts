@@ -7,9 +7,11 @@ import { pipeline } from "node:stream/promises";
 import { decodeText } from "porcupine-ts";
 import { parseDocument } from "yaml";
 import { mapValues } from "../../interfaces/callbacks.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { notedSecrets } from "../../interfaces/history-secrets.ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
-import { isSecretName, secretsUsedIn } from "../system-secrets.ts";
+import { hideDeclaredSecrets, isSecretName } from "../system-secrets.ts";
 import { sha256 } from "./archived-system.ts";
 import { hasPrivateKey, hasPrivateName } from "./copy-system.ts";
 import { hideByName, learnSecret, redactFile } from "./redact.ts";
@@ -27,7 +29,10 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
   const { files, omitted } = shared;
   for (const [name, path] of [...listed(runDir, inputs), ...listed(systemDir, ["system.yaml"])])
     files.set(name, path);
-  const variables = await learnSecrets(shared);
+  const variables = hideDeclaredSecrets(systemDir);
+  for (const secret of notedSecrets(runDir) ?? []) learnSecret(secret);
+  await learnSecrets(shared);
+  if (options.allowUnknownSecrets !== true) await refuseUnknownSecrets(options, shared, variables);
   const masked = new Map<string, string>();
   const [changed, settings]: [string[], string[]] = [[], []];
   for (const [name, path] of files) {
@@ -58,7 +63,11 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     if (isSetting && bytes.length < 4096) settings.push(name);
   }
   for (const [name, path] of listed(runDir, recordings))
-    await copyRecording(path, join(into, name), signal);
+    await copyRecording(
+      name === "history.jsonl" ? options.history : path,
+      join(into, name),
+      signal,
+    );
   const unset = await writeContents(into, shared, masked);
   if (shared.contents !== null) masked.delete("system.yaml"); // the run reads the files in system/
   return {
@@ -78,9 +87,8 @@ function listed(folder: string, names: readonly string[]): [name: string, path: 
     .filter(([, path]) => existsSync(path));
 }
 
-/** A secret that one file reveals may appear without a name in another. Returns the variables that the system file uses. */
-async function learnSecrets({ files, originals }: SharedFiles): Promise<string[]> {
-  const used: string[] = [];
+/** A secret that one file reveals may appear without a name in another. */
+async function learnSecrets({ files, originals }: SharedFiles): Promise<void> {
   for (const path of new Set([...files.values(), ...originals])) {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isFile() !== true || stats.size > 2 ** 20) continue;
@@ -88,12 +96,37 @@ async function learnSecrets({ files, originals }: SharedFiles): Promise<string[]
     if (!text.includes("\0")) redactFile(path, text, learnSecret);
     // Compose secrets have one value in each file.
     if (originals.includes(path) && /^[^\s=]+=*\s*$/.test(text)) learnSecret(text.trim());
-    if (path === files.get("system.yaml")) used.push(...secretsUsedIn(text));
   }
   // Client programs and custom checks inherit the environment, and may print it.
   for (const [name, value = ""] of Object.entries(process.env))
-    if (isSecretName(name) || used.includes(name)) learnSecret(value);
-  return used;
+    if (isSecretName(name)) learnSecret(value);
+}
+
+/** Throws an `InputError` if the run had a secret whose value is no longer available. */
+async function refuseUnknownSecrets(
+  { runDir, systemDir }: ShareOptions,
+  { contents, originals }: SharedFiles,
+  declared: readonly string[],
+): Promise<void> {
+  const ofCompose = Object.entries(contents?.variables ?? {}).filter(([, value]) => value === null);
+  const isNoted = notedSecrets(runDir) !== null;
+  const unknown = [...new Set([...declared, ...(isNoted ? [] : ofCompose.map(([name]) => name))])]
+    .filter((name) => !process.env[name])
+    .map((name) => `${name}: set this environment variable to the value that the run used`);
+  if (!isNoted) {
+    const gone = originals.filter(
+      (path) => !path.startsWith(join(systemDir, sep)) && !existsSync(path),
+    );
+    unknown.push(...gone.map((path) => `${path}: restore this file`));
+    // A built-in system has no such file.
+    const system = await readFile(join(systemDir, "system.yaml"), "utf8").catch(() => "");
+    if (parseDocument(system).has("auth"))
+      unknown.push("auth: the login token is unknown; repeat the run");
+  }
+  if (unknown.length === 0) return;
+  const head = "the history or the inputs may hold secrets that Whitewater cannot recognize:";
+  const advice = "To pack the run anyway, pass --allow-unknown-secrets and review the archive.";
+  throw new InputError(`${[head, ...unknown].join("\n  ")}\n${advice}`);
 }
 
 /** Null if the whole file must be left out. */

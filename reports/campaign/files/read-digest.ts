@@ -5,6 +5,7 @@ import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import { eachLine } from "../../nodes/file-lines.ts";
 import type { RunResult } from "../../result.ts";
 import { parseResult } from "../../schema/parse-result.ts";
+import { shownHistory } from "../../store/shown-history.ts";
 import type { RoleTurn } from "../coverage.ts";
 import { createFigureReader } from "../history-figures.ts";
 import { digestOf, type RunDigest } from "./digest.ts";
@@ -16,7 +17,7 @@ import { readJson } from "./read-plain-file.ts";
  */
 export async function readDigest(runDir: string, result: RunResult): Promise<RunDigest> {
   const reader = createFigureReader();
-  await eachText(join(runDir, "history.jsonl"), (line) => {
+  await eachText(shownHistory(runDir), (line) => {
     const op = parseJsonLine(line);
     if (isOp(op)) reader.push(op);
   });

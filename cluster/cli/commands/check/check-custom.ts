@@ -1,11 +1,12 @@
 import { resolve } from "node:path";
-import { type Format, formatHeader, formatOp, formats, pairOperations } from "porcupine-ts";
+import { pairOperations } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { type CustomCheck, customCheckOf, mapPath } from "../../../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../../../workloads/workload.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { runCustomCheck } from "../../../checks/run-custom-checks.ts";
 import { InputError } from "../../../interfaces/errors.ts";
+import { maskResult } from "../../../interfaces/mask-data.ts";
 import {
   describeCode,
   executesCode,
@@ -15,6 +16,7 @@ import { isTrustedRun } from "../../../systems/archive/trusted-runs.ts";
 import type { Output } from "../../terminal/output.ts";
 import type { CheckRequest, NamedCheck } from "./check-request.ts";
 import { printNotes } from "./describe-reading.ts";
+import { maskedReader } from "./masked-reader.ts";
 
 /**
  * The custom check that the flags name, or otherwise those of the run in `folder`. `hasBuiltIn` says whether `check` should
@@ -85,16 +87,11 @@ export async function checkCustom(
   };
   printNotes(output, facts);
   // The report must get the lines that the check got, or it would highlight other operations.
-  const read: NamedCheck["read"] = (sink) => {
-    const reader = (formats["jsonl"] as Format).open(sink, "absent", undefined);
-    reader.push(Buffer.from(`${formatHeader(header)}\n`));
-    for (const op of ops) reader.push(Buffer.from(`${formatOp(op)}\n`));
-    return reader.end();
-  };
+  const read = maskedReader({ header, ops });
   const all: NamedCheck[] = [];
   for (const check of checks) {
     const { checker, tookMs, ...result } = await runCustomCheck(check, ops);
-    const printed = result.stats?.["output"];
+    const printed = maskResult(result.stats?.["output"]);
     if (printed !== undefined) output.note(`output of ${checker}:\n${String(printed).trimEnd()}`);
     const core = result.anomalies[0]?.core ?? [];
     all.push({ checker, result, facts, core, checkMs: tookMs, peakRssBytes: 0, read });

@@ -3,6 +3,7 @@ import { dirname, join, resolve } from "node:path";
 import { beginWith, type FunctionMap, formats, models, type NilReading } from "porcupine-ts";
 import { streamHistory } from "porcupine-ts/node";
 import { plural } from "../../../../reports/wording/describe.ts";
+import { maskResult } from "../../../interfaces/mask-data.ts";
 import { describeAnomaly } from "../../../run/lifecycle/live-check.ts";
 import { findByName } from "../../../run/planning/find-by-name.ts";
 import { formatError } from "../../terminal/errors.ts";
@@ -60,7 +61,7 @@ export async function followHistory(options: {
         beginWith(findByName("model", options.model ?? named ?? "", known), options.initial),
       isOver: () => existsSync(resultFile),
       signal: interrupt.drainSignal,
-      onAnomaly: (anomaly) => output.note(describeAnomaly(anomaly)),
+      onAnomaly: (anomaly) => output.note(describeAnomaly(maskResult(anomaly))),
       onProgress: ({ operations }) => {
         if (performance.now() - shownMs < everyMs) return;
         shownMs = performance.now();
@@ -70,7 +71,7 @@ export async function followHistory(options: {
     printNotes(output, facts);
     const isEarly = interrupt.drainSignal.aborted;
     const read = { file, checker: "linearizable", facts: isEarly ? null : facts };
-    const result = accountForTruncation(streamed, read);
+    const result = accountForTruncation(maskResult(streamed), read);
     const operationCount = Number(result.stats?.["operations"] ?? 0);
     const code = exitCodes[result.verdict];
     const exitCode = isEarly ? worstExitCode([code, exitCodes.interrupted]) : code;

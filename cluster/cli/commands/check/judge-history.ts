@@ -3,12 +3,16 @@ import {
   checkFile,
   type FileFacts,
   type ReadingProgress,
+  readHistory,
   readInto,
   withFile,
 } from "porcupine-ts/node";
+import type { CheckedHistory } from "../../../../reports/history/render-history.ts";
 import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { isCustomCheck } from "../../../../workloads/custom-check.ts";
+import { maskResult } from "../../../interfaces/mask-data.ts";
+import { secretForms } from "../../../interfaces/secrets.ts";
 import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
@@ -16,6 +20,7 @@ import type { CheckRequest, NamedCheck } from "./check-request.ts";
 import { checkerFor } from "./choose-checker.ts";
 import { notesOnReading, printNotes } from "./describe-reading.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
+import { maskedReader } from "./masked-reader.ts";
 import { withHistory } from "./open-history.ts";
 import { optionsOfRun } from "./options-of-run.ts";
 import { storedVerdict } from "./stored-verdict.ts";
@@ -38,21 +43,27 @@ export async function judgeHistory(
     try {
       const history = { file, folder, prefix };
       const all = (await checkAll(history, request, output)).map((one) => {
-        return { ...one, name, result: accountForTruncation(one.result, { ...one, file }) };
+        const result = accountForTruncation(one.result, { ...one, file });
+        return { ...maskResult({ ...one, result }), name };
       });
       const verdict = mergeVerdicts(all.map(({ result }) => result.verdict));
       const checked = all.find(({ result }) => result.verdict === verdict) as (typeof all)[0];
       const others = all.filter((one) => one !== checked);
       const repeated = all.map(({ checker, result }) => checkName({ ...result, checker }));
-      const stored = folder === undefined ? null : storedVerdict(folder, repeated);
-      announceCheck(output, { ...checked, stored, others, isExplained, isNamed });
-      const report = await reports?.add({
+      const stored = folder === undefined ? null : maskResult(storedVerdict(folder, repeated));
+      const mayHoldSecrets =
+        reports !== null && secretForms.size > 0 && checked.facts?.format === "jsonl";
+      const drawn: CheckedHistory = {
         notes: checked.facts === null ? [] : notesOnReading(checked.facts),
         initial: request.initial,
         read: (sink, nil = request.nil) =>
           withFile(file, (fd) => readInto(fd, { ...request, nil }, sink, () => {})),
+        ...(mayHoldSecrets && { read: maskedReader(await readHistory(file, request)) }),
         ...checked,
-      });
+      };
+      const result = output.isTerse ? checked.result : await forHeadlines(drawn);
+      announceCheck(output, { ...checked, result, stored, others, isExplained, isNamed });
+      const report = await reports?.add(drawn);
       const json = {
         ...checkJson({ ...checked, file: name }),
         ...(stored !== null && { stored }),
@@ -67,6 +78,13 @@ export async function judgeHistory(
       throw error;
     }
   });
+}
+
+/** A checker stops at a key's first anomaly, so it cannot distinguish a stale read from a rollback. */
+async function forHeadlines(checked: CheckedHistory): Promise<CheckedHistory["result"]> {
+  if (!checked.result.anomalies.some(({ kind }) => kind === "stale-read")) return checked.result;
+  const { withLostWrites } = await import("../../../../reports/history/render-history.ts");
+  return withLostWrites(checked);
 }
 
 type History = {

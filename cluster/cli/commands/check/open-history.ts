@@ -11,12 +11,14 @@ import {
   statSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { PassThrough, Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { InputError } from "../../../interfaces/errors.ts";
+import { notedSecrets } from "../../../interfaces/history-secrets.ts";
+import { addSecret } from "../../../interfaces/secrets.ts";
 import { codeOf } from "../../terminal/errors.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 
@@ -42,12 +44,23 @@ export async function withHistory<T>(
   use: (history: OpenHistory) => Promise<T>,
 ): Promise<T> {
   try {
+    await recallSecrets(name);
     const history = await openHistory(name);
     return await use(history).finally(history.close);
   } catch (cause) {
     if (!(cause instanceof Error && "syscall" in cause)) throw cause;
     throw new InputError(`cannot read ${name}: expected a history file`, { cause });
   }
+}
+
+/** If the history belongs to the run of a system file, masks that run's secrets from now on. */
+async function recallSecrets(name: string): Promise<void> {
+  const runDir = [name, dirname(name)].find((one) => existsSync(join(one, "system.yaml")));
+  if (runDir === undefined) return;
+  // Loaded lazily, so that checking a plain history starts quickly.
+  const { hideDeclaredSecrets } = await import("../../../systems/system-secrets.ts");
+  hideDeclaredSecrets(runDir);
+  for (const secret of notedSecrets(runDir) ?? []) addSecret(secret);
 }
 
 /**

@@ -8,6 +8,7 @@ import { pack } from "tar-fs";
 import { parse, stringify } from "yaml";
 import { readDiagnosis } from "../../../../reports/store/diagnosis.ts";
 import { readRun, writeReport, writeResult } from "../../../../reports/store/run-folder.ts";
+import { shownHistory } from "../../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../../reports/view-model.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { SharedRun, ShareOptions } from "../../../interfaces/shared-run.ts";
@@ -23,7 +24,7 @@ export type Bundle = SharedRun & {
   readonly hasRate: boolean;
 };
 
-type BundleOptions = Pick<ShareOptions, "mebibytesMax" | "signal"> & {
+type BundleOptions = Pick<ShareOptions, "mebibytesMax" | "signal" | "allowUnknownSecrets"> & {
   /** The folder for the archive and the bug report. Default: that of the original run. */
   readonly out?: string | undefined;
   /** Copies a run without secrets. */
@@ -51,7 +52,8 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
   try {
     const copy = join(staging, name, "run");
     const startedMs = Date.parse(original.result.startedAt);
-    const shared = await options.share({ ...options, runDir, systemDir, into: copy, startedMs });
+    const source = { runDir, systemDir, history: shownHistory(runDir) };
+    const shared = await options.share({ ...options, ...source, into: copy, startedMs });
     // Everything below reads only the copy, so no secret can reach the reports.
     const { result, workload } = await openFailure(copy);
     await writeResult(copy, { ...result, repeat: "whitewater run ./run" });

@@ -1,0 +1,39 @@
+import { readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { secretForms } from "./secrets.ts";
+
+// A history keeps what the store returned, so that checking it again gives the same verdict. The run therefore notes where its
+// secrets are. A later command can then mask them without the variables, and also knows the tokens of logins.
+
+const placesFile = "secret-places.json";
+
+/** Byte ranges in a history of this size. */
+type Places = { readonly bytes: number; readonly ranges: readonly (readonly number[])[] };
+
+/** Notes the first place of each secret in the run's history. Returns whether there is any. */
+export function noteSecrets(runDir: string): boolean {
+  if (secretForms.size === 0) return false;
+  const history = readFileSync(join(runDir, "history.jsonl"));
+  const headerEnd = history.indexOf("\n");
+  const ranges = [...secretForms].flatMap((form) => {
+    const escaped = Buffer.from(JSON.stringify(form).slice(1, -1));
+    const from = history.indexOf(escaped, headerEnd);
+    return from < 0 ? [] : [[from, from + escaped.length]];
+  });
+  const places: Places = { bytes: history.length, ranges };
+  writeFileSync(join(runDir, placesFile), `${JSON.stringify(places)}\n`);
+  return ranges.length > 0;
+}
+
+/** The secrets in the run's history. Null if the run did not note them, or if the history has changed since. */
+export function notedSecrets(runDir: string): string[] | null {
+  const file = join(runDir, "history.jsonl");
+  try {
+    const { bytes, ranges }: Places = JSON.parse(readFileSync(join(runDir, placesFile), "utf8"));
+    if (bytes !== statSync(file).size) return null;
+    const history = ranges.length === 0 ? Buffer.of() : readFileSync(file);
+    return ranges.map(([from, to]) => JSON.parse(`"${history.toString("utf8", from, to)}"`));
+  } catch {
+    return null; // A damaged note says as little as a missing note.
+  }
+}

@@ -1,0 +1,54 @@
+import type { Op } from "porcupine-ts";
+import { hideSecrets, secretForms } from "./secrets.ts";
+
+/** Programs read these fields of a result. They must survive a password that is an ordinary word, such as `register`. */
+const identifiers = new Set(["checker", "verdict", "kind", "class", "model", "fault", "status"]);
+/** A shorter part of a secret would match unrelated text, unless an ellipsis follows it. */
+const partLengthMin = 12;
+const abridgedLengthMin = 4;
+
+/** A result without secrets. All reports and exports are built from masked results and masked operations. */
+export function maskResult<Result>(result: Result): Result {
+  if (secretForms.size === 0) return result;
+  return mapLeaves(result, "", (leaf, field) =>
+    typeof leaf === "string" && !identifiers.has(field) ? maskText(leaf) : leaf,
+  ) as Result;
+}
+
+export function maskOp(op: Op): Op {
+  if (secretForms.size === 0) return op;
+  const { key, value, error, wire, events } = op as Op & { readonly wire?: unknown };
+  const masked = mapLeaves({ key, value, error, wire, events }, "", (leaf) =>
+    typeof leaf === "string" || secretForms.has(String(leaf)) ? maskText(String(leaf)) : leaf,
+  );
+  return { ...op, ...(masked as Partial<Op>) };
+}
+
+type Change = (leaf: unknown, field: string) => unknown;
+
+function mapLeaves(value: unknown, field: string, change: Change): unknown {
+  if (Array.isArray(value)) return value.map((one) => mapLeaves(one, field, change));
+  if (value == null || Object.getPrototypeOf(value) !== Object.prototype)
+    return change(value, field);
+  // A response may be a map by token. A short word is the name of a field.
+  const entries = Object.entries(value).map(([name, part]) => [
+    /^[a-z]{1,10}$/.test(name) ? name : hideSecrets(name),
+    mapLeaves(part, name, change),
+  ]);
+  return Object.fromEntries(entries);
+}
+
+/** Messages shorten long values, so a text may hold only the start or the end of a secret. */
+function maskText(text: string): string {
+  let rest = hideSecrets(text);
+  for (const form of secretForms) {
+    const ends = [form.slice(0, abridgedLengthMin), form.slice(-partLengthMin)];
+    if (!ends.some((end) => rest.includes(end))) continue;
+    for (let length = Math.min(form.length, rest.length); length >= abridgedLengthMin; length--) {
+      const [start, end] = [form.slice(0, length), form.slice(-length)];
+      const parts = length >= partLengthMin ? [start, end] : [`${start}…`, `${start}...`];
+      for (const part of parts) rest = rest.replaceAll(part, "***");
+    }
+  }
+  return rest;
+}
