@@ -91,10 +91,10 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
 export function withLostWrites(checked: CheckedHistory): CheckedHistory["result"] {
   const { result, checker } = checked;
   const facts = { lookup: lookupOf(operationsOf(checked).table), bands: [], traces: {} };
-  const anomalies = result.anomalies.map((one) => {
+  const anomalies = result.anomalies.map((one): typeof one => {
     if (one.kind !== "stale-read") return one;
     const found = withLoss(explainAnomaly({ ...result, checker }, one, facts.lookup), facts);
-    return found.class === "lost-write" ? { ...one, kind: found.class } : one;
+    return found.class === "lost-write" ? { ...one, kind: "lost-write" } : one;
   });
   return { ...result, anomalies };
 }
