@@ -15,7 +15,7 @@ export type Observation = {
   readonly wrote?: Item | undefined;
 };
 
-export const unsupported = "on-a-counter-or-an-appended-string";
+export const unsupported = "unsupported";
 
 /** By row: the observation, or the reason why the operation has none. `initial` is the first value of every plain register. */
 export function observationsOf(operations: Operations, initial: unknown): (Observation | string)[] {
@@ -23,7 +23,7 @@ export function observationsOf(operations: Operations, initial: unknown): (Obser
   const observations = new Array<Observation | string>(count).fill(unsupported);
   for (const { calls } of timelines(operations)) {
     const type = typeOf(operations, calls);
-    if (type === null) continue;
+    if (type === null || (type === "collection" && initial !== null)) continue;
     const observe = observerOf(operations, type === "collection", initial);
     for (const row of calls) {
       const name = functions[f[row] ?? 0] ?? "";

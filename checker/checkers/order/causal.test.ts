@@ -51,6 +51,8 @@ t.test("what the checker cannot decide is not valid", async (t) => {
   t.equal(check([0, "append", "x", "a"], [0, "get", "x", "a"]).verdict, "unknown");
   t.equal(check([0, "write", "x", 1], [0, "write", "x", 2]).verdict, "vacuous");
   t.equal(check([0, "write", "x", 1], [1, "read", "x", 1]).verdict, "vacuous");
+  const filled = history([0, "add", "x", 2], [0, "read", "x", [1, 2]]);
+  t.equal(checker.check(filled, { initial: [1] }, unlimited).verdict, "unknown");
   const ops = history([0, "write", "x", 1], [0, "read", "x", 1]);
   t.equal(checker.check(ops, {}, { ...unlimited, shouldStop: () => true }).verdict, "unknown");
 });

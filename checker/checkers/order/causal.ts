@@ -28,6 +28,7 @@ export const checker: Checker = columnChecker({
     },
   },
   required: [],
+  needsClients: true,
   functions: ["read", "write", "cas", "get", "put", "add", "append"],
   checkOperations,
 });
@@ -60,7 +61,8 @@ function checkOperations(
     return { verdict: "unknown", summary, ...rest };
   }
   if (unsupported in accounting.skipped) {
-    const summary = "cannot check counters or strings with appends. Use registers, lists or sets";
+    const summary =
+      "cannot check counters, strings with appends, or lists and sets with an initial value";
     return { verdict: "unknown", summary, ...rest };
   }
   const clients = new Set(operations.process.filter((_, row) => observations[row]));

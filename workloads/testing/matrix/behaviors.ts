@@ -1,0 +1,232 @@
+import { has, impliedBy, type Level, levels } from "../../../checker/transactions/levels.ts";
+import { type ConsistencyLevel, checksFor, type ModelName, models } from "../../models.ts";
+import type { Switches } from "./replicated-store.ts";
+
+// The expectations here follow from what each level means. Never change one to suit a checker.
+
+export type Behavior = {
+  /** Completes "The store ...". */
+  readonly does: string;
+  readonly switches: Switches;
+  /** Some requests time out, and take effect up to this much later or never. Absent where they could excuse the defect. */
+  readonly lateMs?: number;
+  /** The models in which a client can observe it. */
+  readonly models: readonly ModelName[];
+  /** The strongest level that permits it, in all models or by model. Default: every level forbids it. */
+  readonly keeps?: ConsistencyLevel | Partial<Record<ModelName, ConsistencyLevel>>;
+  /** For transactions: the strongest levels that permit it, and the weakest that forbid it. Other levels depend on the run. */
+  readonly isolation?: { readonly keeps?: readonly Level[]; readonly breaks?: readonly Level[] };
+  /** Known gaps: the models whose default runs can pass, although the level forbids it. */
+  readonly missedBy?: readonly ModelName[];
+};
+
+export const consistencyLevels: readonly ConsistencyLevel[] = [
+  "linearizable",
+  "causal",
+  "session",
+  "eventual",
+];
+export const transactional: readonly ModelName[] = ["list-append", "rw-register"];
+
+const all = Object.keys(models) as ModelName[];
+const readable = all.filter((model) => models[model].read !== undefined);
+const registers: readonly ModelName[] = ["versioned-kv", "kv", "register", "cas-register"];
+/** No later write hides what happened to an earlier write. */
+const accumulating: readonly ModelName[] = [
+  "append-list",
+  "set",
+  "counter",
+  "list-append",
+  "bank",
+  "records",
+];
+const staleSnapshots = {
+  keeps: ["serializable", "strong-read-committed"],
+  breaks: ["causal"],
+} as const;
+const correct = {
+  switches: {},
+  models: all,
+  keeps: "linearizable",
+  isolation: { keeps: ["strict-serializable"] },
+} as const;
+
+export const behaviors: Readonly<Record<string, Behavior>> = {
+  correct: { ...correct, does: "is correct" },
+  late: { ...correct, does: "applies timed-out writes late", lateMs: 200 },
+  sticky: {
+    does: "has lagging replicas and sticky sessions",
+    switches: { lag: "sticky" },
+    lateMs: 200,
+    models: readable,
+    keeps: "causal",
+    isolation: {
+      keeps: ["strong-session-serializable", "strong-read-committed"],
+      breaks: ["strong-snapshot-isolation"],
+    },
+    missedBy: ["bank"],
+  },
+  lastWriteWins: {
+    does: "lets the last write win, by skewed hybrid clocks",
+    switches: { leaders: "clocks" },
+    lateMs: 200,
+    models: ["kv", "register"],
+    keeps: "causal",
+  },
+  merges: {
+    does: "merges concurrent additions in another order",
+    switches: { leaders: "clocks" },
+    lateMs: 200,
+    models: ["append-list", "set", "counter"],
+    keeps: "causal",
+  },
+  nonCausal: {
+    does: "replicates some keys later than others",
+    switches: { lag: "sticky-per-key" },
+    lateMs: 200,
+    models: [...registers, "append-list", "set"],
+    keeps: "session",
+  },
+  lags: {
+    does: "has lagging replicas and no sessions",
+    switches: { lag: "no-sessions" },
+    lateMs: 200,
+    models: readable,
+    keeps: "eventual",
+    isolation: staleSnapshots,
+    missedBy: ["bank"],
+  },
+  redelivers: {
+    does: "redelivers messages",
+    switches: { defect: "redelivers" },
+    lateMs: 200,
+    models: ["queue"],
+    keeps: "eventual",
+  },
+  reorders: {
+    does: "reorders messages",
+    switches: { defect: "reorders" },
+    lateMs: 200,
+    models: ["queue"],
+    keeps: "eventual",
+  },
+  losesOne: {
+    does: "loses one write",
+    switches: { oneWrite: "lost" },
+    models: [...accumulating, "queue"],
+    isolation: { breaks: ["strong-snapshot-isolation"] },
+    missedBy: ["bank"],
+  },
+  losesAll: {
+    does: "loses all writes after some point",
+    switches: { defect: "loses-all" },
+    lateMs: 0,
+    models: all,
+    isolation: { breaks: ["causal", "update-atomic", "cursor-stability"] },
+    missedBy: ["bank"],
+  },
+  garbles: {
+    does: "garbles one response",
+    switches: { defect: "garbles" },
+    models: [...readable, "queue"],
+    isolation: { breaks: ["read-uncommitted"] },
+  },
+  duplicates: {
+    does: "duplicates one write",
+    switches: { oneWrite: "duplicated" },
+    models: [...accumulating, "queue"],
+    keeps: { queue: "eventual", records: "linearizable" },
+    isolation: { breaks: ["read-uncommitted"] },
+    missedBy: ["bank"],
+  },
+  deniesOne: {
+    does: "applies one write that it reported as failed",
+    switches: { oneWrite: "denied" },
+    models: [...accumulating, "queue"],
+    isolation: { keeps: ["strong-read-uncommitted"], breaks: ["read-committed"] },
+    missedBy: ["bank"],
+  },
+  deniesAll: {
+    does: "applies many writes that it reported as failed",
+    switches: { defect: "denies-all" },
+    models: [...registers, "rw-register", "znodes"],
+    isolation: { keeps: ["strong-read-uncommitted"], breaks: ["read-committed"] },
+  },
+  resurrects: {
+    does: "resurrects overwritten values",
+    switches: { defect: "resurrects" },
+    lateMs: 0,
+    models: [...registers, "fenced-lock", "rw-register", "znodes"],
+    isolation: { breaks: ["causal"] },
+  },
+  frozen: {
+    does: "serves a frozen replica",
+    switches: { defect: "frozen" },
+    lateMs: 0,
+    models: readable,
+    isolation: staleSnapshots,
+    missedBy: ["bank"],
+  },
+  unreplicated: {
+    does: "diverges: one write never reaches one replica",
+    switches: { oneWrite: "unreplicated" },
+    models: ["append-list", "set", "counter"],
+  },
+  unmerged: {
+    does: "diverges: replicas apply writes in the order of arrival",
+    switches: { leaders: "arrival" },
+    lateMs: 0,
+    models: ["kv", "register", "append-list"],
+  },
+  splits: {
+    does: "diverges: each replica keeps its writes to itself",
+    switches: { leaders: "isolated" },
+    lateMs: 0,
+    models: all,
+    // Every message is still delivered by the node that accepted it.
+    keeps: { queue: "eventual" },
+    isolation: { breaks: ["update-atomic", "cursor-stability"] },
+    missedBy: ["mutex", "bank"],
+  },
+  unconditional: {
+    does: "ignores conditions",
+    switches: { defect: "ignores-conditions" },
+    lateMs: 0,
+    models: [
+      "versioned-kv",
+      "cas-register",
+      "mutex",
+      "fenced-lock",
+      "predicate",
+      "znodes",
+      "records",
+    ],
+    missedBy: ["mutex"],
+  },
+};
+
+export type Expectation = "accepted" | "detected" | "missed";
+
+/** What the default checks must do, for each value of `consistency` that the model allows, strongest first. */
+export function expectationsOf(behavior: Behavior, model: ModelName): Map<string, Expectation> {
+  const { keeps, isolation, missedBy } = behavior;
+  const expected = new Map<string, Expectation>();
+  const forbidden = missedBy?.includes(model) ? "missed" : "detected";
+  if (transactional.includes(model)) {
+    for (const level of levels) {
+      if (isolation?.keeps?.some((kept) => has(impliedBy(kept), level)))
+        expected.set(level, "accepted");
+      if (isolation?.breaks?.some((broken) => has(impliedBy(level), broken)))
+        expected.set(level, forbidden);
+    }
+    return expected;
+  }
+  const strongest = typeof keeps === "string" ? keeps : keeps?.[model];
+  let isKept = false;
+  for (const level of consistencyLevels) {
+    isKept ||= level === strongest;
+    if (Array.isArray(checksFor(model, level)))
+      expected.set(level, isKept ? "accepted" : forbidden);
+  }
+  return expected;
+}
