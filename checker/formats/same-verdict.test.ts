@@ -112,12 +112,12 @@ const cases: readonly {
   {
     title: "a cas that failed without an error did not take place, and says no more",
     ops: [...written, op(1, "invoke", "cas", [4, 5]), op(1, "fail", "cas", [4, 5])],
-    verdict: "valid",
+    verdict: "vacuous",
   },
   {
     title: "a read of nil tells nothing, unless it is said that nothing was there",
     ops: [...written, op(1, "invoke", "read", null), op(1, "ok", "read", null)],
-    verdict: "valid",
+    verdict: "vacuous",
     absent: "invalid",
   },
   {
@@ -213,7 +213,7 @@ t.test("a client with a name is a client in every third-party format", async (t)
       /line 8: process "api-2" completes a "write" that it never invoked/,
       name,
     );
-    t.equal(verdict(...writes, ["nemesis", "info", "add", 3]), "valid", `${name}: the nemesis`);
+    t.equal(verdict(...writes, ["nemesis", "info", "add", 3]), "vacuous", `${name}: the nemesis`);
     t.throws(
       () => verdict(...writes, ...done(1_000_001, "read", 2)),
       /is already assigned to the client/,
@@ -221,5 +221,5 @@ t.test("a client with a name is a client in every third-party format", async (t)
     );
   }
   const analysis = `${text(done(0, "write", 1), formatters["log"] ?? String)}INFO - :type :ok :f :read}\n`;
-  t.equal(verdictOf(analysis, "register"), "valid", "a map in the log is not an operation");
+  t.equal(verdictOf(analysis, "register"), "vacuous", "a map in the log is not an operation");
 });

@@ -55,7 +55,7 @@ t.test("a reused thread carries nothing over from one file to the next", async (
   t.equal((await check("bad")).result.verdict, "invalid");
   await t.rejects(check("broken"), { code: "E_HISTORY" });
   const good = await check("good");
-  t.equal(good.result.verdict, "valid");
+  t.equal(good.result.verdict, "vacuous");
   t.same(good.facts?.clientNames ?? {}, {});
   t.ok(started < 4, `${started} threads for four files`);
 });
@@ -78,7 +78,7 @@ t.test("a file is read and checked in one thread, with figures", async (t) => {
   t.ok(invalid.checkMs > 0 && invalid.peakRssBytes < limits.memoryBytes);
 
   const cut = await checkFile({ ...input, file: join(dir, "cut") });
-  t.match(cut, { result: { verdict: "valid" }, facts: { truncatedAtLine: 5 } });
+  t.match(cut, { result: { verdict: "vacuous" }, facts: { truncatedAtLine: 5 } });
   const none = await checkFile({ ...input, file: join(dir, "none") });
   t.match(none.result, { verdict: "vacuous", summary: "no operations to check" });
   const zero = await checkFile({ ...input, file: join(dir, "zero") });

@@ -89,7 +89,7 @@ t.test("third-party lines are exported and counted the same way as they are chec
       const asked = { ...auto, nil, checker: "linearizable", options, file: at(name) };
       return (await checkFile(asked)).result.verdict;
     });
-    const verdict = nil === "absent" ? "invalid" : "valid";
+    const verdict = nil === "absent" ? "invalid" : "vacuous";
     t.same(await Promise.all(judged), [verdict, verdict], `a read of nil is ${nil}`);
   }
 

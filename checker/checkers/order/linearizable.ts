@@ -37,6 +37,7 @@ export const checker: Checker = {
   required: ["model"],
   soundOnPrefix: true,
   linearizes: true,
+  advice: "Add a read to `operations`, or set `after: { readEveryKey: true }`",
   check: (ops, options, budget) => checkOperations(operationsOf(ops), options, budget),
   checkOperations,
 };

@@ -20,7 +20,7 @@ t.test("a history is exported as EDN, and check reads it", async (t) => {
   t.match(exported.stderr, /3 history lines to .*h\.edn/);
   t.match(readFileSync(at("h.edn"), "utf8"), /:f :write, :value \["k" "a"\]\}\n.*:nemesis/);
   const checked = await callCli("check", at("h.edn"), "--model", "register", "--json");
-  t.match(JSON.parse(checked.stdout), { verdict: "valid", operationCount: 1, format: "edn" });
+  t.match(JSON.parse(checked.stdout), { verdict: "vacuous", operationCount: 1, format: "edn" });
 
   const again = await callCli("export", at("history.jsonl"), "--out", at("h.edn"));
   t.match(again, { code: 64, stderr: /h\.edn already exists/ });
@@ -101,6 +101,6 @@ t.test(
     t.match(await check("history.jsonl"), { verdict: "invalid" });
     t.match(await check("own.edn"), { verdict: "invalid" });
     t.match(await check("other.edn", "--nil", "absent"), { verdict: "invalid" });
-    t.match(await check("other.edn"), { verdict: "valid", stderr: /ignored 1 read of nil/ });
+    t.match(await check("other.edn"), { verdict: "vacuous", stderr: /ignored 1 read of nil/ });
   },
 );

@@ -51,8 +51,8 @@ t.test("a run's folder is checked with the model in its result", async (t) => {
 
   const { code, stdout, stderr } = await callCli("check", run, "--json");
 
-  t.equal(code, 0, stderr);
-  t.match(JSON.parse(stdout), { verdict: "valid", model: "register", history: run });
+  t.equal(code, 3, stderr);
+  t.match(JSON.parse(stdout), { verdict: "vacuous", model: "register", history: run });
 });
 
 t.test("a history with fewer operations than result.json records is never valid", async (t) => {
@@ -84,7 +84,7 @@ t.test("a history with fewer operations than result.json records is never valid"
 
   const missing = (missingLines: number) => ({ verdict: "unknown", stats: { missingLines } });
   t.match(JSON.parse(all.stdout).histories, [
-    { verdict: "valid" },
+    { verdict: "vacuous" },
     ...[2, 2, 2, 1, 2].map(missing),
     { verdict: "invalid", stats: { missingLines: 2 } },
   ]);

@@ -16,6 +16,7 @@ export function storedVerdict(folder: string, repeated: readonly string[]): Stor
   try {
     const text = readFileSync(join(folder, "result.json"), "utf8");
     const { verdict, sentence, checks } = JSON.parse(text) as RunResult;
+    if (typeof verdict !== "string") return null;
     const all = checks.map((check) => ({ checker: checkName(check), verdict: check.verdict }));
     // A workload may list a checker twice, and only the first entry is repeated.
     const again = repeated.map((name) => all.find(({ checker }) => checker === name));
