@@ -126,7 +126,7 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Check
     .filter(({ key }) => !divergedKeys.has(key))
     .map((one): Anomaly => (one.kind === "stale-read" ? { ...one, kind: "lost-write" } : one));
   const count = diverged.length + new Set(lost.map(({ key }) => key)).size;
-  const isExact = contents.anomalies.length < anomaliesMax;
+  const isExact = count === keys.length || contents.anomalies.length < anomaliesMax;
   const totals = diverged.length === 0 ? contents.stats?.["totals"] : { keys: { count, isExact } };
   const anomalies = [...differences, ...lost].slice(0, anomaliesMax);
   return { ...result, verdict: "invalid", summary, anomalies, stats: { ...stats, totals } };

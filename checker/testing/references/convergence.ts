@@ -41,7 +41,7 @@ function generate(random: Random): Case {
     const value = 1 + random.below(4);
     const type = random.pick(["ok", "ok", "ok", "info", "fail"] as const);
     if (type === "ok" || (type === "info" && random.chance(0.5))) applied.push(value);
-    return { f, value, complete: () => ({ type }) };
+    return { f, value, complete: () => (type === "info" ? { type, error: "timeout" } : { type }) };
   });
   const add = (line: Omit<Op, "index" | "time">, laterMs: number): void => {
     ops.push({ ...line, index: ops.length, time: (ops.length + laterMs) * 1e6 });

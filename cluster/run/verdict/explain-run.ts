@@ -60,9 +60,10 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     checks:
       known === null
         ? checks
-        : classified(checks, lookupOf(known.table), options.traces, known.copies).map((check) =>
-            withRolledBack(check, known.table, bands),
-          ),
+        : classified(checks, lookupOf(known.table), options.traces, known.copies, {
+            bands,
+            nodes: load.nodes,
+          }).map((check) => withRolledBack(check, known.table, bands)),
     faults,
     ...(hasForgotten && { checkedUntilNs }),
     vacuous: vacuous.map(({ text }) => text),

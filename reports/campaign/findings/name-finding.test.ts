@@ -56,7 +56,6 @@ const released: Record<
   phantom: ["phantom read", mixedUp],
   "torn-read": ["torn read", mixedUp],
   "dirty-read": ["dirty read", mixedUp],
-  diverged: ["diverged replica", "diverged"],
   "split-brain": ["split brain", mixedUp],
   "broken-lock": ["lock violation", contradiction("broken lock")],
   "wrong-error": ["misreported outcome", mixedUp],

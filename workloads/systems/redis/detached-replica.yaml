@@ -3,8 +3,7 @@ name: detached-replica
 system: ./replicas.yaml
 clients: 3
 duration: 5s
-rate: 100/s
-keys: { count: 4 }
+keys: { count: 4, rotateAfterOps: 200 }
 operations: [{ f: append, value: unique }, { f: read }]
 nemesis:
   script:

@@ -53,3 +53,17 @@ t.test(
     t.match((await callCli("check", folder, "--ignore", "trim", "--quiet")).stderr, "is invalid");
   },
 );
+
+t.test("a run that compared replicas is not checked for linearizability", async (t) => {
+  const stale = sequentialHistory([
+    ["write", 1],
+    ["read", null, null],
+  ]);
+  const weak = t.testdir({
+    "history.jsonl": `${[header, ...stale.map(formatOp)].join("\n")}\n`,
+    "result.json": JSON.stringify({ checks: [{ checker: "convergence", verdict: "vacuous" }] }),
+  });
+
+  t.match(await callCli("check", weak), { code: 3, stdout: /convergence +no key was read/ });
+  t.match(await callCli("check", weak, "--checker", "linearizable"), { code: 1 });
+});

@@ -17,12 +17,12 @@ import type { Output } from "../../terminal/output.ts";
 import { announceCheck } from "./announce-check.ts";
 import { checkJson } from "./check-json.ts";
 import type { CheckRequest, NamedCheck } from "./check-request.ts";
-import { checkerFor } from "./choose-checker.ts";
+import { type ChosenChecker, checkerFor } from "./choose-checker.ts";
 import { notesOnReading, printNotes } from "./describe-reading.ts";
 import { accountForTruncation } from "./incomplete-history.ts";
 import { maskedReader } from "./masked-reader.ts";
 import { withHistory } from "./open-history.ts";
-import { optionsOfRun } from "./options-of-run.ts";
+import { optionsOfRun, weakCheckersOfRun } from "./options-of-run.ts";
 import { storedVerdict } from "./stored-verdict.ts";
 
 export type Judged = { readonly verdict: Verdict; readonly json: object };
@@ -93,13 +93,13 @@ type History = {
   readonly prefix: string;
 };
 
-/** One result, unless a run's custom checks are repeated. */
+/** One result, unless a run's custom checks, or those of a weak consistency level, are repeated. */
 async function checkAll(
   history: History,
   request: CheckRequest,
   output: Output,
 ): Promise<NamedCheck[]> {
-  const { file, folder, prefix } = history;
+  const { file, folder } = history;
   const { checker, options } = checkerFor(file, request.chosen);
   const all: NamedCheck[] = [];
   if (folder !== undefined || isCustomCheck({ checker, options })) {
@@ -114,6 +114,20 @@ async function checkAll(
     all.push(...(await checkCustom(custom, file, request, output)));
     if (!hasBuiltIn) return all;
   }
+  const weak = folder === undefined || request.chosen !== null ? [] : weakCheckersOfRun(folder);
+  const builtIn: NamedCheck[] = [];
+  for (const name of weak.length > 0 ? weak : [checker]) {
+    builtIn.push(await checkBuiltIn(history, { checker: name, options }, request, output));
+  }
+  return [...builtIn, ...all];
+}
+
+async function checkBuiltIn(
+  { file, folder, prefix }: History,
+  { checker, options }: ChosenChecker,
+  request: CheckRequest,
+  output: Output,
+): Promise<NamedCheck> {
   const given = await request.optionsFor(checker);
   const judged = await checkFile({
     ...request,
@@ -127,7 +141,7 @@ async function checkAll(
     onReading: (progress) => printReading(output, prefix, progress),
     onRead: (facts) => printFacts(output, prefix, facts, checker),
   });
-  return [{ ...judged, checker }, ...all];
+  return { ...judged, checker };
 }
 
 function printReading(
