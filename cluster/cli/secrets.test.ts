@@ -4,8 +4,10 @@ import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
+import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { maskResult } from "../interfaces/mask-data.ts";
 import { addSecret, secretForms } from "../interfaces/secrets.ts";
+import { rebuildReports } from "../run/campaign/rebuild-reports.ts";
 import { callCli } from "./testing/call-cli.ts";
 
 /** No escaping changes the marker, and messages abridge a value of this length. */
@@ -88,6 +90,17 @@ t.test("only the history has a secret that the store echoes", async (t) => {
   await command(1, "check", run, "--json", "--report", join(out, "check.html"));
   await command(1, "check", run, "--follow", "--json");
   await command(0, "report", run);
+  const masked = join(run, "history.masked.jsonl");
+  t.match(
+    await command(0, "export", run, "--out", join(folder, "real.edn")),
+    "keeps the history's secrets",
+  );
+  await command(0, "export", masked, "--out", join(out, "masked.edn"));
+  t.same(files().filter(leaks).length, 2);
+
+  // A full disk leaves a run without its masked history.
+  rmSync(masked);
+  await rebuildReports(out, { runDir: "run" } as CampaignRun, async () => null, assert.fail);
   t.match(await command(64, "bundle", run), /ECHO_LOGIN: set.*--allow-unknown-secrets/s);
   await command(0, "bundle", run, "--allow-unknown-secrets");
 

@@ -56,6 +56,10 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     meaning:
       "Two nodes acknowledged or returned different values for the same version or position.",
   },
+  "incompatible-order": {
+    title: "Incompatible orders",
+    meaning: "No single order of writes explains all reads, as after a rollback or a split brain.",
+  },
   diverged: {
     title: "Diverged replica",
     meaning:

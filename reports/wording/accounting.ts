@@ -11,7 +11,7 @@ export const writeFates: readonly (readonly [keyof WriteAccounting, string, stri
 ];
 
 /** `90 of 100 operations`. */
-export function describeExamined({ examined, skipped }: Accounting): string {
+function describeExamined({ examined, skipped }: Accounting): string {
   const total = Object.values(skipped).reduce((sum, count) => sum + count, examined);
   return `${formatCount(examined)} of ${plural(total, "operation")}`;
 }

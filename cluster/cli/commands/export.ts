@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import { createWriteStream, rmSync } from "node:fs";
+import { createWriteStream, existsSync, rmSync } from "node:fs";
 import { stat } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { Readable, type Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { type Command, Option } from "commander";
@@ -9,6 +9,7 @@ import { exportEdn } from "porcupine-ts/node";
 import { chromeTrace } from "../../../reports/exports/chrome-trace.ts";
 import { readRun } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { maskedHistoryName } from "../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../reports/view-model.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -55,6 +56,14 @@ async function exportCommand(input: string, flags: ExportFlags): Promise<void> {
   const output = createOutput(flags);
   if (out === "-" && json === true) {
     throw new InputError("--json and --out - both write to stdout. Use only one of them.");
+  }
+  const runDir = basename(input) === "history.jsonl" ? dirname(input) : input;
+  const masked = join(runDir, maskedHistoryName);
+  // Another checker must see the real values, so the export does not mask them.
+  if (flags.format === "edn" && existsSync(masked)) {
+    output.warn(
+      `the export keeps the history's secrets. To mask them, export ${visiblePath(masked)}`,
+    );
   }
   const fail = (error: unknown) => Promise.reject(explain(error, input, out));
   if (out === "-") {

@@ -3,6 +3,9 @@ import { join } from "node:path";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { ReportError } from "../../../reports/errors.ts";
 import { readResult, writeReport } from "../../../reports/store/run-folder.ts";
+import { notedSecrets } from "../../interfaces/history-secrets.ts";
+import { addSecret, secretForms } from "../../interfaces/secrets.ts";
+import { writeMaskedHistory } from "../lifecycle/masked-history.ts";
 
 const reports = ["report.html", "report.md", "junit.xml", "ctrf.json"];
 
@@ -32,6 +35,9 @@ export async function rebuildReports(
   try {
     if (run.runDir !== null) {
       const runDir = join(folder, run.runDir);
+      // The full disk may also have prevented the masked copy.
+      for (const secret of notedSecrets(runDir) ?? []) addSecret(secret);
+      if (secretForms.size > 0) await writeMaskedHistory(runDir);
       await writeReport(runDir);
       // The stored result lists what else the environment did to the run.
       const { environment } = await readResult(runDir);

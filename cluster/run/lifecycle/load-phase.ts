@@ -3,14 +3,13 @@ import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import type { RunResult } from "../../../reports/result.ts";
-import { maskedHistoryName } from "../../../reports/store/shown-history.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { noteSecrets } from "../../interfaces/history-secrets.ts";
-import { maskOp, maskResult } from "../../interfaces/mask-data.ts";
+import { maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { isThirdParty } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
@@ -24,6 +23,7 @@ import {
 import { demandLiveness } from "./demand-liveness.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { describeAnomaly, watchJournal } from "./live-check.ts";
+import { writeMaskedHistory } from "./masked-history.ts";
 import { type PhasesOptions, runPhases } from "./run-phases.ts";
 import { watchHost } from "./watch-host.ts";
 import { watchRoles } from "./watch-roles.ts";
@@ -82,7 +82,12 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     machine = watch.stop();
     live.stop();
     journal.close();
-    if (noteSecrets(request.runDir)) await writeMaskedHistory(request.runDir);
+    try {
+      if (noteSecrets(request.runDir)) await writeMaskedHistory(request.runDir);
+    } catch (error) {
+      // On a full disk, this must not replace the error that ended the load.
+      actors.failure.error ??= error as Error;
+    }
   }
   if (actors.failure.error !== null) throw actors.failure.error;
 
@@ -98,16 +103,6 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     exits: [...exits, ...lastExits],
     machine,
   };
-}
-
-async function writeMaskedHistory(runDir: string): Promise<void> {
-  const { header, ops } = await readHistory(join(runDir, "history.jsonl"));
-  const copy = openJournalFile(join(runDir, maskedHistoryName), header);
-  try {
-    for (const op of ops) copy.append(maskOp(op));
-  } finally {
-    copy.close();
-  }
 }
 
 /** The load of a run whose nodes crashed before any client could send a request. */

@@ -57,6 +57,7 @@ const released: Record<
   "torn-read": ["torn read", mixedUp],
   "dirty-read": ["dirty read", mixedUp],
   "split-brain": ["split brain", mixedUp],
+  "incompatible-order": ["incompatible orders", mixedUp],
   "broken-lock": ["lock violation", contradiction("broken lock")],
   "wrong-error": ["misreported outcome", mixedUp],
   "wrong-count": ["wrong count", contradiction("wrong count")],

@@ -66,6 +66,7 @@ const mixedUpWrites: readonly AnomalyClass[] = [
   "torn-read",
   "dirty-read",
   "split-brain",
+  "incompatible-order",
   "wrong-error",
   "dirty-write",
   "circular-flow",

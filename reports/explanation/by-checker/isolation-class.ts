@@ -21,8 +21,7 @@ const classByName: { readonly [name in IsolationAnomaly["name"]]?: AnomalyClass 
 
 /** Anomalies whose own name is the usual one, and more precise than the name of their class. */
 const classOfSelfNamed: typeof classByName = {
-  // A rollback causes this too.
-  "incompatible-order": "split-brain",
+  "incompatible-order": "incompatible-order",
   "fractured-read": "read-skew",
   "non-monotonic-view": "read-skew",
   "causality-violation": "stale-read",
