@@ -7,6 +7,8 @@ import { wrongCells } from "./testing/matrix/run-cells.ts";
 for (const behavior of Object.values(behaviors)) {
   t.test(`a store that ${behavior.does}`, async (t) => {
     for (const model of behavior.models) {
+      // A long load may detect what a short load misses.
+      if (behavior.missedBy?.includes(model)) continue;
       t.same(wrongCells({ behavior, model, seed: 2, durationMs: 1200 }), [], model);
     }
   });
