@@ -4,6 +4,7 @@ import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import { projectRoot } from "../../interfaces/project.ts";
+import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { readSystem } from "../read-system.ts";
 import { checkSystem } from "../system-subject.ts";
 import { type Answer, etagOperations, etagStore, listen } from "../testing/etag-store.ts";
@@ -158,4 +159,35 @@ t.test("Windows refuses a local client program", async (t) => {
     name: "InputError",
     message: /WSL 2/,
   });
+});
+
+t.test("under a weak guarantee, replicas may lag and a queue may reorder", async (t) => {
+  const known = new Map(Object.entries(models));
+  for (const [model, operations] of [
+    ["append-list", "append, read"],
+    ["queue", "enqueue, dequeue"],
+  ]) {
+    const text = `system: s\nimage: s\nport: 1\nmodel: ${model}\nconsistency: eventual\nclient: sh\noperations: [${operations}]\n`;
+    const system = readSystem(join(t.testdir({ "system.yaml": text }), "system.yaml"), known);
+    const lists: Record<string, unknown[]> = {};
+    let dequeues = 0;
+    const complete = (node: string, { f, key, value }: Invocation): Completion => {
+      lists[node + key] ??= [];
+      const list = lists[node + key] ?? [];
+      if (value !== undefined) list.push(value);
+      if (f !== "dequeue") return { type: "ok", value: list };
+      return dequeues++ === 0 || list.length === 0
+        ? { type: "fail", error: "empty" }
+        : { type: "ok", value: list.pop() };
+    };
+    const ask = async (node: string, invocation: Invocation) => ({
+      said: "",
+      completion: complete(node, invocation),
+    });
+
+    await t.resolves(
+      runPreflight({ system, nodes: ["n1", "n2"], ask, signal: new AbortController().signal }),
+      String(model),
+    );
+  }
 });

@@ -82,6 +82,8 @@ type PlannedStep = {
   readonly step: PreflightStep;
   readonly before: string;
   readonly nodes: readonly NodeName[];
+  /** The results that it may return. Null: any response will do, because the checks of the run compare the replicas. */
+  readonly accepted: readonly unknown[] | null;
 };
 
 /** Null if everything matched the model. Otherwise the reason why the store did not serve. */
@@ -142,7 +144,9 @@ function customSteps(options: FirstCheck, round: number) {
 
 function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<PlannedStep> {
   const operations = operationsOf(system);
-  const { preflight } = models[system.model as ModelName];
+  const { preflight, drain } = models[system.model as ModelName];
+  const isWeak = system.promise !== "linearizable";
+  const isUnordered = (system.checkOptions["order"] ?? (isWeak ? "any" : "fifo")) === "any";
   const scripts = ["a", "b"].map((name) => {
     const key = `first-${name}${round}`;
     const steps = preflight((number) => `${name}${round}-${number}`, key);
@@ -154,23 +158,27 @@ function* planSteps({ system, nodes }: FirstCheck, round: number): Generator<Pla
     for (const [index, script] of scripts.entries()) {
       const step = script.steps[at];
       if (step === undefined) continue;
-      const start = (at + index) % nodes.length;
+      // Under a weak guarantee, writes through different nodes are concurrent, and either may win.
+      const start = isWeak ? 0 : (at + index) % nodes.length;
       const inTurn = [...nodes.slice(start), ...nodes.slice(0, start)];
-      yield { ...script, question: `${index}:${at}`, step, nodes: inTurn };
+      const alike = step.f === drain && isUnordered ? script.steps : [step];
+      const accepted = alike.flatMap((one) => ("gives" in one ? [one.gives] : []));
+      yield { ...script, question: `${index}:${at}`, step, nodes: inTurn, accepted };
       if (!isReadOnly(step)) script.before = `${step.f} ${JSON.stringify(step.value)}`;
     }
   }
   for (const [index, script] of scripts.entries()) {
     const step = script.steps.at(-1);
     if (step === undefined || !("gives" in step)) continue;
+    const accepted = isWeak ? null : [step.gives];
     for (const node of nodes)
-      yield { ...script, question: `${index}:${node}`, step, nodes: [node] };
+      yield { ...script, question: `${index}:${node}`, step, nodes: [node], accepted };
   }
 }
 
 /** Tries the nodes in order until one executes the step. */
 async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string | null> {
-  const { question, key, step, before, nodes } = planned;
+  const { question, key, step, before, nodes, accepted } = planned;
   const { ask, system, onStep, signal } = options;
   const { f, value, ends } = step;
   const model: ModelEntry = models[system.model as ModelName];
@@ -178,8 +186,13 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
   const invocation = { f, ...(f !== "txn" && { key }), ...(value !== undefined && { value }) };
   const call = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\``;
-  const lagMs = Math.max(showsWithinMs, system.timeouts.operationMs ?? 0);
+  const isWeak = system.promise !== "linearizable";
+  const { operationMs, recoveryMs } = system.timeouts;
+  const lagMs = Math.max(showsWithinMs, operationMs ?? 0, isWeak ? (recoveryMs ?? 0) : 0);
   const untilMs = performance.now() + lagMs;
+  // A replica may lag, so reads are retried. A write must not run twice.
+  const mayRetry = (): boolean =>
+    performance.now() <= untilMs && (value === undefined || isReadOnly(step));
   let reason = "";
   for (const node of nodes) {
     for (;;) {
@@ -198,14 +211,15 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
       }
       // An absent key may be reported as a rejection, if the model defines a value for absence.
       const isAbsent = error === "ErrNoKey" && matches(model.absent, step.gives);
-      if (type === "fail" && refusals.has(error)) {
-        if (isAbsent) return null;
+      const isRefused = type === "fail" && refusals.has(error);
+      if (type !== "ok" && !isRefused) break;
+      if (accepted === null) return null;
+      if (isRefused ? isAbsent : !("gives" in step) || accepted.some((one) => matches(got, one)))
+        return null;
+      if (isRefused && !(isWeak && mayRetry())) {
         throw mismatch(system, f, `${call} was rejected with ${error}`, answered);
       }
-      if (type !== "ok") break;
-      if (!("gives" in step) || matches(got, step.gives)) return null;
-      // A replica may lag slightly, so reads are retried. A write must not run twice.
-      if (performance.now() > untilMs || (value !== undefined && !isReadOnly(step))) {
+      if (!isRefused && !mayRetry()) {
         const expected = `after \`${before}\`, it returned ${JSON.stringify(got)}, expected ${JSON.stringify(step.gives)}`;
         throw mismatch(system, f, expected, answered);
       }
