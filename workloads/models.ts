@@ -49,10 +49,11 @@ function convergence(model: ModelName): CheckSpec {
 /** Each weak level includes convergence. None lets real time decide which of two writes wins. */
 function everyLevel(model: ModelName, ...others: readonly CheckSpec[]): ModelEntry["promises"] {
   const eventual = [...others, convergence(model)];
+  const session = [{ checker: "session-guarantees", options: { order: "causal" } }, ...eventual];
   return {
     linearizable: linearizable(model),
-    causal: [{ checker: "causal", options: {} }, ...eventual],
-    session: [{ checker: "session-guarantees", options: { order: "causal" } }, ...eventual],
+    causal: [{ checker: "causal", options: {} }, ...session],
+    session,
     eventual,
   };
 }

@@ -64,8 +64,14 @@ export function systemSubject(system: System): Subject {
     bugs: [],
     options: {},
     findOptionProblem: () => null,
-    openClient: (_model, { env, nodes, thread, home, process: number, route, timeoutMs }) =>
-      clientsOf(env).open({ ...userOf(system, nodes, thread, home), number, route, timeoutMs }),
+    openClient: (_model, { env, nodes, thread, home, process: number, route, timeoutMs, seed }) =>
+      clientsOf(env).open({
+        ...userOf(system, nodes, thread, home),
+        number,
+        route,
+        timeoutMs,
+        seed,
+      }),
     startClients: (env, nodes, count, homes = []) =>
       clientsOf(env).start(
         Array.from({ length: count }, (_, thread) => userOf(system, nodes, thread, homes[thread])),

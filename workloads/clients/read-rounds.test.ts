@@ -58,7 +58,7 @@ function run(respond: (read: Read) => Partial<Completion>, setting: Setting = {}
     }),
   );
   clock.run(100_000);
-  return { seconds, ...checkers[check[0].checker]?.check(ops, check[0].options, budget) };
+  return { ops, seconds, ...checkers[check[0].checker]?.check(ops, check[0].options, budget) };
 }
 
 const lagging =
@@ -128,6 +128,44 @@ t.test(
     t.equal(run(late(18)).verdict, "invalid");
   },
 );
+
+t.test("a replica that differs and then stops responding does not pass", async (t) => {
+  const { verdict, summary, ops } = run((read) =>
+    read.node === "n3" && read.seconds > 5 ? { type: "info" } : lagging(["n3"])(read),
+  );
+
+  t.equal(verdict, "unknown");
+  t.match(summary, /^n3 differed/);
+  t.equal(
+    checkers["service"]?.check(ops, { errorsBelow: "10%" }, budget).verdict,
+    "valid",
+    "the rounds are not part of the load",
+  );
+});
+
+t.test("replicas that agree by luck have not converged", async (t) => {
+  const rng = createRng(1);
+  const forwarded = (read: Read) =>
+    lagging(["n3"])(read.seconds < 1 ? read : { ...read, node: rng.pick(["n1", "n2", "n3"]) });
+
+  t.equal(run(forwarded).verdict, "invalid");
+});
+
+t.test("one node that responds proves nothing about the others", async (t) => {
+  t.equal(
+    run(({ node, all }) => (node === "n1" ? { value: all } : { type: "fail" })).verdict,
+    "unknown",
+  );
+});
+
+t.test("a drain continues for as long as messages arrive", async (t) => {
+  const trickle = ({ all, seconds }: Read): Partial<Completion> =>
+    all.length > Math.max(0, 9 - seconds / 4)
+      ? { value: all.pop() }
+      : { type: "fail", error: "empty" };
+
+  t.match(run(trickle, { model: "queue" }), { verdict: "valid", seconds: /^3\d\./ });
+});
 
 t.test("a stall at the end or an interruption leaves the verdict open", async (t) => {
   const { seconds } = run(lagging(["n3"]));

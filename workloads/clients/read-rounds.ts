@@ -20,6 +20,8 @@ export type Awaited = (ops: readonly Op[]) => boolean;
 /** A key that is too hard to check at once is read again, and left to the check after the run. */
 const budget = { stepsMax: 1_000_000, configurationsMax: 100_000, shouldStop: () => false };
 const readersPerNodeMax = 4;
+/** If nodes forward reads to a random replica, one round may agree by luck. A key that has lagged must pass this many in a row. */
+const confirmationsAfterLag = 8;
 const firstPauseMs = 100;
 const pauseMsMax = 2000;
 /** Checking more lines without yielding would look like a stall of the machine. */
@@ -60,9 +62,14 @@ type Pending = {
   from: number;
   /** The results of its reads in all rounds. */
   readonly states: Set<string>;
-  /** How many writes with an unknown outcome may still take effect. */
-  lateWrites: number;
+  /** How many more new results may extend its time. */
+  extensions: number;
+  /** How many more rounds must find it caught up. */
+  confirmations: number;
 };
+
+/** What a key needs after a round: nothing, another round at once, or another round after a pause. */
+type Need = "nothing" | "reads" | "time";
 
 /**
  * Reads every key through every node, in rounds. A key is read again until every node has served it and the checks are
@@ -74,11 +81,13 @@ export class ReadRounds implements Loop {
   readonly #readers: readonly (readonly Worker[])[];
   #running: Loop[] = [];
   #pauseMs = firstPauseMs;
+  #timeoutMs: number;
   #isStopped = false;
 
   constructor(options: ReadRoundsOptions) {
     const { workers, threads, nodes, reads, clock, withinMs, linesOf } = options;
     this.#options = options;
+    this.#timeoutMs = options.timeoutMs;
     const clients = Math.min(readersPerNodeMax, Math.ceil(threads.length / nodes.length));
     const group = {
       name: "",
@@ -92,8 +101,16 @@ export class ReadRounds implements Loop {
     );
     const dueNs = clock.now() + withinMs * 1e6;
     const pending = reads.map((read) => {
-      const unknown = linesOf(read.key).filter(({ type, f }) => type === "info" && f !== read.f);
-      return { read, dueNs, from: 0, states: new Set<string>(), lateWrites: unknown.length };
+      const writes = linesOf(read.key).filter(({ type, f }) => type !== "invoke" && f !== read.f);
+      const late = isReadOnly(read) ? writes.filter(({ type }) => type === "info") : writes;
+      return {
+        read,
+        dueNs,
+        from: 0,
+        states: new Set<string>(),
+        extensions: late.length,
+        confirmations: 1,
+      };
     });
     this.#read(pending);
   }
@@ -103,13 +120,17 @@ export class ReadRounds implements Loop {
     for (const loop of this.#running) loop.stop();
   }
 
-  #read(pending: readonly Pending[]): void {
-    const { workers, clock, timeoutMs, nodes, linesOf, record, onProgress, onEnd } = this.#options;
+  /** Runs one round. The keys in `resting` sit it out. */
+  #read(pending: readonly Pending[], resting = new Map<Pending, Need>()): void {
+    const { workers, clock, withinMs, nodes, linesOf, record, onProgress, onEnd } = this.#options;
     if (this.#isStopped) {
       onEnd();
       return;
     }
     const startNs = clock.now();
+    const timeoutMs = this.#timeoutMs;
+    const { info } = workers.counts();
+    workers.waitAtLeast(timeoutMs);
     const readers: Record<number, string> = {};
     const perform: typeof workers.perform = (worker, ...rest) => {
       readers[worker.process] = worker.team.home ?? "";
@@ -127,69 +148,87 @@ export class ReadRounds implements Loop {
           onProgress && ((line) => onProgress(`${line} through ${threads[0]?.team.home}`)),
         onEnd: () => {
           if (--active > 0) return;
+          // A replica that is only slower than the load's timeout must still be compared.
+          if (workers.counts().info > info && timeoutMs <= withinMs / 8) this.#timeoutMs *= 2;
           record(nemesisLine("round", { readers } satisfies Round));
-          this.#sortOut([...pending].reverse(), [], { readers, startNs });
+          this.#sortOut([...pending].reverse(), resting, { readers, startNs });
         },
       }),
     );
   }
 
   /** Moves the keys that need another round from `unsorted` to `pending`, and then starts that round. */
-  #sortOut(unsorted: Pending[], pending: Pending[], round: Round & { startNs: number }): void {
+  #sortOut(
+    unsorted: Pending[],
+    pending: Map<Pending, Need>,
+    round: Round & { startNs: number },
+  ): void {
     const { clock, withinMs, heal, record, onProgress, onEnd } = this.#options;
     for (let lines = 0; lines < linesPerTurn && unsorted.length > 0; ) {
       const key = unsorted.pop() as Pending;
       lines += key.from + 1;
-      if (this.#isBehind(key, round) && round.startNs < this.#dueNs(key)) pending.push(key);
+      const need = this.#needOf(key, round);
+      if (need === "reads" || (need === "time" && round.startNs < key.dueNs))
+        pending.set(key, need);
     }
     if (this.#isStopped) onEnd();
     else if (unsorted.length > 0) clock.setTimer(0, () => this.#sortOut(unsorted, pending, round));
-    else if (pending.length > 0) {
+    else if (pending.size === 0) {
+      record(nemesisLine("last-round", { ...heal, withinMs } satisfies EndOfRounds));
+      onEnd();
+    } else if ([...pending.values()].includes("reads")) {
+      const urgent = [...pending.keys()].filter((key) => pending.get(key) === "reads");
+      for (const key of urgent) pending.delete(key);
+      this.#read(urgent, pending);
+    } else {
       if (this.#pauseMs === firstPauseMs) {
         onProgress?.(`waiting up to ${withinMs / 1000} s for every node to catch up`);
       }
-      clock.setTimer(this.#pauseMs, () => this.#read(pending));
+      clock.setTimer(this.#pauseMs, () => this.#read([...pending.keys()]));
       this.#pauseMs = Math.min(1.5 * this.#pauseMs, pauseMsMax);
-    } else {
-      record(nemesisLine("last-round", { ...heal, withinMs } satisfies EndOfRounds));
-      onEnd();
     }
   }
 
-  #isBehind({ read, from }: Pending, { readers }: Round): boolean {
+  #needOf(key: Pending, { readers }: Round): Need {
     const { linesOf, nodes, awaited } = this.#options;
-    const lines = linesOf(read.key) as readonly Op[];
-    const served = lines.slice(from).filter(isServed);
+    const lines = linesOf(key.read.key) as readonly Op[];
+    const [before, during] = [lines.slice(0, key.from), lines.slice(key.from)];
+    const served = during.filter(isServed);
+    const isQueue = !isReadOnly(key.read);
+    // A queue may report `empty` in the middle of its backlog.
+    if (this.#extend(key, served) && isQueue) return "reads";
     // A queue that has delivered everything needs no response from the other nodes.
     const answered = new Set(served.map(({ process }) => readers[Number(process)]));
-    if (isReadOnly(read) && answered.size < nodes.length) return true;
-    const earlier = nemesisLine("round", { readers: {} });
+    if (!isQueue && answered.size < nodes.length) return "time";
     const history = [
-      ...lines.slice(0, from),
-      earlier,
-      ...lines.slice(from),
+      ...before,
+      nemesisLine("round", {}),
+      ...during,
       nemesisLine("round", { readers }),
     ];
     const ops = history.map(
       (line, index) => ({ ...line, index, time: Math.max(0, line.time) }) as Op,
     );
-    return awaited.some((mayImprove) => mayImprove(ops));
+    if (!awaited.some((mayImprove) => mayImprove(ops)))
+      return --key.confirmations > 0 ? "reads" : "nothing";
+    if (!isQueue) key.confirmations = confirmationsAfterLag;
+    return "time";
   }
 
-  /** A new state may come from a write with an unknown outcome, which gets the whole limit from when a read first shows it. */
-  #dueNs(key: Pending): number {
-    const { linesOf, clock, withinMs } = this.#options;
-    if (key.lateWrites === 0) return key.dueNs;
+  /**
+   * Gives a key the whole limit again if it returned something new, and says whether it did. That is either a queue's next message,
+   * or may come from a write with an unknown outcome, whose time starts when a read first shows it.
+   */
+  #extend(key: Pending, served: readonly Op[]): boolean {
+    const { clock, withinMs } = this.#options;
+    if (key.extensions === 0) return false;
     const before = key.states.size;
-    for (const { type, value } of linesOf(key.read.key).slice(key.from)) {
-      // A set may list its elements in a different order each time.
-      const state = Array.isArray(value) ? value.toSorted() : value;
-      if (type !== "invoke") key.states.add(JSON.stringify(state));
-    }
-    if (before > 0 && key.states.size > before) {
-      key.lateWrites -= 1;
-      key.dueNs = clock.now() + withinMs * 1e6;
-    }
-    return key.dueNs;
+    // A set may list its elements in a different order each time.
+    for (const { value } of served)
+      key.states.add(JSON.stringify(Array.isArray(value) ? value.toSorted() : value));
+    if (before === 0 || key.states.size === before) return false;
+    key.extensions -= 1;
+    key.dueNs = clock.now() + withinMs * 1e6;
+    return true;
   }
 }

@@ -1,4 +1,4 @@
-import { canonicalJson } from "../../base/json.ts";
+import { canonicalJson, fieldsOf } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
 import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
 
@@ -19,26 +19,45 @@ export type EndOfRounds = {
 
 export type ReplicaRead = {
   readonly row: number;
+  readonly round: number;
   /** The node that served the read or, if the client did not name one, the node that the read was sent to. */
   readonly node: string;
   readonly sentTo: string;
 };
 
-/** For each key, the reads that got a response in the last round that has any. `rounds` are the lines `round`. */
-export function lastRounds(operations: Operations, rounds: readonly Op[]): ReplicaRead[][] {
+/** The lines `round` of a history. */
+export function roundsIn(ops: readonly Op[]): (Round & { readonly index: number })[] {
+  return ops
+    .filter(({ process, f }) => process === "nemesis" && f === "round")
+    .map(({ index, value }) => ({
+      index,
+      readers: fieldsOf(fieldsOf(value)["readers"]) as Round["readers"],
+    }));
+}
+
+/** For each key, the last read through each node that got a response in any round. */
+export function lastReads(
+  operations: Operations,
+  rounds: ReturnType<typeof roundsIn>,
+): ReplicaRead[][] {
   const { count, call, process, key, outcome, node, nodes } = operations;
-  const byKey = new Map<number, { round: number; reads: ReplicaRead[] }>();
+  const byKey = new Map<number | undefined, Map<string, ReplicaRead>>();
   let round = 0;
   for (let row = 0; row < count; row++) {
     while ((rounds[round]?.index ?? Infinity) < (call[row] ?? 0)) round++;
-    const sentTo = (rounds[round]?.value as Round | undefined)?.readers[process[row] ?? -1];
+    const sentTo = rounds[round]?.readers[process[row] ?? -1];
     const isServed = outcome[row] === outcomes.ok || outcome[row] === outcomes.refused;
     if (sentTo === undefined || !isServed) continue;
-    const id = key[row] ?? -1;
-    if (byKey.get(id)?.round !== round) byKey.set(id, { round, reads: [] });
-    byKey.get(id)?.reads.push({ row, sentTo, node: nodes[node[row] ?? -1] ?? sentTo });
+    if (!byKey.has(key[row])) byKey.set(key[row], new Map());
+    byKey
+      .get(key[row])
+      ?.set(sentTo, { row, round, sentTo, node: nodes[node[row] ?? -1] ?? sentTo });
   }
-  return [...byKey.values()].map(({ reads }) => reads);
+  return [...byKey.values()].map((reads) => [...reads.values()].sort((a, b) => a.row - b.row));
+}
+
+export function ofLastRound(reads: readonly ReplicaRead[]): ReplicaRead[] {
+  return reads.filter(({ round }) => round === reads.at(-1)?.round);
 }
 
 /** How the results of a model's reads are compared. */

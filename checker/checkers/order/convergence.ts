@@ -15,10 +15,12 @@ import { anomaliesMax } from "../evidence/findings.ts";
 import {
   type Comparison,
   type EndOfRounds,
-  lastRounds,
+  lastReads,
   nodesOf,
+  ofLastRound,
   type ReplicaRead,
   type Round,
+  roundsIn,
   type Side,
   sidesOf,
 } from "../evidence/replica-reads.ts";
@@ -60,7 +62,8 @@ export const checker: Checker = {
   required: ["model"],
   functions: ["read", "write", "cas", "get", "put", "append", "add"],
   soundOnPrefix: true,
-  advice: "A run needs acknowledged writes and `after.readEveryKey`",
+  advice:
+    "The rounds need acknowledged writes, final reads that succeed (`after.readEveryKey`), and no fault that ends the checked range",
   check,
   awaits:
     () =>
@@ -68,72 +71,103 @@ export const checker: Checker = {
       verdict === "unknown",
 };
 
+/** What the rounds of a history show. */
+type Outcome = {
+  readonly ops: readonly Op[];
+  /** The reads of each key's last round. */
+  readonly keys: readonly ReplicaRead[][];
+  /** The sides of each key whose replicas differ. */
+  readonly diverged: readonly Side[][];
+  readonly contents: CheckResult;
+  readonly checkContents: CheckContents;
+};
+
 function check(ops: readonly Op[], options: CheckOptions, budget: Budget): CheckResult {
   refuseForeignLines(checker, ops);
   const { model, order = "causal" } = options;
-  const type = dataTypes[String(model)];
-  if (type === undefined) {
-    const known = Object.keys(dataTypes).join(", ");
-    throw new HistoryError(
-      `checker convergence has no model "${model}", expected one of: ${known}`,
-      {},
-    );
-  }
+  const type = dataTypeOf(String(model));
   const checkContents: CheckContents = (some, isFinal) =>
     type.check(some, { versionsMax: 0, settledMs: 0, order }, budget, isFinal);
   const operations = operationsOf(ops);
-  const rounds = ops.filter(({ process, f }) => process === "nemesis" && f === "round");
-  const keys = lastRounds(operations, rounds);
+  const rounds = roundsIn(ops);
+  const latest = lastReads(operations, rounds);
+  const keys = latest.map(ofLastRound);
   const final = new Set(keys.flat().map(({ row }) => row));
   const contents = checkContents(operations, (row) => final.has(row));
+  // These are listed first, so lagging reads cannot crowd them out.
   const impossible = contents.anomalies.filter(({ kind }) => !lagging.has(kind));
   if (impossible.length > 0) return { ...contents, anomalies: impossible };
 
-  const diverged = keys
-    .map((reads) => sidesOf(operations, reads, type))
-    .filter(({ length }) => length > 1);
-  const stats = {
-    rounds: rounds.length,
-    keys: keys.length,
-    diverged: diverged.length,
-    replicas: nodesOf(keys.flat()),
-  };
+  const compare = (reads: ReplicaRead[]): Side[] => sidesOf(operations, reads, type);
+  const diverged = keys.map(compare).filter(({ length }) => length > 1);
+  const replicas = nodesOf(keys.flat());
+  const stats = { rounds: rounds.length, keys: keys.length, diverged: diverged.length, replicas };
   const result = { ...contents, anomalies: [], stats };
+  const undecided = (summary: string): CheckResult => ({ ...result, verdict: "unknown", summary });
   if (keys.length === 0) return { ...result, verdict: "vacuous", summary: withoutRounds };
   const last = ops.findLast(({ process, f }) => process === "nemesis" && f === "last-round");
   const end = last && { ...(last.value as EndOfRounds), at: last.time };
   const afterMs = end === undefined ? null : Math.round((end.at - end.healedAt) / 1e6);
   const when = afterMs === null ? "" : ` ${(afterMs / 1000).toFixed(1)} s after the final heal`;
-  if (diverged.length === 0 && contents.verdict !== "invalid") {
-    if (contents.verdict !== "valid") return result;
-    const summary = describeAgreement(operations, { keys, rounds, when });
-    return { ...result, summary, stats: { ...stats, convergedMs: afterMs } };
+  if (diverged.length > 0 || contents.verdict === "invalid") {
+    const summary =
+      diverged.length === 0
+        ? `data was still missing${when}: ${contents.summary}`
+        : `the replicas of ${formatCount(diverged.length)} of ${plural(keys.length, "key")} still differed${when}`;
+    const excuse = end === undefined ? "the run ended before the time limit" : excuseOf(ops, end);
+    if (excuse !== undefined) return undecided(`${summary}, but ${excuse}`);
+    const { anomalies, totals } = describeLag({ ops, keys, diverged, contents, checkContents });
+    return { ...result, verdict: "invalid", summary, anomalies, stats: { ...stats, totals } };
   }
+  const unfinished = latest.filter(
+    (reads, at) => reads.length !== keys[at]?.length && compare(reads).length > 1,
+  );
+  if (unfinished.length > 0) {
+    const nodes = nodesOf(unfinished.flat().filter(({ row }) => !final.has(row)));
+    return undecided(
+      `${nodes.join(", ")} differed from the other replicas, and then stopped responding`,
+    );
+  }
+  const answered = new Set(latest.flat().map(({ sentTo }) => sentTo));
+  const silent = askedIn(rounds).filter((node) => !answered.has(node));
+  if (silent.length > 0 && answered.size === 1) {
+    return undecided(`replicas could not be compared, because ${silent.join(", ")} served no read`);
+  }
+  if (contents.verdict !== "valid") return result;
+  const summary = describeAgreement(operations, { keys: latest, rounds, when });
+  return { ...result, summary, stats: { ...stats, convergedMs: afterMs } };
+}
 
-  const summary =
-    diverged.length === 0
-      ? `data was still missing${when}: ${contents.summary}`
-      : `the replicas of ${formatCount(diverged.length)} of ${plural(keys.length, "key")} still differed${when}`;
-  const excuse = end === undefined ? "the run ended before their time was up" : excuseOf(ops, end);
-  if (excuse !== undefined)
-    return { ...result, verdict: "unknown", summary: `${summary}, but ${excuse}` };
+const withoutRounds = "the checked history does not end with rounds of reads through every node";
+
+function dataTypeOf(model: string): (typeof dataTypes)[string] {
+  const type = dataTypes[model];
+  if (type !== undefined) return type;
+  const known = Object.keys(dataTypes).join(", ");
+  throw new HistoryError(
+    `checker convergence has no model "${model}", expected one of: ${known}`,
+    {},
+  );
+}
+
+/** What only some replicas lack is a divergence. What all of them lack is lost. */
+function describeLag({ ops, keys, diverged, contents, checkContents }: Outcome) {
   const differences = diverged
     .slice(0, anomaliesMax)
-    .map((sides) => describeDivergence(operations, completeFirst(ops, sides, checkContents)));
+    .map((sides) =>
+      describeDivergence(operationsOf(ops), completeFirst(ops, sides, checkContents)),
+    );
   const divergedKeys = new Set(diverged.map((sides) => keyOf(ops, sides)));
-  // What no replica has is lost. What only some have is already described.
   const lost = contents.anomalies
     .filter(({ key }) => !divergedKeys.has(key))
     .map((one): Anomaly => (one.kind === "stale-read" ? { ...one, kind: "lost-write" } : one));
   const count = diverged.length + new Set(lost.map(({ key }) => key)).size;
   const isExact = count === keys.length || contents.anomalies.length < anomaliesMax;
-  const totals = diverged.length === 0 ? contents.stats?.["totals"] : { keys: { count, isExact } };
-  const anomalies = [...differences, ...lost].slice(0, anomaliesMax);
-  return { ...result, verdict: "invalid", summary, anomalies, stats: { ...stats, totals } };
+  return {
+    anomalies: [...differences, ...lost].slice(0, anomaliesMax),
+    totals: diverged.length === 0 ? contents.stats?.["totals"] : { keys: { count, isExact } },
+  };
 }
-
-const withoutRounds =
-  "no key was read through each node at the end of a run; for a history from another tool, use staleness, set or counter with `settled`";
 
 function keyOf(ops: readonly Op[], [side]: readonly Side[]): string | undefined {
   return pairOperations(ops)[side?.reads[0]?.row ?? -1]?.key;
@@ -164,9 +198,13 @@ function excuseOf(
   return hasStalled ? "this machine stalled during that time" : end.excuse;
 }
 
+function askedIn(rounds: readonly Round[]): string[] {
+  return [...new Set(rounds.flatMap(({ readers }) => Object.values(readers)))];
+}
+
 type Agreement = {
   readonly keys: readonly (readonly ReplicaRead[])[];
-  readonly rounds: readonly Op[];
+  readonly rounds: readonly Round[];
   readonly when: string;
 };
 
@@ -174,8 +212,7 @@ type Agreement = {
 function describeAgreement({ node }: Operations, { keys, rounds, when }: Agreement): string {
   const compared = keys.filter((reads) => nodesOf(reads).length > 1);
   const nodes = nodesOf(keys.flat());
-  const asked = new Set(rounds.flatMap(({ value }) => Object.values((value as Round).readers)));
-  const silent = [...asked].flatMap((name) => {
+  const silent = askedIn(rounds).flatMap((name) => {
     const unread = keys.filter((reads) => !reads.some(({ sentTo }) => sentTo === name)).length;
     return unread === 0 ? [] : `${name} served no read of ${plural(unread, "key")}`;
   });

@@ -9,6 +9,7 @@ import { formatTime } from "../../history/unavailability.ts";
 import { outagesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
+import { roundsIn } from "../evidence/replica-reads.ts";
 import { unservedTimes } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;
@@ -75,13 +76,18 @@ type Judgement = {
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
   const { phase } = options;
-  const invoked = typeof phase === "string" ? opsOfPhase(ops, phase) : ops;
+  // These reads go to every node, also to a standby that no client would use.
+  const readers = new Set(roundsIn(ops).flatMap((round) => Object.keys(round.readers).map(Number)));
+  const load =
+    readers.size === 0 ? ops : ops.filter(({ process }) => !readers.has(Number(process)));
+  const invoked = typeof phase === "string" ? opsOfPhase(load, phase) : load;
   const { calls, skipped } = callsIn(invoked ?? [], ops.at(-1)?.time ?? 0);
   const countIn = (lines: readonly Op[]): number =>
     lines.filter(({ type, process }) => type === "invoke" && process !== "nemesis").length;
   const reasons = Object.entries({
     ...skipped,
-    "in-another-phase": countIn(ops) - countIn(invoked ?? []),
+    "comparing-replicas": countIn(ops) - countIn(load),
+    "in-another-phase": countIn(load) - countIn(invoked ?? []),
   });
   const accounting = {
     examined: calls.length,
@@ -91,7 +97,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     invoked === null
       ? { verdict: "vacuous", summary: `phase ${phase} never started`, anomalies: [] }
       : checkLimits(invoked, calls, options);
-  return { ...result, accounting, ...(invoked !== ops && { stats: { ...result.stats, phase } }) };
+  return { ...result, accounting, ...(invoked !== load && { stats: { ...result.stats, phase } }) };
 }
 
 function checkLimits(

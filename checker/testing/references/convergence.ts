@@ -20,7 +20,7 @@ const models = {
 };
 type Name = keyof typeof models;
 
-const readers = { 100: "n1", 101: "n2" };
+const readers = { 100: "n1", 101: "n2", 102: "n3" };
 /** Only the last round starts this long after the other operations. */
 const pauseMs = 1000;
 
@@ -46,11 +46,12 @@ function generate(random: Random): Case {
   const add = (line: Omit<Op, "index" | "time">, laterMs: number): void => {
     ops.push({ ...line, index: ops.length, time: (ops.length + laterMs) * 1e6 });
   };
+  const down = random.chance(0.1) ? "n2" : null;
   for (const laterMs of random.chance(0.5) ? [0, pauseMs] : [pauseMs]) {
     const shared = seen(0.25);
     for (const [number, node] of Object.entries(readers)) {
       const read = { process: Number(number), f: "read" };
-      const isDown = node === "n2" && random.chance(0.1);
+      const isDown = node === down;
       const value = random.chance(0.8) ? shared : seen(0.7);
       add({ ...read, type: "invoke" }, laterMs);
       add(isDown ? { ...read, type: "fail" } : { ...read, type: "ok", node, value }, laterMs);

@@ -85,3 +85,12 @@ t.test("a request moves to the next node only if it certainly had no effect", as
   const leaderless = clientOf(t, { n1: follower, n2: follower }, { tryNextNode });
   t.match(await leaderless("get"), { type: "fail", error: "503 not the leader" });
 });
+
+t.test("the route `random` moves one client between the nodes", async (t) => {
+  const port = await listen(t, etagStore());
+  const ask = clientOf(t, { n1: port, n2: port }, { route: "random" });
+  const nodes = new Set<unknown>();
+  for (let count = 0; count < 10; count++) nodes.add((await ask("get")).node);
+
+  t.same([...nodes].sort(), ["n1", "n2"]);
+});

@@ -1,6 +1,7 @@
 import { messageOf } from "porcupine-ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
+import { createRng } from "../../interfaces/rng.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import type { Client, Completion, Route } from "../../interfaces/subject.ts";
 import { requestValues } from "../place-values.ts";
@@ -24,6 +25,8 @@ export type HttpPlace = {
   /** The node that it contacts first. */
   readonly home: NodeName;
   readonly route: Route;
+  /** Decides the nodes of the route `random`. */
+  readonly seed?: string;
   readonly timeoutMs: number;
   /** Shared by all clients of a run. */
   readonly versions: VersionNumbers;
@@ -54,6 +57,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   const { nodes, addresses, route, timeoutMs, versions } = place;
   const places = requestValues(system, addresses);
   let home = place.home;
+  const rng = createRng(place.seed ?? 0);
 
   function exchange(
     node: NodeName,
@@ -108,6 +112,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   return {
     invoke: (invocation, done) => {
       const untilMs = performance.now() + timeoutMs;
+      if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
         ask(f, { key: invocation.key, ...values }, untilMs);
       perform(invocation, { model: system.model, versions, ask: askWith }).then(

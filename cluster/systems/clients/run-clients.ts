@@ -14,7 +14,8 @@ import { ProgramStatus } from "./program-status.ts";
 import { queryLeader } from "./query-leader.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
-export type ClientPlace = ProgramUser & Pick<HttpPlace, "route" | "timeoutMs" | "onAnswer">;
+export type ClientPlace = ProgramUser &
+  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer">;
 
 /** The clients of one run. They share version numbers, and are closed together. */
 export class RunClients {

@@ -29,7 +29,7 @@ export const loadKeys: KeySchemas = {
   ),
   route: key(
     oneOf(["pinned", "follow", "leader", "random"]),
-    "The node that a client contacts first. All routes follow redirects. `pinned`: client number t uses node t modulo the node count. `follow`: like `pinned`, but the client stays with the target of a redirect until that node stops responding. `leader`: the leader. `random`: a random node.",
+    "The node that a client contacts first. All routes follow redirects. `pinned`: client number t uses node t modulo the node count. `follow`: like `pinned`, but the client stays with the target of a redirect until that node stops responding. `leader`: the leader. `random`: a random node for each operation. A client program chooses its nodes itself.",
     "pinned",
   ),
   duration: key(
