@@ -53,7 +53,9 @@ export type ModelEntry = {
   /** The operations, or steps of a transaction, that replace everything that a key holds. */
   readonly overwrites?: readonly string[];
   /** The default load, used when no workload defines one. */
-  readonly load: Pick<Workload, "keys"> & { readonly operations: readonly OperationSpec[] };
+  readonly load: Pick<Workload, "keys" | "ratePerSecond"> & {
+    readonly operations: readonly OperationSpec[];
+  };
   /** Adds the arguments to each operation. Default: every write gets a unique value. */
   readonly generator?: (draws: Draws) => ModelGenerator;
   /**

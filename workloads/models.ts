@@ -247,7 +247,8 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
         refusals: { "not-held": "the client does not hold the lock" },
       },
     },
-    load: loadOf({ acquire: 1 }, { keys: 8, rotateAfterOps: 10 }),
+    // In a closed loop, a client releases its lock at once, so that two holders would hardly ever overlap.
+    load: { ...loadOf({ acquire: 1 }, { keys: 8, rotateAfterOps: 10 }), ratePerSecond: 300 },
     generator: createMutex,
     preflight: () => [ok("acquire"), ok("release"), ok("acquire"), ok("release")],
     promises: {

@@ -86,7 +86,7 @@ export function defaultSchedules(
 export function defaultWorkload(system: System): Readonly<Record<string, unknown>> {
   const { name, promise, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
-  const { keys, operations } = model === null ? customLoad : models[model].load;
+  const { keys, operations, ratePerSecond } = model === null ? customLoad : models[model].load;
   const promised = model === null ? [] : checksFor(model, promise);
   // Reading the system file rejects a guarantee that no checker supports.
   const checks = (typeof promised === "string" ? [] : promised).map((check) => ({
@@ -109,6 +109,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
         ?.join("-") ?? "default",
     subject: name,
     ...(model !== null && { model }),
+    ...(ratePerSecond !== undefined && { rate: `${ratePerSecond}/s` }),
     keys,
     operations: mixOf(system, operations),
     nemesis: {

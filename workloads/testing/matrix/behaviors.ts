@@ -186,7 +186,7 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
     // Every message is still delivered by the node that accepted it.
     keeps: { queue: "eventual" },
     isolation: { breaks: ["update-atomic", "cursor-stability"] },
-    missedBy: ["mutex", "bank"],
+    missedBy: ["bank"],
   },
   unconditional: {
     does: "ignores conditions",
@@ -201,7 +201,6 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
       "znodes",
       "records",
     ],
-    missedBy: ["mutex"],
   },
 };
 

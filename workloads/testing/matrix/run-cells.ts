@@ -87,7 +87,8 @@ function historyOf(
     workload: {
       clients: 6,
       clientsMax: 6,
-      durationMs,
+      // A load with a rate gets the time for as many operations.
+      durationMs: (durationMs * 1500) / (load.ratePerSecond ?? 1500),
       timeoutMs: 100,
       route: "pinned",
       check,
