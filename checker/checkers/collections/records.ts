@@ -87,7 +87,12 @@ function findFlaw(
   }
   const found = file.writes.length > 0 ? checkWrites(file) : [...checkAppends(file, duplicates)];
   // Every later read shows the same damage. Prefer a read that includes the other replicas.
-  const best = found.find(({ read }) => read.regions.length > 1) ?? found[0];
+  const compared = found.filter(({ read }) => read.regions.length > 1);
+  // Only a record's start shows whether it is torn or lost.
+  const fromStart = compared.find(
+    ({ read, due, offset }) => read === compared[0]?.read && due?.offset === offset,
+  );
+  const best = fromStart ?? compared[0] ?? found[0];
   if (best !== undefined) return { at: best.read.end, describe: () => anomalyOf(operations, best) };
   const pair = findCollision(file);
   if (pair === undefined) return undefined;

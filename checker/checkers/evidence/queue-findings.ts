@@ -154,6 +154,8 @@ export class QueueFindings {
   #addOvertaken({ elements }: QueueTimeline, { overtaken, takenBy }: QueueRules): void {
     for (const { message, by, mayBeHeld } of overtaken) {
       const isRequeued = mayBeHeld && !this.#isExact;
+      // A message that never arrived did not arrive late.
+      if (isRequeued && (takenBy[message.id] ?? -1) < 0) continue;
       this.counts[isRequeued ? "requeued" : "overtaken"]++;
       if (isRequeued) continue;
       const [first, second] = [elements.text(message.element), elements.text(by.element)];

@@ -29,13 +29,20 @@ export const checker: Checker = columnChecker({
   },
   required: [],
   needsClients: true,
+  anomalyClasses: {
+    "causality-violation": {
+      title: "Causality violation",
+      meaning:
+        "A client missed a write that precedes something it had seen or done, or clients saw writes in contradictory orders.",
+    },
+  },
   functions: ["read", "write", "cas", "get", "put", "add", "append"],
   checkOperations,
 });
 
 /** Built-in limits, for callers that set none: steps on vector clocks, and rows and candidates in the search. */
 const clockStepsMax = 2e9;
-const searchStepsMax = 5e6;
+const searchStepsMax = 1e6;
 
 type Decision = Anomaly | "valid" | "unknown";
 
@@ -196,6 +203,11 @@ function explain(operations: Operations, { missed, cycle }: CausalViolation): An
     ][missed.length] ?? "all clients to see the writes in one order";
   return anomalyAt(operations, row, {
     kind: missed.length === 1 ? "stale-read" : "unordered",
+    class: "causality-violation",
+    reason:
+      missed.length === 1
+        ? `a read by client ${operations.process[row]} missed a write that causally precedes it (${describe(missed[0]?.[0] ?? row)})`
+        : `causal consistency requires ${demand}`,
     related: [...cycle, ...missed.flat()],
     expected: `${demand} (${evidence})`,
     observed: describeRow(operations, row),
