@@ -2,7 +2,7 @@ export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
 export { HistoryError, messageOf } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
 export { stallsIn } from "./checkers/evidence/excuses.ts";
-export type { EndOfRounds, Round } from "./checkers/evidence/replica-reads.ts";
+export type { EndOfRounds, Round } from "./checkers/evidence/replicas/replica-reads.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";

@@ -1,7 +1,7 @@
 import { HistoryError } from "../base/errors.ts";
 import { fieldsOf } from "../base/json.ts";
 import { isCount } from "../base/numbers.ts";
-import { hasAnswer } from "../checkers/evidence/elements.ts";
+import { hasAnswer } from "../checkers/evidence/reads.ts";
 import {
   never,
   type Operations,

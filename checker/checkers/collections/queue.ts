@@ -5,9 +5,9 @@ import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
 import { Allowance } from "../evidence/allowance.ts";
-import { QueueFindings } from "../evidence/queue-findings.ts";
-import { matchDeliveries } from "../evidence/queue-matching.ts";
-import { isEmptyAt, QueueTimeline } from "../evidence/queues.ts";
+import { QueueFindings } from "../evidence/queues/queue-findings.ts";
+import { matchDeliveries } from "../evidence/queues/queue-matching.ts";
+import { isEmptyAt, QueueTimeline } from "../evidence/queues/queues.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**

@@ -3,8 +3,8 @@ import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
-import { SetAudit } from "../evidence/set-audit.ts";
-import { SetTimeline } from "../evidence/sets.ts";
+import { SetAudit } from "../evidence/sets/set-audit.ts";
+import { SetTimeline } from "../evidence/sets/sets.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**

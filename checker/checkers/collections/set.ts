@@ -2,8 +2,8 @@ import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
-import { SetAudit } from "../evidence/set-audit.ts";
-import { SetTimeline } from "../evidence/sets.ts";
+import { SetAudit } from "../evidence/sets/set-audit.ts";
+import { SetTimeline } from "../evidence/sets/sets.ts";
 import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { timelines } from "../evidence/timelines.ts";
 

@@ -6,9 +6,9 @@ import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes, passingValueAt, valueAt } from "../../history/operations.ts";
-import { hasAnswer } from "../evidence/elements.ts";
 import { anomalyAt, Findings } from "../evidence/findings.ts";
 import { Ledger, type Transfer } from "../evidence/ledger.ts";
+import { hasAnswer } from "../evidence/reads.ts";
 import { sweep, type Timeline, timelines } from "../evidence/timelines.ts";
 
 /**

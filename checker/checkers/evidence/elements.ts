@@ -1,5 +1,4 @@
 import { canonicalJson } from "../../base/json.ts";
-import { type Operations, outcomes } from "../../history/operations.ts";
 
 /** Numbers JSON values from 0 in order of appearance. Two ids are equal iff their values are. */
 export class Elements {
@@ -37,19 +36,4 @@ export class Elements {
     }
     return id;
   }
-}
-
-/** Whether a read observed the state: it was acknowledged, or rejected because the key was absent. */
-export function hasAnswer({ outcome, error, errors }: Operations, row: number): boolean {
-  if (outcome[row] === outcomes.ok) return true;
-  return outcome[row] === outcomes.refused && errors[error[row] ?? 0] === "ErrNoKey";
-}
-
-/** Why a row is neither a write that may have happened nor a read with a result; null if it is one of them. */
-export function whyUnused(operations: Operations, row: number): string | null {
-  const { functions, f, outcome } = operations;
-  const isRead = functions[f[row] ?? 0] === "read";
-  if (isRead && hasAnswer(operations, row)) return null;
-  if (outcome[row] === outcomes.refused) return "failed";
-  return isRead ? "without-a-response" : null;
 }

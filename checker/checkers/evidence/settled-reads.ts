@@ -1,4 +1,5 @@
 import { never, type Operations } from "../../history/operations.ts";
+import { isReadFunction } from "./reads.ts";
 
 /** The option that selects which reads a checker considers. */
 export const settledOption = {
@@ -9,7 +10,6 @@ export const settledOption = {
 } as const;
 
 const nsPerMs = 1_000_000;
-const readFunctions: ReadonlySet<string> = new Set(["read", "get"]);
 
 /**
  * Selects the reads called at least `settledMs` after the last call or return of any other kind of operation. Selects all
@@ -18,7 +18,7 @@ const readFunctions: ReadonlySet<string> = new Set(["read", "get"]);
 export function settledReads(operations: Operations, settledMs: unknown): (row: number) => boolean {
   if (typeof settledMs !== "number") return () => true;
   const { count, functions, f, call, callTime, return: returned, returnTime, failed } = operations;
-  const isRead = functions.map((name) => readFunctions.has(name));
+  const isRead = functions.map(isReadFunction);
   let last = -1;
   for (let row = 0; row < count; row++) {
     if (isRead[f[row] ?? 0] === true) continue;

@@ -2,22 +2,33 @@ import { fieldsOf } from "../../base/json.ts";
 import { isCount } from "../../base/numbers.ts";
 import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { models } from "../../models.ts";
+import { isReadAt } from "./reads.ts";
+import type { Timeline } from "./timelines.ts";
 
 /** The functions of all models. The effect of any other function is unknown. */
 export const versionedFunctions: readonly string[] = [
   ...new Set(Object.values(models).flatMap(({ functions }) => functions)),
 ];
 
-/** The data types whose reads show which writes they reflect. Counters, queues and locks are not among them. */
-export type DataType = "register" | "versioned" | "string" | "list" | "set";
+/**
+ * The data types whose reads show which writes they reflect. Counters, queues and locks are not among them. Every put to a
+ * `versioned` key names the version that it replaces. A `numbered` key is a register whose gets also return a version.
+ */
+export type DataType = "register" | "versioned" | "numbered" | "string" | "list" | "set";
 
-export function isReadAt({ functions, f }: Operations, row: number): boolean {
-  const name = functions[f[row] ?? 0];
-  return name === "read" || name === "get";
+/** The data type of each key, or null. A key that nobody wrote has the data type that all written keys have. */
+export function dataTypesOf(
+  operations: Operations,
+  keys: readonly Timeline[],
+): (DataType | null)[] {
+  const isWritten = keys.map(({ calls }) => calls.some((row) => !isReadAt(operations, row)));
+  const types = keys.map(({ calls }) => dataTypeOf(operations, calls));
+  const [common, other] = new Set(types.filter((_, at) => isWritten[at]));
+  return common === undefined || other !== undefined ? types : types.fill(common);
 }
 
 /** The data type that some operations act on, or null. The writes decide wherever they can, because a result may be rubbish. */
-export function dataTypeOf(operations: Operations, rows: Int32Array): DataType | null {
+function dataTypeOf(operations: Operations, rows: Int32Array): DataType | null {
   const { functions, f, input, output, outcome, values } = operations;
   const used = new Set<string>();
   const [writes, reads]: [number[], number[]] = [[], []];
@@ -47,8 +58,10 @@ export function dataTypeOf(operations: Operations, rows: Int32Array): DataType |
     if (writes.every((row) => input.form[row] === forms.versioned || hasVersion(given(row)))) {
       return "versioned";
     }
-    // Nothing says which version an unconditional put created.
-    if (reads.length > 0 && reads.every((row) => hasVersion(result(row)))) return null;
+    const isNumbered = reads.every(
+      (row) => hasVersion(result(row)) || (result(row) ?? null) === null,
+    );
+    if (isNumbered && reads.some((row) => hasVersion(result(row)))) return "numbered";
   }
   const isReadable = (row: number): boolean =>
     functions[f[row] ?? 0] !== "cas" || input.form[row] === forms.pair;
@@ -56,6 +69,8 @@ export function dataTypeOf(operations: Operations, rows: Int32Array): DataType |
   return isRegister ? "register" : null;
 }
 
+/** A stored document may have a field `version` of its own, so that field alone is not enough. */
 export function hasVersion(value: unknown): value is { value?: unknown; version: number } {
-  return isCount(fieldsOf(value)["version"]);
+  const fields = fieldsOf(value);
+  return isCount(fields["version"]) && ("value" in fields || Object.keys(fields).length === 1);
 }

@@ -4,14 +4,18 @@ import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
-import { type CausalViolation, checkCausalOrder, type Event } from "../evidence/causal-order.ts";
-import { anomalyAt, describeRow } from "../evidence/findings.ts";
+import {
+  type CausalViolation,
+  checkCausalOrder,
+  type Event,
+} from "../evidence/causal/causal-order.ts";
 import {
   type Item,
   type Observation,
   observationsOf,
   unsupported,
-} from "../evidence/observations.ts";
+} from "../evidence/causal/observations.ts";
+import { anomalyAt, describeRow } from "../evidence/findings.ts";
 import { expectedOfPhantom } from "../evidence/phantoms.ts";
 
 /**
@@ -69,7 +73,7 @@ function checkOperations(
   }
   if (unsupported in accounting.skipped) {
     const summary =
-      "cannot check counters, strings with appends, or lists and sets with an initial value";
+      "cannot check counters, strings with appends, versions of unconditional puts, or lists and sets with an initial value";
     return { verdict: "unknown", summary, ...rest };
   }
   const clients = new Set(operations.process.filter((_, row) => observations[row]));
@@ -126,7 +130,7 @@ class Attribution {
       const branch = this.#search([...chosen, writer]);
       if (typeof branch === "string") return branch;
       const reason =
-        "Several writes have the same value, and every other choice among them also violates causality.";
+        "several writes have the same value, and every choice among them violates causality";
       if (decision === "valid") decision = { ...branch, reason };
     }
     return decision;

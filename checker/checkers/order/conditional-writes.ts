@@ -63,7 +63,7 @@ function checkOperations(
 function onRegister(register: Register): Judgement {
   const writes = register.accesses.filter((one) => one.condition !== null && one.knownBy !== null);
   const judged = writes.length;
-  if (register.type === "versioned") {
+  if (register.type === "versioned" || register.type === "numbered") {
     // The shared rule has reported these, because a version must name one state.
     return {
       judged,

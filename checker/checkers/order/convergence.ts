@@ -9,9 +9,9 @@ import { operationsOf, toColumns } from "../../history/operations-of.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { checkCounter } from "../collections/counter.ts";
 import { checkSet } from "../collections/set.ts";
-import { describeDivergence } from "../evidence/divergence.ts";
 import { stallsIn } from "../evidence/excuses.ts";
 import { anomaliesMax } from "../evidence/findings.ts";
+import { describeDivergence } from "../evidence/replicas/divergence.ts";
 import {
   type Comparison,
   type EndOfRounds,
@@ -23,7 +23,7 @@ import {
   roundsIn,
   type Side,
   sidesOf,
-} from "../evidence/replica-reads.ts";
+} from "../evidence/replicas/replica-reads.ts";
 import { checkStaleness } from "./staleness.ts";
 
 /** Checks that every read is explainable, and that the reads in `isFinal` contain all that they must. */

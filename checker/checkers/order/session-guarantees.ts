@@ -2,10 +2,10 @@ import { plural, times } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
-import { sessionsOfCollection } from "../evidence/list-sessions.ts";
 import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
+import { sessionsOfCollection } from "../evidence/registers/list-sessions.ts";
 import { orderOption } from "../evidence/registers/precedence.ts";
-import { type Guarantee, sessionsOfRegister } from "../evidence/sessions.ts";
+import { type Guarantee, sessionsOfRegister } from "../evidence/registers/sessions.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
 
 /**

@@ -8,13 +8,13 @@ import { anomalyAt, describeRow } from "../evidence/findings.ts";
 import { type Quantiles, quantilesOf } from "../evidence/quantiles.ts";
 import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
 import { orderOption } from "../evidence/registers/precedence.ts";
-import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import {
   type Freshness,
   lagsOfCollection,
   lagsOfRegister,
   type StaleRead,
-} from "../evidence/stale-reads.ts";
+} from "../evidence/registers/stale-reads.ts";
+import { settledOption, settledReads } from "../evidence/settled-reads.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
 
 /**

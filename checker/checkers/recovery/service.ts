@@ -9,7 +9,7 @@ import { formatTime } from "../../history/unavailability.ts";
 import { outagesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
-import { roundsIn } from "../evidence/replica-reads.ts";
+import { roundsIn } from "../evidence/replicas/replica-reads.ts";
 import { unservedTimes } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;

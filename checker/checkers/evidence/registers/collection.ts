@@ -2,7 +2,7 @@ import { canonicalJson } from "../../../base/json.ts";
 import { initialElements } from "../../../contracts/begin-with.ts";
 import type { Operations } from "../../../history/operations.ts";
 import type { Findings } from "../findings.ts";
-import { findImpossible, SetTimeline } from "../sets.ts";
+import { findImpossible, SetTimeline } from "../sets/sets.ts";
 import type { Timeline } from "../timelines.ts";
 
 /**

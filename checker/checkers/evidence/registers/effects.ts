@@ -32,8 +32,8 @@ export function traceEffects(register: Register): Violation[] {
     else if (witness.shown?.length === 0) violations.push(phantom(register, witness, witness));
     else for (const write of witness.shown ?? []) prove(write, witness);
   }
-  if (register.type !== "versioned") return violations;
-  return [...violations, ...findReplacedTwice(register, ({ condition }) => condition)];
+  if (register.type !== "versioned" && register.type !== "numbered") return violations;
+  return [...violations, ...findReplacedTwice(register, ({ condition }) => condition ?? undefined)];
 
   /** Follows a chain of conditions backwards. It must not form a cycle, or need a write that was called too late. */
   function prove(last: Access, witness: Access): void {
@@ -63,7 +63,7 @@ function phantom({ operations, type }: Register, witness: Access, observer: Acce
       return `no effect of a write that requires ${conditionOf(observer)}, which the key never had by then${write}`;
     }
     const result = valueAt(operations.values, operations.output, row);
-    const value = type === "versioned" && hasVersion(result) ? result.value : result;
+    const value = type !== "register" && hasVersion(result) ? result.value : result;
     return (
       expectedOfPhantom(operations, row, value) ??
       "the initial value, or a value that clients had written"

@@ -2,12 +2,12 @@ import { plural } from "../../../base/plural.ts";
 import { accountFor } from "../../../contracts/accounting.ts";
 import type { Budget, CheckOptions, CheckResult } from "../../../contracts/checker.ts";
 import type { Story } from "../../../contracts/story.ts";
-import { type Operations, outcomes } from "../../../history/operations.ts";
+import type { Operations } from "../../../history/operations.ts";
 import { Allowance } from "../allowance.ts";
-import { hasAnswer } from "../elements.ts";
 import { describeRow, Findings } from "../findings.ts";
+import { whyUnused } from "../reads.ts";
 import { timelines } from "../timelines.ts";
-import { dataTypeOf, isReadAt } from "../versions.ts";
+import { dataTypesOf } from "../versions.ts";
 import { type Collection, collectionOf } from "./collection.ts";
 import { traceEffects, type Violation } from "./effects.ts";
 import { type Register, registerOf } from "./register.ts";
@@ -51,13 +51,9 @@ export class JudgedKeys<Judgement> {
     this.#budget = budget;
     this.#allowance = new Allowance(budget, stepsMax.inAll);
     const keys = timelines(operations);
-    const isWritten = keys.map(({ calls }) => calls.some((row) => !isReadAt(operations, row)));
-    const types = keys.map(({ calls }) => dataTypeOf(operations, calls));
-    // A key that nobody wrote has the data type that all written keys have.
-    const [common, other] = new Set(types.filter((_, at) => isWritten[at]));
+    const types = dataTypesOf(operations, keys);
     for (const [at, timeline] of keys.entries()) {
-      const isOwn = isWritten[at] || common === undefined || other !== undefined;
-      const type = isOwn ? (types[at] ?? null) : common;
+      const type = types[at] ?? null;
       const key = operations.key[timeline.calls[0] ?? 0];
       if (type === null) this.#skipped.set(key, "unsupported");
       else if (budget.shouldStop()) this.#skipped.set(key, "undecided");
@@ -96,13 +92,10 @@ export class JudgedKeys<Judgement> {
     ...clean
   }: Omit<CheckResult, "anomalies"> & { readonly violated: string | null }): CheckResult {
     const operations = this.#operations;
-    const accounting = accountFor(operations, (row) => {
-      const reason = this.#skipped.get(operations.key[row]);
-      if (reason !== undefined) return reason;
-      if (isReadAt(operations, row) && hasAnswer(operations, row)) return null;
-      if (operations.outcome[row] === outcomes.refused) return "failed";
-      return isReadAt(operations, row) ? "without-a-response" : null;
-    });
+    const accounting = accountFor(
+      operations,
+      (row) => this.#skipped.get(operations.key[row]) ?? whyUnused(operations, row),
+    );
     const { anomalies, count } = this.findings;
     const result = {
       ...clean,

@@ -7,9 +7,9 @@ import {
   type ValueColumn,
   valueAt,
 } from "../../../history/operations.ts";
-import { hasAnswer } from "../elements.ts";
+import { isReadAt, whyUnused } from "../reads.ts";
 import type { Timeline } from "../timelines.ts";
-import { type DataType, hasVersion, isReadAt } from "../versions.ts";
+import { type DataType, hasVersion } from "../versions.ts";
 
 /** A read that has a result, or a write that did not fail. Row -1 is the write of the initial state. */
 export class Access {
@@ -22,7 +22,7 @@ export class Access {
   readonly isCertain: boolean;
   /** What it read or wrote, as JSON, or as it is if the key holds a string. Null for a result of the wrong type. */
   value: string | null = null;
-  /** The version that it read or created, on a versioned key. */
+  /** The version that it read or created, or 0 if it names none. */
   version: number = 0;
   /** The value or version that a conditional write replaces. */
   condition: string | number | null = null;
@@ -69,17 +69,17 @@ export function registerOf(
   { calls }: Timeline,
   { type, initial: value }: { readonly type: DataType; readonly initial: unknown },
 ): Register {
-  const { functions, f, input, output, outcome, values } = operations;
+  const { functions, f, input, output, values } = operations;
   const accesses: Access[] = [];
   for (const row of calls) {
     const isRead = isReadAt(operations, row);
-    if (isRead ? !hasAnswer(operations, row) : outcome[row] === outcomes.refused) continue;
+    if (whyUnused(operations, row) !== null) continue;
     const access = new Access(operations, row);
     if (functions[f[row] ?? 0] === "cas") {
       access.condition = values.text(input.a[row] ?? 0);
       access.value = values.text(input.b[row] ?? 0);
     } else readColumn(access, isRead ? output : input);
-    if (type === "versioned" && !isRead) access.condition = access.version++;
+    if (!isRead && namesVersion(row)) access.condition = access.version++;
     // No read can tell whether the empty string was appended.
     if (access.kind !== "append" || access.value !== "") accesses.push(access);
   }
@@ -89,10 +89,14 @@ export function registerOf(
   const witnesses = accesses.filter((one) => one.isCertain).sort((a, b) => a.end - b.end);
   return { operations, type, initial, accesses, witnesses };
 
+  function namesVersion(put: number): boolean {
+    return type === "versioned" || (type === "numbered" && hasVersion(valueAt(values, input, put)));
+  }
+
   function readColumn(access: Access, column: ValueColumn): void {
     const { row } = access;
     const usualForm = type === "versioned" ? forms.versioned : forms.plain;
-    if (type !== "string" && column.form[row] === usualForm) {
+    if (type !== "string" && type !== "numbered" && column.form[row] === usualForm) {
       access.value = values.text(column.a[row] ?? 0);
       access.version = column.b[row] ?? 0;
     } else setValue(access, valueAt(values, column, row) ?? null);
@@ -102,5 +106,6 @@ export function registerOf(
     if (type === "string") access.value = typeof to === "string" || to === null ? (to ?? "") : null;
     else if (type === "register" || to === null) access.value = canonicalJson(to);
     else if (hasVersion(to)) [access.value, access.version] = [canonicalJson(to.value), to.version];
+    else if (type === "numbered") access.value = canonicalJson(to);
   }
 }

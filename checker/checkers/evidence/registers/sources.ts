@@ -17,7 +17,7 @@ export function findSources(register: Register, spend: (steps: number) => void):
     type === "versioned" ? one.version : one.value,
   );
   // In the model `kv`, an absent key reads as the empty string.
-  if (type === "register" && initial.value === "null" && operations.functions.includes("get")) {
+  if (type !== "versioned" && initial.value === "null" && operations.functions.includes("get")) {
     writers.set('""', [initial, ...(writers.get('""') ?? [])]);
   }
   const choices: Choice[] = [];
@@ -26,10 +26,11 @@ export function findSources(register: Register, spend: (steps: number) => void):
     if (count <= 1) access.shown = sources.slice(0, count);
     else choices.push({ access, explanations: () => likeliestFirst(access, sources, count) });
   };
-  if (type === "register") {
+  if (type !== "versioned") {
     for (const access of accesses) {
       const seen = access.kind === "read" ? access.value : access.condition;
-      if (seen !== null) offer(access, writers.get(seen));
+      // On a numbered key, nothing says which put created the version that a condition names.
+      if (typeof seen === "string") offer(access, writers.get(seen));
     }
     return choices;
   }

@@ -1,5 +1,5 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { Allowance } from "./allowance.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import type { Allowance } from "../allowance.ts";
 import { type Guarantee, QueueRules } from "./queue-rules.ts";
 import type { Delivery, Message, QueueTimeline } from "./queues.ts";
 

@@ -1,6 +1,6 @@
-import { groupBy } from "../../base/group-by.ts";
-import { countWhile } from "../../base/numbers.ts";
-import { never } from "../../history/operations.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import { countWhile } from "../../../base/numbers.ts";
+import { never } from "../../../history/operations.ts";
 import type { Delivery, Interrupted, Message, QueueTimeline, Span } from "./queues.ts";
 
 export type Guarantee = { readonly isExact: boolean; readonly isFifo: boolean };

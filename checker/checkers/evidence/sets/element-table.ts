@@ -1,7 +1,7 @@
-import { canonicalJson } from "../../base/json.ts";
-import { forms, type ValueColumn, valueAt } from "../../history/operations.ts";
-import { TextTable } from "../../history/text-table.ts";
-import type { Values } from "../../history/values.ts";
+import { canonicalJson } from "../../../base/json.ts";
+import { forms, type ValueColumn, valueAt } from "../../../history/operations.ts";
+import { TextTable } from "../../../history/text-table.ts";
+import type { Values } from "../../../history/values.ts";
 
 const encoder = new TextEncoder();
 const [quote, backslash, comma] = [0x22, 0x5c, 0x2c];

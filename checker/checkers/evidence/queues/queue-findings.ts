@@ -1,8 +1,8 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { Anomaly } from "../../contracts/anomaly.ts";
-import type { Operations } from "../../history/operations.ts";
-import { anomalyAt, describeRow, Findings } from "./findings.ts";
-import { expectedOfPhantom } from "./phantoms.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import type { Anomaly } from "../../../contracts/anomaly.ts";
+import type { Operations } from "../../../history/operations.ts";
+import { anomalyAt, describeRow, Findings } from "../findings.ts";
+import { expectedOfPhantom } from "../phantoms.ts";
 import type { QueueRules } from "./queue-rules.ts";
 import type { QueueTimeline } from "./queues.ts";
 

@@ -1,11 +1,11 @@
-import { countWhile } from "../../base/numbers.ts";
-import { never, type Operations, outcomes } from "../../history/operations.ts";
-import { describeRow } from "./findings.ts";
-import type { Collection } from "./registers/collection.ts";
-import type { Violation } from "./registers/effects.ts";
-import { linkWrites, someNewer } from "./registers/precedence.ts";
-import type { Register } from "./registers/register.ts";
-import { settledAfter } from "./settled-reads.ts";
+import { countWhile } from "../../../base/numbers.ts";
+import { never, type Operations, outcomes } from "../../../history/operations.ts";
+import { describeRow } from "../findings.ts";
+import { settledAfter } from "../settled-reads.ts";
+import type { Collection } from "./collection.ts";
+import type { Violation } from "./effects.ts";
+import { linkWrites, someNewer } from "./precedence.ts";
+import type { Access, Register } from "./register.ts";
 
 /** What `staleness` requires. A bound that is not set is Infinity. */
 export type Freshness = {
@@ -50,8 +50,13 @@ export function lagsOfRegister(register: Register, freshness: Freshness): Lags {
   if (reads.length > 0) linkWrites(register, freshness.isCausal);
   const stale: StaleRead[] = [];
   const fresh: Answer[] = [];
+  const lagByNumber = register.type === "numbered" ? lagsByNumber(register, isDue) : undefined;
   for (const { row, call, shown, value, version } of reads) {
-    if (shown === null || shown.length === 0) continue;
+    const numbered = lagByNumber?.(row, version);
+    if (shown === null || shown.length === 0) {
+      if (numbered !== undefined) stale.push(numbered);
+      continue;
+    }
     const lag = { row, since: -1, writes: [-1], versions: 0, ms: 0 };
     someNewer(shown, call, ({ row: missed, knownBy }) => {
       if (knownBy === null || !isDue(knownBy.row, row)) return false;
@@ -65,7 +70,10 @@ export function lagsOfRegister(register: Register, freshness: Freshness): Lags {
         (lag.versions > versionsMax || lag.ms > withinMs || !isBounded)
       );
     });
-    if (lag.versions > 0) stale.push(lag);
+    if (numbered !== undefined) {
+      const longer = lag.ms > numbered.ms ? lag : numbered;
+      stale.push({ ...longer, versions: Math.max(lag.versions, numbered.versions) });
+    } else if (lag.versions > 0) stale.push(lag);
     else if (freshness.mustAgree) {
       const newest = shown.reduce((a, b) =>
         (a.knownBy?.end ?? -1) > (b.knownBy?.end ?? -1) ? a : b,
@@ -82,6 +90,20 @@ export function lagsOfRegister(register: Register, freshness: Freshness): Lags {
     couldLag,
     stale,
     disagreements: findDisagreement(operations, fresh, isDue),
+  };
+}
+
+/** Returns a function that measures a read's lag from version numbers alone. */
+function lagsByNumber({ operations, witnesses }: Register, isDue: DueTest) {
+  const raises: Access[] = [];
+  for (const one of witnesses) if (one.version > (raises.at(-1)?.version ?? 0)) raises.push(one);
+  return (row: number, version: number): StaleRead | undefined => {
+    const dueCount = countWhile(raises.length, (at) => isDue(raises[at]?.row ?? -1, row));
+    const versions = (raises[dueCount - 1]?.version ?? 0) - version;
+    if (versions <= 0) return undefined;
+    const since =
+      raises[countWhile(dueCount, (at) => (raises[at]?.version ?? 0) <= version)]?.row ?? -1;
+    return { row, since, writes: [], versions, ms: msBetween(operations, since, row) };
   };
 }
 

@@ -1,5 +1,5 @@
-import { outcomes } from "../../history/operations.ts";
-import type { Collection } from "./registers/collection.ts";
+import { outcomes } from "../../../history/operations.ts";
+import type { Collection } from "./collection.ts";
 import { breachOf, type SessionJudgement } from "./sessions.ts";
 
 type Session = {

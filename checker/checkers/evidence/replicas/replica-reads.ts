@@ -1,6 +1,6 @@
-import { canonicalJson, fieldsOf } from "../../base/json.ts";
-import type { Op } from "../../history/history.ts";
-import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
+import { canonicalJson, fieldsOf } from "../../../base/json.ts";
+import type { Op } from "../../../history/history.ts";
+import { type Operations, outcomes, valueAt } from "../../../history/operations.ts";
 
 /** The value of the nemesis line `round`, which ends one round of reads through every node. */
 export type Round = {

@@ -1,10 +1,10 @@
-import { HistoryError } from "../../base/errors.ts";
-import { groupBy } from "../../base/group-by.ts";
-import { commonDivisor, countWhile } from "../../base/numbers.ts";
-import { type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import type { Allowance } from "./allowance.ts";
-import { whyUnused } from "./elements.ts";
-import type { Timeline } from "./timelines.ts";
+import { HistoryError } from "../../../base/errors.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import { commonDivisor, countWhile } from "../../../base/numbers.ts";
+import { type Operations, outcomes, valueAt } from "../../../history/operations.ts";
+import type { Allowance } from "../allowance.ts";
+import { whyUnused } from "../reads.ts";
+import type { Timeline } from "../timelines.ts";
 
 /** A choice of adds. Adds of one amount are interchangeable, so it has only a count for each of a counter's `amounts`. */
 export type Choice = readonly number[];

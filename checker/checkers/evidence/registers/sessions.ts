@@ -1,9 +1,9 @@
-import type { Operations } from "../../history/operations.ts";
-import { describeRow } from "./findings.ts";
-import type { Violation } from "./registers/effects.ts";
-import { linkWrites, someNewer } from "./registers/precedence.ts";
-import type { Access, Register } from "./registers/register.ts";
-import { isReadAt } from "./versions.ts";
+import type { Operations } from "../../../history/operations.ts";
+import { describeRow } from "../findings.ts";
+import { isReadAt } from "../reads.ts";
+import type { Violation } from "./effects.ts";
+import { linkWrites, someNewer } from "./precedence.ts";
+import type { Access, Register } from "./register.ts";
 
 export type Guarantee =
   | "monotonic-reads"
@@ -70,6 +70,7 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
     // A client that was sent back is still owed what it had seen.
     if (judgement.breaches.length === before) pasts.set(access.process, extended(past, access));
   }
+  if (register.type === "numbered") judgeNumbers(register, judgement.breaches);
   return accesses.some(({ kind }) => kind === "read") ? judgement : { ...judgement, compared: 0 };
 
   function judge({ row, shown }: Access, ownPast: Past): void {
@@ -120,6 +121,23 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
   }
 }
 
+/** Adds the operations that saw a lower version than their client had seen, whichever puts created those versions. */
+function judgeNumbers({ operations, witnesses }: Register, breaches: Breach[]): void {
+  const reported = new Set(breaches.map(({ row }) => row));
+  const highest = new Map<number, Access>();
+  for (const access of witnesses) {
+    const { row, process, kind, version, condition } = access;
+    const seen = kind === "read" ? version : condition;
+    if (typeof seen !== "number") continue;
+    const earlier = highest.get(process);
+    if (earlier === undefined || seen >= earlier.version) highest.set(process, access);
+    else if (!reported.has(row)) {
+      const demand = { row, before: earlier.row, through: row };
+      breaches.push(breachOf(operations, demand, "nothing older than what"));
+    }
+  }
+}
+
 function extended(past: Past, access: Access): Past {
   if (!access.isCertain || (access.kind === "read" && !access.shown?.length)) return past;
   return { access, rest: access.kind === "append" ? past : null };
@@ -164,7 +182,7 @@ class WriteOrder {
 
   #isPlainlyOlder(a: Access, b: Access): boolean {
     const isTimed = !this.#isCausal || (a.isCertain && a.process === b.process);
-    return a.row < 0 || a.version < b.version || (isTimed && a.doneBy < b.call);
+    return a.row < 0 || (a.version > 0 && a.version < b.version) || (isTimed && a.doneBy < b.call);
   }
 
   #explain(from: Access, to: Access): number[] {

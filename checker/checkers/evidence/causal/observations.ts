@@ -1,6 +1,8 @@
-import { forms, type Operations, outcomes, valueAt } from "../../history/operations.ts";
-import { Elements, hasAnswer } from "./elements.ts";
-import { timelines } from "./timelines.ts";
+import { forms, type Operations, valueAt } from "../../../history/operations.ts";
+import { Elements } from "../elements.ts";
+import { whyUnused } from "../reads.ts";
+import { timelines } from "../timelines.ts";
+import { dataTypesOf } from "../versions.ts";
 
 /** In place of a writer's row: the state of a register before its first write. */
 export const initialState = -1;
@@ -19,40 +21,21 @@ export const unsupported = "unsupported";
 
 /** By row: the observation, or the reason why the operation has none. `initial` is the first value of every plain register. */
 export function observationsOf(operations: Operations, initial: unknown): (Observation | string)[] {
-  const { count, functions, f, outcome } = operations;
+  const { count, functions, f } = operations;
   const observations = new Array<Observation | string>(count).fill(unsupported);
-  for (const { calls } of timelines(operations)) {
-    const type = typeOf(operations, calls);
-    if (type === null || (type === "collection" && initial !== null)) continue;
-    const observe = observerOf(operations, type === "collection", initial);
-    for (const row of calls) {
-      const name = functions[f[row] ?? 0] ?? "";
-      const isRejected = outcome[row] === outcomes.refused;
-      const isRead = name === "read" || name === "get";
-      if (isRead ? hasAnswer(operations, row) : !isRejected) observations[row] = observe(row, name);
-      else observations[row] = isRejected ? "rejected" : "without-a-response";
+  const keys = timelines(operations);
+  for (const [at, type] of dataTypesOf(operations, keys).entries()) {
+    const isCollection = type === "list" || type === "set";
+    const isSupported = isCollection
+      ? initial === null
+      : type === "register" || type === "versioned";
+    if (!isSupported) continue;
+    const observe = observerOf(operations, isCollection, initial);
+    for (const row of keys[at]?.calls ?? []) {
+      observations[row] = whyUnused(operations, row) ?? observe(row, functions[f[row] ?? 0] ?? "");
     }
   }
   return observations;
-}
-
-/** Null if the reads of the key do not identify the writes that they include. */
-function typeOf(operations: Operations, rows: Int32Array): "register" | "collection" | null {
-  const { functions, f, values, output } = operations;
-  const used = new Set(Array.from(rows, (row) => functions[f[row] ?? 0]));
-  const isAdded = used.has("add") || used.has("append");
-  if (["get", "put", "write", "cas"].some((name) => used.has(name))) {
-    return isAdded ? null : "register";
-  }
-  // A key without writes has the type of the other keys.
-  if (!isAdded && (functions.includes("write") || functions.includes("cas"))) return "register";
-  const reads = rows.filter(
-    (row) => functions[f[row] ?? 0] === "read" && hasAnswer(operations, row),
-  );
-  const results = Array.from(reads, (row) => valueAt(values, output, row));
-  if (results.some(Array.isArray)) return "collection";
-  if (used.has("add") && results.some((result) => typeof result === "number")) return null;
-  return isAdded ? "collection" : "register";
 }
 
 /** Returns the function that interprets the operations of one key, which it must receive in call order. */

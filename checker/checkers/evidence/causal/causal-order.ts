@@ -1,12 +1,16 @@
-import { type Operations, outcomes } from "../../history/operations.ts";
-import { components } from "../../transactions/graph/components.ts";
-import { partOf } from "../../transactions/graph/derived-graphs.ts";
-import { dependencies, type Graph, GraphBuilder } from "../../transactions/graph/graph.ts";
-import { ShortestWays, type Step, shortestCycle } from "../../transactions/graph/shortest-way.ts";
-import { endings, type Transactions } from "../../transactions/history/transactions.ts";
-import type { SearchLimits } from "../../transactions/search/find-order.ts";
-import { emitCausalPast, sessionPredecessors } from "../../transactions/weak/causal-past.ts";
-import type { OutsideRead } from "../../transactions/weak/outside-reads.ts";
+import { type Operations, outcomes } from "../../../history/operations.ts";
+import { components } from "../../../transactions/graph/components.ts";
+import { partOf } from "../../../transactions/graph/derived-graphs.ts";
+import { dependencies, type Graph, GraphBuilder } from "../../../transactions/graph/graph.ts";
+import {
+  ShortestWays,
+  type Step,
+  shortestCycle,
+} from "../../../transactions/graph/shortest-way.ts";
+import { endings, type Transactions } from "../../../transactions/history/transactions.ts";
+import type { SearchLimits } from "../../../transactions/search/find-order.ts";
+import { emitCausalPast, sessionPredecessors } from "../../../transactions/weak/causal-past.ts";
+import type { OutsideRead } from "../../../transactions/weak/outside-reads.ts";
 import { type Item, initialState, type Observation } from "./observations.ts";
 
 /** An operation that took effect, with the rows of the writes that it saw. */

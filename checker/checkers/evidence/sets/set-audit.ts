@@ -1,13 +1,13 @@
-import { groupBy } from "../../base/group-by.ts";
-import { countWhile } from "../../base/numbers.ts";
-import { listCounts, plural } from "../../base/plural.ts";
-import { accountFor } from "../../contracts/accounting.ts";
-import type { CheckResult } from "../../contracts/checker.ts";
-import { never, type Operations, outcomes } from "../../history/operations.ts";
-import { whyUnused } from "./elements.ts";
-import { describeRow, Findings } from "./findings.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import { countWhile } from "../../../base/numbers.ts";
+import { listCounts, plural } from "../../../base/plural.ts";
+import { accountFor } from "../../../contracts/accounting.ts";
+import type { CheckResult } from "../../../contracts/checker.ts";
+import { never, type Operations, outcomes } from "../../../history/operations.ts";
+import { describeRow, Findings } from "../findings.ts";
+import { whyUnused } from "../reads.ts";
+import { settledAfter } from "../settled-reads.ts";
 import { findImpossible, type SetTimeline } from "./sets.ts";
-import { settledAfter } from "./settled-reads.ts";
 
 /** One occurrence of an element. Only an element that was appended repeatedly has several. Rows are -1 for none. */
 type Copy = {

@@ -1,8 +1,8 @@
-import { canonicalJson } from "../../base/json.ts";
-import { formatCount, plural } from "../../base/plural.ts";
-import type { Anomaly } from "../../contracts/anomaly.ts";
-import type { Operations } from "../../history/operations.ts";
-import { anomalyAt } from "./findings.ts";
+import { canonicalJson } from "../../../base/json.ts";
+import { formatCount, plural } from "../../../base/plural.ts";
+import type { Anomaly } from "../../../contracts/anomaly.ts";
+import type { Operations } from "../../../history/operations.ts";
+import { anomalyAt } from "../findings.ts";
 import { nodesOf, type Side } from "./replica-reads.ts";
 
 const elementsMax = 3;

@@ -1,6 +1,6 @@
-import { never, type Operations, outcomes } from "../../history/operations.ts";
-import { ElementTable } from "./element-table.ts";
-import type { Timeline } from "./timelines.ts";
+import { never, type Operations, outcomes } from "../../../history/operations.ts";
+import { ElementTable } from "../sets/element-table.ts";
+import type { Timeline } from "../timelines.ts";
 
 /** An operation, with the positions of its call and its return. */
 export type Span = { readonly row: number; readonly call: number; readonly return: number };

@@ -1,8 +1,8 @@
-import { countWhile } from "../../base/numbers.ts";
-import { never, type Operations } from "../../history/operations.ts";
-import type { Allowance } from "./allowance.ts";
+import { countWhile } from "../../../base/numbers.ts";
+import { never, type Operations } from "../../../history/operations.ts";
+import type { Allowance } from "../allowance.ts";
+import { describeRow } from "../findings.ts";
 import { type Choice, type Choices, type CounterTimeline, maySum } from "./counters.ts";
-import { describeRow } from "./findings.ts";
 
 /** Why a read is wrong. `related` are rows. */
 export type WrongSum = {

@@ -1,9 +1,9 @@
-import { forms, never, type Operations, outcomes } from "../../history/operations.ts";
+import { forms, never, type Operations, outcomes } from "../../../history/operations.ts";
+import type { Findings } from "../findings.ts";
+import { expectedOfPhantom } from "../phantoms.ts";
+import { hasAnswer } from "../reads.ts";
+import type { Timeline } from "../timelines.ts";
 import { ElementTable } from "./element-table.ts";
-import { hasAnswer } from "./elements.ts";
-import type { Findings } from "./findings.ts";
-import { expectedOfPhantom } from "./phantoms.ts";
-import type { Timeline } from "./timelines.ts";
 
 const notAList = new Int32Array(0);
 
