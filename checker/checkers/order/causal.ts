@@ -73,7 +73,7 @@ function checkOperations(
   }
   if (unsupported in accounting.skipped) {
     const summary =
-      "cannot check counters, strings with appends, versions of unconditional puts, or lists and sets with an initial value";
+      "cannot check counters, strings with appends, versions of unconditional puts, or lists, sets and versioned keys with an initial value";
     return { verdict: "unknown", summary, ...rest };
   }
   const clients = new Set(operations.process.filter((_, row) => observations[row]));

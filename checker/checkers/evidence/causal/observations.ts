@@ -26,9 +26,8 @@ export function observationsOf(operations: Operations, initial: unknown): (Obser
   const keys = timelines(operations);
   for (const [at, type] of dataTypesOf(operations, keys).entries()) {
     const isCollection = type === "list" || type === "set";
-    const isSupported = isCollection
-      ? initial === null
-      : type === "register" || type === "versioned";
+    const isSupported =
+      isCollection || type === "versioned" ? initial === null : type === "register";
     if (!isSupported) continue;
     const observe = observerOf(operations, isCollection, initial);
     for (const row of keys[at]?.calls ?? []) {
