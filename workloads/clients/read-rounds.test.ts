@@ -158,6 +158,17 @@ t.test("one node that responds proves nothing about the others", async (t) => {
   );
 });
 
+t.test("a key that the rounds never read does not pass", async (t) => {
+  const { ops } = run(lagging([]));
+  const other = ops.slice(0, 2).map((op) => ({ ...op, key: "other" }));
+  const all = [...other, ...ops].map((op, index) => ({ ...op, index }));
+
+  t.match(checkers["convergence"]?.check(all, { model: "append-list" }, budget), {
+    verdict: "unknown",
+    summary: /no node served 1 key/,
+  });
+});
+
 t.test("a drain continues for as long as messages arrive", async (t) => {
   const trickle = ({ all, seconds }: Read): Partial<Completion> =>
     all.length > Math.max(0, 9 - seconds / 4)

@@ -128,6 +128,8 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Check
       `${nodes.join(", ")} differed from the other replicas, and then stopped responding`,
     );
   }
+  const unread = operations.keys.length - keys.length;
+  if (unread > 0) return undecided(`no node served ${plural(unread, "key")} in any round`);
   const answered = new Set(latest.flat().map(({ sentTo }) => sentTo));
   const silent = askedIn(rounds).filter((node) => !answered.has(node));
   if (silent.length > 0 && answered.size === 1) {

@@ -68,3 +68,12 @@ for (const [title, { lines, verdicts }] of Object.entries(histories)) {
     );
   });
 }
+
+t.test("a list that is read from an unwritten register is a phantom", async (t) => {
+  const ops = script(...done(0, "read", null, ["x"]));
+
+  t.equal(
+    checkers["session-guarantees"]?.check(ops, { initial: "a" }, unlimited).verdict,
+    "invalid",
+  );
+});

@@ -5,7 +5,7 @@ import type { Story } from "../../../contracts/story.ts";
 import type { Operations } from "../../../history/operations.ts";
 import { Allowance } from "../allowance.ts";
 import { describeRow, Findings } from "../findings.ts";
-import { whyUnused } from "../reads.ts";
+import { isReadAt, whyUnused } from "../reads.ts";
 import { timelines } from "../timelines.ts";
 import { dataTypesOf } from "../versions.ts";
 import { type Collection, collectionOf } from "./collection.ts";
@@ -53,7 +53,13 @@ export class JudgedKeys<Judgement> {
     const keys = timelines(operations);
     const types = dataTypesOf(operations, keys);
     for (const [at, timeline] of keys.entries()) {
-      const type = types[at] ?? null;
+      // Without a write, only the reads suggest a list, and the initial value is the better evidence.
+      const isScalar =
+        types[at] === "list" &&
+        initial !== null &&
+        !Array.isArray(initial) &&
+        timeline.calls.every((row) => isReadAt(operations, row));
+      const type = isScalar ? "register" : (types[at] ?? null);
       const key = operations.key[timeline.calls[0] ?? 0];
       if (type === null) this.#skipped.set(key, "unsupported");
       else if (budget.shouldStop()) this.#skipped.set(key, "undecided");

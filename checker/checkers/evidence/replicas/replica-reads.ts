@@ -1,6 +1,7 @@
 import { canonicalJson, fieldsOf } from "../../../base/json.ts";
 import type { Op } from "../../../history/history.ts";
-import { type Operations, outcomes, valueAt } from "../../../history/operations.ts";
+import { type Operations, valueAt } from "../../../history/operations.ts";
+import { hasAnswer } from "../reads.ts";
 
 /** The value of the nemesis line `round`, which ends one round of reads through every node. */
 export type Round = {
@@ -40,14 +41,13 @@ export function lastReads(
   operations: Operations,
   rounds: ReturnType<typeof roundsIn>,
 ): ReplicaRead[][] {
-  const { count, call, process, key, outcome, node, nodes } = operations;
+  const { count, call, process, key, node, nodes } = operations;
   const byKey = new Map<number | undefined, Map<string, ReplicaRead>>();
   let round = 0;
   for (let row = 0; row < count; row++) {
     while ((rounds[round]?.index ?? Infinity) < (call[row] ?? 0)) round++;
     const sentTo = rounds[round]?.readers[process[row] ?? -1];
-    const isServed = outcome[row] === outcomes.ok || outcome[row] === outcomes.refused;
-    if (sentTo === undefined || !isServed) continue;
+    if (sentTo === undefined || !hasAnswer(operations, row)) continue;
     if (!byKey.has(key[row])) byKey.set(key[row], new Map());
     byKey
       .get(key[row])
