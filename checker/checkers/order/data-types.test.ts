@@ -77,3 +77,9 @@ t.test("a list that is read from an unwritten register is a phantom", async (t) 
     "invalid",
   );
 });
+
+t.test("appends that nobody read may continue an initial string", async (t) => {
+  const ops = script(...done(0, "append", "b"));
+
+  t.equal(checkers["staleness"]?.check(ops, { initial: "a" }, unlimited).verdict, "vacuous");
+});

@@ -7,7 +7,7 @@ import { Allowance } from "../allowance.ts";
 import { describeRow, Findings } from "../findings.ts";
 import { isReadAt, whyUnused } from "../reads.ts";
 import { timelines } from "../timelines.ts";
-import { dataTypesOf } from "../versions.ts";
+import { type DataType, dataTypesOf } from "../versions.ts";
 import { type Collection, collectionOf } from "./collection.ts";
 import { traceEffects, type Violation } from "./effects.ts";
 import { type Register, registerOf } from "./register.ts";
@@ -53,13 +53,7 @@ export class JudgedKeys<Judgement> {
     const keys = timelines(operations);
     const types = dataTypesOf(operations, keys);
     for (const [at, timeline] of keys.entries()) {
-      // Without a write, only the reads suggest a list, and the initial value is the better evidence.
-      const isScalar =
-        types[at] === "list" &&
-        initial !== null &&
-        !Array.isArray(initial) &&
-        timeline.calls.every((row) => isReadAt(operations, row));
-      const type = isScalar ? "register" : (types[at] ?? null);
+      const type = withInitial(types[at] ?? null, initial, operations, timeline.calls);
       const key = operations.key[timeline.calls[0] ?? 0];
       if (type === null) this.#skipped.set(key, "unsupported");
       else if (budget.shouldStop()) this.#skipped.set(key, "undecided");
@@ -142,6 +136,19 @@ export class JudgedKeys<Judgement> {
     this.report(traceEffects(register));
     this.judgements.push(rules.onRegister(register));
   }
+}
+
+/** A key with only reads, or only appends, may merely look like a list. Its initial value is then the better evidence. */
+function withInitial(
+  type: DataType | null,
+  initial: unknown,
+  operations: Operations,
+  rows: Int32Array,
+): DataType | null {
+  if (type !== "list" || initial === null || Array.isArray(initial)) return type;
+  const reads = rows.filter((row) => isReadAt(operations, row)).length;
+  if (reads === 0) return "string";
+  return reads === rows.length ? "register" : type;
 }
 
 function storyAt(operations: Operations, wrong: number, related: readonly number[]): Story {

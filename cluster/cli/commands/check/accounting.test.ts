@@ -64,6 +64,6 @@ t.test("a run that compared replicas is not checked for linearizability", async 
     "result.json": JSON.stringify({ checks: [{ checker: "convergence", verdict: "vacuous" }] }),
   });
 
-  t.match(await callCli("check", weak), { code: 3, stdout: /convergence +no key was read/ });
+  t.match(await callCli("check", weak), { code: 3, stdout: /convergence .* rounds of reads/ });
   t.match(await callCli("check", weak, "--checker", "linearizable"), { code: 1 });
 });
