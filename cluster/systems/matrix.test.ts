@@ -49,7 +49,7 @@ operations:
 
 const cells: readonly [name: string, ModelName, ConsistencyLevel, failing: string[]][] = [
   ["merges", "append-list", "causal", []],
-  ["lags", "register", "causal", ["causal"]],
+  ["lags", "register", "causal", ["causal", "session-guarantees"]],
   ["garbles", "register", "eventual", ["convergence"]],
   ["frozen", "set", "eventual", ["convergence"]],
 ];
