@@ -1,5 +1,5 @@
-// Compiles the sources to dist/ and checker/dist/ (TypeScript to JavaScript, file by file), and bundles the sweep threads and
-// the reports' scripts.
+// Compiles the sources to dist/ and checker/dist/ (TypeScript to JavaScript, file by file), and bundles the command line,
+// the simulator's threads and the reports' scripts. It does not check types, which `npm run types` does.
 //
 // `npm ci` and `npm pack` call it through `prepare`. The launcher calls it when a source is newer than the build. `npm test`
 // calls it up front, so that parallel tests do not each build.
@@ -64,7 +64,7 @@ export async function build() {
   try {
     const checker = join(workshop, "checker");
     compile("checker/tsconfig.json", checker);
-    // The rest is compiled against the checker's types.
+    // The bundles contain the checker's build.
     replace(join(root, "checker", "dist"), checker);
 
     const dist = join(workshop, "dist");
@@ -73,7 +73,8 @@ export async function build() {
     compile("cluster/build/tsconfig.types.json", dist);
     // The launcher loads this file at every start, so load the bundler only for a build.
     const { bundleThreads } = await import("./bundle-threads.mjs");
-    await bundleThreads(dist);
+    const { bundleCommand } = await import("./bundle-command.mjs");
+    await Promise.all([bundleThreads(dist), bundleCommand(dist, join(root, "checker", "dist"))]);
     const { packPages } = await import(pathToFileURL(join(dist, "reports/html/bundle-page.js")));
     await packPages();
     const built = join(dist, ".built");
@@ -123,7 +124,7 @@ function compile(project, outDir) {
   );
   // The compiler must not use the loaders of a test runner or the user's shell.
   const env = { ...process.env, NODE_OPTIONS: "" };
-  const args = [tsc, "-p", join(root, project), "--outDir", outDir];
+  const args = [tsc, "-p", join(root, project), "--outDir", outDir, "--noCheck"];
   const result = spawnSync(process.execPath, args, { encoding: "utf8", env });
   if (result.status !== 0) throw new Error(`${project}\n${result.stdout}${result.stderr}`);
 }

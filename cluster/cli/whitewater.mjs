@@ -20,5 +20,5 @@ if (existsSync(new URL("../build/build.mjs", import.meta.url))) {
     process.exit(process.argv[2] === "repro" ? 125 : 70);
   }
 }
-const { main } = await import("../../dist/cluster/cli/main.js");
+const { main } = await import("../../dist/command/main.js");
 await main(process.argv.slice(2));

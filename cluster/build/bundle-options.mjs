@@ -1,0 +1,42 @@
+import { readFileSync } from "node:fs";
+import { relative, sep } from "node:path";
+
+/** These packages have native parts, or are optional. */
+const external = ["bullmq", "dockerode", "esbuild", "ioredis"];
+
+/** esbuild's options for a bundle in `outdir` of the compiled modules in `dist`, with the packages that they import. */
+export function bundleOptions(dist, outdir, plugins = []) {
+  return {
+    outdir,
+    bundle: true,
+    format: "esm",
+    platform: "node",
+    target: "node20",
+    external,
+    // CommonJS packages load Node's own modules with `require`.
+    banner: {
+      js: 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);',
+    },
+    plugins: [...plugins, placePlugin(dist, outdir)],
+    logLevel: "silent",
+  };
+}
+
+/** Preserves each module's original location, so that it still finds the files next to it. */
+function placePlugin(dist, outdir) {
+  return {
+    name: "place",
+    setup({ onLoad }) {
+      onLoad({ filter: /[\\/]dist[\\/].*\.js$/ }, ({ path }) => {
+        if (!path.startsWith(dist + sep)) return undefined;
+        const url = `new URL(${JSON.stringify(specifierOf(path, outdir))}, import.meta.url).href`;
+        return { contents: readFileSync(path, "utf8").replaceAll("import.meta.url", url) };
+      });
+    },
+  };
+}
+
+/** How a module in `folder` imports `file`. */
+export function specifierOf(file, folder) {
+  return `./${relative(folder, file).split(sep).join("/")}`;
+}
