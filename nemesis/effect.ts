@@ -7,51 +7,63 @@ import type { NodeName } from "../cluster/interfaces/node-env.ts";
  * limits of what Raft survives and the choice of later targets are computed from effects. Histories and `schedule.yaml` store
  * effects in this form.
  */
-export type Effect = {
-  /** Nodes that are stopped, or may stop at any moment. */
-  readonly down?: readonly NodeName[];
-  readonly paused?: readonly NodeName[];
-  /** Links that deliver nothing: messages are dropped, or held until the heal. */
-  readonly cut?: readonly Link[];
-  readonly skewed?: readonly { readonly node: NodeName; readonly setting: ClockSetting }[];
-  /** Links that delay and reorder messages. */
-  readonly slow?: readonly Link[];
-  /** Links that lose and duplicate messages. */
-  readonly lossy?: readonly Link[];
-  /** Links whose connections are reset repeatedly. */
-  readonly reset?: readonly Link[];
-  /** Links that deliver old messages again. */
-  readonly late?: readonly Link[];
-  /** Nodes that receive some client requests late. */
-  readonly lateRequests?: readonly NodeName[];
-  /** Nodes with a disk fault. */
-  readonly disks?: readonly NodeName[];
-  /** Nodes whose disk blocks all writes. They cannot be stopped or paused until the heal. */
-  readonly stalled?: readonly NodeName[];
-  /** Nodes that get only a share of a CPU core. */
-  readonly throttled?: readonly NodeName[];
-  /** Nodes under a memory limit. They are also `down`, because they may exit. */
-  readonly memoryLimited?: readonly NodeName[];
-  /** Nodes that are restarted into another version, one at a time. */
-  readonly upgraded?: readonly NodeName[];
-  /** Nodes that are not voters until the heal. Their data and votes do not count. */
-  readonly away?: readonly NodeName[];
-  /** The node that is to become the leader. No node stops. */
-  readonly leads?: readonly NodeName[];
-  /** Nodes that run an admin command from the system file. No node stops. */
-  readonly ordered?: readonly NodeName[];
-  /** Nodes that lost durable data and therefore never restart in this run. */
-  readonly retired?: readonly NodeName[];
-  /** Nodes that lost durable data but restart anyway. */
-  readonly forgets?: readonly NodeName[];
-  /** Nodes whose files on a real disk were damaged. They are started again, but may stay down for the rest of the run. */
-  readonly damaged?: readonly NodeName[];
-};
+export type Effect = { readonly [M in Mark]?: readonly Bearer<M>[] };
 
-export type Mark = keyof Effect;
+/** What each mark lists. A new fault uses `impaired` or `degraded`, unless other code must treat its effect specially. */
+export const marks = {
+  /** Nodes that may be too disturbed to work. The cluster owes no service until the heal. */
+  impaired: "nodes",
+  /** The same for links. */
+  degraded: "links",
+  /** Nodes that are stopped, or may stop at any moment. */
+  down: "nodes",
+  paused: "nodes",
+  /** Links that deliver nothing: messages are dropped, or held until the heal. */
+  cut: "links",
+  skewed: "clocks",
+  /** Links that delay and reorder messages. */
+  slow: "links",
+  /** Links that lose and duplicate messages. */
+  lossy: "links",
+  /** Links whose connections are reset repeatedly. */
+  reset: "links",
+  /** Links that deliver old messages again. */
+  late: "links",
+  /** Nodes that receive some client requests late. */
+  lateRequests: "nodes",
+  /** Nodes with a disk fault. */
+  disks: "nodes",
+  /** Nodes whose disk blocks all writes. They cannot be stopped or paused until the heal. */
+  stalled: "nodes",
+  /** Nodes that get only a share of a CPU core. */
+  throttled: "nodes",
+  /** Nodes under a memory limit. They are also `down`, because they may exit. */
+  memoryLimited: "nodes",
+  /** Nodes that are restarted into another version, one at a time. */
+  upgraded: "nodes",
+  /** Nodes that are not voters until the heal. Their data and votes do not count. */
+  away: "nodes",
+  /** The node that is to become the leader. No node stops. */
+  leads: "nodes",
+  /** Nodes that run an admin command from the system file. No node stops. */
+  ordered: "nodes",
+  /** Nodes that lost durable data and therefore never restart in this run. */
+  retired: "nodes",
+  /** Nodes that lost durable data but restart anyway. */
+  forgets: "nodes",
+  /** Nodes whose files on a real disk were damaged. They are started again, but may stay down for the rest of the run. */
+  damaged: "nodes",
+} as const;
+
+export type Mark = keyof typeof marks;
+export type LinkMark = { [M in Mark]: Bearer<M> extends Link ? M : never }[Mark];
 
 /** An entry under a mark: a node, a link, or a node with its clock skew. */
-type Bearer<M extends Mark> = NonNullable<Effect[M]>[number];
+type Bearer<M extends Mark> = {
+  nodes: NodeName;
+  links: Link;
+  clocks: { readonly node: NodeName; readonly setting: ClockSetting };
+}[(typeof marks)[M]];
 
 /** The entries under `mark` in all of the effects, in order and including duplicates. */
 export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bearer<M>[] {
@@ -61,6 +73,12 @@ export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bea
     if (some !== undefined) bearers.push(...some);
   }
   return bearers;
+}
+
+/** The links under any mark. Null if the effect has no mark for links. */
+export function linksIn(effect: Effect): Link[] | null {
+  const used = Object.keys(effect).filter((mark) => marks[mark as Mark] === "links");
+  return used.length === 0 ? null : used.flatMap((mark) => effect[mark as LinkMark] ?? []);
 }
 
 /** The effect without these nodes and their links. Every mark is kept, even if its list becomes empty. */

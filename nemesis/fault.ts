@@ -115,7 +115,7 @@ export type Variants = {
 export type FaultDisplay = {
   /** Follows the fault's name in a label. Default: the `shape`, `point`, `kind` or `order` of the detail. */
   readonly shape?: string;
-  /** What happened to a node under `disks`, `throttled` or `upgraded`: `was upgraded to next`. */
+  /** What happened to a node under `impaired`, `degraded`, `disks`, `throttled` or `upgraded`: `was upgraded to next`. */
   readonly clause?: string;
 };
 

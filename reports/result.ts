@@ -27,6 +27,8 @@ export type FaultResult = {
   // The part of `Effect` in nemesis/effect.ts that reports use. They may not import the nemesis.
   /** The affected nodes and links. */
   readonly effect?: {
+    readonly impaired?: readonly string[];
+    readonly degraded?: readonly LinkResult[];
     readonly down?: readonly string[];
     readonly paused?: readonly string[];
     readonly away?: readonly string[];

@@ -1,14 +1,6 @@
-import {
-  type Capability,
-  type Control,
-  type Counters,
-  type Done,
-  type Link,
-  type LinkShape,
-  type LinkState,
-  noCounters,
-  simulationOnly,
-} from "../interfaces/control.ts";
+import type { Capability, Control, Done, Link, LinkState } from "../interfaces/control.ts";
+import { type Counters, noCounters } from "../interfaces/counters.ts";
+import type { LinkShape } from "../interfaces/link-shape.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ClientProxy } from "./proxy/client-proxy.ts";
 import type { RealNode } from "./real-node.ts";
@@ -49,7 +41,13 @@ export function createRealControl(
   const { shaping } = links;
   const count = proxy?.count;
   return {
-    ...simulationOnly,
+    shapeLinks: (_links, _shape, done) => done(unsupported("shape the links between nodes")),
+    resetLinks: (_links, done) => done(unsupported("reset connections")),
+    setDisk: (_node, _shape, done) => done(unsupported("inject disk faults")),
+    losePower: (_node, _survives, done) => done(unsupported("simulate a power loss")),
+    crashAt: (_node, _point, done) => done(unsupported("crash a node at a crash point")),
+    wipe: (_node, done) => done(unsupported("wipe a disk")),
+    counters: (_node, done) => done(null, noCounters),
     capabilities: shaping === undefined ? capabilities : shapingCapabilities,
     ...(shaping !== undefined && {
       shapeLinks: (shaped, shape, done) => finish(shaping.shape(shaped, shape), done),
@@ -74,10 +72,14 @@ export function createRealControl(
         process.nextTick(done, isNone ? null : new Error("the message loss proxy is not running"));
     },
     ...(count !== undefined && {
-      clientTraffic: (node, done) => void count(node).then((traffic) => done(null, traffic), done),
+      clientTraffic: (node, done) => deliver(count(node), undefined, done),
     }),
     probeLinks: (probed, done) => deliver(links.probe(probed), [], done),
   };
+}
+
+function unsupported(what: string): Error {
+  return new Error(`this driver cannot ${what}`);
 }
 
 export function memberOf<Member>(members: ReadonlyMap<NodeName, Member>, node: NodeName): Member {
@@ -87,7 +89,7 @@ export function memberOf<Member>(members: ReadonlyMap<NodeName, Member>, node: N
 }
 
 /** Calls `done` with the result of `work`, or with its error and `fallback`. */
-function deliver<Value>(
+export function deliver<Value>(
   work: Promise<Value> | undefined,
   fallback: Value,
   done: (error: Error | null, value: Value) => void,

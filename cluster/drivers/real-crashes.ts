@@ -1,4 +1,4 @@
-import { type Control, noCounters } from "../interfaces/control.ts";
+import type { Control } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { NodeName, Requester } from "../interfaces/node-env.ts";
 import { crashLine, crashPath } from "../interfaces/node-launch.ts";
@@ -18,7 +18,6 @@ export class RealCrashes {
 
   /** `requester` must reach the nodes without losing anything. */
   addTo(control: Control, requester: Requester): Control {
-    const hasCounters = control.capabilities.has("shape-links");
     const armed = new Set<NodeName>();
     return {
       ...control,
@@ -35,9 +34,7 @@ export class RealCrashes {
       },
       counters: (node, done) => {
         const crashes = this.#counts.get(node) ?? 0;
-        if (hasCounters)
-          control.counters(node, (error, counters) => done(error, { ...counters, crashes }));
-        else done(null, { ...noCounters, crashes });
+        control.counters(node, (error, counters) => done(error, { ...counters, crashes }));
       },
     };
   }

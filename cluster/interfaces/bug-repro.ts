@@ -1,5 +1,6 @@
-import type { ClockSetting, LinkShape, MessageLoss } from "./control.ts";
+import type { ClockSetting, MessageLoss } from "./control.ts";
 import type { DiskShape, Unsynced } from "./disks.ts";
+import type { LinkShape } from "./link-shape.ts";
 import type { Json, NodeName } from "./node-env.ts";
 import type { NodeOptions } from "./program.ts";
 import type { Completion } from "./subject.ts";

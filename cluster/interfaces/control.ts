@@ -1,6 +1,8 @@
 import type { ContainerPlan } from "./container.ts";
+import type { Counters } from "./counters.ts";
 import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
+import type { LinkShape } from "./link-shape.ts";
 import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbe } from "./ready.ts";
@@ -45,6 +47,7 @@ const realCapabilities = [
   "throttle-cpu",
   "limit-memory",
   "upgrade",
+  "exec",
 ] as const;
 
 /** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
@@ -88,41 +91,6 @@ export type RequestDelay = { readonly chancePermille: number; readonly delayMaxM
 /** The number of requests that reached a node's proxy since boot, and how many of them lost a message. */
 export type ClientTraffic = { readonly requests: number; readonly lost: number };
 
-/** The faults of a link. Probabilities are in thousandths. Delays are added to the normal latency. */
-export type LinkShape = {
-  readonly lossPermille: number;
-  readonly duplicatePermille: number;
-  /** Each frame gets a random delay in this inclusive range. A wide range reorders frames unless `isOrdered` is set. */
-  readonly delayMinMs: number;
-  readonly delayMaxMs: number;
-  /** A delayed frame never arrives before one that was sent earlier. */
-  readonly isOrdered: boolean;
-  /** Frames are held until the shape is removed, and then delivered. */
-  readonly isClogged: boolean;
-  /** Held frames arrive in order within this time, with their original spacing scaled to fit. 0 means all at once. */
-  readonly drainMs: number;
-  /** The average time between two deliveries of old frames. 0 means none. */
-  readonly repeatEveryMs?: number;
-  /** The probability, for each type of frame, that an old one follows a restart or role change of the receiver. */
-  readonly onChangePermille?: number;
-  /** The probability that a frame which is kept for later is not delivered now. */
-  readonly withholdPermille?: number;
-};
-
-/** A link without faults. */
-export const plainLink: LinkShape = {
-  lossPermille: 0,
-  duplicatePermille: 0,
-  delayMinMs: 0,
-  delayMaxMs: 0,
-  isOrdered: false,
-  isClogged: false,
-  drainMs: 0,
-  repeatEveryMs: 0,
-  onChangePermille: 0,
-  withholdPermille: 0,
-};
-
 /**
  * Crash points just before or after a call to a port. After an append or replace, the data is durable but the node has not
  * been notified. An example is the moment between writing a snapshot and truncating the log.
@@ -137,49 +105,12 @@ export const crashPoints = [
 ] as const;
 export type CrashPoint = (typeof crashPoints)[number];
 
-/** The counters of a node that no fault has affected. */
-export const noCounters = {
-  /** Frames that this node sent over a link whose shape may drop or duplicate them, and what happened to them. */
-  framesRisked: 0,
-  framesLost: 0,
-  framesDuplicated: 0,
-  framesDelayed: 0,
-  framesClogged: 0,
-  framesRepeated: 0,
-  framesWithheld: 0,
-  /** Client requests to this node while they could be delayed, and those that were. */
-  requestsRisked: 0,
-  requestsDelayed: 0,
-  /** Connections from this node that were broken, and frames that were lost with them. */
-  linksReset: 0,
-  framesReset: 0,
-  /** Operations while the node's disk had a shape: records read, and appends and replacements requested. */
-  recordsReadShaped: 0,
-  writesShaped: 0,
-  writesSlowed: 0,
-  writesRefusedFull: 0,
-  readErrors: 0,
-  writeErrors: 0,
-  flushesShaped: 0,
-  flushErrors: 0,
-  writesLost: 0,
-  writesMisdirected: 0,
-  recordsRotten: 0,
-  powerLosses: 0,
-  /** Writes that a power loss discarded or tore. */
-  writesUnsynced: 0,
-  /** Kills caused by `crashAt`. */
-  crashes: 0,
-  wipes: 0,
-};
-
-/**
- * The effects of a driver's faults on one node since boot. Only injected faults count, not background network or disk errors.
- * A pair `met` and `hit` distinguishes "no traffic" from "no effect". Counters never decrease.
- */
-export type Counters = Readonly<Record<Counter, number>>;
-
-export type Counter = keyof typeof noCounters;
+/** Runs a program in a node until it exits or `signal` is aborted. Resolves with its output, or rejects if it fails. */
+export type Exec = (
+  node: NodeName,
+  argv: readonly string[],
+  signal: AbortSignal,
+) => Promise<string>;
 
 /**
  * The driver interface through which the nemesis acts on a booted cluster.
@@ -257,6 +188,8 @@ export type Control = {
   readonly resources?: ResourceControl;
   /** Present with `upgrade`. */
   readonly versions?: VersionControl;
+  /** Present with `exec`. */
+  readonly exec?: Exec;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */
   counters(node: NodeName, done: (error: Error | null, counters: Counters) => void): void;
   /**
@@ -268,25 +201,6 @@ export type Control = {
     done: (error: Error | null, states: readonly LinkState[]) => void,
   ): void;
 };
-
-/** Placeholders for the simulator-only faults, for drivers that do not support them. */
-export const simulationOnly: Pick<
-  Control,
-  "shapeLinks" | "resetLinks" | "setDisk" | "losePower" | "crashAt" | "wipe" | "counters"
-> = {
-  shapeLinks: (_links, _shape, done) =>
-    done(unsupported("delay, drop or hold messages between nodes")),
-  resetLinks: (_links, done) => done(unsupported("reset connections")),
-  setDisk: (_node, _shape, done) => done(unsupported("inject disk faults")),
-  losePower: (_node, _survives, done) => done(unsupported("simulate a power loss")),
-  crashAt: (_node, _point, done) => done(unsupported("crash a node at a crash point")),
-  wipe: (_node, done) => done(unsupported("wipe a disk")),
-  counters: (_node, done) => done(unsupported("count"), noCounters),
-};
-
-function unsupported(what: string): Error {
-  return new Error(`this driver cannot ${what}`);
-}
 
 /** How a user reaches a node of a cluster that was left running. */
 export type KeptNode = {

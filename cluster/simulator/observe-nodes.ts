@@ -1,6 +1,6 @@
 import type { RoleTurn } from "../../reports/campaign/coverage.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
-import type { Counter } from "../interfaces/control.ts";
+import type { Counter } from "../interfaces/counters.ts";
 import type { NodeName, TraceRecord } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";

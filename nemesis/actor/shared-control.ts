@@ -3,10 +3,10 @@ import {
   type Control,
   type Done,
   type Link,
-  type LinkShape,
   linkKey,
   type MessageLoss,
 } from "../../cluster/interfaces/control.ts";
+import type { LinkShape } from "../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 
 /**
@@ -34,25 +34,14 @@ export function createSharedControl(control: Control): SharedControl {
   };
 }
 
-type LinkCalls = Pick<Control, "cut" | "join" | "shapeLinks" | "resetLinks">;
-type Shared =
-  | "nodes"
-  | "capabilities"
-  | "probeLinks"
-  | "counters"
-  | "readClock"
-  | "probeDisk"
-  | "resources"
-  | "versions"
-  | "isReady"
-  | "clientTraffic";
-type NodeCalls = Omit<Control, keyof LinkCalls | Shared>;
+/** The calls that are coordinated for one instance. All other calls go straight to the driver. */
+type Share = (id: string) => Partial<Control>;
 
 /**
  * A node restarts or resumes when the last instance that stopped it releases it. Only one instance at a time controls a node's
  * clock or disk. The highest message loss rate applies.
  */
-function shareNodes(control: Control, inTurn: Turns): (id: string) => NodeCalls {
+function shareNodes(control: Control, inTurn: Turns): Share {
   const [down, paused, clocks, disks] = [new Claims(), new Claims(), new Claims(), new Claims()];
   const losses = new Claims<MessageLoss>();
   const { damageFiles } = control;
@@ -118,10 +107,7 @@ function exclusiveFor(id: string) {
 }
 
 /** Only one instance at a time controls a node's CPU or memory. */
-function shareEngine(
-  { resources, versions }: Control,
-  inTurn: Turns,
-): (id: string) => Pick<Control, "resources" | "versions"> {
+function shareEngine({ resources, versions }: Control, inTurn: Turns): Share {
   const [cpus, memories] = [new Claims(), new Claims()];
   return (id) => {
     const set = exclusiveFor(id);
@@ -151,7 +137,7 @@ function shareEngine(
 }
 
 /** A link is restored when its last holder releases it. With several shapes, the highest value of each field applies. */
-function shareLinks(control: Control, inTurn: Turns): (id: string) => LinkCalls {
+function shareLinks(control: Control, inTurn: Turns): Share {
   const cuts = new Claims();
   const shapes = new Claims<LinkShape>();
   return (id) => ({
@@ -190,7 +176,7 @@ function heaviest<Wish extends object>(wishes: ReadonlyMap<string, Wish>): Wish 
 }
 
 function heavier<Wish extends object>(one: Wish, other: Wish): Wish {
-  const merged = { ...one };
+  const merged = { ...other, ...one };
   for (const field in one) if (other[field] > one[field]) merged[field] = other[field];
   return merged;
 }

@@ -1,4 +1,5 @@
 import type { Fault } from "../fault.ts";
+import { provenByCounters } from "../probes/counter-probe.ts";
 import {
   drawNumber,
   durationSchema,
@@ -7,7 +8,6 @@ import {
 } from "../targets/draw-numbers.ts";
 import { nodesSchema } from "../targets/select-nodes.ts";
 import { linkFault } from "./shared/link-fault.ts";
-import { provenByTotals } from "./shared/proven-by-totals.ts";
 
 const onLinks = linkFault({
   name: "late-messages",
@@ -44,9 +44,9 @@ const onLinks = linkFault({
     onChangePermille: drawNumber(onChange, rng, 300),
     withholdPermille: drawNumber(withhold, rng, 50),
   }),
-  ...provenByTotals({
+  ...provenByCounters({
     hit: ["framesRepeated", "framesWithheld"],
-    nodes: ({ effect: { late = [] } }) => [...new Set(late.map(({ from }) => from))],
+    isRare: true,
     evidence: (hits) => `the network repeated or withheld ${hits} messages`,
   }),
 });

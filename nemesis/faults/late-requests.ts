@@ -2,6 +2,7 @@ import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done, RequestDelay } from "../../cluster/interfaces/control.ts";
 import { marked } from "../effect.ts";
 import type { Fault, FaultContext, Instance, Observation } from "../fault.ts";
+import { provenByCounters } from "../probes/counter-probe.ts";
 import {
   amountSchema,
   drawNumber,
@@ -10,7 +11,6 @@ import {
   shareSchema,
 } from "../targets/draw-numbers.ts";
 import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
-import { provenByTotals } from "./shared/proven-by-totals.ts";
 
 const defaults: RequestDelay = { chancePermille: 100, delayMaxMs: 2000 };
 
@@ -54,10 +54,10 @@ export const fault: Fault = {
   inject: (context, instance, done) => set(context, instance, delayOf(instance.detail), done),
   heal: (context, instance, done) => set(context, instance, null, done),
 
-  ...provenByTotals({
+  ...provenByCounters({
     met: ["requestsRisked"],
     hit: ["requestsDelayed"],
-    nodes: ({ targets }) => targets,
+    isRare: true,
     chancePermille: (detail) => delayOf(detail).chancePermille,
     evidence: (hits) => `the network delayed ${hits} client requests`,
   }),

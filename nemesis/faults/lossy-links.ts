@@ -36,7 +36,7 @@ export const fault: Fault = linkFault({
       ? { ...instance, detail }
       : "this driver cannot duplicate messages";
   },
-  ...provenByCounters("lossy", {
+  ...provenByCounters({
     met: ["framesRisked"],
     hit: ["framesLost", "framesDuplicated"],
     chancePermille: ({ lossPermille, duplicatePermille }) =>

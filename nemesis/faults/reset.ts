@@ -17,7 +17,7 @@ export const fault: Fault = {
     mark: "reset",
     detail: { everyMs: amountSchema },
     draw: (_parameters, rng) => ({ everyMs: rng.int(everyMinMs, everyMaxMs) }),
-    ...provenByCounters("reset", {
+    ...provenByCounters({
       hit: ["linksReset"],
       evidence: (hits) => `the network reset connections ${hits} times`,
     }),

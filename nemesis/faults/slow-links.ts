@@ -42,7 +42,7 @@ export const fault: Fault = linkFault({
     const delayMaxMs = delayMinMs + drawNumber(jitter, rng, 0);
     return delayMaxMs === 0 ? "no delay" : { delayMinMs, delayMaxMs, isOrdered: true };
   },
-  ...provenByCounters("slow", {
+  ...provenByCounters({
     hit: ["framesDelayed"],
     evidence: (hits) => `the network delayed ${hits} messages`,
   }),

@@ -1,8 +1,8 @@
 import { byName, collect } from "../../cluster/interfaces/callbacks.ts";
-import type { Counter, Counters } from "../../cluster/interfaces/control.ts";
+import type { Counters } from "../../cluster/interfaces/counters.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import { marked } from "../effect.ts";
-import type { Fault, FaultContext, Observation, Observations } from "../fault.ts";
+import { linksIn } from "../effect.ts";
+import type { Fault, FaultContext, Instance, Observation, Observations } from "../fault.ts";
 
 /** The time between the two counter reads that show whether traffic still reaches a fault. */
 const readsApartMs = 100;
@@ -13,7 +13,10 @@ const hitsExpectedMin = 20;
  * The driver counters for the traffic that reached a fault (`met`) and the traffic that it affected (`hit`). `met` defaults to
  * `hit`, for faults that affect everything.
  */
-export type Counted = { readonly met?: readonly Counter[]; readonly hit: readonly Counter[] };
+export type Counted = {
+  readonly met?: readonly (keyof Counters)[];
+  readonly hit: readonly (keyof Counters)[];
+};
 
 /** One node's part of an observation, as plain JSON. */
 type Count = {
@@ -55,8 +58,8 @@ export function probeCounters(
   });
 }
 
-function sum(counters: Counters, names: readonly Counter[]): number {
-  return names.reduce((total, name) => total + counters[name], 0);
+function sum(counters: Counters, names: readonly (keyof Counters)[]): number {
+  return names.reduce((total, name) => total + (counters[name] ?? 0), 0);
 }
 
 /**
@@ -82,7 +85,7 @@ export function describeHits(looks: Observations): string {
 }
 
 /** Sums over the nodes that are in both observations. */
-function sinceBefore({ before, during }: Observations): {
+export function sinceBefore({ before, during }: Observations): {
   readonly met: number;
   readonly hit: number;
 } {
@@ -97,29 +100,34 @@ function sinceBefore({ before, during }: Observations): {
   return { met, hit };
 }
 
-/** The `probe` and `judge` methods for link faults, which are counted at the sending node. */
-export function provenByCounters(
-  mark: "slow" | "lossy" | "reset",
-  {
-    chancePermille = () => 1000,
-    evidence,
-    ...counted
-  }: Counted & {
-    /** The probability that a frame is hit, in thousandths. Default: 1000. */
-    readonly chancePermille?: (detail: Observation) => number;
-    /** Describes the hits in a sentence. */
-    readonly evidence: (hits: string) => string;
-  },
-): Pick<Fault, "probe" | "judge"> {
+/** The nodes at which an instance is counted: the senders of its links, or otherwise its targets. */
+export function countedAt({ effect, targets }: Instance): NodeName[] {
+  return [...new Set(linksIn(effect)?.map(({ from }) => from) ?? targets)];
+}
+
+/** The `probe` and `judge` methods for faults on traffic. */
+export function provenByCounters({
+  chancePermille = () => 1000,
+  isRare = false,
+  evidence,
+  ...counted
+}: Counted & {
+  /** The probability that a message is hit, in thousandths. Default: 1000. */
+  readonly chancePermille?: (detail: Observation) => number;
+  /** Probing stops at the first hit, so the evidence of a fault that hits rarely has the total after the heal. */
+  readonly isRare?: boolean;
+  /** Describes the hits in a sentence. */
+  readonly evidence: (hits: string) => string;
+}): Pick<Fault, "probe" | "judge"> {
   return {
-    probe(context, { effect }, done) {
-      const senders = new Set(marked([effect], mark).map(({ from }) => from));
-      probeCounters(context, [...senders], counted, done);
-    },
-    judge: ({ detail }, looks) => ({
-      effective: wasHit(looks, chancePermille(detail)),
-      healed: isQuiet(looks.after),
-      evidence: () => evidence(describeHits(looks)),
+    probe: (context, instance, done) => probeCounters(context, countedAt(instance), counted, done),
+    judge: ({ detail }, seen) => ({
+      effective: wasHit(seen, chancePermille(detail)),
+      healed: isQuiet(seen.after),
+      evidence: () =>
+        evidence(
+          describeHits(isRare ? { ...seen, during: { ...seen.during, ...seen.after } } : seen),
+        ),
     }),
   };
 }

@@ -1,6 +1,6 @@
 import type { Link } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import { withoutNodes } from "../effect.ts";
+import { linksIn, withoutNodes } from "../effect.ts";
 import type { Instance } from "../fault.ts";
 
 /** Pure functions that compute which part of an instance a probe can observe while other faults are active. */
@@ -47,9 +47,7 @@ export function withoutGone(instance: Instance, gone: ReadonlySet<NodeName>): In
   if (gone.size === 0) return instance;
   const effect = withoutNodes(instance.effect, gone);
   const targets = instance.targets.filter((node) => !gone.has(node));
-  const links = [effect.cut, effect.slow, effect.lossy, effect.reset, effect.late];
-  const kept = links.filter((some) => some !== undefined);
   // A link fault probes its links, whatever its targets are. Every other fault probes its targets.
-  const isEmpty = kept.length > 0 ? kept.every((some) => some.length === 0) : targets.length === 0;
+  const isEmpty = (linksIn(effect) ?? targets).length === 0;
   return isEmpty ? null : { ...instance, targets, effect };
 }

@@ -121,3 +121,8 @@ export const everything: FaultSpec[] = [
   entry("late-messages", {}, [20_000, 2000]),
   entry("late-requests", {}, [21_000, 2000]),
 ];
+// Any other fault runs with its defaults.
+for (const name of faults.keys()) {
+  if (name !== "wipe" && !everything.some(({ fault }) => fault === name))
+    everything.push(entry(name, {}, [22_000, 2000]));
+}

@@ -2,15 +2,15 @@ import {
   allCapabilities,
   type ClockSetting,
   type Control,
-  type Counters,
   type Done,
   type Link,
-  type LinkShape,
   linkKey,
   type MessageLoss,
   type RunScript,
 } from "../../cluster/interfaces/control.ts";
+import type { Counter } from "../../cluster/interfaces/counters.ts";
 import type { DiskShape } from "../../cluster/interfaces/disks.ts";
+import type { LinkShape } from "../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { AdminCommand } from "../../cluster/interfaces/subject.ts";
@@ -138,7 +138,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   function control(): Control {
     const change = (what: string, fields: Partial<Node>) => (name: NodeName, done: Done) =>
       call(`${what} ${name}`, done, () => Object.assign(nodeOf(name), fields));
-    const stop = (name: NodeName, counter: keyof Counters): void => {
+    const stop = (name: NodeName, counter: Counter): void => {
       nodeOf(name).isDown = true;
       tally.add(name, counter);
     };

@@ -1,10 +1,13 @@
 import {
+  addTo,
   type Counter,
   type Counters,
-  type LinkShape,
+  type MutableCounters,
   noCounters,
-} from "../../cluster/interfaces/control.ts";
+} from "../../cluster/interfaces/counters.ts";
 import type { DiskShape } from "../../cluster/interfaces/disks.ts";
+import type { LinkShape } from "../../cluster/interfaces/link-shape.ts";
+import { plainLink } from "../../cluster/interfaces/link-shape.ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 
 /** Counters for a cluster without real traffic. Each active shape counts ten events per millisecond. */
@@ -25,10 +28,10 @@ export function createFakeCounters(
   clock: Clock,
   shapesOf: (node: NodeName) => Shapes,
 ): FakeCounters {
-  const counts = new Map<NodeName, Record<Counter, number>>();
+  const counts = new Map<NodeName, MutableCounters>();
   let settledNs = clock.now();
 
-  function countsOf(node: NodeName): Record<Counter, number> {
+  function countsOf(node: NodeName): MutableCounters {
     const count = counts.get(node) ?? { ...noCounters };
     counts.set(node, count);
     return count;
@@ -61,7 +64,7 @@ export function createFakeCounters(
   };
 }
 
-function meetLink(count: Record<Counter, number>, shape: LinkShape, met: number): void {
+function meetLink(count: MutableCounters, shape: LinkShape, met: number): void {
   const { lossPermille, duplicatePermille, delayMaxMs, isClogged } = shape;
   if (lossPermille + duplicatePermille > 0) count.framesRisked += met;
   count.framesLost += Math.floor((met * lossPermille) / 1000);
@@ -69,9 +72,13 @@ function meetLink(count: Record<Counter, number>, shape: LinkShape, met: number)
   if (delayMaxMs > 0) count.framesDelayed += met;
   if ((shape.repeatEveryMs ?? 0) > 0) count.framesRepeated += met;
   if (isClogged) count.framesClogged += met;
+  for (const own of Object.keys(shape).filter((name) => !(name in plainLink))) {
+    addTo(count, `${own}.met`, met);
+    addTo(count, `${own}.hit`, met);
+  }
 }
 
-function meetDisk(count: Record<Counter, number>, disk: DiskShape, met: number): void {
+function meetDisk(count: MutableCounters, disk: DiskShape, met: number): void {
   const share = (permille: number): number => Math.floor((met * permille) / 1000);
   count.recordsReadShaped += met;
   count.writesShaped += met;

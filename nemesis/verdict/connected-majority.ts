@@ -16,6 +16,8 @@ export function hasConnectedMajority(
   voters: readonly NodeName[],
   effects: readonly Effect[],
 ): boolean {
+  // A leader that still sends its heartbeats is not replaced, so one such node or link can stop the whole cluster.
+  if (effects.some(({ impaired, degraded }) => impaired ?? degraded)) return false;
   const missing = new Set(missingMarks.flatMap((mark) => marked(effects, mark)));
   const alive = voters.filter((node) => !missing.has(node));
   const cut = new Set(marked(effects, "cut").map(linkKey));

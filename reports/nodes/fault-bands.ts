@@ -41,6 +41,7 @@ export type NodeEffect = {
     | "reset"
     | "late"
     | "disk"
+    | "impaired"
     | "throttled"
     | "low memory"
     | "upgraded"
@@ -154,6 +155,8 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
       ...touch(node, "skewed", `had clock skew (${formatSetting(setting)})`),
       skew: setting,
     })),
+    ...(effect.impaired ?? []).map((node) => touch(node, "impaired", clause)),
+    ...ends(effect.degraded).map((node) => touch(node, "slow", clause)),
     ...ends(effect.slow).map((node) => touch(node, "slow", "had slow links")),
     ...ends(effect.lossy).map((node) => touch(node, "lossy", "had packet loss")),
     ...ends(effect.reset).map((node) => touch(node, "reset", "had its connections reset")),

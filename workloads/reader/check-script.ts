@@ -1,4 +1,5 @@
-import type { Mark } from "../../nemesis/effect.ts";
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import { marks } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { type KeySchemas, mapping, oneOf, type Schema, whenTagIs } from "../yaml/schema.ts";
@@ -83,34 +84,18 @@ function instanceSchema(fault: Fault, nodes: readonly string[], effect: Schema):
 
 function effectSchema(nodes: readonly string[]): Schema {
   const node = oneOf(nodes);
-  const some = listOf("nodes", node);
   const link = mapping("a mapping with from and to", { from: node, to: node }, "from", "to");
-  const links = listOf("links", link);
   const setting = { title: "a mapping with offsetMs and rate", type: "object" };
   const skew = mapping("a mapping with node and setting", { node, setting }, "node", "setting");
-  const marks: Readonly<Record<Mark, Schema>> = {
-    down: some,
-    paused: some,
-    cut: links,
-    skewed: listOf("clocks", skew),
-    slow: links,
-    lossy: links,
-    reset: links,
-    late: links,
-    lateRequests: some,
-    disks: some,
-    away: some,
-    leads: some,
-    ordered: some,
-    retired: some,
-    forgets: some,
-    stalled: some,
-    damaged: some,
-    throttled: some,
-    memoryLimited: some,
-    upgraded: some,
+  const lists = {
+    nodes: listOf("nodes", node),
+    links: listOf("links", link),
+    clocks: listOf("clocks", skew),
   };
-  return mapping("a mapping of the fault's effects", marks);
+  return mapping(
+    "a mapping of the fault's effects",
+    mapValues(marks, (kind) => lists[kind]),
+  );
 }
 
 function listOf(what: string, items: Schema): Schema {

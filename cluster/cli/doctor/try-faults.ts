@@ -1,12 +1,6 @@
 import { messageOf } from "porcupine-ts";
-import {
-  type Capability,
-  type Cluster,
-  type Control,
-  type Link,
-  type LinkState,
-  plainLink,
-} from "../../interfaces/control.ts";
+import type { Capability, Cluster, Control, Link, LinkState } from "../../interfaces/control.ts";
+import { plainLink } from "../../interfaces/link-shape.ts";
 import { call, expectSilence, restart, untilWall } from "./observe-node.ts";
 import { diskTrials } from "./try-disk-faults.ts";
 import { resourceTrials } from "./try-resource-faults.ts";

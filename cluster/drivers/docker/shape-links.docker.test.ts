@@ -1,12 +1,7 @@
 import t from "tap";
-import {
-  type Cluster,
-  type Counters,
-  type Link,
-  type LinkShape,
-  type LinkState,
-  plainLink,
-} from "../../interfaces/control.ts";
+import type { Cluster, Link, LinkState } from "../../interfaces/control.ts";
+import type { Counters } from "../../interfaces/counters.ts";
+import { type LinkShape, plainLink } from "../../interfaces/link-shape.ts";
 import { bootEcho, settled } from "./testing/boot-echo.ts";
 import { requireDocker } from "./testing/require-docker.ts";
 

@@ -197,12 +197,12 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
     ...(record.effect.cut ?? []).flatMap(({ from, to }) => [from, to]),
   ]);
   const { down = [], paused = [], retired = [], skewed = [] } = other.effect;
-  const { damaged = [], throttled = [], upgraded = [] } = other.effect;
+  const { damaged = [], throttled = [], upgraded = [], impaired = [] } = other.effect;
   // A fault with no effect on nodes or links drops client traffic, which includes probes.
   const losesProbes = Object.keys(other.effect).length === 0 && record.effect.cut === undefined;
   return (
-    [...down, ...paused, ...retired, ...damaged, ...throttled, ...upgraded].some((node) =>
-      nodes.has(node),
+    [...down, ...paused, ...retired, ...damaged, ...throttled, ...upgraded, ...impaired].some(
+      (node) => nodes.has(node),
     ) ||
     (losesProbes && other.targets.some((node) => nodes.has(node))) ||
     (record.effect.skewed !== undefined && skewed.some(({ node }) => nodes.has(node))) ||

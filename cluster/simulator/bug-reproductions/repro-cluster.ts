@@ -1,12 +1,8 @@
 import type { Op } from "porcupine-ts";
 import type { Call, HarnessClient } from "../../interfaces/bug-repro.ts";
-import {
-  type ClockSetting,
-  type LinkShape,
-  type MessageLoss,
-  plainLink,
-} from "../../interfaces/control.ts";
+import type { ClockSetting, MessageLoss } from "../../interfaces/control.ts";
 import { type DiskShape, plainDisk, type Unsynced } from "../../interfaces/disks.ts";
+import { type LinkShape, plainLink } from "../../interfaces/link-shape.ts";
 import type { Json, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { OpenClient } from "../../interfaces/subject.ts";
 import { openObserved } from "../../run/lifecycle/observe-client.ts";

@@ -1,5 +1,6 @@
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
-import { type Done, type Link, plainLink } from "../../interfaces/control.ts";
+import type { Done, Link } from "../../interfaces/control.ts";
+import { plainLink } from "../../interfaces/link-shape.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import { program } from "../../subjects/raft-kv/program.ts";

@@ -4,9 +4,9 @@ import {
   type Done,
   type Link,
   type LinkState,
-  noCounters,
   simulatedCapabilities,
 } from "../../interfaces/control.ts";
+import { noCounters } from "../../interfaces/counters.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";

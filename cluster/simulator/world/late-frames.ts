@@ -1,4 +1,4 @@
-import type { LinkShape } from "../../interfaces/control.ts";
+import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Timer } from "../../interfaces/node-env.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";

@@ -1,5 +1,5 @@
 import t from "tap";
-import { type LinkShape, plainLink } from "../../interfaces/control.ts";
+import { type LinkShape, plainLink } from "../../interfaces/link-shape.ts";
 import type { Outcome } from "../../interfaces/node-env.ts";
 import { firstDifference, run } from "../sweep/testing/replay.ts";
 import { append, createEchoWorld, type EchoWorld } from "../testing/echo-world.ts";

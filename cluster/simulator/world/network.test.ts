@@ -1,5 +1,6 @@
 import t, { type Test } from "tap";
-import { type Counter, type LinkShape, plainLink } from "../../interfaces/control.ts";
+import type { Counter } from "../../interfaces/counters.ts";
+import { type LinkShape, plainLink } from "../../interfaces/link-shape.ts";
 import { createEchoWorld, type EchoWorld, echo } from "../testing/echo-world.ts";
 import { calm } from "./background-faults.ts";
 
@@ -168,7 +169,7 @@ t.test(
       [...texts].filter((text) => distinct.has(text)).join(),
       "reordered",
     );
-    t.notOk(Object.values(one.world.counters("n1")).some((count) => count > 0));
+    t.notOk(Object.values(one.world.counters("n1")).some((count = 0) => count > 0));
   },
 );
 

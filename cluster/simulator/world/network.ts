@@ -1,5 +1,5 @@
-import type { LinkShape } from "../../interfaces/control.ts";
 import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts";
+import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Network, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { Rng } from "../../interfaces/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";

@@ -1,8 +1,8 @@
-import { type ClockSetting, type MessageLoss, noCounters } from "../../interfaces/control.ts";
+import type { ClockSetting, MessageLoss } from "../../interfaces/control.ts";
+import { type MutableCounters, noCounters } from "../../interfaces/counters.ts";
 import type { Disk, Json, NodeName, Request, Response } from "../../interfaces/node-env.ts";
 import type { FaultyDisk } from "./disk/faulty-disk.ts";
 import type { EventQueue, SimEvent } from "./event-queue.ts";
-import type { MutableCounters } from "./mutable-counters.ts";
 import { PendingRequests } from "./pending-requests.ts";
 
 /** Thrown to stop a node's code when the node is killed in the middle of a call. */

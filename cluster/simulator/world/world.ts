@@ -1,6 +1,7 @@
 import type { Recorded } from "../../../nemesis/actor/exact-replay.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
-import type { Control, Counters } from "../../interfaces/control.ts";
+import type { Control } from "../../interfaces/control.ts";
+import type { Counters } from "../../interfaces/counters.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type {
   ClientEnv,

@@ -1,23 +1,25 @@
-import { type Link, linkKey, plainLink } from "../../../cluster/interfaces/control.ts";
+import { type Link, linkKey } from "../../../cluster/interfaces/control.ts";
+import { type LinkShape, plainLink } from "../../../cluster/interfaces/link-shape.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
-import { marked } from "../../effect.ts";
-import type { ClusterView, Fault, Instance, Observation } from "../../fault.ts";
+import { type LinkMark, marked } from "../../effect.ts";
+import type { ClusterView, Fault, FaultTraits, Instance, Observation } from "../../fault.ts";
 import { drawWord, wordsSchema } from "../../targets/draw-words.ts";
 import { drawNodes, drawSelector, nodesSchema, selectNodes } from "../../targets/select-nodes.ts";
 
 const directions = ["both", "from", "to"] as const;
 
 /** The parts that differ between the faults that shape their targets' links. */
-export type LinkFault = Pick<Fault, "name" | "summary" | "examples" | "probe" | "judge" | "fit"> & {
-  /** The mark of the affected links in the effect. For `cut`, the links are clogged. */
-  readonly mark: "cut" | "slow" | "lossy" | "reset" | "late";
-  readonly parameters?: Fault["parameters"];
-  /** The schemas of the fields that `draw` returns. */
-  readonly detail?: Readonly<Record<string, object>>;
-  /** Returns the `LinkShape` fields for the instance's detail, or a short reason why there are none. */
-  draw?(parameters: Observation, rng: Rng): Observation | string;
-};
+export type LinkFault = FaultTraits &
+  Pick<Fault, "name" | "summary" | "examples" | "probe" | "judge" | "fit"> & {
+    /** The mark of the affected links in the effect. For `cut`, the links are clogged. */
+    readonly mark: LinkMark;
+    readonly parameters?: Fault["parameters"];
+    /** The schemas of the fields that `draw` returns. */
+    readonly detail?: Readonly<Record<string, object>>;
+    /** Returns the `LinkShape` fields for the instance's detail, or a short reason why there are none. */
+    draw?(parameters: Observation, rng: Rng): Observation | string;
+  };
 
 export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFault): Fault {
   return {
@@ -73,7 +75,11 @@ export function linkFault({ mark, parameters, detail, draw, ...given }: LinkFaul
     inject({ control }, { effect, detail }, done) {
       const { direction, others, ...shape } = detail;
       const isClogged = mark === "cut";
-      control.shapeLinks(effect[mark] ?? [], { ...plainLink, isClogged, ...shape }, done);
+      control.shapeLinks(
+        effect[mark] ?? [],
+        { ...plainLink, isClogged, ...(shape as Partial<LinkShape>) },
+        done,
+      );
     },
 
     heal({ control }, { effect }, done) {

@@ -8,7 +8,7 @@ const afterNs = 2e9;
 /** States, with the most explanatory first. */
 const ranks: readonly (readonly NodeEffect["state"][])[] = [
   ["cut", "paused", "down", "retired"],
-  ["partly-cut", "away", "disk", "upgraded", "low memory", "throttled"],
+  ["partly-cut", "away", "disk", "upgraded", "low memory", "throttled", "impaired"],
   ["late", "lossy", "reset", "slow", "skewed"],
 ];
 

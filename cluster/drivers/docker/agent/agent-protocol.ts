@@ -1,5 +1,5 @@
-import type { LinkShape } from "../../../interfaces/control.ts";
-import type { PacketCounts } from "./packet-line.ts";
+import type { Counters } from "../../../interfaces/counters.ts";
+import type { LinkShape } from "../../../interfaces/link-shape.ts";
 
 /** The calls that a pod's agent supports. */
 export type AgentCalls = {
@@ -19,7 +19,7 @@ export type AgentCalls = {
     readonly shape: LinkShape | null;
   }): Promise<void>;
   /** Counts what `shape` did to packets from this address. */
-  count(args: { readonly source: string }): Promise<PacketCounts>;
+  count(args: { readonly source: string }): Promise<Counters>;
   /** Sends beacons to these addresses repeatedly for `forMs`. */
   beacon(args: {
     readonly nonce: string;

@@ -17,11 +17,11 @@ export async function setDropped(sources: readonly string[], isDropped: boolean)
 }
 
 /** Rejects if iptables does not work. */
-export function requireFirewall(): Promise<void> {
+export function requireFirewall(): Promise<unknown> {
   return iptables(["-S", "INPUT"]);
 }
 
-/** Rejects with the error message of iptables. */
-export async function iptables(args: readonly string[]): Promise<void> {
-  await promisify(execFile)("iptables", ["-w", ...args]);
+/** Resolves with the output of iptables, or rejects with its error message. */
+export async function iptables(args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)("iptables", ["-w", ...args])).stdout;
 }

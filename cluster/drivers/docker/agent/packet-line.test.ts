@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
-import { type LinkShape, plainLink } from "../../../interfaces/control.ts";
+import { type LinkShape, plainLink } from "../../../interfaces/link-shape.ts";
 import { PacketLine } from "./packet-line.ts";
 
 const ids = Array.from({ length: 30 }, (_, at) => at);
@@ -8,12 +8,12 @@ const ids = Array.from({ length: 30 }, (_, at) => at);
 type Arrived = { readonly id: number; readonly atMs: number };
 
 function openLine(): {
-  line: PacketLine;
+  line: PacketLine<number>;
   arrived: Arrived[];
   shape(to: Partial<LinkShape> | null): Promise<void>;
 } {
   const arrived: Arrived[] = [];
-  const line = new PacketLine((id, passes) => {
+  const line = new PacketLine<number>((id, passes) => {
     if (passes) arrived.push({ id, atMs: performance.now() });
   });
   return { line, arrived, shape: (to) => line.setShape(to && { ...plainLink, ...to }) };

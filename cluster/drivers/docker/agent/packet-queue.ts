@@ -26,15 +26,16 @@ const errorKind = 2;
 const headerBytes = 20;
 const packetsMax = 100_000;
 
+/** `head` has the IPv4 header and the two ports that follow it. */
+export type Packet = { readonly id: number; readonly source: string; readonly head: Buffer };
+
 export type PacketQueue = {
   /** Accepts or drops a held packet. */
   decide(id: number, passes: boolean): void;
 };
 
-/** Receives the packets of queue 0, each with its source address. Rejects if the kernel has no such queue. */
-export async function openPacketQueue(
-  onPacket: (id: number, source: string) => void,
-): Promise<PacketQueue> {
+/** Receives the packets of queue 0. Rejects if the kernel has no such queue. */
+export async function openPacketQueue(onPacket: (packet: Packet) => void): Promise<PacketQueue> {
   const { stdin, stdout, stderr } = spawn("perl", ["-e", relay]).on("error", (error) =>
     stdout.destroy(error),
   );
@@ -56,13 +57,13 @@ export async function openPacketQueue(
       rest = rest.subarray(size);
       const kind = message.readUInt16LE(4);
       if (kind === errorKind) stdout.emit("answer", message.readInt32LE(16));
-      else if (kind === kinds.packet) onPacket(...readPacket(message));
+      else if (kind === kinds.packet) onPacket(readPacket(message));
     }
   });
-  // Bind to the queue, copy the 20 bytes of each packet that contain its source, and allow a long queue.
+  // Bind to the queue, copy the first 24 bytes of each packet, and allow a long queue.
   const settings = [
     attributeOf(1, [1, 0, 0, 2]),
-    attributeOf(2, [0, 0, 0, 20, 2]),
+    attributeOf(2, [0, 0, 0, 24, 2]),
     attributeOf(3, [0, packetsMax >> 16, (packetsMax >> 8) & 255, packetsMax & 255]),
   ];
   for (const setting of settings) {
@@ -99,14 +100,15 @@ function attributeOf(type: number, value: Uint8Array | readonly number[]): Buffe
   return bytes;
 }
 
-function readPacket(message: Buffer): [id: number, source: string] {
-  let [id, source] = [0, ""];
+function readPacket(message: Buffer): Packet {
+  let id = 0;
+  const head = Buffer.alloc(24);
   for (let at = headerBytes; at + 4 <= message.length; ) {
     const size = message.readUInt16LE(at);
     const type = message.readUInt16LE(at + 2);
     if (type === 1) id = message.readUInt32BE(at + 4);
-    if (type === 10) source = message.subarray(at + 16, at + 20).join(".");
+    if (type === 10) message.copy(head, 0, at + 4, at + size);
     at += Math.max(4, aligned(size));
   }
-  return [id, source];
+  return { id, source: head.subarray(12, 16).join("."), head };
 }

@@ -1,17 +1,18 @@
-import type { LinkShape } from "../../../interfaces/control.ts";
+import type { Counters } from "../../../interfaces/counters.ts";
+import type { LinkShape } from "../../../interfaces/link-shape.ts";
 import { iptables } from "./drop-packets.ts";
-import { type PacketCounts, PacketLine } from "./packet-line.ts";
-import { openPacketQueue, type PacketQueue } from "./packet-queue.ts";
+import { PacketLine } from "./packet-line.ts";
+import { openPacketQueue, type Packet, type PacketQueue } from "./packet-queue.ts";
 
 /** Keyed by source address. */
-const lines = new Map<string, PacketLine>();
+const lines = new Map<string, PacketLine<Packet>>();
 /** Addresses whose packets the kernel passes to this process. */
 const taken = new Set<string>();
 let queue: PacketQueue | null = null;
 
 /** Rejects if packets cannot be delayed, so that this shows at boot and not at the first fault. */
 export async function requireShaping(): Promise<void> {
-  queue ??= await openPacketQueue((id, address) => void lineOf(address).take(id));
+  queue ??= await openPacketQueue((packet) => void lineOf(packet.source).take(packet));
   // No packet has this source address.
   await setRule("-A", ["0.0.0.0/32"]);
   await setRule("-D", ["0.0.0.0/32"]);
@@ -29,12 +30,13 @@ export async function setShape(
   if (shape === null) await takePackets(changed, false);
 }
 
-export function countsOf(address: string): PacketCounts {
+export function countsOf(address: string): Counters {
   return lineOf(address).counts;
 }
 
-function lineOf(address: string): PacketLine {
-  const line = lines.get(address) ?? new PacketLine((id, passes) => queue?.decide(id, passes));
+function lineOf(address: string): PacketLine<Packet> {
+  const line =
+    lines.get(address) ?? new PacketLine<Packet>(({ id }, passes) => queue?.decide(id, passes));
   lines.set(address, line);
   return line;
 }
@@ -50,7 +52,7 @@ async function takePackets(addresses: readonly string[], isTaken: boolean): Prom
 }
 
 /** The rule is in a table that precedes the partition rules. Packets pass if this process is gone. */
-function setRule(change: "-A" | "-D", addresses: readonly string[]): Promise<void> {
+async function setRule(change: "-A" | "-D", addresses: readonly string[]): Promise<void> {
   const target = ["-j", "NFQUEUE", "--queue-num", "0", "--queue-bypass"];
-  return iptables(["-t", "mangle", change, "INPUT", "-s", addresses.join(","), ...target]);
+  await iptables(["-t", "mangle", change, "INPUT", "-s", addresses.join(","), ...target]);
 }

@@ -1,4 +1,4 @@
-import type { Counters } from "../../../interfaces/control.ts";
+import type { Counters } from "../../../interfaces/counters.ts";
 import type {
   DamagedFile,
   DiskShape,

@@ -1,4 +1,4 @@
-import type { Counters } from "../../../interfaces/control.ts";
+import type { Counter } from "../../../interfaces/counters.ts";
 import type { DiskShape, PowerLoss } from "../../../interfaces/disks.ts";
 import { createRng, type Rng } from "../../../interfaces/rng.ts";
 import type { Tearing } from "./disk-protocol.ts";
@@ -20,7 +20,7 @@ type Cut = { readonly keeps: () => boolean; isOff: boolean; lost: number; kept: 
  * the store's files. Otherwise most of them would only make the file system read-only.
  */
 export class FaultyDevice {
-  readonly counters: { -readonly [name in keyof Counters]?: number } = {};
+  readonly counters: { -readonly [name in Counter]?: number } = {};
   readonly #medium: Medium;
   #shape: DiskShape | null = null;
   #rng: Rng = createRng(0);
@@ -96,8 +96,8 @@ export class FaultyDevice {
 
   #fails(
     chance: `${"read" | "write" | "flush"}ErrorPermille`,
-    met: keyof Counters,
-    hit: keyof Counters,
+    met: Counter,
+    hit: Counter,
   ): boolean {
     const shape = this.#shape;
     if (shape === null || shape[chance] === 0) return false;
@@ -109,7 +109,7 @@ export class FaultyDevice {
     return isHit;
   }
 
-  #count(name: keyof Counters): void {
+  #count(name: Counter): void {
     this.counters[name] = (this.counters[name] ?? 0) + 1;
   }
 }

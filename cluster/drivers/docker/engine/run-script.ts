@@ -29,20 +29,22 @@ type Limits = { readonly withinMs?: number; readonly signal?: AbortSignal };
 /**
  * Runs a script with `sh` in a container, as its user, `args` as `$1` and so on. It is killed, with what it started, when
  * it has not ended in time or `signal` is aborted. In an image without a shell, a plain command such as `etcd --version`
- * runs directly. Such a command cannot be killed, so it is abandoned instead.
+ * runs directly. Such a command cannot be killed, so it is abandoned instead. A list is a program with its arguments.
  */
 export async function runScript(
   container: Container,
-  script: string,
+  script: string | readonly string[],
   { args = [], ...limits }: Limits & { readonly args?: readonly string[] } = {},
 ): Promise<ScriptEnd> {
+  const argv = typeof script === "string" ? ["sh", "-c", script, "sh", ...args] : script;
   // The engine can start a command but not kill it, so the shell prints its pid first and keeps that pid through `exec`. A
   // single stream keeps the output in order.
-  const told = ["sh", "-c", 'echo $$; exec sh -c "$0" sh "$@" 2>&1', script, ...args];
-  const end = await runCommand(container, told, limits);
+  const wrapped = ["sh", "-c", 'echo $$; exec "$@" 2>&1', "sh", ...argv];
+  const end = await runCommand(container, wrapped, limits);
+  if (end.code === 0 || !noShell.test(end.said)) return end;
+  if (typeof script !== "string") return runCommand(container, script, limits);
   const command = script.trim();
-  if (end.code === 0 || !noShell.test(end.said) || !plainCommand.test(command)) return end;
-  return runCommand(container, command.split(/ +/), limits);
+  return plainCommand.test(command) ? runCommand(container, command.split(/ +/), limits) : end;
 }
 
 async function runCommand(

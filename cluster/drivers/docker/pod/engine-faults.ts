@@ -1,20 +1,23 @@
 import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { commandError } from "../../command-end.ts";
 import type { Creation, RealCluster } from "../../real-cluster.ts";
-import { finish, memberOf } from "../../real-control.ts";
+import { deliver, finish, memberOf } from "../../real-control.ts";
 import type { RealNode } from "../../real-node.ts";
 import type { Engine } from "../engine/engine.ts";
+import { runScript } from "../engine/run-script.ts";
 import type { NodeContainer } from "./node-container.ts";
 import { NodeResources } from "./node-resources.ts";
 import { NodeVersions } from "./node-versions.ts";
 import type { Pod } from "./pod.ts";
 import type { PodSoftware } from "./pod-software.ts";
 
-/** The faults that only change or replace a node's container. */
+/** The faults that need only a node's container. */
 export const engineCapabilities: readonly Capability[] = [
   "throttle-cpu",
   "limit-memory",
   "upgrade",
+  "exec",
 ];
 
 const restartDefaultMs = 60_000;
@@ -27,9 +30,13 @@ type Parts = {
   readonly creation: Creation;
 };
 
-type Member = { readonly resources: NodeResources; readonly versions: NodeVersions };
+type Member = {
+  readonly pod: Pod;
+  readonly resources: NodeResources;
+  readonly versions: NodeVersions;
+};
 
-/** Adds resource limits and upgrades to a cluster, if the schedule needs them. */
+/** Adds resource limits, upgrades and commands to a cluster, if the schedule needs them. */
 export async function withEngineFaults(
   cluster: RealCluster,
   engine: Engine,
@@ -48,7 +55,7 @@ export async function withEngineFaults(
       onReplaced: () => resources.reapply(),
       script: "containers" in boot ? boot.containers.version : null,
     });
-    members.set(pod.node, { resources, versions });
+    members.set(pod.node, { pod, resources, versions });
     creation.sources.set(pod.node, versions);
     nodes.set(pod.node, {
       ...node,
@@ -68,17 +75,19 @@ function withMembers(
   { timeouts }: BootOptions,
 ): Control {
   const of = (node: NodeName): Member => memberOf(members, node);
-  const deliver = <State>(
-    work: Promise<State>,
-    done: (error: Error | null, state?: State) => void,
-  ) => void work.then((state) => done(null, state), done);
   return {
     ...control,
     capabilities: new Set([...control.capabilities, ...engineCapabilities]),
+    async exec(node, argv, signal) {
+      const end = await runScript(of(node).pod.container, argv, { signal });
+      const error = commandError({ place: "exec", name: argv.join(" "), node }, end);
+      if (error !== null) throw error;
+      return end.said;
+    },
     resources: {
       limitCpu: (node, cpus, done) => finish(of(node).resources.limitCpu(cpus), done),
       limitMemory: (node, limit, done) => finish(of(node).resources.limitMemory(limit), done),
-      probe: (node, done) => deliver(of(node).resources.probe(), done),
+      probe: (node, done) => deliver(of(node).resources.probe(), undefined, done),
     },
     versions: {
       restartMs: timeouts?.restartMs ?? restartDefaultMs,
@@ -86,7 +95,7 @@ function withMembers(
         of(node).versions.select(version);
         process.nextTick(done, null);
       },
-      probe: (node, done) => deliver(of(node).versions.probe(), done),
+      probe: (node, done) => deliver(of(node).versions.probe(), undefined, done),
     },
   };
 }

@@ -1,9 +1,10 @@
+import type { Link, LinkState } from "../../../interfaces/control.ts";
 import {
+  addTo,
   type Counters,
-  type Link,
-  type LinkState,
+  type MutableCounters,
   noCounters,
-} from "../../../interfaces/control.ts";
+} from "../../../interfaces/counters.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { memberOf, type RealLinks } from "../../real-control.ts";
 import type { Pod } from "./pod.ts";
@@ -58,15 +59,11 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
         const { address: source } = memberOf(pods, node);
         const others = [...pods.values()].filter((pod) => pod.node !== node);
         const counts = await Promise.all(others.map(({ agent }) => agent.ask("count", { source })));
-        const sum = (name: keyof (typeof counts)[number]): number =>
-          counts.reduce((total, count) => total + count[name], 0);
-        return {
-          ...noCounters,
-          framesRisked: sum("framesRisked"),
-          framesLost: sum("framesLost"),
-          framesDelayed: sum("framesDelayed"),
-          framesClogged: sum("framesClogged"),
-        };
+        const total: MutableCounters = { ...noCounters };
+        for (const one of counts) {
+          for (const name of Object.keys(one) as (keyof Counters)[]) addTo(total, name, one[name]);
+        }
+        return total;
       },
     },
     /**

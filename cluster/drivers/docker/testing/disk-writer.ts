@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import type { Capability, Cluster, Counters } from "../../../interfaces/control.ts";
+import type { Capability, Cluster } from "../../../interfaces/control.ts";
+import type { Counters } from "../../../interfaces/counters.ts";
 import {
   type DiskShape,
   type DiskState,

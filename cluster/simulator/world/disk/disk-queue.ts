@@ -1,9 +1,9 @@
+import type { MutableCounters } from "../../../interfaces/counters.ts";
 import type { Disk, FileContent, Json } from "../../../interfaces/node-env.ts";
 import type { Rng } from "../../../interfaces/rng.ts";
 import type { BackgroundFaults } from "../background-faults.ts";
 import { Call } from "../clocks.ts";
 import type { Engine } from "../engine.ts";
-import type { MutableCounters } from "../mutable-counters.ts";
 import { below, between, isDrawn } from "../random-draws.ts";
 import type { Incarnation } from "../sim-node.ts";
 import type { FaultyDisk } from "./faulty-disk.ts";

@@ -15,6 +15,7 @@ const atBottom: ReadonlySet<string> = new Set([
   "away",
   "disk",
   "throttled",
+  "impaired",
   "low memory",
   "upgraded",
 ]);
