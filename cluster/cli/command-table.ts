@@ -143,7 +143,7 @@ export const commands: readonly CommandEntry[] = [
   {
     call: "clean [run]",
     description: "remove clusters left by `run --keep` or by killed runs",
-    manual: "cluster/docs/reproduce.md",
+    manual: "cluster/docs/docker.md",
     load: async () => (await import("./commands/clean.ts")).declareClean,
   },
   {

@@ -12,7 +12,7 @@ for (const page of [
   "cluster/docs/built-in-systems.md",
   "cluster/docs/ci.md",
   "cluster/docs/first-run.md",
-  "cluster/docs/reproduce.md",
+  "cluster/docs/diagnose.md",
   "cluster/docs/simulator.md",
   "nemesis/docs/schedules.md",
   "reports/docs/run-report.md",
@@ -24,6 +24,7 @@ for (const page of [
       join(folder, page),
       runFolder,
     )) {
+      if (command.startsWith("bisect ")) continue; // It needs Docker images.
       // Whether a planted bug is found depends on the seed.
       const expected = /--bug|RUN_DIR/.test(command) ? [0, 1] : [0];
       // One vacuous run of three exceeds the share that a search allows.

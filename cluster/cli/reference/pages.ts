@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Command } from "commander";
+import { isDeepStrictEqual } from "node:util";
+import { type Argument, Command, type Option } from "commander";
+import { nodesSchema } from "../../../nemesis/targets/select-nodes.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
 import { checkSchema } from "../../../workloads/reader/check-entries.ts";
@@ -79,10 +81,13 @@ function fileRegions(registries: FullRegistries): Regions {
   const options = [...registries.subjects.values()].map(({ options }) =>
     keyRows({ properties: options }),
   );
-  const steps = new RegExp(`^script\\[\\]\\.(crash\\.|simulator\\.|(${parameters.join("|")})\\b)`);
+  const steps = new RegExp(
+    `^script\\[\\]\\.((crash|simulator|until)\\.|(${parameters.join("|")})\\b)`,
+  );
   const schedule = without(steps, nemesisSchema(registries));
   return {
-    workload: keyTable(without(/^check\[/, workloadSchema(registries))),
+    // Groups and phases repeat the keys of operations and triggers.
+    workload: keyTable(without(/^check\[|\.operations\[|\.until\./, workloadSchema(registries))),
     schedule: keyTable(schedule.filter(({ name }) => !name.includes("["))),
     // Which keys a step requires depends on its kind, so the descriptions say that.
     script: keyTable(
@@ -93,7 +98,7 @@ function fileRegions(registries: FullRegistries): Regions {
     checks: groupedKeyTable("Checker", [...registries.checkers.keys()], checks),
     options: groupedKeyTable("System", [...registries.subjects.keys()], options),
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
-    system: keyTable(without(/image[.[]/, systemSchema(registries.models.keys()))),
+    system: keyTable(without(/image[.[]|\.files\./, systemSchema(registries.models.keys()))),
   };
 }
 
@@ -104,8 +109,8 @@ async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
   for (const { name, parameters, examples } of described) {
     const own = parameters.filter((row) => row.name in (faults.get(name)?.parameters ?? {}));
     for (const row of parameters) if (!own.includes(row)) common.set(row.name, row);
-    regions[`fault ${name}`] =
-      `${keyTable(own)}\n\n${fenced("yaml", examples.map((example) => `- ${example}`).join("\n"))}`;
+    const yaml = fenced("yaml", examples.map((example) => `- ${example}`).join("\n"));
+    regions[`fault ${name}`] = `${faultParameters(own)}\n\n${yaml}`;
   }
   return {
     ...regions,
@@ -117,22 +122,38 @@ async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
   };
 }
 
+/** The page explains once how to select nodes and links, so a fault only refers to those keys. */
+function faultParameters(rows: readonly KeyRow[]): string {
+  const [nodes] = keyRows({ properties: { nodes: nodesSchema } });
+  const hasLinks = rows.some(({ name }) => name === "direction");
+  const own = rows.filter(
+    ({ name, description }) =>
+      description !== nodes?.description &&
+      !(hasLinks && ["direction", "from", "to"].includes(name)),
+  );
+  const targets = hasLinks ? "[the link keys](#selecting-links)" : "[`nodes`](#node-selectors)";
+  return paragraphs(
+    own.length < rows.length && `Select the targets with ${targets}.`,
+    own.length > 0 && keyTable(own),
+  );
+}
+
 async function cliRegions(): Promise<Regions> {
-  const rows: string[][] = [];
-  const sections: string[] = [];
+  const described: { entry: CommandEntry; rows: InputRow[] }[] = [];
   for (const entry of commands) {
-    const command = new Command(entry.call.split(" ")[0]);
+    const command = new Command();
     (await entry.load())(command);
-    const hasJson = command.options.some(({ long }) => long === "--json");
-    rows.push([
-      `[\`${command.name()}\`](#whitewater-${command.name()})`,
-      sentence(entry.description),
-      hasJson ? "yes" : "no",
-    ]);
-    sections.push(commandSection(command, entry));
+    const inputs = [...command.registeredArguments, ...command.options];
+    described.push({ entry, rows: inputs.map((input) => inputRow(input, entry.call)) });
   }
+  // An option is shared if at least three commands describe it identically.
+  const options = described.flatMap(({ rows }) => rows).filter(([name]) => name.startsWith("`-"));
+  const isShared = (row: InputRow): boolean =>
+    options.filter((other) => isDeepStrictEqual(other, row)).length >= 3;
+  const shared = new Map(options.filter(isShared).map((row) => [row[0], row]));
+  const sections = described.map(({ entry, rows }) => commandSection(entry, rows, isShared));
   return {
-    "command-list": table(["Command", "Purpose", "`--json`"], rows),
+    "shared-options": table(["Option", "Default", "Description"], [...shared.values()]),
     // In a checkout, the help names another folder.
     commands: sections.join("\n\n").replaceAll(runsFolder(), "whitewater-runs"),
     "exit-codes": [
@@ -148,39 +169,45 @@ async function cliRegions(): Promise<Regions> {
   };
 }
 
-function commandSection(command: Command, { call, description, manual }: CommandEntry): string {
-  const rows = [...command.registeredArguments, ...command.options].map((input) => {
-    const isOption = "flags" in input;
-    const [, text = "", stated = ""] =
-      /^(.*?)(?: \(default: (.*)\))?$/.exec(input.description) ?? [];
-    const choices = input.argChoices ?? (text.includes(" | ") ? text.split(" | ") : []);
-    const values = choices.length > 0 ? `Values: \`${choices.join("`, `")}\`.` : "";
-    const value = input.defaultValue === undefined ? stated : `\`${input.defaultValue}\``;
-    const isRequired = isOption ? input.mandatory : call.includes(`<${input.name()}`);
-    const name = isOption ? input.flags : input.name();
-    return [
-      `\`${name}\``,
-      isRequired ? "required" : value,
-      `${text.includes(" | ") ? "" : sentence(text)} ${values}`.trim(),
-    ];
-  });
-  // Commander has no getter for the text after the options, so print the help without its main part.
-  const notes: string[] = [];
-  command.helpInformation = () => "";
-  command.configureOutput({ writeOut: (text) => notes.push(text) }).outputHelp();
-  const page = manual.endsWith("cli-reference.md") ? "" : ` See the [guide](../../${manual}).`;
+type InputRow = [name: string, defaultValue: string, description: string];
+
+function inputRow(input: Argument | Option, call: string): InputRow {
+  const isOption = "flags" in input;
+  // "Below" refers to the lists that only the help prints.
+  const description = input.description
+    .replace("see below", "see `--help`")
+    .replace("formats below", "formats in `--help`");
+  const [, text = description, stated = ""] =
+    /^([^(]*) \(default: ([^)]*)\)$/.exec(description) ?? [];
+  const choices = input.argChoices ?? (text.includes(" | ") ? text.split(" | ") : []);
+  const values = choices.length > 0 ? `Values: \`${choices.join("`, `")}\`.` : "";
+  const value = input.defaultValue === undefined ? stated : `\`${input.defaultValue}\``;
+  const isRequired = isOption ? input.mandatory : call.includes(`<${input.name()}`);
   return [
-    `### whitewater ${command.name()}`,
+    `\`${isOption ? input.flags : input.name()}\``,
+    isRequired ? "required" : value,
+    `${text.includes(" | ") ? "" : sentence(text)} ${values}`.trim(),
+  ];
+}
+
+function commandSection(
+  { call, description, manual }: CommandEntry,
+  rows: readonly InputRow[],
+  isShared: (row: InputRow) => boolean,
+): string {
+  const own = rows.filter((row) => !isShared(row));
+  const shared = rows.filter(isShared).map(([name]) => `\`${/--[\w-]+/.exec(name)}\``);
+  const page = manual.endsWith("cli-reference.md") ? "" : ` See the [guide](../../${manual}).`;
+  return paragraphs(
+    `### whitewater ${call.split(" ")[0]}`,
     `\`whitewater ${call}\`: ${description}.${page}`,
-    table(["Argument or option", "Default", "Description"], rows),
-    notes
-      .join("")
-      .replace(
-        /(^ {2}.*\n)+/gm,
-        (block) => `\n${fenced("text", block.replace(/^ {2}/gm, "").trimEnd())}\n`,
-      )
-      .trim(),
-  ].join("\n\n");
+    own.length > 0 && table(["Argument or option", "Default", "Description"], own),
+    shared.length > 0 && `[Shared options](#shared-options): ${shared.join(", ")}.`,
+  );
+}
+
+function paragraphs(...texts: (string | false)[]): string {
+  return texts.filter(Boolean).join("\n\n");
 }
 
 const keyHeader = ["Key", "Type", "Default", "Description"];
