@@ -60,6 +60,7 @@ function alternatives(schema: Schema): Schema[] {
 
 function typeNames(schema: Schema): string[] {
   const { type, title, minimum, maximum, pattern, const: constant } = schema;
+  if (Array.isArray(type)) return type.flatMap((one) => typeNames({ type: one }));
   if (type === "array") return ["list"];
   if (type === "object" || "properties" in schema || "$ref" in schema) return ["mapping"];
   if (maximum !== undefined) return [`${type} (${minimum} to ${maximum})`];

@@ -98,7 +98,9 @@ function fileRegions(registries: FullRegistries): Regions {
     checks: groupedKeyTable("Checker", [...registries.checkers.keys()], checks),
     options: groupedKeyTable("System", [...registries.subjects.keys()], options),
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
-    system: keyTable(without(/image[.[]|\.files\./, systemSchema(registries.models.keys()))),
+    system: keyTable(
+      without(/image[.[]|\.files\.|^\w+\.(headers|body)/, systemSchema(registries.models.keys())),
+    ),
   };
 }
 
@@ -225,9 +227,12 @@ function groupedKeyTable(
   names: readonly string[],
   groups: readonly KeyRow[][],
 ): string {
-  const rows = groups.flatMap((group, at) =>
-    group.map((row) => [`\`${names[at]}\``, ...keyCells(row)]),
-  );
+  // A key that is the same in several groups gets one row.
+  const keys = new Map(groups.flat().map((row) => [JSON.stringify(row), row]));
+  const rows = [...keys.values()].map((row) => {
+    const owners = names.filter((_, at) => groups[at]?.some((own) => isDeepStrictEqual(own, row)));
+    return [`\`${owners.join("`, `")}\``, ...keyCells(row)];
+  });
   const empty = names.filter((_, at) => groups[at]?.length === 0);
   return `${table([title, ...keyHeader], rows)}\n\nThese have no options: \`${empty.join("`, `")}\`.`;
 }
