@@ -18,6 +18,7 @@ import { fault as powerLoss } from "./faults/power-loss.ts";
 import { fault as reset } from "./faults/reset.ts";
 import { fault as slowLinks } from "./faults/slow-links.ts";
 import { fault as throttleCpu } from "./faults/throttle-cpu.ts";
+import { fault as throttleLinks } from "./faults/throttle-links.ts";
 import { fault as transfer } from "./faults/transfer.ts";
 import { fault as upgrade } from "./faults/upgrade.ts";
 import { fault as wipe } from "./faults/wipe.ts";
@@ -42,6 +43,7 @@ const builtIn: readonly Fault[] = [
   reset,
   slowLinks,
   throttleCpu,
+  throttleLinks,
   transfer,
   upgrade,
   wipe,

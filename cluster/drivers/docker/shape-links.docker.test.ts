@@ -5,7 +5,7 @@ import { type LinkShape, plainLink } from "../../interfaces/link-shape.ts";
 import { bootEcho, settled } from "./testing/boot-echo.ts";
 import { requireDocker } from "./testing/require-docker.ts";
 
-// The only traffic is the agents' beacons, 20 per probe.
+// Except for one upload, the only traffic is the agents' beacons, 20 per probe.
 
 const link: Link = { from: "n1", to: "n2" };
 
@@ -16,7 +16,7 @@ t.test(
     const cluster = await bootEcho({
       run: `shape-test-${process.pid}`,
       nodes: ["n1", "n2"],
-      needs: new Set(["cut", "shape-links"] as const),
+      needs: new Set(["cut", "shape-links", "exec"] as const),
     });
     t.teardown(() => cluster.down());
     t.ok(cluster.control.capabilities.has("shape-links"));
@@ -43,6 +43,16 @@ t.test(
     t.equal(await look(cluster), "cut", "nothing arrives over a clogged link");
     t.ok((await counted(cluster)).framesClogged > 0);
 
+    await shape({ bandwidth: 1 });
+    t.equal(await look(cluster), "open", "the tightest limit is not a cut");
+
+    await shape({ bandwidth: 100_000, delayMinMs: 5, delayMaxMs: 5, isOrdered: true });
+    const tookMs = await upload(cluster, 150_000);
+    t.ok(tookMs >= 1500, `150 kB took ${tookMs} ms at 100 kB/s`);
+    const { "bandwidth.met": bytes = 0, "bandwidth.hit": delayed = 0 } = await counted(cluster);
+    t.ok(bytes > 150_000 && delayed > 0, `the kernel counted ${bytes} bytes`);
+    t.ok(tookMs < (3 * bytes) / 100, "the limit is not much tighter than requested");
+
     await shape(null);
     await shape(null);
     const healed = await counted(cluster);
@@ -62,4 +72,28 @@ function counted({ control }: Cluster): Promise<Counters> {
   return new Promise((resolve, reject) => {
     control.counters(link.from, (error, counters) => (error ? reject(error) : resolve(counters)));
   });
+}
+
+/** Sends bytes over TCP, and returns the milliseconds from the connection to their end, as the receiver saw them. */
+async function upload({ control }: Cluster, bytes: number): Promise<number> {
+  const run = (node: string, code: string) =>
+    control.exec?.(node, ["node", "-e", code], new AbortController().signal);
+  const [tookMs] = await Promise.all([
+    run(
+      link.to,
+      `const server = net.createServer((socket) => {
+      const start = Date.now();
+      socket.write("go");
+      socket.resume().on("end", () => { console.log(Date.now() - start); server.close(); });
+    }).listen(7777);`,
+    ),
+    run(
+      link.from,
+      `(function send() {
+      const socket = net.connect(7777, "${link.to}").on("error", () => setTimeout(send, 50));
+      socket.once("data", () => socket.end(Buffer.alloc(${bytes})));
+    })();`,
+    ),
+  ]);
+  return Number(tookMs);
 }

@@ -1,8 +1,10 @@
+import { addTo } from "../../interfaces/counters.ts";
 import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Network, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { Rng } from "../../interfaces/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
+import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";
 import { LateFrames } from "./late-frames.ts";
@@ -23,6 +25,8 @@ export type SimLink = {
   readonly held: Frame[];
   /** The arrival time of the last frame that an ordered shape delayed, in simulated nanoseconds. */
   orderedUntilNs: number;
+  /** Under a bandwidth limit: the frames that wait, and when the last one has passed. */
+  limiter: { readonly waiting: Set<Frame>; freeNs: number } | null;
   /** How many frames a cut has dropped or a clog has held. */
   stopped: number;
 };
@@ -113,6 +117,11 @@ export class SimNetwork {
   shape(link: SimLink, shape: LinkShape | null): void {
     const drainNs = (link.shape?.drainMs ?? 0) * 1e6;
     link.shape = shape;
+    if (shape?.["bandwidth"] !== undefined) link.limiter ??= { waiting: new Set(), freeNs: 0 };
+    else {
+      for (const frame of link.limiter?.waiting ?? []) this.#engine.queue.add(0, frame);
+      link.limiter = null;
+    }
     if ((shape?.repeatEveryMs ?? 0) > 0) this.keepFrames();
     this.#late?.onShape(link);
     if (shape?.isClogged === true) return;
@@ -172,6 +181,7 @@ export class SimNetwork {
     frame.content = content;
     frame.connection = link.connection;
     frame.isOld = isOld;
+    frame.stage = "sent";
     return frame;
   }
 
@@ -196,6 +206,10 @@ export class SimNetwork {
     if (this.#encoded?.sent === sent) return this.#encoded;
     this.#encoded = { sent, bytes: encodeFrame(sent), received: undefined };
     return this.#encoded;
+  }
+
+  bytesOf(content: Json | Encoded): number {
+    return (this.#codecs ? (content as Encoded) : this.#encode(content as Json)).bytes.length;
   }
 
   decode(content: Json | Encoded): Json {
@@ -223,6 +237,8 @@ class Frame implements SimEvent {
   isOld = false;
   /** When a clog started holding the frame. */
   heldNs = 0;
+  /** A frame fires again after a limiter or a paused receiver has held it. */
+  stage: "sent" | "limited" | "arrived" = "sent";
   readonly #engine: Engine;
   readonly #network: SimNetwork;
 
@@ -241,9 +257,16 @@ class Frame implements SimEvent {
       link.from.counters.framesClogged += 1;
       link.stopped += 1;
       this.heldNs = this.#engine.queue.nowNs;
+      this.stage = "sent";
       link.held.push(this);
       return;
+    } else if (link.limiter !== null && this.stage === "sent") {
+      this.#limit(link, link.limiter);
+      return;
     } else if (incarnation !== null && incarnation.onFrame !== null) {
+      if (link.limiter !== null && this.stage !== "arrived")
+        addTo(link.from.counters, "bandwidth.met", this.#network.bytesOf(this.content));
+      this.stage = "arrived";
       if (incarnation.isPaused) {
         incarnation.deferred.push(this);
         return;
@@ -256,6 +279,19 @@ class Frame implements SimEvent {
       return;
     }
     this.#network.recycle(this);
+  }
+
+  /** The limiter comes last on a link, so that no other fault can cause a burst behind it. */
+  #limit(link: SimLink, limiter: NonNullable<SimLink["limiter"]>): void {
+    const { nowNs } = this.#engine.queue;
+    const takesNs = (this.#network.bytesOf(this.content) * 1e9) / Number(link.shape?.["bandwidth"]);
+    limiter.freeNs = Math.max(limiter.freeNs, nowNs) + Math.ceil(takesNs);
+    if (limiter.freeNs - nowNs >= 1e6) addTo(link.from.counters, "bandwidth.hit", 1);
+    this.stage = "limited";
+    limiter.waiting.add(this);
+    addCall(this.#engine, limiter.freeNs - nowNs, () => {
+      if (link.limiter === limiter && limiter.waiting.delete(this)) this.fire();
+    });
   }
 }
 
@@ -275,6 +311,7 @@ function createLink(from: SimNode, to: SimNode, rng: Rng): SimLink {
     connection: 0,
     held: [],
     orderedUntilNs: 0,
+    limiter: null,
     stopped: 0,
   };
 }

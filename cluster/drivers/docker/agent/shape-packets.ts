@@ -1,5 +1,8 @@
 import type { Counters } from "../../../interfaces/counters.ts";
+import { addTo } from "../../../interfaces/counters.ts";
 import type { LinkShape } from "../../../interfaces/link-shape.ts";
+import { createTurns } from "../../in-turn.ts";
+import { agentPort } from "./agent-protocol.ts";
 import { iptables } from "./drop-packets.ts";
 import { PacketLine } from "./packet-line.ts";
 import { openPacketQueue, type Packet, type PacketQueue } from "./packet-queue.ts";
@@ -8,6 +11,13 @@ import { openPacketQueue, type Packet, type PacketQueue } from "./packet-queue.t
 const lines = new Map<string, PacketLine<Packet>>();
 /** Addresses whose packets the kernel passes to this process. */
 const taken = new Set<string>();
+/** By source address: its bytes per second, and the packets that wait. */
+const limiters = new Map<
+  string,
+  { bandwidth: number; readonly waiting: { id: number; atMs: number }[] }
+>();
+/** A read of the kernel's byte counters also resets them, so reads must not overlap. */
+const inTurn = createTurns();
 let queue: PacketQueue | null = null;
 
 /** Rejects if packets cannot be delayed, so that this shows at boot and not at the first fault. */
@@ -25,18 +35,19 @@ export async function setShape(
 ): Promise<void> {
   const changed = [...new Set(addresses)];
   if (shape !== null) await takePackets(changed, true);
+  await setBandwidth(changed, Number(shape?.["bandwidth"] ?? 0));
   await Promise.all(changed.map((address) => lineOf(address).setShape(shape)));
   // Remove the rule only now, because packets that bypass the queue must not overtake held ones.
   if (shape === null) await takePackets(changed, false);
 }
 
-export function countsOf(address: string): Counters {
+export async function countsOf(address: string): Promise<Counters> {
+  if (limiters.has(address)) await inTurn(countArrived);
   return lineOf(address).counts;
 }
 
 function lineOf(address: string): PacketLine<Packet> {
-  const line =
-    lines.get(address) ?? new PacketLine<Packet>(({ id }, passes) => queue?.decide(id, passes));
+  const line = lines.get(address) ?? new PacketLine<Packet>(limit);
   lines.set(address, line);
   return line;
 }
@@ -55,4 +66,56 @@ async function takePackets(addresses: readonly string[], isTaken: boolean): Prom
 async function setRule(change: "-A" | "-D", addresses: readonly string[]): Promise<void> {
   const target = ["-j", "NFQUEUE", "--queue-num", "0", "--queue-bypass"];
   await iptables(["-t", "mangle", change, "INPUT", "-s", addresses.join(","), ...target]);
+}
+
+/** 0 removes the limit. The kernel counts only while the limit is in place, so the final burst is left out. */
+async function setBandwidth(addresses: readonly string[], bandwidth: number): Promise<void> {
+  const changed = addresses.filter((address) => limiters.has(address) !== bandwidth > 0);
+  if (bandwidth === 0 && changed.length > 0) await inTurn(countArrived);
+  for (const address of bandwidth > 0 ? addresses : [])
+    limiters.set(address, { waiting: [], ...limiters.get(address), bandwidth });
+  if (changed.length === 0) return;
+  // These rules have no target, and only count all packets except beacons.
+  for (const match of ["! -p udp", `-p udp ! --dport ${agentPort}`])
+    await iptables([
+      bandwidth > 0 ? "-A" : "-D",
+      "INPUT",
+      "-s",
+      changed.join(","),
+      ...match.split(" "),
+    ]);
+  for (const address of bandwidth > 0 ? [] : changed) {
+    for (const { id } of limiters.get(address)?.waiting.splice(0) ?? []) queue?.decide(id, true);
+    limiters.delete(address);
+  }
+}
+
+async function countArrived(): Promise<void> {
+  const rules = await iptables(["-nvx", "-L", "INPUT", "-Z"]);
+  for (const [, bytes, source = ""] of rules.matchAll(/^ *\d+ +(\d+) (?!DROP).*?(\d+\.[\d.]+)/gm))
+    addTo(lineOf(source).counts, "bandwidth.met", Number(bytes));
+}
+
+/** The limiter comes last on a link, so that no other fault can cause a burst behind it. */
+function limit({ id, source, head }: Packet, passes: boolean): void {
+  const limiter = limiters.get(source);
+  // A beacon that waited would make the link look cut.
+  const isBeacon = head[9] === 17 && head.readUInt16BE(22) === agentPort;
+  if (limiter === undefined || !passes || isBeacon) {
+    queue?.decide(id, passes);
+    return;
+  }
+  const { waiting, bandwidth } = limiter;
+  const nowMs = performance.now();
+  const atMs =
+    Math.max(nowMs, waiting.at(-1)?.atMs ?? 0) + (1000 * head.readUInt16BE(2)) / bandwidth;
+  if (atMs - nowMs >= 1) addTo(lineOf(source).counts, "bandwidth.hit", 1);
+  const release = (): void => {
+    for (let [next] = waiting; next && next.atMs <= performance.now(); [next] = waiting) {
+      queue?.decide(next.id, true);
+      waiting.shift();
+    }
+    if (waiting[0]) setTimeout(release, Math.max(1, waiting[0].atMs - performance.now()));
+  };
+  if (waiting.push({ id, atMs }) === 1) release();
 }
