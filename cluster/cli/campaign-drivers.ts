@@ -5,7 +5,7 @@ import type { CampaignRunOptions } from "../run/campaign/plan-campaign.ts";
 import { chooseDriver, driverOfRunning } from "./choose-driver.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
-type DriverFlags = Parameters<typeof driverOfRunning>[1] & {
+type DriverFlags = Parameters<typeof driverOfRunning>[2] & {
   readonly jobs?: string;
   readonly shard?: string;
 };
@@ -32,8 +32,8 @@ export async function campaignDrivers(
   const all = [...runs, ...canaries.flatMap((canary) => canary.runs)];
   const names = new Set(all.map(({ workload }) => workload.subject));
   const clusters = [...names].flatMap((name) => {
-    const subject = subjects.get(name);
-    return subject !== undefined && "running" in subject ? [subject] : [];
+    const deployment = subjects.get(name)?.deployment;
+    return deployment?.kind === "external" ? [{ name, deployment }] : [];
   });
   const startsNone = clusters.length === names.size;
   const existing = new Map<string, Driver>();
@@ -44,7 +44,7 @@ export async function campaignDrivers(
       );
     }
     const own = startsNone ? flags : { driver: "auto" };
-    existing.set(cluster.name, await driverOfRunning(cluster, own));
+    existing.set(cluster.name, await driverOfRunning(cluster.name, cluster.deployment, own));
   }
   const [first] = existing.values();
   const isSearch = all.every(({ workload }) => workload.search !== undefined);

@@ -73,7 +73,8 @@ export function checkDriverName(choice: string, options: ImageChoice): void {
 
 /** The driver for an existing cluster, which its system file locates. Throws an `InputError` for flags about booting. */
 export async function driverOfRunning(
-  { name, running }: { readonly name: string; readonly running: RunningCluster },
+  name: string,
+  running: RunningCluster,
   flags: ImageChoice & { readonly driver: string },
 ): Promise<Driver> {
   if (flags.driver !== "auto" || hasImage(flags)) {
@@ -85,10 +86,11 @@ export async function driverOfRunning(
 /** A driver for planning runs that other machines execute, whether or not it works on this machine. */
 export async function remoteDriver(name: DriverName): Promise<Driver> {
   const load = name === "process" ? loadProcessDriver : loadDockerDriver;
-  const { capabilities } = name === "sim" ? simDriver() : await load();
+  const { capabilities, supports } = name === "sim" ? simDriver() : await load();
   return {
     name,
     capabilities,
+    supports,
     unavailable: async () => null,
     boot: () => Promise.reject(new Error("other machines execute the runs of this campaign")),
   };
@@ -118,7 +120,7 @@ export async function onThisMachine(
   const { faults, subjects } = options;
   const needs = workloads.flatMap(({ nemesis, subject }): MachineNeed[] => {
     const own = capabilitiesOf(nemesis, { driver, faults });
-    const isForeign = "containers" in (subjects.get(subject) ?? {});
+    const isForeign = subjects.get(subject)?.deployment.kind === "containers";
     return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
   });
   return driver.onThisMachine(new Set(needs), options);

@@ -30,6 +30,7 @@ async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
   };
   const request = await prepareRun("sim-default", flags, watcher);
   const driver: Driver = {
+    supports: () => true,
     name: "process",
     capabilities: new Set(),
     boot,

@@ -6,6 +6,7 @@ import { tooShortNote } from "../../reports/wording/exercised.ts";
 import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
 import { loadCustomChecks } from "../checks/run-custom-checks.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
+import { containersOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { type FullRegistries, loadRegistries } from "../registry/registry.ts";
 import { planRun, type RunPlan } from "../run/planning/plan-run.ts";
@@ -64,8 +65,8 @@ export async function prepareRun(
     flags.driver === "auto" && workload.search !== undefined ? "sim" : flags.driver;
   const subject = registries.subjects.get(workload.subject);
   const driver =
-    subject !== undefined && "running" in subject
-      ? await driverOfRunning(subject, flags)
+    subject?.deployment.kind === "external"
+      ? await driverOfRunning(subject.name, subject.deployment, flags)
       : await onThisMachine(
           await chooseDriver(driverName, ofOwnNodes(flags, workload, registries), onNote),
           [workload],
@@ -134,8 +135,7 @@ function ofOwnNodes(
   { subject }: Pick<RunPlan["workload"], "subject">,
   { subjects }: WithSystems,
 ): ImageChoice {
-  const isSystem = "systemText" in (subjects.get(subject) ?? {});
-  return isSystem || image === undefined ? flags : { ...flags, image };
+  return containersOf(subjects.get(subject)) || image === undefined ? flags : { ...flags, image };
 }
 
 /** If the flag names a schedule file, adds that schedule to the built-in ones. */

@@ -2,6 +2,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve, sep } from "node:path";
 import { readResult } from "../../reports/store/run-folder.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import { containersOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { withImagesOfRun } from "../interfaces/planned-images.ts";
 import { withImage } from "../run/planning/with-image.ts";
@@ -63,15 +64,11 @@ export async function readStoredRun(
       `warning: the run refers to ${path} by its absolute path, so Whitewater reads its current contents`,
     );
   }
+  const subject = { ...withImage(systemSubject(system), otherImage ?? undefined) };
   // The new run refers to the user's file too, so that it can be repeated with that.
-  let subject = { ...systemSubject(system), ...(own !== undefined && { systemPath: own }) };
-  if ("containers" in subject) {
-    const executed = otherImage === null ? subject : withImage(subject, otherImage);
-    subject = {
-      ...executed,
-      containers: withImagesOfRun(executed.containers, isCurrent ? {} : provenance),
-    };
-  }
+  if (own !== undefined) subject.source &&= { ...subject.source, path: own };
+  const containers = containersOf(subject);
+  if (containers) subject.deployment = withImagesOfRun(containers, isCurrent ? {} : provenance);
   const subjects = new Map([...registries.subjects, [system.name, subject]]);
   const systemFiles = new Map([[resolve(runDir, original), system.name]]);
   return { file, text, flags, registries: { ...registries, subjects, systemFiles } };

@@ -25,7 +25,7 @@ async function writeRun(name: string): Promise<string> {
   mkdirSync(runDir);
   writeFileSync(join(runDir, "result.json"), "{}");
   const subject = systemSubject(readSystem(join(root, "store.yaml"), models));
-  if ("keepFiles" in subject) await subject.keepFiles(runDir, undefined);
+  await subject.source?.keepFiles(runDir, undefined);
   return runDir;
 }
 

@@ -3,6 +3,7 @@ import { runsFolder } from "../../reports/store/runs-folder.ts";
 import { isCustomCheck } from "../../workloads/custom-check.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import { containersOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { sendFolder } from "../run/queue/folders-in-redis.ts";
 import type { Redis } from "../run/queue/open-redis.ts";
@@ -42,7 +43,7 @@ export async function sendSystems(
     if (!executed.has(name)) continue;
     const variants = readAllVariants(file, models);
     const sources = [...new Set(variants.flatMap((variant) => variant.sources))];
-    if (variants.some(({ software }) => "containers" in software && software.containers.topology)) {
+    if (variants.some((variant) => containersOf(variant)?.topology)) {
       const message = `cannot send ${file} to the workers, because its Compose file depends on this machine's environment and Git checkout. Run the campaign without --queue, or replace \`compose\` with \`image\` and \`command\` in the system file`;
       throw new InputError(message);
     }
@@ -74,13 +75,14 @@ export function withSentSystem(
   const { registries } = addSystem(join(folder, system.path), builtIn, undefined, cell.variant);
   const { subject: name } = cell.workload;
   const subject = registries.subjects.get(name);
-  if (subject === undefined || !("systemPath" in subject)) {
+  if (!subject?.source) {
     throw new InputError(`${system.file} does not define the system ${name}`);
   }
-  const systemPath = subject.systemPath.startsWith(".") ? subject.systemPath : system.file;
+  const path = subject.source.path.startsWith(".") ? subject.source.path : system.file;
+  const source = { ...subject.source, path };
   return {
     ...registries,
-    subjects: new Map([...registries.subjects, [name, { ...subject, systemPath }]]),
+    subjects: new Map([...registries.subjects, [name, { ...subject, source }]]),
     systemFiles: new Map(system.isWorkload ? [[resolve(cell.source), name]] : []),
   };
 }

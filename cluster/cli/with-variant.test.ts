@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
-import { isThirdParty } from "../interfaces/subject.ts";
+import type { Subject } from "../interfaces/subject.ts";
 import { allVariants, effectiveVariant, type Variant } from "../interfaces/variants.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import { plannedCells, skippedRun } from "../run/campaign/campaign-records.ts";
@@ -12,7 +12,6 @@ import { whyDifferent } from "../run/campaign/resume-state.ts";
 import { shardOf } from "../run/campaign/shards.ts";
 import { keepSystem, readArchivedSystem } from "../systems/archive/archived-system.ts";
 import { readAllVariants, readSystem } from "../systems/read-system.ts";
-import type { System } from "../systems/system.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { withSentSystem } from "./send-system.ts";
 import { withSystem } from "./with-system.ts";
@@ -35,9 +34,9 @@ variants:
     always: { env: { SYNC: always }, survives: [kill, power-loss] }
 `;
 
-function envOf({ software }: Pick<System, "software">): unknown {
+function envOf({ deployment }: Pick<Subject, "deployment">): unknown {
   const place = { node: "n1", nodes: ["n1"], ip: "127.0.0.1" };
-  return "containers" in software && software.containers.containerOf(place).env;
+  return deployment.kind === "containers" && deployment.containerOf(place).env;
 }
 
 function campaignIn(folder: string, keys: string) {
@@ -161,7 +160,7 @@ t.test("a campaign's seeds choose the variants", async (t) => {
   for (const known of [read.registries, onWorker]) {
     const { subject, workload, repeat } = planCell(cell, { ...means, registries: known });
     t.equal(workload.nodes, 5);
-    t.same(isThirdParty(subject) && envOf({ software: subject }), { NEXT: "10", SYNC: "always" });
+    t.same(envOf(subject), { NEXT: "10", SYNC: "always" });
     t.match(repeat, /--variant '?nodes=5,cache=9,sync=always'? --seed 2$/);
   }
   t.same(skippedRun(cell, "docker", "").variant, cell.variant);

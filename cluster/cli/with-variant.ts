@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
 import { formatVariant } from "../../reports/wording/variant.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { isThirdParty } from "../interfaces/subject.ts";
 import type { PlanFlags } from "../run/planning/repeat-command.ts";
 import { parseVariant } from "../systems/variants.ts";
 import { isStoredRun } from "./read-stored-run.ts";
@@ -44,13 +43,13 @@ export function withVariant<Read extends ReadWorkload>(name: string, read: Read)
     flags.variant === undefined
       ? read
       : addSystem(file, registries, undefined, parseVariant(flags.variant));
-  const subject = chosen.registries.subjects.get(system);
-  if (subject === undefined || !isThirdParty(subject) || subject.variant === undefined) return read;
+  const variant = chosen.registries.subjects.get(system)?.source?.variant;
+  if (variant === undefined) return read;
   const isDefaultWorkload = !read.isWritten && resolve(name) === file;
   return {
     ...read,
     text: isDefaultWorkload ? chosen.text : read.text,
     registries: chosen.registries,
-    flags: { ...flags, variant: formatVariant(subject.variant) },
+    flags: { ...flags, variant: formatVariant(variant) },
   };
 }

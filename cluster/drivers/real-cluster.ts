@@ -154,7 +154,7 @@ async function routeClients(
   { clients, clientContainer: container = null }: RealCluster,
 ): Promise<Pick<Cluster, "addresses" | "clientLauncher"> & { readonly proxy: ClientProxy | null }> {
   const targets = container?.addresses ?? clients;
-  const protocol = "programFile" in boot ? "http" : "any";
+  const protocol = boot.deployment.kind === "program" ? "http" : "any";
   const proxy = boot.needs.has("lose-messages")
     ? await startClientProxy({ targets, seed: boot.seed, protocol }, container?.startProxy)
     : null;

@@ -181,6 +181,7 @@ export type Version = {
 
 /** A cluster of containers that run unmodified third-party software. */
 export type ContainerPlan = {
+  readonly kind: "containers";
   /** The first available image is used. */
   readonly images: readonly ImageSource[];
   /** Images for nodes that do not use `images`. */

@@ -1,5 +1,6 @@
 import type { ContainerPlan } from "./container.ts";
 import type { Counters } from "./counters.ts";
+import type { Deployment, RealDeployment } from "./deployment.ts";
 import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
 import type { LinkShape } from "./link-shape.ts";
@@ -8,7 +9,6 @@ import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
 import type { NodeListener } from "./run-events.ts";
-import type { RunningCluster } from "./running.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { VersionControl } from "./versions.ts";
 
@@ -252,26 +252,12 @@ export type Cluster = {
   down(): Promise<void>;
 };
 
-export type BootOptions = BootFacts & Software;
-
-export type Software = ProgramBoot | ForeignSoftware;
-
-/** Nodes that run third-party software, either booted from images or already running. */
-export type ForeignSoftware =
-  | { readonly containers: ContainerPlan }
-  | { readonly running: RunningCluster };
-
-/** Nodes that run a built-in program. */
-export type ProgramBoot = {
-  /** Absolute path of the module that exports the subject's `program`. */
-  readonly programFile: string;
-  /** The bug that is planted in the program, if any. */
+export type BootOptions = {
+  readonly deployment: RealDeployment;
+  /** The bug that is planted in a program. */
   readonly bug?: BugModule;
-  /** The options that the program receives at startup (`NodeConfig`). */
-  readonly options: NodeOptions;
-};
-
-type BootFacts = {
+  /** The options that a program receives at startup (`NodeConfig`). */
+  readonly options?: NodeOptions;
   readonly run: string;
   readonly subject: string;
   readonly nodes: readonly NodeName[];
@@ -290,8 +276,8 @@ type BootFacts = {
   /** Where a failed boot saves the nodes' logs, as `Cluster.collect` does. Absent: they are not saved. */
   readonly runDir?: string;
   /** The limits of the system file; absent: the defaults. */
-  readonly timeouts?: Timeouts;
-  readonly ready?: ReadyProbe;
+  readonly timeouts?: Timeouts | undefined;
+  readonly ready?: ReadyProbe | undefined;
   /** Aborted on Ctrl-C: boot stops and cleans up. */
   readonly signal: AbortSignal;
 };
@@ -301,6 +287,7 @@ export type DriverName = "docker" | "process" | "sim" | "running";
 
 export type Driver = {
   readonly name: DriverName;
+  readonly supports: (deployment: Deployment) => boolean;
   readonly capabilities: ReadonlySet<Capability>;
   /** For each capability that is unavailable on this machine, the reason and the remedy. */
   readonly missing?: ReadonlyMap<string, string>;

@@ -12,6 +12,7 @@ export function adminCommandsAmong(commands: Readonly<Record<string, unknown>>):
 
 /** An existing cluster, which runs before and after the run. */
 export type RunningCluster = {
+  readonly kind: "external";
   readonly addresses: Readonly<Record<NodeName, Address>>;
   /** `sh` scripts that run on the host. A lifecycle command without a script is never used. Other names are admin commands. */
   readonly commands: Readonly<Record<string, CommandConfig<NodeName>>>;

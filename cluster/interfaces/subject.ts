@@ -1,7 +1,7 @@
-import type { ForeignSoftware } from "./control.ts";
 import type { CustomFields, CustomOperations } from "./custom-operations.ts";
+import type { Deployment } from "./deployment.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
-import type { Bug, BugFamily, NodeOptions, NodeProgram } from "./program.ts";
+import type { Bug, BugFamily, NodeOptions } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
 import type { ReadyProbe } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
@@ -163,58 +163,49 @@ export type OptionProblem = { readonly option: string; readonly expected: string
 /** Opens a client for operations of `model`. */
 export type OpenClient = (model: string, context: ClientContext) => Client;
 
-/** A built-in node program, which the simulator can also run. */
-export type OwnProgram = {
-  readonly program: NodeProgram<unknown>;
-  /** Absolute path of the module that exports it as `program`. This module is bundled for the nodes. */
-  readonly programFile: string;
-};
-
-/** A system under test: what runs on a node, and how a client talks to it. */
-export type Subject = OwnSubject | (SubjectFacts & ThirdPartySystem);
-
-/** An unmodified third-party system. */
-export type ThirdPartySystem = ForeignSoftware & {
-  readonly customOperations: CustomOperations;
-  /** The names of the system file's admin commands, for the `order` fault. */
-  readonly writtenOrders: readonly string[];
+/** The faults under which a system claims to keep its consistency model. */
+type Guarantees = {
   /** Faults that the system does not claim to survive. They are skipped unless a workload requests them. */
   readonly unpromisedFaults: readonly string[];
-  /** Whether `survives` lists `data-loss`: a minority of nodes may forget what they acknowledged. */
+  /** Whether a minority of nodes may forget what they acknowledged. */
   readonly survivesDataLoss: boolean;
-  /** Additional schedules for the matching workload in a campaign that does not list schedules. */
-  readonly schedules: readonly string[];
-  readonly timeouts: Timeouts;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
-  /** Neither a `leader` request nor a client program can report the leader. */
-  readonly hidesLeader?: boolean;
-  readonly ready?: ReadyProbe;
-  /** The text of the system file, including the files that it extends. It is saved with each run. */
-  readonly systemText: string;
+};
+
+/** The system file that describes a subject. Each run saves a copy. */
+type Source = {
+  /** The text of the file, including the files that it extends. */
+  readonly text: string;
   /** The path that a workload uses: the copy in the run's folder, or the original if it needs other files. */
-  readonly systemPath: string;
-  /** The image from `--image`, which overrides the system file's image. */
+  readonly path: string;
+  /** The image from `--image`, which overrides the file's image. */
   readonly otherImage?: string;
-  /** The chosen value of each dimension in the system file's `variants`. */
+  /** The chosen value of each dimension in the file's `variants`. */
   readonly variant?: Readonly<Record<string, string>>;
   /** Copies any other files that the system needs into a run's folder. Rejects if a write fails. */
   readonly keepFiles: (runDir: string, otherImage: string | undefined) => Promise<void>;
 };
 
-/** Whether a system file describes the subject. */
-export function isThirdParty(subject: Subject): subject is SubjectFacts & ThirdPartySystem {
-  return "systemText" in subject;
-}
-
-/** A subject that is built in or was written for Whitewater. */
-export type OwnSubject = SubjectFacts & OwnProgram;
-
-/** The fields that all subjects share, whatever their nodes run. */
-export type SubjectFacts = {
-  /** Kebab-case; equals the folder's name. */
+/** A system under test: what runs on its nodes, what it guarantees, and how a client talks to it. */
+export type Subject<Deployed extends Deployment = Deployment> = {
+  /** In kebab-case. */
   readonly name: string;
   readonly summary: string;
+  readonly deployment: Deployed;
+  readonly guarantees: Guarantees;
+  /** Null if code defines the subject. */
+  readonly source: Source | null;
+  /** The limits that the subject states. */
+  readonly timeouts?: Timeouts;
+  readonly ready?: ReadyProbe;
+  /** How a run learns who leads: from the nodes' traces, only by polling `status`, or not at all. */
+  readonly leaderFrom: "traces" | "status" | null;
+  readonly customOperations: CustomOperations;
+  /** The names of the admin commands that a schedule can run on a node. */
+  readonly adminCommands?: readonly string[] | undefined;
+  /** Additional schedules for the matching workload in a campaign that does not list schedules. */
+  readonly schedules: readonly string[];
   /** The supported cluster sizes. */
   readonly nodeCounts: readonly number[];
   readonly nodesDefault: number;

@@ -1,4 +1,5 @@
-import type { OwnSubject } from "../interfaces/subject.ts";
+import type { Program } from "../interfaces/deployment.ts";
+import type { Subject } from "../interfaces/subject.ts";
 import { subject as gfs } from "../subjects/gfs/subject.ts";
 import { subject as kvsrv } from "../subjects/kvsrv/subject.ts";
 import { subject as primaryBackup } from "../subjects/primary-backup/subject.ts";
@@ -7,11 +8,22 @@ import { subject as twoPhaseCommit } from "../subjects/two-phase-commit/subject.
 import { subject as znodes } from "../subjects/znodes/subject.ts";
 import { loadOwn } from "./load-own.ts";
 
-const builtIn: readonly OwnSubject[] = [kvsrv, raftKv, primaryBackup, twoPhaseCommit, znodes, gfs];
+const builtIn: readonly Subject<Program>[] = [
+  kvsrv,
+  raftKv,
+  primaryBackup,
+  twoPhaseCommit,
+  znodes,
+  gfs,
+];
 
 /** Every system that can be tested, in the order of `whitewater list subjects`. */
-export async function loadSubjects(): Promise<readonly OwnSubject[]> {
+export async function loadSubjects(): Promise<readonly Subject<Program>[]> {
   const folder = new URL("../subjects/", import.meta.url);
-  const own = await loadOwn<{ subject: OwnSubject }>(folder, (name) => `${name}/subject`, builtIn);
+  const own = await loadOwn<{ subject: Subject<Program> }>(
+    folder,
+    (name) => `${name}/subject`,
+    builtIn,
+  );
   return [...builtIn, ...own.map(({ subject }) => subject)];
 }

@@ -71,7 +71,7 @@ export type DriverResult = {
 };
 
 /** A driver that executes the whole run itself, in virtual time. */
-export type Simulator = Pick<Driver, "name" | "capabilities" | "missing"> & {
+export type Simulator = Pick<Driver, "name" | "supports" | "capabilities" | "missing"> & {
   /** Writes `history.jsonl`, `trace/` and `logs/` into the run's folder. */
   drive(request: RunRequest): Promise<DriverResult>;
   /** Starts a thread that executes runs one at a time. Aborting `abortSignal` abandons the current run. */
@@ -124,8 +124,7 @@ export function loadOf(ops: readonly Op[], nodes: readonly NodeName[]): Load {
 }
 
 export function headerOf({ run, seed, subject, model }: RunRequest): HistoryHeader {
-  const customOperations =
-    "customOperations" in subject ? [...subject.customOperations.keys()] : [];
+  const customOperations = [...subject.customOperations.keys()];
   const names = customOperations.length > 0 && { customOperations };
   return { whitewater: 1, run, seed, subject: subject.name, model, ...names };
 }

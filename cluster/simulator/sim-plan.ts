@@ -3,7 +3,6 @@ import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
 import { type NodeProgram, plantBug } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/rng.ts";
-import type { Subject } from "../interfaces/subject.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import type { RunContext } from "../run/lifecycle/clients-and-nemesis.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
@@ -11,8 +10,7 @@ import type { Simulation } from "./simulate.ts";
 import { calm } from "./world/background-faults.ts";
 
 /** What all runs of a sweep have in common. */
-export type SimPlan = Omit<RunContext, "seed" | "onProgress" | "subject"> & {
-  readonly subject: Pick<Subject, "openClient" | "status" | "order" | "checkTraces" | "protocol">;
+export type SimPlan = Omit<RunContext, "seed" | "onProgress"> & {
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
 };
@@ -25,7 +23,9 @@ export function createPlan(
   const subject = subjects.get(workload.subject);
   if (subject === undefined) throw new RangeError(`no subject ${workload.subject}`);
   const bug = subject.bugs.find((one) => one.id === id) ?? null;
-  const program = bug?.bug ? plantBug(subject.program, bug.bug) : subject.program;
+  const program = bug?.bug
+    ? plantBug(subject.deployment.program, bug.bug)
+    : subject.deployment.program;
   return { workload, model: modelOf(workload), subject, bug, faults, program };
 }
 

@@ -1,6 +1,7 @@
+import type { Program } from "../interfaces/deployment.ts";
 import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
 import { siblingModule } from "../interfaces/project.ts";
-import type { BugInfo, OwnSubject } from "../interfaces/subject.ts";
+import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { probeStatus } from "./clients/probe-status.ts";
@@ -11,13 +12,19 @@ type Families = {
   readonly [family in BugFamily]?: Readonly<Record<string, Bug<unknown> | ClientBug<ClientRules>>>;
 };
 
-type Optional = "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
-type Definition = Omit<OwnSubject, Optional | "programFile" | "bugs"> &
-  Partial<Pick<OwnSubject, Optional>> & { readonly bugs: Families };
+type Optional = "guarantees" | "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
+type Derived = "deployment" | "source" | "leaderFrom" | "customOperations" | "schedules" | "bugs";
+type Definition = Omit<Subject, Optional | Derived> &
+  Partial<Pick<Subject, Optional>> &
+  Pick<Program, "program"> & { readonly bugs: Families };
 
 /** Completes the subject that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
-export function defineSubject(url: string, definition: Definition): OwnSubject {
+export function defineSubject(
+  url: string,
+  { program, ...definition }: Definition,
+): Subject<Program> {
   return {
+    guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },
     checkTraces: null,
     options: {},
     findOptionProblem: () => null,
@@ -25,7 +32,12 @@ export function defineSubject(url: string, definition: Definition): OwnSubject {
     order: null,
     events: eventKinds[definition.name],
     ...definition,
-    programFile: siblingModule(url, "program"),
+    deployment: { kind: "program", program, programFile: siblingModule(url, "program") },
+    source: null,
+    leaderFrom: "traces",
+    customOperations: new Map(),
+    adminCommands: definition.protocol?.orders,
+    schedules: [],
     bugs: listBugs(url, definition.bugs),
   };
 }

@@ -3,18 +3,19 @@ import { basename } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import t from "tap";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
+import type { Program } from "../interfaces/deployment.ts";
 import type { Outcome } from "../interfaces/node-env.ts";
 import type { Bug, ClientBug, NodeProgram } from "../interfaces/program.ts";
-import type { Client, Completion, Invocation, OwnSubject } from "../interfaces/subject.ts";
+import type { Client, Completion, Invocation, Subject } from "../interfaces/subject.ts";
 import { clientRules } from "./clients/client-rules.ts";
 
 // Tests the contract of a subject for every folder that has a subject.ts.
 
 const folder = fileURLToPath(new URL(".", import.meta.url));
-const subjects: OwnSubject[] = [];
+const subjects: Subject<Program>[] = [];
 for (const name of readdirSync(folder)) {
   if (!existsSync(`${folder}/${name}/subject.ts`)) continue;
-  const module: { subject: OwnSubject } = await import(`./${name}/subject.ts`);
+  const module: { subject: Subject<Program> } = await import(`./${name}/subject.ts`);
   t.equal(module.subject.name, name, "a subject has its folder's name");
   subjects.push(module.subject);
 }
@@ -29,7 +30,7 @@ function leavesOf(rules: unknown, path = ""): Map<string, unknown> {
   return new Map(parts.flatMap((part) => [...part]));
 }
 
-function open(subject: OwnSubject, model: string, outcome: Outcome | null) {
+function open(subject: Subject<Program>, model: string, outcome: Outcome | null) {
   const clock = createVirtualClock();
   const requester = {
     request: (
@@ -60,7 +61,7 @@ for (const subject of subjects) {
     t.ok(subject.nodeCounts.includes(subject.nodesDefault));
     t.ok(Object.keys(subject.models).length > 0);
     const module: { program: NodeProgram<unknown> } = await import(
-      pathToFileURL(subject.programFile).href
+      pathToFileURL(subject.deployment.programFile).href
     );
     t.type(module.program.start, "function");
     for (const { id, family, file } of subject.bugs) {

@@ -77,10 +77,8 @@ export function convertSystem(
   const { nodes = 3, fail = [], tryNextNode = [], leader, auth } = written;
   const places = runningPlaces(written);
   const [model = customModel, ...otherModels] = builtInModels(written);
-  const software =
-    places === null
-      ? { containers: convert.containers(written, compose) }
-      : { running: convert.running(places, written) };
+  const deployment =
+    places === null ? convert.containers(written, compose) : convert.running(places, written);
   const tls = convert.tls(written, compose);
   return {
     name: written.system,
@@ -91,13 +89,13 @@ export function convertSystem(
       typeof nodes === "number"
         ? Array.from({ length: nodesMax }, (_, at) => at + 1)
         : [nodes.length],
-    software,
+    deployment,
     model,
     models: [model, ...otherModels],
     customOperations: parseCustomOperations(written),
     ...parseGuarantees(written),
     timeouts: parseTimeouts(written.timeouts, compose),
-    ready: convertReady(written, { ...context, software, tls, compile: convert }),
+    ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
     client: convert.client(written),
     tls,
     fail: convert.patterns(fail, "fail"),
@@ -159,6 +157,7 @@ class Converter {
       ...(dataPath && { dataPath: String(dataPath(placeValues(place, port))) }),
     });
     return {
+      kind: "containers",
       ...(image === undefined && compose !== null ? compose.run : { images: this.images(image) }),
       port,
       containerOf,
@@ -228,7 +227,7 @@ class Converter {
       const { host = "", port = 0 } = addresses[node] ?? {};
       return { ...placeValues({ node, nodes, ip: host }, port), address: `${host}:${port}` };
     };
-    return { addresses, commands: this.commands(commands, "commands", values) };
+    return { kind: "external", addresses, commands: this.commands(commands, "commands", values) };
   }
 
   /** Compiles the scripts that a schedule can run. `values` supplies what their templates can use. */

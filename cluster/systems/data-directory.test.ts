@@ -15,9 +15,9 @@ function read(t: Test, text: string, inherited = "image: s", others: object = {}
   return readSystem(join(t.testdir({ ...files, ...others }), "system.yaml"), known, () => {});
 }
 
-function planOf({ software }: System): ContainerPlan {
-  if (!("containers" in software)) throw new Error("expected containers");
-  return software.containers;
+function planOf({ deployment }: System): ContainerPlan {
+  if (deployment.kind !== "containers") throw new Error("expected containers");
+  return deployment;
 }
 
 const second = { node: "n2", nodes: ["n1", "n2"], ip: "" };
@@ -54,7 +54,7 @@ t.test("a mistake in data is reported where it was written", async (t) => {
   for (const [text, message] of mistakes)
     t.throws(() => read(t, text, inherited), { message }, text);
   t.ok(
-    "running" in read(t, "nodes: [127.0.0.1:1]", inherited).software,
+    read(t, "nodes: [127.0.0.1:1]", inherited).deployment.kind === "external",
     "inherited data is dropped",
   );
 });

@@ -20,7 +20,7 @@ import { parseTimeouts } from "./timeouts.ts";
 
 const registries = await loadRegistries();
 /** Nothing is booted. */
-const software = { containers: {} as ContainerPlan };
+const deployment = { kind: "containers" } as ContainerPlan;
 
 t.test("every model and guarantee has a valid workload with its own checks", async (t) => {
   for (const [model, { operations, promises }] of Object.entries<ModelEntry>(models)) {
@@ -33,7 +33,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
         model,
         promise: promise as ConsistencyLevel,
         survives: null,
-        software,
+        deployment,
         models: [model],
         timeouts: parseTimeouts(),
         checks: [],
@@ -86,7 +86,7 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     hasFailover: true,
     nodesDefault: 3,
     survives: null,
-    software,
+    deployment,
     ...changes,
   } as Partial<System> as System;
   const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);

@@ -36,13 +36,13 @@ export function filledTexts(
 
 /** The template values for requests, by target node. `ip` is the address at which clients reach it. */
 export function requestValues(
-  { software }: Pick<System, "software">,
+  { deployment }: Pick<System, "deployment">,
   addresses: Readonly<Record<NodeName, Address>>,
 ): Readonly<Record<NodeName, PlaceValues>> {
   const nodes = Object.keys(addresses);
   return mapValues(addresses, ({ host: ip, port }, node) => {
-    if ("containers" in software) return placeValues({ node, nodes, ip }, software.containers.port);
-    const own = software.running.addresses[node] ?? { host: ip, port };
+    if (deployment.kind === "containers") return placeValues({ node, nodes, ip }, deployment.port);
+    const own = deployment.addresses[node] ?? { host: ip, port };
     const values = placeValues({ node, nodes, ip: own.host }, own.port);
     return { ...values, address: `${own.host}:${own.port}` };
   });

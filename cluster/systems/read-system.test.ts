@@ -62,9 +62,9 @@ t.test("a pattern that treats a possibly applied write as rejected causes a warn
   t.same(warningsOf("fail: ['\"code\":(3|8|9|11|12|16)\\b', '^400', '^503 not the leader']"), []);
 });
 
-function containersOf({ software }: System): ContainerPlan {
-  if (!("containers" in software)) throw new Error("its nodes run already");
-  return software.containers;
+function containersOf({ deployment }: System): ContainerPlan {
+  if (deployment.kind !== "containers") throw new Error("its nodes run already");
+  return deployment;
 }
 
 t.test("a system file describes containers and requests", async (t) => {
@@ -221,7 +221,7 @@ t.test("nodes may be services of a Compose file", async (t) => {
   t.same(plan.images, [{ name: "one" }]);
   t.same(plan.containerOf({ node: "n1", nodes: ["n1", "n2"], ip: "" }).command, ["serve", "2"]);
   t.same(containersOf(read(t, files, "newer.yaml")).images, [{ name: "two" }]);
-  t.match(read(t, files, "staging.yaml").software, { running: { addresses: { n2: {} } } });
+  t.match(read(t, files, "staging.yaml").deployment, { addresses: { n2: {} } });
   t.throws(
     () => read(t, files, "both.yaml"),
     /:5:1: command: cannot be combined .*compose.*\n.*:6:1: env/,

@@ -198,8 +198,8 @@ function schemaOf(value: unknown, models: ModelFunctions): Schema {
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");
 }
 
-function* namedFolders({ software, client }: Pick<System, "software" | "client">) {
-  const containers = "containers" in software ? software.containers : null;
+function* namedFolders({ deployment, client }: Pick<System, "deployment" | "client">) {
+  const containers = deployment.kind === "containers" ? deployment : null;
   const images = [
     containers,
     containers?.client,

@@ -65,7 +65,7 @@ type Compiler = {
   ): Readonly<Record<string, CommandConfig<NodePlace>>>;
 };
 
-type Context = Pick<System, "software" | "tls" | "placeOf"> & {
+type Context = Pick<System, "deployment" | "tls" | "placeOf"> & {
   readonly compile: Compiler;
   readonly report: (finding: Diagnostic) => void;
 };
@@ -96,7 +96,7 @@ export function convertReady({ ready, port }: SystemConfig, context: Context): R
 function httpCheck(
   request: RequestOperation,
   withinMs: number,
-  system: Pick<System, "software" | "tls">,
+  system: Pick<System, "deployment" | "tls">,
 ): Extract<ReadyProbe, { kind: "http" }>["check"] {
   return async (node, addresses, signal) => {
     const address = addresses[node];

@@ -58,11 +58,11 @@ t.test("the bytes around a secret are preserved in any encoding", async (t) => {
 t.test("a password written into `env` is not in the stored text", async (t) => {
   const lines =
     "env: { ROOT_PASSWORD: correct-horse, PIN_TOKEN: 1234, PORT: 1234 }\nsetup: login correct-horse\n";
-  const { text, needsFiles, software } = read(t, lines);
+  const { text, needsFiles, deployment } = read(t, lines);
   t.match(text, 'ROOT_PASSWORD: "***"\n  PIN_TOKEN: "***"\n  PORT: 1234\nsetup: login ***\n');
   t.equal(needsFiles, true, "a repeat needs the original");
   const place = { node: "n1", nodes: ["n1"], ip: "10.0.0.1" };
-  const env = "containers" in software && software.containers.containerOf(place).env;
+  const env = deployment.kind === "containers" && deployment.containerOf(place).env;
   t.match(env, { ROOT_PASSWORD: "correct-horse", PIN_TOKEN: "1234" });
 });
 

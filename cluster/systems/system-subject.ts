@@ -45,22 +45,18 @@ export function systemSubject(system: System): Subject {
     ),
     readsWallClock: null,
     checkTraces: null,
-    ...system.software,
-    writtenOrders: writtenOrders(system),
-    unpromisedFaults: unpromisedFaults(system),
-    survivesDataLoss: promises(system, "data-loss"),
+    deployment: system.deployment,
+    guarantees: {
+      unpromisedFaults: unpromisedFaults(system),
+      survivesDataLoss: promises(system, "data-loss"),
+      allowsRestartAll: system.allowsRestartAll,
+    },
+    source: sourceOf(system),
+    adminCommands: adminCommandsOf(system),
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
-    allowsRestartAll: system.allowsRestartAll,
-    hidesLeader: system.leader === null && system.client.kind !== "program",
+    leaderFrom: system.leader === null && system.client.kind !== "program" ? null : "status",
     ...(system.ready !== null && { ready: system.ready }),
-    ...(system.variants && { variant: system.variants.chosen }),
-    systemText: system.text,
-    systemPath: system.needsFiles ? system.file : "./system.yaml",
-    keepFiles: async (runDir, otherImage) => {
-      if (system.needsFiles) await keepSystem(system, runDir, otherImage);
-      await trustRun(runDir);
-    },
     bugs: [],
     options: {},
     findOptionProblem: () => null,
@@ -91,9 +87,21 @@ export function systemSubject(system: System): Subject {
   };
 }
 
-function writtenOrders({ software }: System): readonly string[] {
-  if ("running" in software) return adminCommandsAmong(software.running.commands);
-  return Object.keys(software.containers.orders ?? {});
+function sourceOf(system: System): Subject["source"] {
+  return {
+    text: system.text,
+    path: system.needsFiles ? system.file : "./system.yaml",
+    ...(system.variants && { variant: system.variants.chosen }),
+    keepFiles: async (runDir, otherImage) => {
+      if (system.needsFiles) await keepSystem(system, runDir, otherImage);
+      await trustRun(runDir);
+    },
+  };
+}
+
+function adminCommandsOf({ deployment }: System): readonly string[] {
+  if (deployment.kind === "external") return adminCommandsAmong(deployment.commands);
+  return Object.keys(deployment.orders ?? {});
 }
 
 /** Maps a thread to a user of the client program. */
@@ -109,8 +117,8 @@ function userOf(
   return { name: `client-${program}`, number: thread, home: nodes[program % nodes.length] ?? "" };
 }
 
-function refuseOnWindows({ client, software, placeOf }: System): void {
-  const isInContainer = "containers" in software && software.containers.client !== null;
+function refuseOnWindows({ client, deployment, placeOf }: System): void {
+  const isInContainer = deployment.kind === "containers" && deployment.client !== null;
   if (process.platform !== "win32" || client.kind !== "program" || isInContainer) return;
   const problem = "client programs cannot run on Windows, which has no sh and no process groups";
   const advice = "Run Whitewater in WSL 2, or set client.image";

@@ -1,9 +1,10 @@
 import type { ConsistencyLevel } from "../../workloads/models.ts";
 import type { CheckSpec } from "../../workloads/workload.ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
-import type { ForeignSoftware } from "../interfaces/control.ts";
+import type { ContainerPlan } from "../interfaces/container.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
 import type { ReadyProbe } from "../interfaces/ready.ts";
+import type { RunningCluster } from "../interfaces/running.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
 import type { Tls } from "./clients/tls.ts";
@@ -98,7 +99,7 @@ export type System = {
   readonly nodesDefault: number;
   /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];
-  readonly software: ForeignSoftware;
+  readonly deployment: ContainerPlan | RunningCluster;
   /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
   readonly model: string;
   /** All models that its clients implement, starting with the default. */

@@ -19,9 +19,9 @@ function read(t: Test, text: string, inherited = "image: s", others: object = {}
   return readSystem(join(folder, "own", "system.yaml"), known);
 }
 
-function planOf({ software }: System): ContainerPlan {
-  if (!("containers" in software)) throw new Error("expected containers");
-  return software.containers;
+function planOf({ deployment }: System): ContainerPlan {
+  if (deployment.kind !== "containers") throw new Error("expected containers");
+  return deployment;
 }
 
 t.test("a version changes only what it names, also in a stored run", async (t) => {
@@ -68,5 +68,5 @@ t.test("a mistake in versions is reported where it was written", async (t) => {
   ] as const;
   for (const [text, message] of mistakes) t.throws(() => read(t, text), { message }, text);
   const existing = read(t, "nodes: [127.0.0.1:1]", "versions: { a: { image: s } }");
-  t.ok("running" in existing.software, "inherited versions are dropped");
+  t.ok(existing.deployment.kind === "external", "inherited versions are dropped");
 });

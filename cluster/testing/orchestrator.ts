@@ -7,7 +7,7 @@ import { capabilities } from "../drivers/real-control.ts";
 const cluster = await processDriver().boot({
   run: "orphans",
   subject: "echo",
-  programFile: fileURLToPath(new URL("echo.ts", import.meta.url)),
+  deployment: { kind: "program", programFile: fileURLToPath(new URL("echo.ts", import.meta.url)) },
   options: {},
   nodes: ["n1", "n2", "n3"],
   needs: capabilities,

@@ -36,7 +36,8 @@ export async function bootHealthy(
   const cluster = await dockerDriver().boot({
     run,
     subject: subject.name,
-    ...("programFile" in subject ? { programFile: subject.programFile, options } : subject),
+    deployment: subject.deployment,
+    options,
     nodes,
     needs: new Set(needs),
     followsLogs,

@@ -16,7 +16,7 @@ export async function readyContract(
   file: string,
   setGate: (isOpen: boolean, cluster: Cluster) => Promise<void>,
 ): Promise<void> {
-  const { software, ready } = readSystem(file, new Map(Object.entries(models)));
+  const { deployment, ready } = readSystem(file, new Map(Object.entries(models)));
   const output = new EventEmitter();
   let listening = once(output, "n1 | listening");
   const cluster = await driver.boot({
@@ -25,7 +25,7 @@ export async function readyContract(
     nodes: ["n1"],
     seed: 1,
     originNs: 0,
-    ...software,
+    deployment,
     ...(ready !== null && { ready }),
     needs: new Set(["kill"]),
     onProgress: () => undefined,

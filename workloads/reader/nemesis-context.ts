@@ -1,3 +1,4 @@
+import { containersOf } from "../../cluster/interfaces/deployment.ts";
 import { initialVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { durationIn } from "../yaml/units.ts";
@@ -28,8 +29,8 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   const workload = mappingIn(written);
   const subject = subjects.get(workload["subject"] as string);
   const { duration, nodes = subject?.nodesDefault } = workload;
-  const { protocol, writtenOrders: orders = protocol?.orders } = subject ?? {};
-  const versions = subject?.containers?.versions;
+  const { protocol, deployment, adminCommands: orders } = subject ?? {};
+  const versions = deployment && containersOf({ deployment })?.versions;
   return {
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),

@@ -1,6 +1,5 @@
 import type { Checker, Model } from "porcupine-ts";
-import type { ContainerPlan } from "../../cluster/interfaces/container.ts";
-import type { Subject, ThirdPartySystem } from "../../cluster/interfaces/subject.ts";
+import type { Subject } from "../../cluster/interfaces/subject.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 
 /** What a workload file needs to know of a subject. */
@@ -19,10 +18,8 @@ export type RegisteredSubject = Pick<
   | "valueBytesMax"
 > &
   Partial<
-    Pick<ThirdPartySystem, "schedules" | "writtenOrders" | "timeouts" | "customOperations">
-  > & {
-    readonly containers?: Pick<ContainerPlan, "versions">;
-  };
+    Pick<Subject, "deployment" | "schedules" | "adminCommands" | "timeouts" | "customOperations">
+  >;
 
 /** Everything that a workload file can refer to, by name. */
 export type Registries = {

@@ -137,7 +137,10 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
     const cluster = await here.boot({
       run: `doctor-${timestamp(new Date())}`,
       subject: "doctor",
-      programFile: siblingModule(import.meta.url, "../doctor/clock-program"),
+      deployment: {
+        kind: "program",
+        programFile: siblingModule(import.meta.url, "../doctor/clock-program"),
+      },
       options: {},
       nodes: ["n1", "n2"],
       needs: here.capabilities,

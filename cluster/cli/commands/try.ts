@@ -114,17 +114,17 @@ function describeTrial({ model, customOperations }: System, sent: ReadonlySet<st
 }
 
 async function driverOf(
-  { name, software }: System,
+  { name, deployment }: System,
   { driver = "auto" }: TryFlags,
 ): Promise<Driver> {
-  if ("running" in software) return driverOfRunning({ name, ...software }, { driver });
+  if (deployment.kind === "external") return driverOfRunning(name, deployment, { driver });
   return driver === "process" ? processDriver() : dockerDriver();
 }
 
 /** Returns the names of the operations that were sent. */
 async function trySystem(system: System, driver: Driver, trial: Trial): Promise<Set<string>> {
   const { run, runDir, output, signal } = trial;
-  const { software, timeouts, ready } = system;
+  const { deployment, timeouts, ready } = system;
   const subject = systemSubject(system);
   const originNs = Number(process.hrtime.bigint());
   const cluster = await driver.boot({
@@ -133,7 +133,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
     originNs,
     signal,
     timeouts,
-    ...software,
+    deployment,
     ...(ready !== null && { ready }),
     ...(output.detail !== undefined && { onDetail: output.detail }),
     subject: system.name,

@@ -107,14 +107,14 @@ const readers: Readonly<
   },
   system: async ({ file }, { models }, onWarning) => {
     const [system, ...others] = readAllVariants(file, models, onWarning);
-    const { name, summary, nodesDefault, software, model, promise } = system;
+    const { name, summary, nodesDefault, deployment, model, promise } = system;
     const place =
-      "running" in software
-        ? { nodes: Object.values(software.running.addresses) }
+      deployment.kind === "external"
+        ? { nodes: Object.values(deployment.addresses) }
         : {
-            image: software.containers.images,
+            image: deployment.images,
             nodes: nodesDefault,
-            port: software.containers.port,
+            port: deployment.port,
           };
     const variants = others.length === 0 ? "" : `, ${others.length + 1} variants`;
     return {

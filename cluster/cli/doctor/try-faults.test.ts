@@ -9,7 +9,10 @@ t.test("each fault is really injected, and a fault without an effect is reported
   const cluster = await driver.boot({
     run: `doctor-test-${process.pid}`,
     subject: "doctor",
-    programFile: fileURLToPath(new URL("./clock-program.ts", import.meta.url)),
+    deployment: {
+      kind: "program",
+      programFile: fileURLToPath(new URL("./clock-program.ts", import.meta.url)),
+    },
     options: {},
     nodes: ["n1", "n2"],
     needs: driver.capabilities,

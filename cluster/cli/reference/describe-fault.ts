@@ -46,16 +46,19 @@ async function driverSupport(
     return able.map(({ name }) => `\`${name}\``).join(", ") || "no";
   };
   // A stand-in for a system file, with only the fields that `whyNot` reads.
-  const works = (driver: typeof sim, software: object, writtenOrders: string[] = []): boolean => {
-    const subject = { systemText: "", order: null, writtenOrders, ...software };
+  const works = (driver: typeof sim, deployment: object, adminCommands: string[] = []): boolean => {
+    const subject = { order: null, adminCommands, deployment };
     return whyNot(fault, { driver, subject: subject as unknown as Subject }) === null;
   };
   const worksOnExisting = (...names: string[]): boolean => {
-    const running = { commands: Object.fromEntries(names.map((name) => [name, {}])) };
-    return works(runningDriver(running as RunningCluster), { running }, names);
+    const running = {
+      kind: "external",
+      commands: Object.fromEntries(names.map((name) => [name, {}])),
+    };
+    return works(runningDriver(running as RunningCluster), running, names);
   };
-  const containers = { containers: {} };
-  const withVersions = works(docker, { containers: { versions: {} } }) ? "with `versions`" : "no";
+  const containers = { kind: "containers" };
+  const withVersions = works(docker, { ...containers, versions: {} }) ? "with `versions`" : "no";
   const withOrders = works(docker, containers, ["promote"]) ? "with `admin`" : withVersions;
   const withCommands = worksOnExisting("kill", "start", "pause", "resume", "promote")
     ? "with `commands`"

@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { ComposeTopology } from "../../interfaces/container.ts";
 import type { BootOptions, Driver } from "../../interfaces/control.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError, interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
@@ -49,6 +50,7 @@ export function dockerDriver(
 ): Driver {
   return {
     name: "docker",
+    supports: ({ kind }) => kind !== "external",
     capabilities: new Set(capabilities.filter((can) => !missing.has(can))),
     missing,
     unavailable,
@@ -106,7 +108,7 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
     port: software.port,
     ...(ready?.kind === "http" && ready.port !== null && { readyPort: ready.port }),
     ...wantsOf(boot),
-    hasAssertions: "containers" in boot && boot.containers.hasAssertions === true,
+    hasAssertions: containersOf(boot)?.hasAssertions === true,
     topology: topologyOf(boot),
     onLeftOut: leftOut.add,
   };
@@ -200,7 +202,7 @@ function trackLeftOut(onProgress: BootOptions["onProgress"]) {
 }
 
 function describeClients(boot: BootOptions, fromHere: string): string {
-  const isInContainer = "containers" in boot && boot.containers.client !== null;
+  const isInContainer = Boolean(containersOf(boot)?.client);
   const route = isInContainer ? "pod addresses, from a container" : fromHere;
   return boot.needs.has("lose-messages") ? `${route}, through a proxy that loses messages` : route;
 }
@@ -223,7 +225,7 @@ async function startPods(
     readonly creation: Creation;
   },
 ) {
-  const isRestarted = "containers" in boot && boot.containers.isRestarted;
+  const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {
     hasEnded ||= exit.isStartedAgain !== true;
@@ -253,11 +255,19 @@ async function softwareOf(
   boot: BootOptions,
   base: NodeImage,
 ): Promise<{ readonly software: PodSoftware; readonly images: SystemImages }> {
-  if ("running" in boot) throw new RangeError(`${boot.subject} is an existing cluster`);
-  if (!("containers" in boot))
-    return { software: await programSoftware(engine, boot), images: new Map() };
-  const images = await ensureSystemImages(engine, boot.containers, { ...boot, base });
-  return { software: thirdPartySoftware(engine, boot, images), images };
+  const { deployment } = boot;
+  if (deployment.kind === "external")
+    throw new RangeError(`${boot.subject} is an existing cluster`);
+  if (deployment.kind === "program")
+    return {
+      software: await programSoftware(engine, { ...boot, ...deployment }),
+      images: new Map(),
+    };
+  const images = await ensureSystemImages(engine, deployment, { ...boot, base });
+  return {
+    software: thirdPartySoftware(engine, { ...boot, containers: deployment }, images),
+    images,
+  };
 }
 
 type Wants = "wantsFirewall" | "wantsShaping" | "wantsClock" | "turnsClocks";
@@ -267,11 +277,11 @@ function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
     wantsFirewall: needs.has("cut"),
     wantsShaping: needs.has("shape-links"),
     wantsClock: needs.has("clock"),
-    turnsClocks: needs.has("clock") && "containers" in boot,
+    turnsClocks: needs.has("clock") && boot.deployment.kind === "containers",
   };
 }
 
 function topologyOf(boot: BootOptions): ComposeTopology {
   const plain = { subnet: null, sidecars: [], places: {}, startsAfter: {} };
-  return ("containers" in boot ? boot.containers.topology : undefined) ?? plain;
+  return containersOf(boot)?.topology ?? plain;
 }

@@ -20,7 +20,8 @@ t.test("only faults that were never healed are healed at the end", async (t) => 
   });
   const resume = { place: "staging.yaml:8:3", script: () => "echo no such unit >&2; exit 3" };
   const commands = { kill: say("kill"), start: say("start"), pause: say("pause"), resume };
-  const cluster = await runningDriver({ addresses, commands }).boot({
+  const deployment = { kind: "external", addresses, commands } as const;
+  const cluster = await runningDriver(deployment).boot({
     run: "r",
     subject: "staging",
     nodes: ["n1", "n2"],
@@ -29,7 +30,7 @@ t.test("only faults that were never healed are healed at the end", async (t) => 
     seed: 1,
     onProgress: () => undefined,
     signal: new AbortController().signal,
-    running: { addresses, commands },
+    deployment,
   });
 
   await ask((control, done) => control.kill("n1", done), cluster.control);

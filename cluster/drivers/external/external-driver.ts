@@ -18,6 +18,7 @@ export function runningDriver(running: RunningCluster): Driver {
   if (has("pause", "resume")) capabilities.add("pause");
   return {
     name: "running",
+    supports: ({ kind }) => kind === "external",
     capabilities,
     unavailable: async () => null,
     boot: (options) =>

@@ -2,6 +2,7 @@ import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { LocalProgram } from "../../interfaces/container.ts";
 import type { BootOptions } from "../../interfaces/control.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { type NodeLaunch, nodeFiles } from "../../interfaces/node-launch.ts";
 import { bundleProgram } from "../bundle-program.ts";
@@ -22,8 +23,8 @@ export async function prepareSoftware(
   boot: BootOptions,
   workspace: string,
 ): Promise<LocalSoftware> {
-  if ("programFile" in boot) {
-    const { code, hash } = await bundleProgram(boot);
+  if (boot.deployment.kind === "program") {
+    const { code, hash } = await bundleProgram({ ...boot, ...boot.deployment });
     const bundleFile = join(workspace, "node.cjs");
     await writeFile(bundleFile, code);
     return {
@@ -36,7 +37,7 @@ export async function prepareSoftware(
       }),
     };
   }
-  const localOf = "containers" in boot ? boot.containers.localOf : undefined;
+  const localOf = containersOf(boot)?.localOf;
   if (localOf === undefined) {
     throw new ClusterError(
       "E_DOCKER_UNAVAILABLE",

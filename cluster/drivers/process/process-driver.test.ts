@@ -12,7 +12,10 @@ import { processDriver } from "./process-driver.ts";
 const options: BootOptions = {
   run: "contract",
   subject: "echo",
-  programFile: fileURLToPath(new URL("../../testing/echo.ts", import.meta.url)),
+  deployment: {
+    kind: "program",
+    programFile: fileURLToPath(new URL("../../testing/echo.ts", import.meta.url)),
+  },
   options: contractNodeOptions,
   nodes: ["n1", "n2", "n3"],
   needs: capabilities,

@@ -2,6 +2,7 @@ import { mkdir, rm } from "node:fs/promises";
 import { connect } from "node:net";
 import { join } from "node:path";
 import type { BootOptions, Driver, KeptNode, Link, LinkState } from "../../interfaces/control.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
@@ -19,6 +20,8 @@ import { createWorkspace, keptSocket, removeDeadWorkspaces } from "./workspace.t
 export function processDriver(): Driver {
   return {
     name: "process",
+    supports: (deployment) =>
+      deployment.kind === "program" || containersOf({ deployment })?.localOf !== undefined,
     capabilities,
     unavailable: async () =>
       process.platform === "win32" ? "Windows has no signal to pause a process" : null,
@@ -36,7 +39,7 @@ async function createProcesses(
   const workspace = await createWorkspace(boot.run);
   cleanUps.push(() => rm(workspace, { recursive: true, force: true }));
   const { isOurs, provenance, programOf } = await prepareSoftware(boot, workspace);
-  const hasAssertions = "containers" in boot && boot.containers.hasAssertions === true;
+  const hasAssertions = containersOf(boot)?.hasAssertions === true;
   const output = hasAssertions ? await openLocalOutput(boot.run, cleanUps) : null;
   signal.throwIfAborted();
 

@@ -1,5 +1,6 @@
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { withImage } from "../planning/with-image.ts";
 import { type CampaignRunOptions, registriesOf } from "./plan-campaign.ts";
@@ -27,8 +28,8 @@ export async function getImages(
   for (const run of tested.values()) {
     const { workload, image } = run;
     const subject = registriesOf(run, registries).subjects.get(workload.subject);
-    if (subject === undefined || !("containers" in subject)) continue;
-    const { containers } = image === undefined ? subject : withImage(subject, image.source);
+    const containers = subject && containersOf(withImage(subject, image?.source));
+    if (containers === undefined) continue;
     try {
       await driver.getImages?.(containers, { ...progress, onProgress });
     } catch (error) {

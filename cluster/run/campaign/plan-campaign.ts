@@ -5,6 +5,7 @@ import { formatVariant } from "../../../reports/wording/variant.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Canary } from "../../../workloads/reader/take-canaries.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
@@ -142,12 +143,7 @@ export function planCell(
   const registries = registriesOf(cell, means.registries);
   const driver = driverOf(cell, means);
   const subject = findByName("subject", workload.subject, registries.subjects);
-  if ("running" in subject && driver.name !== "running") {
-    throw new InputError(
-      `${subject.name} is an existing cluster: run the campaign without --driver and --queue`,
-    );
-  }
-  if ("containers" in subject && means.flags.image !== undefined) {
+  if (containersOf(subject) && means.flags.image !== undefined) {
     throw new InputError(
       `--image does not apply to ${subject.name}, whose system file sets its image. To test other images, list them under \`images\` in the campaign file`,
     );

@@ -26,6 +26,7 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
 
 const registries = await loadRegistries();
+const fake = { name: "sim", supports: () => true, capabilities: new Set<never>() } as const;
 const workload = `
 name: tiny
 subject: raft-kv
@@ -60,7 +61,8 @@ t.test("a run is retried once after an environment failure, which is not a findi
     return gone();
   };
   const driver: Simulator = {
-    ...{ name: "sim", capabilities: new Set(), drive },
+    ...fake,
+    drive,
     openThread: () => ({
       drive,
       // The first seed always fails, after it has written logs.
@@ -124,7 +126,7 @@ t.test("a finding is reported even if the disk is too full for its files", async
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
-    driver: { name: "sim", capabilities: new Set(), drive, openThread: () => thread },
+    driver: { ...fake, drive, openThread: () => thread },
     ...{
       flags: {},
       jobs: 1,
@@ -172,7 +174,7 @@ t.test("a run that had no verdict because of parallel runs is rerun alone", asyn
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
-    driver: { name: "sim", capabilities: new Set(), drive, openThread: () => thread },
+    driver: { ...fake, drive, openThread: () => thread },
     ...{
       flags: {},
       jobs: 2,
@@ -250,8 +252,7 @@ async function resumeIn(
     close: () => undefined,
   };
   const driver: Simulator = {
-    name: "sim",
-    capabilities: new Set(),
+    ...fake,
     drive,
     openThread: () => thread,
   };
@@ -355,7 +356,7 @@ t.test("a violation that was recorded before the disk filled up is a finding", a
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1]"), folder, before: null, notes: {}, registries },
-    driver: { name: "process", capabilities: new Set(), boot, unavailable: async () => null },
+    driver: { ...fake, name: "process", boot, unavailable: async () => null },
     ...{
       flags: {},
       jobs: 1,
@@ -386,7 +387,7 @@ t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: 1..2"), before: null, notes: {}, registries, flags: {} },
-    driver: { name: "sim", capabilities: new Set(), drive: stopped, openThread: () => thread },
+    driver: { ...fake, drive: stopped, openThread: () => thread },
     ...{ folder: t.testdir({ runs: {} }), jobs: 1, budgetMs: Number.POSITIVE_INFINITY },
     ...{ drainSignal: controller.signal, abortSignal: new AbortController().signal },
     ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },

@@ -3,7 +3,7 @@ import type { Cluster } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
-import { isThirdParty, type StatusProbe, type Subject } from "../../interfaces/subject.ts";
+import type { StatusProbe, Subject } from "../../interfaces/subject.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
@@ -67,7 +67,7 @@ export async function untilHealthy(options: {
   readonly signal: AbortSignal;
 }): Promise<readonly ProcessExit[]> {
   const { cluster, subject, env, signal } = options;
-  const timeouts = isThirdParty(subject) ? subject.timeouts : null;
+  const { timeouts, source } = subject;
   const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
   const probeMs = Math.max(probeTimeoutMs, timeouts?.operationMs ?? 0);
   const exits: ProcessExit[] = [];
@@ -79,14 +79,15 @@ export async function untilHealthy(options: {
     return new ClusterError("E_INTERRUPTED", "interrupted while the nodes were starting");
   };
   const { nodes } = cluster.control;
-  const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: timeouts === null };
+  const health = { nodes, subject, env, withinMs, probeMs, giveUp, isOurs: source === null };
   const { checkReady: check } = cluster;
-  const place = isThirdParty(subject) ? subject.ready?.place : undefined;
+  const place = subject.ready?.place;
   const unready =
     check && place !== undefined ? await awaitReady({ ...health, check, place }) : null;
   const error =
     unready ?? (await new Promise<ClusterError | null>((resolve) => awaitHealth(health, resolve)));
-  if (isThirdParty(subject)) {
+  // A mistake in the system file explains an early exit better than a bug in the system.
+  if (source !== null) {
     const last = exits.at(-1);
     if (error !== null && last !== undefined && !signal.aborted) throw endedEarly(last);
     if (error !== null) throw error;

@@ -4,6 +4,7 @@ import t, { type Test } from "tap";
 import type { RunResult } from "../../../reports/result.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
+import type { Program } from "../../interfaces/deployment.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { planRun } from "../planning/plan-run.ts";
 import { runLifecycle } from "./run-lifecycle.ts";
@@ -39,7 +40,10 @@ async function runOf(t: Test, start: string): Promise<{ runDir: string; result: 
   const never = new AbortController().signal;
   const result = await runLifecycle({
     ...plan,
-    subject: { ...plan.subject, programFile },
+    subject: {
+      ...plan.subject,
+      deployment: { ...(plan.subject.deployment as Program), programFile },
+    },
     runDir,
     drainSignal: never,
     abortSignal: never,

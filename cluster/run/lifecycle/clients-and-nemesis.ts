@@ -20,7 +20,7 @@ import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import type { Control, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
-import type { BugInfo, Subject, ThirdPartySystem } from "../../interfaces/subject.ts";
+import type { BugInfo, Subject } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { openObserved } from "./observe-client.ts";
@@ -31,8 +31,7 @@ export type RunContext = {
   readonly workload: Workload;
   /** The model that the clients implement. */
   readonly model: string;
-  readonly subject: Pick<Subject, "openClient" | "status" | "order" | "protocol"> &
-    Partial<Pick<ThirdPartySystem, "timeouts" | "survivesDataLoss" | "customOperations">>;
+  readonly subject: Subject;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
@@ -76,7 +75,7 @@ export function createClientsAndNemesis(options: {
 }): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env, journal } = options;
   const { workload, model, subject, seed } = context;
-  const { survivesDataLoss } = subject;
+  const { survivesDataLoss } = subject.guarantees;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
   const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;

@@ -11,7 +11,6 @@ import type { ProcessExit } from "../../interfaces/exits.ts";
 import { noteSecrets } from "../../interfaces/history-secrets.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { isThirdParty } from "../../interfaces/subject.ts";
 import { voterNames } from "../planning/node-names.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/failed-restarts.ts";
@@ -63,8 +62,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     actors.recorder.record(nemesisLine("stall", stall)),
   );
   const roles = watchRoles({
-    // Built-in subjects write their roles into their traces.
-    nodes: isThirdParty(request.subject) ? cluster.control.nodes : [],
+    nodes: request.subject.leaderFrom === "traces" ? [] : cluster.control.nodes,
     clock: options.env.clock,
     status: (node, done) => request.subject.status(options.env, node, statusTimeoutMs, done),
     isPaused: () => actors.nemesis.needsQuiet(),

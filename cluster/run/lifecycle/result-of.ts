@@ -1,6 +1,5 @@
 import type { Exercised, RunResult } from "../../../reports/result.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
-import { isThirdParty } from "../../interfaces/subject.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
@@ -33,7 +32,7 @@ export async function resultOf(
 ): Promise<RunResult> {
   const { workload, subject } = plan;
   const { clockErrorNs: errorNs } = of;
-  const variant = isThirdParty(subject) ? subject.variant : undefined;
+  const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   return {
     whitewater: 1,
@@ -72,7 +71,7 @@ function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
     fault,
     reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
   }));
-  const isOptedOut = isThirdParty(subject) && !subject.allowsRestartAll && workload.nodes > 1;
+  const isOptedOut = !subject.guarantees.allowsRestartAll && workload.nodes > 1;
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
     skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });
   }

@@ -11,11 +11,10 @@ import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
 import { type ModelName, models } from "../../../workloads/models.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import { keepChecks, trustChecks } from "../../checks/keep-checks.ts";
-import type { BootOptions, Cluster, Driver, Software } from "../../interfaces/control.ts";
+import type { Cluster, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { isThirdParty } from "../../interfaces/subject.ts";
 import { nodeNames } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
@@ -82,10 +81,11 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
 /** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
 async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<void> {
   let text = formatWorkload(await keepChecks(workload, runDir), { faults });
-  if (isThirdParty(subject)) {
-    text += `system: ${JSON.stringify(subject.systemPath)}\n`;
-    await writeFile(join(runDir, "system.yaml"), subject.systemText);
-    await subject.keepFiles(runDir, subject.otherImage);
+  const { source } = subject;
+  if (source !== null) {
+    text += `system: ${JSON.stringify(source.path)}\n`;
+    await writeFile(join(runDir, "system.yaml"), source.text);
+    await source.keepFiles(runDir, source.otherImage);
   }
   await writeFile(join(runDir, "workload.yaml"), text);
   await trustChecks(workload, runDir);
@@ -141,7 +141,12 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     run: request.run,
     subject: subject.name,
     nodes: nodeNames(workload.nodes),
-    ...softwareOf(request),
+    deployment: subject.deployment,
+    timeouts: subject.timeouts,
+    ready: subject.ready,
+    options: workload.options,
+    // Client bugs are planted where the client is opened.
+    ...(request.bug?.openClient === null && { bug: request.bug }),
     runDir: request.runDir,
     needs: request.needs,
     followsLogs: triggersOf(workload).some(({ kind }) => kind === "log"),
@@ -152,14 +157,8 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
   });
   const { requester, addresses, clientLauncher, programEnv } = cluster;
   const logFolder = join(request.runDir, "logs");
-  const env = {
-    clock: createHostClock(originNs),
-    requester,
-    addresses,
-    clientLauncher,
-    programEnv,
-    logFolder,
-  };
+  const clock = createHostClock(originNs);
+  const env = { clock, requester, addresses, clientLauncher, programEnv, logFolder };
   try {
     onProgress("waiting for all nodes to respond and elect a leader");
     const signal = request.drainSignal;
@@ -217,19 +216,6 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     if (downErrors.length === 0) throw error;
     throw new AggregateError([error, ...downErrors], String(error));
   }
-}
-
-/** The software that runs on the nodes. Client bugs are planted where the client is opened. */
-function softwareOf(request: RunRequest): Software & Pick<BootOptions, "timeouts" | "ready"> {
-  const { subject, workload, bug } = request;
-  if (isThirdParty(subject)) {
-    const { timeouts, ready } = subject;
-    const nodes =
-      "containers" in subject ? { containers: subject.containers } : { running: subject.running };
-    return { ...nodes, timeouts, ...(ready !== undefined && { ready }) };
-  }
-  const planted = bug === null || bug.openClient !== null ? {} : { bug };
-  return { programFile: subject.programFile, options: workload.options, ...planted };
 }
 
 async function collect(request: RunRequest, cluster: Cluster, env: ClientEnv): Promise<void> {

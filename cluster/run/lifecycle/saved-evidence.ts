@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import { customCheckOf, isCustomCheck } from "../../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../../workloads/workload.ts";
 import { runCustomCheck } from "../../checks/run-custom-checks.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 import type { DriverResult, RunRequest } from "../run-request.ts";
 import { checkProtocol } from "../verdict/check-protocol.ts";
@@ -26,7 +27,7 @@ export async function evidenceOf(request: RunRequest, result: DriverResult): Pro
   const { load, checks, loadAtMs: startedMs = Number.NaN, collectedNs: endNs = 0 } = result;
   const run = { workload, load, ...termsOf(request), isInterrupted: request.drainSignal.aborted };
   if (checks !== undefined) return { ...run, checks };
-  const hasAssertions = "containers" in subject && subject.containers.hasAssertions === true;
+  const hasAssertions = containersOf(subject)?.hasAssertions === true;
   return {
     ...run,
     ...traceChecks(request, result),

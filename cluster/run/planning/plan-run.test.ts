@@ -90,9 +90,9 @@ t.test(
   "if clock faults work only on built-in subjects, other systems get an error with the reason",
   async (t) => {
     const own = registries.subjects.get("raft-kv") as Subject;
-    const others = { ...own, containers: {}, systemText: "" } as Subject;
+    const others = { ...own, deployment: { kind: "containers" }, source: {} } as Subject;
     const known = { ...registries, subjects: new Map([["raft-kv", others]]) };
-    const driver = { ...processDriver(), name: "docker" } as const;
+    const driver = { ...processDriver(), name: "docker", supports: () => true } as const;
     const clock = "{ fault: clock, for: 1s }";
     t.same(plan("raft-kv", clock, driver, {}, known).skippedFaults, []);
     const missing = new Map([["foreign-clock", "its processor is arm64"]]);
@@ -188,7 +188,10 @@ t.test("a fault that the limits always forbid is refused with the remedy", async
     message: /disk \(kind: rot\): at most \d of \d nodes may lose data/,
   });
   t.same(plan("raft-kv", wipe, simDriver()).skippedFaults, [], "the simulator still runs it");
-  const promising = { ...registries.subjects.get("raft-kv"), survivesDataLoss: true } as Subject;
+  const promising = {
+    ...registries.subjects.get("raft-kv"),
+    guarantees: { survivesDataLoss: true },
+  } as Subject;
   const known = { ...registries, subjects: new Map([["raft-kv", promising]]) };
   t.same(plan("raft-kv", wipe, withDisks, {}, known).skippedFaults, []);
 });

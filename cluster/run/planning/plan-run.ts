@@ -61,14 +61,8 @@ export function planRun(options: {
   );
   const { faults } = registries;
   const found = findByName("subject", workload.subject, registries.subjects);
-  const subject =
-    "containers" in found && flags.image !== undefined ? withImage(found, flags.image) : found;
-  if ("containers" in subject && driver.name !== "docker") checkLocal(subject, driver, flags);
-  if ("running" in subject && driver.name !== "running") {
-    throw new InputError(
-      `${subject.name} is an existing cluster, which a campaign cannot test. Use \`whitewater run\`.`,
-    );
-  }
+  const subject = withImage(found, flags.image);
+  checkDeployment(subject, driver, flags);
   const { needs, unsupported, nemesis } = splitFaults(workload, {
     driver,
     subject,
@@ -116,18 +110,25 @@ function checkMajorityHeal(subject: Subject, driver: AnyDriver, source: string):
   }
 }
 
-/** Throws an `InputError` unless the system's nodes can run without containers. */
-function checkLocal(
-  { name, containers }: Extract<Subject, { readonly containers: unknown }>,
+/** Throws an `InputError` unless the driver can run the subject's nodes. */
+function checkDeployment(
+  { name, deployment }: Subject,
   driver: AnyDriver,
   { keep, image }: PlanFlags,
 ): void {
-  if (driver.name !== "process" || containers.localOf === undefined) {
-    throw new InputError(
-      `${name} runs in containers, so it needs Docker and cannot use --driver ${driver.name}`,
-    );
+  if (!driver.supports(deployment)) {
+    const problems = {
+      program: `is a program, which the ${driver.name} driver cannot start`,
+      containers: `runs in containers, so it needs Docker and cannot use --driver ${driver.name}`,
+      external: "is an existing cluster: run the campaign without --driver and --queue",
+    };
+    throw new InputError(`${name} ${problems[deployment.kind]}`);
   }
-  if (keep || image !== undefined) {
+  if (
+    deployment.kind === "containers" &&
+    driver.name === "process" &&
+    (keep || image !== undefined)
+  ) {
     throw new InputError(
       `--keep and --image need Docker, but the nodes of ${name} run as local processes`,
     );

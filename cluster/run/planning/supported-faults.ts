@@ -5,7 +5,6 @@ import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
-import { isThirdParty } from "../../interfaces/subject.ts";
 import type { RunRequest } from "../run-request.ts";
 import { nodeNames, voterNames } from "./node-names.ts";
 
@@ -20,27 +19,29 @@ export function whyNot(
   { driver, subject }: Pick<RunRequest, "driver" | "subject">,
 ): string | null {
   const need = fault?.needs;
+  const { deployment } = subject;
   if (need === "orders") {
     return subject.order === null ? `${subject.name} does not support admin commands` : null;
   }
   if (need === "written-orders") {
-    const orders = isThirdParty(subject) ? subject.writtenOrders : (subject.protocol?.orders ?? []);
-    return orders.length > 0 ? null : `${subject.name} has no admin commands in a system file`;
+    return subject.adminCommands?.length
+      ? null
+      : `${subject.name} has no admin commands in a system file`;
   }
   if (need === "crash-step" && subject.protocol === undefined)
     return `${subject.name} defines no crash steps`;
-  if (need === "clock" && "containers" in subject) {
+  if (need === "clock" && deployment.kind === "containers") {
     if (driver.name === "process") return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");
     return problem === undefined ? null : `not supported on this machine (${problem})`;
   }
-  if (need === "upgrade" && !("running" in subject)) {
-    if (!("containers" in subject))
+  if (need === "upgrade" && deployment.kind !== "external") {
+    if (deployment.kind === "program")
       return `${subject.name} is built in, and only a system file can define \`versions\``;
-    if (subject.containers.versions === undefined)
+    if (deployment.versions === undefined)
       return `${subject.name} has no \`versions\` in its system file`;
   }
-  if ("running" in subject && !driver.capabilities.has(need ?? "kill")) {
+  if (deployment.kind === "external" && !driver.capabilities.has(need ?? "kill")) {
     return `${subject.name} is an existing cluster, and its \`commands\` do not cover this fault`;
   }
   const missing = driver.missing?.get(need ?? "");
@@ -109,7 +110,7 @@ export function whyBeyondLimits(
     nodes: nodeNames(workload.nodes),
     voters: voterNames(workload),
     hasRealDisks,
-    survivesDataLoss: "survivesDataLoss" in subject && subject.survivesDataLoss === true,
+    survivesDataLoss: subject.guarantees.survivesDataLoss,
   });
 }
 
@@ -122,7 +123,7 @@ export function whyUnsupported(
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
     if (["orders", "written-orders", "crash-step"].includes(need)) instead.add("another subject");
-    else if (need !== "limits" && !isThirdParty(subject))
+    else if (need !== "limits" && subject.source === null)
       instead.add(need === "upgrade" ? "another subject" : "another driver");
   }
   const lines = [...namesByReason].map(([reason, names]) => `${names.join(", ")}: ${reason}`);

@@ -22,17 +22,17 @@ export function checkTriggers(
 ): void {
   const kinds = triggersOf(workload).map(({ kind }) => kind);
   if (kinds.includes("event") && driver !== "sim") {
-    const remedy = "program" in subject ? "Use --driver sim, or" : "For a system file, use";
+    const remedy = subject.events ? "Use --driver sim, or" : "For a system file, use";
     throw new InputError(
       `${source} waits for a protocol event, which only the simulator can see. ${remedy} a \`log\` trigger.`,
     );
   }
-  if (kinds.includes("log") && "running" in subject) {
+  if (kinds.includes("log") && subject.deployment.kind === "external") {
     throw new InputError(
       `${source} waits for a log line, but ${subject.name} is an existing cluster, whose output Whitewater cannot read. Use another trigger, or let Whitewater start the nodes.`,
     );
   }
-  if (!("hidesLeader" in subject) || subject.hidesLeader !== true) return;
+  if (subject.leaderFrom !== null) return;
   const group = workload.groups?.find(followsRole);
   if (group !== undefined) {
     throw new InputError(

@@ -2,23 +2,26 @@ import { parse, stringify } from "yaml";
 import { type ImageConfig, imageSchema, imageSource } from "../../../workloads/reader/image.ts";
 import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import type { SubjectFacts, ThirdPartySystem } from "../../interfaces/subject.ts";
-
-type System = SubjectFacts & Extract<ThirdPartySystem, { readonly containers: unknown }>;
+import type { Subject } from "../../interfaces/subject.ts";
 
 /**
- * Overrides the image of a system's nodes. `text` is an image name, or another form that a system file accepts: `{ packages:
+ * Overrides the image of a subject's containers. `text` is an image name, or another form that a system file accepts: `{ packages:
  * [...] }` or `{ build: folder }`. Throws an `InputError`.
  */
-export function withImage(system: System, text: string): System {
+export function withImage(subject: Subject, text: string | undefined): Subject {
+  const { deployment, source: file } = subject;
+  if (text === undefined || deployment.kind !== "containers") return subject;
   const image = readImage(text);
   const source = imageSource(image, ".");
   const written = "build" in source ? source : image;
   return {
-    ...system,
-    containers: { ...system.containers, images: [source], ownImages: {} },
-    otherImage: text,
-    systemText: stringify({ ...parse(system.systemText), image: written }),
+    ...subject,
+    deployment: { ...deployment, images: [source], ownImages: {} },
+    source: file && {
+      ...file,
+      otherImage: text,
+      text: stringify({ ...parse(file.text), image: written }),
+    },
   };
 }
 

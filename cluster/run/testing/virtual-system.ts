@@ -168,7 +168,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     nodeCounts: [5],
     timeouts: parseTimeouts(),
     leader: null,
-    software: { containers: {} as ContainerPlan },
+    deployment: { kind: "containers" } as ContainerPlan,
     client: {
       kind: "program",
       command: "",

@@ -1,5 +1,4 @@
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
-import { isThirdParty, type ThirdPartySystem } from "../../interfaces/subject.ts";
 import { whyNot } from "../planning/supported-faults.ts";
 import type { RunRequest } from "../run-request.ts";
 
@@ -19,8 +18,7 @@ type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
 
 export function termsOf(plan: Plan): RunTerms {
   const { subject, driver } = plan;
-  const system: Partial<ThirdPartySystem> = isThirdParty(subject) ? subject : {};
-  const { unpromisedFaults = [], survivesDataLoss = false } = system;
+  const { unpromisedFaults, survivesDataLoss } = subject.guarantees;
   const real =
     driver.name === "sim" ? {} : { isRealCluster: true, whyNoPowerLoss: whyNoPowerLoss(plan) };
   return { unpromisedFaults, survivesDataLoss, ...real };
@@ -37,7 +35,7 @@ function whyNoPowerLoss(plan: Plan): string {
   if (faultKinds(workload.nemesis).includes("power-loss")) {
     return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
   }
-  const inDefaultRun = isThirdParty(subject)
+  const inDefaultRun = subject.source
     ? ", or list `power-loss` under `survives` for the default run"
     : "";
   return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;

@@ -2,9 +2,10 @@ import { checkers } from "porcupine-ts";
 import { checksFor, type ModelName } from "../../../workloads/models.ts";
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { BugRepro, FindingKind } from "../../interfaces/bug-repro.ts";
+import type { Program } from "../../interfaces/deployment.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { plantBug } from "../../interfaces/program.ts";
-import type { BugInfo, OwnSubject } from "../../interfaces/subject.ts";
+import type { BugInfo, Subject } from "../../interfaces/subject.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { nodeNames } from "../../run/planning/node-names.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
@@ -22,7 +23,7 @@ export type ReproRun = {
 
 type ReproRequest = {
   readonly repro: BugRepro;
-  readonly subject: OwnSubject;
+  readonly subject: Subject<Program>;
   /** Null for the correct build. */
   readonly bug: BugInfo | null;
   readonly seed: number;
@@ -35,7 +36,9 @@ const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false 
 /** Runs one repro with one seed, heals the cluster, requires it to recover, and checks the observations. */
 export function runRepro({ repro, subject, bug, seed }: ReproRequest): ReproRun {
   const model = repro.model ?? "append-list";
-  const program = bug?.bug ? plantBug(subject.program, bug.bug) : subject.program;
+  const program = bug?.bug
+    ? plantBug(subject.deployment.program, bug.bug)
+    : subject.deployment.program;
   const watch = subject.protocol?.watch();
   const stage: ReproCluster = new ReproCluster({
     program,

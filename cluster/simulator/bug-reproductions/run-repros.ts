@@ -1,5 +1,6 @@
 import type { BugRepro } from "../../interfaces/bug-repro.ts";
-import type { BugInfo, OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { BugInfo, Subject } from "../../interfaces/subject.ts";
 import { repros as gfs } from "../../subjects/gfs/repros.ts";
 import * as kvsrv from "../../subjects/kvsrv/repros.ts";
 import * as primaryBackup from "../../subjects/primary-backup/repros.ts";
@@ -23,7 +24,7 @@ export const reprosOf: Readonly<Record<string, Readonly<Record<string, BugRepro>
 
 /** Runs the subjects' repros. The result for a bug is whether one of a few seeds exposes it, or null if it has no repro. */
 export function runRepros(
-  subjects: ReadonlyMap<string, OwnSubject>,
+  subjects: ReadonlyMap<string, Subject<Program>>,
 ): (bug: BugInfo) => boolean | null {
   return (bug) => {
     const subject = [...subjects.values()].find(({ bugs }) => bugs.includes(bug));

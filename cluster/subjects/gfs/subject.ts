@@ -1,4 +1,5 @@
-import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
@@ -12,7 +13,7 @@ import { program } from "./program.ts";
 import { ChunkWatch } from "./watch-chunks.ts";
 
 /** A file system modelled on the GFS paper. */
-export const subject: OwnSubject = defineSubject(import.meta.url, {
+export const subject: Subject<Program> = defineSubject(import.meta.url, {
   name: "gfs",
   summary:
     "GFS-style file system with a master, three replicas per chunk, leases and record append",

@@ -1,4 +1,5 @@
-import type { OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
 import * as clients from "./bugs/clients.ts";
@@ -7,7 +8,7 @@ import * as server from "./bugs/server.ts";
 import { program } from "./program.ts";
 
 /** A single in-memory, versioned key-value server. It is linearizable as long as it is never killed. */
-export const subject: OwnSubject = defineSubject(import.meta.url, {
+export const subject: Subject<Program> = defineSubject(import.meta.url, {
   name: "kvsrv",
   summary: "single in-memory key-value server with versioned conditional puts",
   nodeCounts: [1],

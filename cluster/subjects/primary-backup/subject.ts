@@ -1,4 +1,5 @@
-import type { OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
 import { outages } from "../tolerated-faults.ts";
@@ -11,7 +12,7 @@ import { steps } from "./view.ts";
 import { TakeOverWatch } from "./watch-failovers.ts";
 
 /** The store of raft-kv, replicated by a primary and its backup. */
-export const subject: OwnSubject = defineSubject(import.meta.url, {
+export const subject: Subject<Program> = defineSubject(import.meta.url, {
   name: "primary-backup",
   summary: "versioned key-value store with a primary, a hot standby and an arbiter",
   nodeCounts: [3],

@@ -1,4 +1,5 @@
-import type { OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import { giveKvOrder } from "../clients/admin-client.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
@@ -15,7 +16,7 @@ import { program } from "./program.ts";
 import { search } from "./search-space.ts";
 
 /** The versioned store of kvsrv, and exactly-once appends, replicated by Raft. */
-export const subject: OwnSubject = defineSubject(import.meta.url, {
+export const subject: Subject<Program> = defineSubject(import.meta.url, {
   name: "raft-kv",
   summary: "versioned key-value store replicated by Raft, reads through ReadIndex",
   nodeCounts: [1, 2, 3, 4, 5, 6, 7],

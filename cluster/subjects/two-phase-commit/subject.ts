@@ -1,5 +1,6 @@
 import { mapValues } from "../../interfaces/callbacks.ts";
-import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
@@ -14,7 +15,7 @@ import { findMapProblem, mapOptions } from "./site-map.ts";
 import { watchCommits } from "./watch-commits.ts";
 
 /** Strictly serializable transactions over three sites. */
-export const subject: OwnSubject = defineSubject(import.meta.url, {
+export const subject: Subject<Program> = defineSubject(import.meta.url, {
   name: "two-phase-commit",
   summary: "two-phase commit across three sites, each a Raft group",
   nodeCounts: [3, 5],

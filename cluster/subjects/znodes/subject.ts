@@ -1,4 +1,5 @@
-import type { OptionSchema, OwnSubject } from "../../interfaces/subject.ts";
+import type { Program } from "../../interfaces/deployment.ts";
+import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
@@ -11,7 +12,7 @@ import { SessionClient } from "./client.ts";
 import { program } from "./program.ts";
 
 /** A built-in coordination service. Like a third-party service, it is checked only by what its clients observe. */
-export const subject: OwnSubject = defineSubject(import.meta.url, {
+export const subject: Subject<Program> = defineSubject(import.meta.url, {
   name: "znodes",
   summary:
     "ZooKeeper-style service on Raft with sessions, watches, ephemeral znodes and follower reads",

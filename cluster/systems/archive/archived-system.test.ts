@@ -27,9 +27,9 @@ async function keep(t: Test, own: object, { file = "system.yaml", inGit = "" } =
   return { copy, files, text, read: () => readArchivedSystem(run, known).system };
 }
 
-function nodeOf({ software }: ReturnType<typeof readSystem>) {
-  if (!("containers" in software)) throw new Error("it has containers");
-  return software.containers.containerOf({ node: "n1", nodes: ["n1"], ip: "" });
+function nodeOf({ deployment }: ReturnType<typeof readSystem>) {
+  if (deployment.kind !== "containers") throw new Error("it has containers");
+  return deployment.containerOf({ node: "n1", nodes: ["n1"], ip: "" });
 }
 
 t.test("a run stores its system's files, and nothing else from the folder", async (t) => {

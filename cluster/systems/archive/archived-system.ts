@@ -53,8 +53,8 @@ export async function keepSystem(
   await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
 }
 
-function buildsOf({ software }: System, root: string): NonNullable<Contents["builds"]> {
-  const images = "containers" in software ? [...plannedImages(software.containers).values()] : [];
+function buildsOf({ deployment }: System, root: string): NonNullable<Contents["builds"]> {
+  const images = deployment.kind === "containers" ? [...plannedImages(deployment).values()] : [];
   return images.flat().flatMap((image) => {
     if (!("build" in image)) return [];
     const { build, dockerfile, contexts = {} } = image;

@@ -134,18 +134,18 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
 function redirectedTo(
   outcome: TextOutcome,
   nodes: readonly NodeName[],
-  { software }: Pick<System, "software">,
+  { deployment }: Pick<System, "deployment">,
 ): NodeName | null {
   if (outcome.kind !== "answer" || ![301, 307, 308].includes(outcome.status ?? 0)) return null;
   const { location = "" } = outcome.headers;
   const { hostname = "", port = "" } = URL.canParse(location) ? new URL(location) : {};
-  if ("containers" in software) {
-    const places = software.containers.topology?.places ?? {};
+  if (deployment.kind === "containers") {
+    const places = deployment.topology?.places ?? {};
     const isNamed = (node: NodeName): boolean =>
       node === hostname || places[node]?.aliases.includes(hostname) === true;
     return nodes.find(isNamed) ?? null;
   }
-  const { addresses } = software.running;
+  const { addresses } = deployment;
   const isThere = (node: NodeName): boolean =>
     addresses[node]?.host === hostname && addresses[node].port === Number(port || 80);
   return nodes.find(isThere) ?? null;

@@ -52,7 +52,7 @@ export class RunClients {
             programEnv,
             startMs: system.timeouts.startMs,
           });
-    this.#keyPrefix = "running" in system.software ? `whitewater-${randomUUID()}-` : "";
+    this.#keyPrefix = system.deployment.kind === "external" ? `whitewater-${randomUUID()}-` : "";
     this.#status = this.programs && new ProgramStatus(this.programs, this.#nodes);
   }
 

@@ -1,4 +1,5 @@
 import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { createRng } from "../../../interfaces/rng.ts";
@@ -43,8 +44,8 @@ export async function createClusterDisks(
   const hasFuse = fuseCapabilities.some((need) => boot.needs.has(need));
   if (!hasFuse && !loopCapabilities.some((need) => boot.needs.has(need)))
     return { dataVolume: () => null, provenance: {}, addTo: (cluster) => cluster };
-  const isThirdParty = "containers" in boot;
-  const bytes = (isThirdParty ? boot.containers.dataBytes : undefined) ?? defaultBytes;
+  const isThirdParty = boot.deployment.kind === "containers";
+  const bytes = containersOf(boot)?.dataBytes ?? defaultBytes;
   const { image, labels } = pods;
   const common = { image, labels, bytes, hasFuse, owner: isThirdParty ? null : nodeUid, detachers };
   const created = await allSettled(

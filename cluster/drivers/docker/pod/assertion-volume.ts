@@ -1,6 +1,7 @@
 import { type AssertionCollector, assertionVariable } from "../../../interfaces/assertions.ts";
 import type { NodeContainer } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import {
   type AssertionOutput,
@@ -77,7 +78,7 @@ export async function startCollector(
       return { records, offsetNs };
     },
   };
-  const isInContainer = "containers" in boot && boot.containers.client !== null;
+  const isInContainer = Boolean(containersOf(boot)?.client);
   const clients = isInContainer ? nodes : await openLocalOutput(boot.run, detachers);
   return { ...createCollector({ nodes, clients }, boot.originNs), sweep: nodes.sweep };
 }

@@ -51,7 +51,8 @@ async function boot(t: Test, run: string): Promise<Cluster> {
     nodes: ["n1"],
     seed: 1,
     ...progress,
-    containers: {
+    deployment: {
+      kind: "containers",
       images,
       port: 8080,
       logs: [],
@@ -135,7 +136,10 @@ for (const [name, source] of Object.entries(engineFolders)) {
     const image = await ensureNodeImage(engine, {}, progress);
 
     const launcher = await startClientContainer(engine, plan as unknown as PodPlan, {
-      boot: { containers: { client: { folder } }, ...progress } as unknown as BootOptions,
+      boot: {
+        deployment: { kind: "containers", client: { folder } },
+        ...progress,
+      } as unknown as BootOptions,
       holders: [],
       images: new Map([[theClients, { ...image, digest: image.id }]]),
     });

@@ -2,6 +2,7 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join, posix } from "node:path";
 import type Docker from "dockerode";
 import type { BootOptions } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { theClients } from "../../../interfaces/planned-images.ts";
 import { bundleModule } from "../../bundle-program.ts";
@@ -41,7 +42,7 @@ export async function startClientContainer(
   },
 ): Promise<ClientContainer | null> {
   const { boot, holders, images } = options;
-  const client = "containers" in boot ? boot.containers.client : null;
+  const client = containersOf(boot)?.client ?? null;
   if (client === null) return null;
   const { folder, outside = [] } = client;
   // A Windows path cannot be used in the container.

@@ -1,4 +1,5 @@
 import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { commandError } from "../../command-end.ts";
 import type { Creation, RealCluster } from "../../real-cluster.ts";
@@ -53,7 +54,7 @@ export async function withEngineFaults(
       node,
       create: (version) => software.recreate(pod, version),
       onReplaced: () => resources.reapply(),
-      script: "containers" in boot ? boot.containers.version : null,
+      script: containersOf(boot)?.version ?? null,
     });
     members.set(pod.node, { pod, resources, versions });
     creation.sources.set(pod.node, versions);

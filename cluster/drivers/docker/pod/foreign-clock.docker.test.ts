@@ -24,7 +24,8 @@ const options: BootOptions = {
   run: `foreign-clock-test-${process.pid}`,
   subject: "clock",
   nodes: ["n1"],
-  containers: {
+  deployment: {
+    kind: "containers",
     images: [{ packages: ["etcd-server"] }],
     port: 8080,
     containerOf: () => ({

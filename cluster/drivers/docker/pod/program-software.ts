@@ -1,4 +1,4 @@
-import type { BootOptions, ProgramBoot } from "../../../interfaces/control.ts";
+import type { BootOptions } from "../../../interfaces/control.ts";
 import { nodeFiles } from "../../../interfaces/node-launch.ts";
 import { bundleProgram } from "../../bundle-program.ts";
 import { podFiles } from "../agent/agent-protocol.ts";
@@ -12,7 +12,7 @@ const ports = { client: 7000, peer: 7001 } as const;
 /** Nodes that run a built-in program, without privileges and on a read-only file system. */
 export async function programSoftware(
   engine: Engine,
-  boot: BootOptions & ProgramBoot,
+  boot: BootOptions & { readonly programFile: string },
 ): Promise<PodSoftware> {
   const { nodes, options, originNs } = boot;
   const { code, hash } = await bundleProgram(boot);

@@ -15,7 +15,8 @@ const options: BootOptions = {
   run,
   subject: "shell",
   nodes: ["n1"],
-  containers: {
+  deployment: {
+    kind: "containers",
     images: [{ packages: ["etcd-server"] }],
     port: 8080,
     containerOf: () => ({

@@ -12,7 +12,8 @@ const options: BootOptions = {
   run: `terminate-test-${process.pid}`,
   subject: "shell",
   nodes: ["n1"],
-  containers: {
+  deployment: {
+    kind: "containers",
     images: [{ packages: ["etcd-server"] }],
     port: 8080,
     containerOf: () => ({ command: { script }, user: null, env: {}, files: {} }),

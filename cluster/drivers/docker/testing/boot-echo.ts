@@ -9,7 +9,10 @@ export function bootEcho(
 ): Promise<Cluster> {
   return dockerDriver().boot({
     subject: "echo",
-    programFile: fileURLToPath(new URL("./echo-program.ts", import.meta.url)),
+    deployment: {
+      kind: "program",
+      programFile: fileURLToPath(new URL("./echo-program.ts", import.meta.url)),
+    },
     options: {},
     nodes: ["n1"],
     needs: new Set(["kill"]),

@@ -38,7 +38,8 @@ export function bootStore(
     run,
     subject: "store",
     nodes: ["n1"],
-    containers: {
+    deployment: {
+      kind: "containers",
       images: [{ packages: ["etcd-server"] }],
       port: 8080,
       containerOf: named("first"),

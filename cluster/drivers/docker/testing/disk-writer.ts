@@ -18,7 +18,9 @@ export class DiskWriter {
 
   static async boot(run: string, need: Capability = "power-loss"): Promise<DiskWriter> {
     const programFile = fileURLToPath(new URL("./disk-writer-program.ts", import.meta.url));
-    const writer = new DiskWriter(await bootEcho({ run, programFile, needs: new Set([need]) }));
+    const writer = new DiskWriter(
+      await bootEcho({ run, deployment: { kind: "program", programFile }, needs: new Set([need]) }),
+    );
     await writer.count("append");
     return writer;
   }

@@ -1,0 +1,24 @@
+import type { ContainerPlan } from "./container.ts";
+import type { NodeProgram } from "./program.ts";
+import type { RunningCluster } from "./running.ts";
+
+/** What runs on the nodes of a subject. Each driver states which deployments it supports. */
+export type Deployment = Program | ContainerPlan | RunningCluster;
+
+/** A program that is written against `NodeEnv`, so that it runs both on real nodes and in the simulator. */
+export type Program = {
+  readonly kind: "program";
+  readonly program: NodeProgram<unknown>;
+  /** Absolute path of the module that exports it as `program`. This module is bundled for real nodes. */
+  readonly programFile: string;
+};
+
+/** The part of a deployment that real nodes need. */
+export type RealDeployment = Pick<Program, "kind" | "programFile"> | ContainerPlan | RunningCluster;
+
+/** Gives access to the settings that only containers have. */
+export function containersOf(owner?: {
+  readonly deployment: RealDeployment;
+}): ContainerPlan | undefined {
+  return owner?.deployment.kind === "containers" ? owner.deployment : undefined;
+}
