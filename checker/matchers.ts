@@ -42,7 +42,7 @@ export function toBeLinearizable(
   model: string | Model,
   budget: Partial<Budget> = {},
 ): Matched {
-  const { result, text } = judge(history, model, budget);
+  const { result, text } = evaluate(history, model, budget);
   const isDecided = result.verdict === "valid" || result.verdict === "invalid";
   const isNot = this?.isNot === true;
   const pass = isDecided && !isVacuous(result) ? result.verdict === "valid" : isNot;
@@ -61,7 +61,7 @@ export function assertLinearizable(
   model: string | Model,
   budget: Partial<Budget> = {},
 ): boolean {
-  const { result } = judge(history, model, budget);
+  const { result } = evaluate(history, model, budget);
   const isValid = result.verdict === "valid" && !isVacuous(result);
   if (isValid) t.ok(true, `linearizable: ${result.summary}`, {});
   else {
@@ -71,7 +71,7 @@ export function assertLinearizable(
   return isValid;
 }
 
-function judge(
+function evaluate(
   history: Checkable,
   model: string | Model,
   budget: Partial<Budget>,

@@ -4,7 +4,7 @@ import { operationsOf } from "../history/operations-of.ts";
 import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom } from "../testing/random.ts";
-import { modelOf, recorded, type Subject } from "./measure.ts";
+import { modelOf, recorded, type Subject, stopwatch } from "./measure.ts";
 
 /** Many short histories, to compare the time of the verdict with the time of its explanation. */
 export type Corpus = {
@@ -55,12 +55,11 @@ export function timeCorpus(corpus: Corpus, folder: string, explain: boolean): Ti
   const subjects = corpus.load(folder);
   if (subjects.length === 0) return null;
   const pass = () => {
-    const before = process.cpuUsage();
+    const stop = stopwatch();
     const results = subjects.map(({ model, operations }) =>
       checkLinearizable(model, operations, budget, { explain }),
     );
-    const { user, system } = process.cpuUsage(before);
-    return { results, ms: (user + system) / 1000 };
+    return { results, ms: stop().coldCpuMs };
   };
   const { results, ms: coldMs } = pass();
   const times = Array.from({ length: warmUpPasses + timedPasses }, () => pass().ms);

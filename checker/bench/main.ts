@@ -23,10 +23,6 @@ const usage = `usage: bench:checker [--data DIR] [--row TEXT]
 const rowTimeoutMs = 300_000;
 const here = fileURLToPath(new URL(".", import.meta.url));
 
-function write(text: string): void {
-  process.stdout.write(`${text}\n`);
-}
-
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
@@ -36,7 +32,7 @@ async function main(): Promise<void> {
     },
   });
   if (values.help) {
-    write(usage);
+    console.log(usage);
     return;
   }
   const folder = mkdtempSync(join(tmpdir(), "bench-checker-"));
@@ -49,7 +45,7 @@ async function main(): Promise<void> {
     }
     const [cpu] = cpus();
     const today = new Date().toISOString().slice(0, 10);
-    write(`${today}, Node ${process.version}, ${cpus().length} x ${cpu?.model}`);
+    console.log(`${today}, Node ${process.version}, ${cpus().length} x ${cpu?.model}`);
     if (lines.length > 0) print(lines);
     await printCorpora(program, values.data, values.row);
   } finally {
@@ -98,15 +94,16 @@ async function run(program: string, ...args: readonly string[]): Promise<string>
 }
 
 function print(lines: readonly Line[]): void {
-  write("warm: the best of many checks; cold: the first check in a new process");
-  write("memory: the peak resident size, minus that of the process without a history\n");
-  write(renderTable(lines));
+  console.log("warm: the best of many checks; cold: the first check in a new process");
+  console.log("memory: the peak resident size, minus that of the process without a history\n");
+  console.log(renderTable(lines));
   const measured = lines.flatMap(({ row, result }) =>
     typeof result === "string" ? [] : [{ row, missed: goalsMissed(row.goal, result) }],
   );
   const missed = measured.filter((row) => row.missed.length > 0);
-  for (const { row, missed: names } of missed) write(`missed: ${row.name}: ${names.join(", ")}`);
-  write(
+  for (const { row, missed: names } of missed)
+    console.log(`missed: ${row.name}: ${names.join(", ")}`);
+  console.log(
     `\n${measured.length - missed.length} of ${measured.length} measured rows meet their goals`,
   );
   const failed = lines.some(
@@ -125,12 +122,15 @@ async function printCorpora(program: string, data: string, text: string): Promis
       JSON.parse(await run(program, task, String(place), data));
     const bare = await timed("verdict");
     const explained = await timed("explain");
-    if (bare === null || explained === null) write(`skipped: ${name}: no etcd*.log in ${data}`);
+    if (bare === null || explained === null)
+      console.log(`skipped: ${name}: no etcd*.log in ${data}`);
     else lines.push({ name, bare, explained });
   }
   if (lines.length === 0) return;
-  write("\nCPU time for all histories of a row; warm: the median pass; cold: the first pass\n");
-  write(renderCorpora(lines));
+  console.log(
+    "\nCPU time for all histories of a row; warm: the median pass; cold: the first pass\n",
+  );
+  console.log(renderCorpora(lines));
 }
 
 await main();

@@ -21,14 +21,16 @@ export type Measured = {
   readonly coldMs: number;
   /** The CPU time of the cold run (user and system, all threads), which a busy machine does not affect. */
   readonly coldCpuMs: number;
-  readonly warmMs: number | null;
+  readonly warmMs?: number | null;
   /** The slowest of many files, warm. */
-  readonly eachMs: number | null;
+  readonly eachMs?: number | null;
   /** Peak resident size minus the size of this process before it had a history, in MB of 2^20 bytes. */
   readonly memoryMb: number;
   /** The number of operations in the core, if the whole checker ran. */
-  readonly core: number | null;
+  readonly core?: number | null;
 };
+
+type Cold = Pick<Measured, "coldMs" | "coldCpuMs" | "memoryMb">;
 
 export type Subject = {
   readonly model: Model;
@@ -44,6 +46,17 @@ const warmLeastMs = 500;
 const limitMs = 60_000;
 const configurationsMax = 40_000_000;
 
+/** Starts to measure. The function that it returns gives the times so far, and the memory above `emptyBytes`. */
+export function stopwatch(emptyBytes: number = process.memoryUsage().rss): () => Cold {
+  const [cpuBefore, startedAt] = [process.cpuUsage(), performance.now()];
+  return () => {
+    const coldMs = performance.now() - startedAt;
+    const { user, system } = process.cpuUsage(cpuBefore);
+    const memoryMb = process.resourceUsage().maxRSS / 1024 - emptyBytes / 2 ** 20;
+    return { coldMs, coldCpuMs: (user + system) / 1000, memoryMb };
+  };
+}
+
 /** Measures a row by running its check in this process, which must be fresh. */
 export function measure({ what, goal }: Row, folder: string): Measured {
   const emptyBytes = process.memoryUsage().rss;
@@ -56,24 +69,18 @@ export function measure({ what, goal }: Row, folder: string): Measured {
       ? [made(what.shape.model, generateLarge(what.shape), goal.verdict)]
       : what.files.map((file) => recorded(folder, file));
 
-  const cpuBefore = process.cpuUsage();
-  const startedAt = performance.now();
+  const stop = stopwatch(emptyBytes);
   const first = subjects.map((subject) => check(subject, engine));
-  const coldMs = performance.now() - startedAt;
-  const { user, system } = process.cpuUsage(cpuBefore);
-  const memoryMb = process.resourceUsage().maxRSS / 1024 - emptyBytes / 2 ** 20;
-
-  const best = warm(subjects, engine, coldMs);
+  const cold = stop();
+  const best = warm(subjects, engine, cold.coldMs);
   const verdicts = new Set(first.map(({ verdict }) => verdict));
   return {
     engine: [...new Set(first.map(({ engine }) => engine))].join(", "),
     verdict: verdicts.size === 1 ? [...verdicts].join() : "each as expected",
     isRight: first.every(({ verdict }, place) => verdict === subjects[place]?.expected),
-    coldMs,
-    coldCpuMs: (user + system) / 1000,
+    ...cold,
     warmMs: best?.total ?? null,
     eachMs: best?.most ?? null,
-    memoryMb,
     core: first[0]?.core ?? null,
   };
 }
@@ -81,21 +88,12 @@ export function measure({ what, goal }: Row, folder: string): Measured {
 /** Reads and checks a file; how long the whole program takes is measured from outside. */
 export async function stream({ what, goal }: Row, file: string): Promise<Measured> {
   if (what.kind !== "streamed") throw new RangeError("only a streamed row reads a file");
-  const emptyBytes = process.memoryUsage().rss;
+  const stop = stopwatch();
   const chooseModel = (): Model => modelOf(what.shape.model);
-  const { result } = await streamHistory({ file, chooseModel });
+  const { verdict } = (await streamHistory({ file, chooseModel })).result;
   const { user, system } = process.cpuUsage();
-  return {
-    engine: "stream",
-    verdict: result.verdict,
-    isRight: result.verdict === goal.verdict,
-    coldMs: Number.NaN,
-    coldCpuMs: (user + system) / 1000,
-    warmMs: null,
-    eachMs: null,
-    memoryMb: process.resourceUsage().maxRSS / 1024 - emptyBytes / 2 ** 20,
-    core: null,
-  };
+  const coldCpuMs = (user + system) / 1000;
+  return { engine: "stream", verdict, isRight: verdict === goal.verdict, ...stop(), coldCpuMs };
 }
 
 /** Reads a file and checks it once. The memory includes the history. The times include the reading only for a CSV. */
@@ -104,29 +102,18 @@ export async function measureRun({ what, goal }: Row, file: string): Promise<Mea
   const [name, , options = {}] = what.check;
   const { check, checkOperations } = checkers[name] ?? {};
   const emptyBytes = process.memoryUsage().rss;
-  const now = () => ({ cpu: process.cpuUsage(), ms: performance.now() });
-  const beforeReading = now();
+  const withReading = stopwatch(emptyBytes);
   const read =
     checkOperations === undefined
       ? await readHistory(file)
       : withFile(file, (fd) => readOperations(fd, { format: "auto" }));
-  const start = what.kind === "csv" ? beforeReading : now();
+  const stop = what.kind === "csv" ? withReading : stopwatch(emptyBytes);
   const result =
     "ops" in read
       ? check?.(read.ops, options, unlimited)
       : checkOperations?.(read.operations, options, unlimited);
-  const { user, system } = process.cpuUsage(start.cpu);
-  return {
-    engine: name,
-    verdict: result?.verdict ?? "no such checker",
-    isRight: result?.verdict === goal.verdict,
-    coldMs: performance.now() - start.ms,
-    coldCpuMs: (user + system) / 1000,
-    warmMs: null,
-    eachMs: null,
-    memoryMb: process.resourceUsage().maxRSS / 1024 - emptyBytes / 2 ** 20,
-    core: null,
-  };
+  const verdict = result?.verdict ?? "no such checker";
+  return { engine: name, verdict, isRight: verdict === goal.verdict, ...stop() };
 }
 
 function made(model: string, operations: Operations, expected: string | undefined): Subject {
@@ -186,32 +173,12 @@ const transactionRuns = 10;
 
 /** Reads and checks a file of transactions, first cold in this fresh process and then repeatedly. */
 export function measureTransactions(path: string): Measured {
-  const emptyBytes = process.memoryUsage().rss;
-  const first = readAndCheck(path);
-  const memoryMb = process.resourceUsage().maxRSS / 1024 - emptyBytes / 2 ** 20;
-  let warmMs = Infinity;
-  for (let run = 0; run < transactionRuns; run++)
-    warmMs = Math.min(warmMs, readAndCheck(path).tookMs);
-  const { verdict, tookMs: coldMs, cpuMs: coldCpuMs } = first;
-  return {
-    engine: "transactions",
-    verdict,
-    isRight: verdict === "valid",
-    coldMs,
-    coldCpuMs,
-    warmMs,
-    eachMs: null,
-    memoryMb,
-    core: null,
+  const once = () => {
+    const stop = stopwatch();
+    const loaded = withFile(path, (fd) => loadTransactions(fd, { format: "auto" }, () => {}));
+    return { verdict: loaded.check({}).verdict, ...stop() };
   };
-}
-
-function readAndCheck(path: string): { verdict: string; tookMs: number; cpuMs: number } {
-  const cpuBefore = process.cpuUsage();
-  const startedAt = performance.now();
-  const { verdict } = withFile(path, (fd) =>
-    loadTransactions(fd, { format: "auto" }, () => {}),
-  ).check({});
-  const { user, system } = process.cpuUsage(cpuBefore);
-  return { verdict, tookMs: performance.now() - startedAt, cpuMs: (user + system) / 1000 };
+  const first = once();
+  const warmMs = Math.min(...Array.from({ length: transactionRuns }, () => once().coldMs));
+  return { engine: "transactions", ...first, isRight: first.verdict === "valid", warmMs };
 }

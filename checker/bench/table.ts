@@ -27,7 +27,7 @@ export function renderCorpora(lines: readonly CorpusLine[]): string {
 }
 
 /** A table with padded columns. */
-function markdown(head: readonly string[], body: readonly (readonly string[])[]): string {
+export function markdown(head: readonly string[], body: readonly (readonly string[])[]): string {
   const rows = [head, head.map(() => "---"), ...body];
   const widths = head.map((_, column) =>
     Math.max(...rows.map((cells) => cells[column]?.length ?? 0)),
@@ -40,10 +40,10 @@ function markdown(head: readonly string[], body: readonly (readonly string[])[])
 function cellsOf({ row, result }: Line): string[] {
   const { name, goal } = row;
   if (typeof result === "string") return [name, "", result, "", "", "", "", describeGoal(goal), ""];
-  const { engine, verdict, warmMs, eachMs, coldMs, coldCpuMs, memoryMb } = result;
+  const { engine, verdict, warmMs = null, eachMs = null, coldMs, coldCpuMs, memoryMb } = result;
   const each = goal.eachMs === undefined ? "" : `, slowest ${time(eachMs)}`;
   const met = goalsMissed(goal, result).length === 0 ? "yes" : "NO";
-  const core = result.core === null ? "" : `, core ${result.core}`;
+  const core = result.core ? `, core ${result.core}` : "";
   const times = [`${time(warmMs)}${each}`, time(coldMs), time(coldCpuMs)];
   const figures = [...times, `${memoryMb.toFixed(0)} MB`];
   return [name, engine, `${verdict}${core}`, ...figures, describeGoal(goal), met];
@@ -57,11 +57,11 @@ export function goalsMissed(goal: Goal, result: Measured): string[] {
   };
   if (!result.isRight) missed.push("verdict");
   hold("warm", result.warmMs ?? result.coldMs, goal.warmMs);
-  hold("each", result.eachMs, goal.eachMs);
+  hold("each", result.eachMs ?? null, goal.eachMs);
   hold("cold", result.coldMs, goal.coldMs);
   hold("cold, CPU", result.coldCpuMs, goal.coldCpuMs);
   hold("memory", result.memoryMb, goal.memoryMb);
-  hold("core", result.core, goal.core);
+  hold("core", result.core ?? null, goal.core);
   return missed;
 }
 

@@ -15,7 +15,7 @@ type Contradiction = Pick<AnswerDetail, "due" | "why">;
 type AnswerDetail = Extract<AnomalyDetail, { readonly kind: "answer" }>;
 
 /** Functions that consist of one request, which is resent until a response decides the outcome. */
-const judged: ReadonlySet<string> = new Set(["put", "append"]);
+const checked: ReadonlySet<string> = new Set(["put", "append"]);
 
 /**
  * Checks that the outcome that a client reports for a resent operation agrees with the responses it received. A completion's
@@ -37,7 +37,7 @@ function check(ops: readonly Op[]): CheckResult {
   pairOperations(ops);
   const invocations = new Map<Op["process"], Op>();
   const anomalies: Anomaly[] = [];
-  let judgedCount = 0;
+  let checkedCount = 0;
   let invokedCount = 0;
   for (const op of ops) {
     if (op.process === "nemesis") continue;
@@ -48,8 +48,8 @@ function check(ops: readonly Op[]): CheckResult {
     }
     const copies = attemptsOf(op);
     const invocation = invocations.get(op.process);
-    if (copies === null || invocation === undefined || !judged.has(op.f)) continue;
-    judgedCount += 1;
+    if (copies === null || invocation === undefined || !checked.has(op.f)) continue;
+    checkedCount += 1;
     const found = contradiction(op, copies, fieldsOf(invocation.value)["version"]);
     if (found !== null) anomalies.push(anomalyOf(invocation, op, copies, found));
   }
@@ -58,14 +58,14 @@ function check(ops: readonly Op[]): CheckResult {
     verdict: first === undefined ? "valid" : "invalid",
     summary:
       first === undefined
-        ? `${plural(judgedCount, "retried operation")} reported correctly`
-        : `${formatCount(anomalies.length)} of ${plural(judgedCount, "retried operation")} reported incorrectly, ` +
+        ? `${plural(checkedCount, "retried operation")} reported correctly`
+        : `${formatCount(anomalies.length)} of ${plural(checkedCount, "retried operation")} reported incorrectly, ` +
           `such as op ${first.operation} (${first.expected})`,
     anomalies: anomalies.slice(0, anomaliesMax),
-    stats: { resent: judgedCount },
-    accounting: { examined: judgedCount, skipped: {} },
+    stats: { resent: checkedCount },
+    accounting: { examined: checkedCount, skipped: {} },
   };
-  return withSkipped(result, "without-recorded-attempts-to-write", invokedCount - judgedCount);
+  return withSkipped(result, "without-recorded-attempts-to-write", invokedCount - checkedCount);
 }
 
 /** The `wire` of a completion; null when it has none. */

@@ -3,13 +3,13 @@ import type { Op } from "../history/history.ts";
 import type { Operation } from "../history/operation.ts";
 import { toColumns } from "../history/operations-of.ts";
 import { pairOperations } from "../history/pairing.ts";
-import { WingGongSearch } from "../linearizability/search/wing-gong-search.ts";
 import { verifyWitness } from "../linearizability/verify-witness.ts";
 import { models } from "../models.ts";
 import { isLinearizable } from "../testing/brute-force.ts";
 import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom, type Random } from "../testing/random.ts";
+import { searchOf } from "../testing/search-of.ts";
 import { defineModel, type ModelSpec, stateKey } from "./define-model.ts";
 import { defineNondeterministic } from "./define-nondeterministic.ts";
 
@@ -40,7 +40,7 @@ for (const [name, model] of Object.entries(models)) {
     const own = defineModel({ init, step, key, maybeIsEvaluated });
     let invalid = 0;
     for (const operations of histories(name, createRandom(3))) {
-      const search = new WingGongSearch(own, operations);
+      const search = searchOf(own, operations);
       const isValid = search.advance(Infinity, Infinity) === "valid";
       if (isValid !== isLinearizable(model, operations)) t.fail(JSON.stringify(operations));
       if (!isValid) invalid++;
@@ -80,7 +80,7 @@ t.test("a nondeterministic specification can be checked", async (t) => {
       const isLoud = operation.f === "read" && operation.output && random.chance(0.5);
       return isLoud ? { ...operation, output: `${operation.output}!` } : operation;
     });
-    const result = new WingGongSearch(model, heard).advance(Infinity, Infinity);
+    const result = searchOf(model, heard).advance(Infinity, Infinity);
     const expected = isPossible("", heard) ? "valid" : "invalid";
     if (result !== expected) t.fail(`${result}: ${JSON.stringify(heard)}`);
     verdicts[expected]++;
@@ -104,7 +104,7 @@ t.test("states that are not JSON values need an identity", async (t) => {
   const equal = (a: ReadonlySet<unknown>, b: ReadonlySet<unknown>): boolean =>
     a.size === b.size && [...a].every((item) => b.has(item));
   const check = (spec: typeof set, operations: readonly Operation[]) =>
-    new WingGongSearch(defineModel(spec), operations).advance(Infinity, Infinity);
+    searchOf(defineModel(spec), operations).advance(Infinity, Infinity);
 
   t.throws(() => check(set, [add]), { message: /a state contains a Set.*key or equal/ });
   for (const spec of [
@@ -129,11 +129,8 @@ t.test("operations that differ only by process are not treated as interchangeabl
     { ...open, process: 7, call: 1 },
   ];
   const seen = { ...operation, f: "see", input: null, call: 2, return: 3 };
-  t.equal(new WingGongSearch(model, [...asks, seen]).advance(Infinity, Infinity), "valid");
-  t.equal(
-    new WingGongSearch(model, [{ ...open, process: 6 }, seen]).advance(Infinity, Infinity),
-    "invalid",
-  );
+  t.equal(searchOf(model, [...asks, seen]).advance(Infinity, Infinity), "valid");
+  t.equal(searchOf(model, [{ ...open, process: 6 }, seen]).advance(Infinity, Infinity), "invalid");
 });
 
 t.test("the error for a state that JSON cannot represent names its contents", async (t) => {

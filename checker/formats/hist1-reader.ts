@@ -7,6 +7,7 @@ import type {
   ReadSummary,
   SinkEvent,
 } from "../history/operation-sink.ts";
+import { emptyEvent } from "../history/operation-sink.ts";
 import { forms, never, outcomes } from "../history/operations.ts";
 import { excerpt } from "./excerpt.ts";
 import { Lines, nextLine, textEnd } from "./lines.ts";
@@ -43,20 +44,7 @@ export class Hist1Reader implements HistoryReader {
   model: string | null = null;
   readonly #sink: OperationSink;
   readonly #lines: Lines;
-  readonly #event: SinkEvent = {
-    index: 0,
-    position: 0,
-    time: NaN,
-    process: 0,
-    f: 0,
-    key: 0,
-    form: 0,
-    a: 0,
-    b: 0,
-    outcome: 0,
-    error: 0,
-    node: -1,
-  };
+  readonly #event: SinkEvent = emptyEvent();
   readonly #fields = new Int32Array(columnsCount);
   /** The row has a minus sign in a column other than `ret`. */
   #hasSign = false;

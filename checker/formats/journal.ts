@@ -1,6 +1,7 @@
 import { refuse } from "../base/errors.ts";
 import { grown } from "../base/grown.ts";
 import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
+import { emptyEvent } from "../history/operation-sink.ts";
 import { never, outcomes } from "../history/operations.ts";
 import { leftOut } from "../history/operations-builder.ts";
 import { refusals } from "../history/pairing.ts";
@@ -25,20 +26,7 @@ const errorsMax = 240;
  */
 export class Journal {
   /** The fields of the line that is to be added; `outcome` and `position` are written by `add`. */
-  readonly event: SinkEvent = {
-    index: 0,
-    position: 0,
-    time: NaN,
-    process: 0,
-    f: 0,
-    key: -1,
-    form: 0,
-    a: 0,
-    b: 0,
-    outcome: 0,
-    error: 0,
-    node: -1,
-  };
+  readonly event: SinkEvent = emptyEvent();
   readonly #sink: OperationSink;
   /** The number of non-client lines. */
   skipped: number = 0;
@@ -77,14 +65,14 @@ export class Journal {
     const place = this.#placeOf(event.process);
     const state = this.#open[place] as number;
     if (type === lineTypes.invoke) {
-      if (state !== idle) this.#refuseCall(place, state, line);
+      if (state !== idle) this.#refuse(place, state, line);
       this.#open[place] = this.#sink.onCall(event);
       this.#f[place] = event.f;
       this.#key[place] = event.key;
       this.#call[place] = event.position;
       return;
     }
-    if (state < 0) this.#refuseReturn(state, line);
+    if (state < 0) this.#refuse(place, state, line);
     this.#checkSame(place, line);
     event.key = this.#key[place] as number;
     event.outcome = this.#outcomeOf(type, event.error);
@@ -176,18 +164,10 @@ export class Journal {
     }
   }
 
-  #refuseCall(place: number, state: number, line: number): never {
-    const { process } = this.event;
-    if (state === retired)
-      refuse(line, `process ${process} is used again after an info completion`);
-    const open = this.#call[place];
-    refuse(line, `process ${process} invokes while its operation from event ${open} is pending`);
-  }
-
-  #refuseReturn(state: number, line: number): never {
-    const { process } = this.event;
-    if (state === retired)
-      refuse(line, `process ${process} is used again after an info completion`);
-    refuse(line, `process ${process} completes an operation that it never invoked`);
+  #refuse(place: number, state: number, line: number): never {
+    const who = `process ${this.event.process}`;
+    if (state === retired) refuse(line, `${who} is used again after an info completion`);
+    if (state === idle) refuse(line, `${who} completes an operation that it never invoked`);
+    refuse(line, `${who} invokes while its operation from event ${this.#call[place]} is pending`);
   }
 }

@@ -47,6 +47,16 @@ export class Lines {
     });
   }
 
+  /** Counts each of these lines, and passes its bytes without the line end to `take`. */
+  split(bytes: Uint8Array, from: number, to: number, take: (text: Uint8Array) => void): void {
+    for (let at = from; at < to; ) {
+      this.line++;
+      const next = nextLine(bytes, at);
+      take(bytes.subarray(at, textEnd(bytes, at, next)));
+      at = next;
+    }
+  }
+
   #giveRest(take: TakeLines = this.#take): void {
     const length = this.#restLength;
     this.#restLength = 0;
@@ -114,11 +124,6 @@ export class TextLines {
   }
 
   #split(bytes: Uint8Array, from: number, to: number, isEnded: boolean): void {
-    for (let at = from; at < to; ) {
-      const line = ++this.#lines.line;
-      const next = nextLine(bytes, at);
-      this.#take(textOfUtf8(bytes.subarray(at, textEnd(bytes, at, next))), line, isEnded);
-      at = next;
-    }
+    this.#lines.split(bytes, from, to, (text) => this.#take(textOfUtf8(text), this.line, isEnded));
   }
 }

@@ -40,7 +40,7 @@ function readOptions() {
     },
   });
   if (values.help) {
-    write(usage);
+    console.log(usage);
     process.exit(0);
   }
   const { model, checker } = values;
@@ -53,14 +53,10 @@ function readOptions() {
   const isUnknown =
     (model !== undefined && names.length === 0) || (checker !== undefined && checkers.length === 0);
   if (!isSound || isUnknown) {
-    write(usage);
+    console.log(usage);
     process.exit(64);
   }
   return { count, seed, names, checkers, jobs };
-}
-
-function write(text: string): void {
-  process.stdout.write(`${text}\n`);
 }
 
 /** Splits each model's histories into batches with separate seeds, alternating between models. */
@@ -78,11 +74,13 @@ function plan(names: readonly string[], count: number, seed: number): Job[] {
 /** Agreement proves little if nearly all histories have the same verdict, so that fails too. */
 async function fuzzChecker(name: string, count: number, seed: number): Promise<void> {
   const { verdicts, differences } = await compareWithReference(name, createRandom(seed), count);
-  for (const difference of differences.slice(0, printedMax)) write(`${difference}\n`);
+  for (const difference of differences.slice(0, printedMax)) console.log(`${difference}\n`);
   const counts = Object.entries(verdicts).map(([verdict, times]) => `${times} ${verdict}`);
-  write(`${name}: ${count} histories, ${counts.join(", ")}; ${differences.length} differences`);
+  console.log(
+    `${name}: ${count} histories, ${counts.join(", ")}; ${differences.length} differences`,
+  );
   const isOneSided = Math.min(verdicts.valid, verdicts.invalid) < count / 5;
-  if (isOneSided) write(`${name}: at least a fifth must be valid, and a fifth invalid`);
+  if (isOneSided) console.log(`${name}: at least a fifth must be valid, and a fifth invalid`);
   if (isOneSided || differences.length > 0) process.exitCode = 1;
 }
 
@@ -108,10 +106,10 @@ async function main(): Promise<void> {
   if (process.stderr.isTTY) process.stderr.write("\r");
 
   const seconds = (performance.now() - startedAt) / 1000;
-  for (const [model, total] of totals) write(describe(model, total));
+  for (const [model, total] of totals) console.log(describe(model, total));
   const histories = [...totals.values()].reduce((sum, total) => sum + total.histories, 0);
   const differences = [...totals.values()].reduce((sum, total) => sum + total.differences, 0);
-  write(`${histories} histories in ${seconds.toFixed(0)} s, ${differences} differences`);
+  console.log(`${histories} histories in ${seconds.toFixed(0)} s, ${differences} differences`);
   if (differences > 0) process.exitCode = 1;
 }
 
@@ -142,7 +140,7 @@ function add(totals: Map<string, Total>, { job, tally, differences }: Found): vo
   const total = totals.get(model) ?? { ...new Tally(), differences: 0 };
   for (const name of Object.keys(tally) as (keyof Tally)[]) total[name] += tally[name];
   for (const difference of differences) {
-    if (total.differences++ < printedMax) write(`${difference}\n  (job with seed ${seed})\n`);
+    if (total.differences++ < printedMax) console.log(`${difference}\n  (job with seed ${seed})\n`);
   }
   totals.set(model, total);
 }

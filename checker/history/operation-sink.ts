@@ -29,6 +29,23 @@ export type SinkEvent = {
   node: number;
 };
 
+export function emptyEvent(): SinkEvent {
+  return {
+    index: 0,
+    position: 0,
+    time: NaN,
+    process: 0,
+    f: 0,
+    key: -1,
+    form: 0,
+    a: 0,
+    b: 0,
+    outcome: 0,
+    error: 0,
+    node: -1,
+  };
+}
+
 /**
  * Receives a reader's events one by one.
  *

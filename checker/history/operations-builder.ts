@@ -1,4 +1,5 @@
 import { HistoryError } from "../base/errors.ts";
+import { type Column, resized } from "../base/grown.ts";
 import { SinkNames } from "./names.ts";
 import type { OperationSink, SinkEvent } from "./operation-sink.ts";
 import { type FailedCalls, never, type Operations, outcomes } from "./operations.ts";
@@ -11,6 +12,9 @@ export const leftOut = 255;
 /** Each operation has two events, and both need a position below `never`. */
 const operationsMax = 2 ** 30 - 1;
 const firstCapacity = 64;
+const labels = ["index", "process", "f", "key", "error", "outcome", "node"] as const;
+const valueParts = ["inputForm", "inputA", "inputB", "outputForm", "outputA", "outputB"] as const;
+const columnNames = [...labels, ...valueParts, "call", "return", "callTime", "returnTime"] as const;
 
 /**
  * Columns that grow. Readers add a row at each call, in the order of calls, write its fields, and at the
@@ -159,7 +163,7 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
   /** Moves the remaining rows together and returns their number. */
   #compact(): number {
     let kept = 0;
-    const columns = this.#columns();
+    const columns = columnNames.map((name) => this[name]);
     for (let row = 0; row < this.count; row++) {
       if (this.outcome[row] === leftOut) continue;
       if (kept !== row) for (const column of columns) column[kept] = column[row] ?? 0;
@@ -169,40 +173,8 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
     return kept;
   }
 
-  #columns(): (Int32Array | Uint8Array | Int16Array | Float64Array)[] {
-    const { index, process, f, key, error, outcome, call, callTime, returnTime, node } = this;
-    const { inputForm, inputA, inputB, outputForm, outputA, outputB } = this;
-    const values = [inputForm, inputA, inputB, outputForm, outputA, outputB];
-    const times = [call, this.return, callTime, returnTime];
-    return [index, process, f, key, error, outcome, node, ...values, ...times];
-  }
-
   #resize(length: number): void {
-    this.index = resized(this.index, length);
-    this.process = resized(this.process, length);
-    this.f = resized(this.f, length);
-    this.key = resized(this.key, length);
-    this.inputForm = resized(this.inputForm, length);
-    this.inputA = resized(this.inputA, length);
-    this.inputB = resized(this.inputB, length);
-    this.outputForm = resized(this.outputForm, length);
-    this.outputA = resized(this.outputA, length);
-    this.outputB = resized(this.outputB, length);
-    this.error = resized(this.error, length);
-    this.outcome = resized(this.outcome, length);
-    this.call = resized(this.call, length);
-    this.return = resized(this.return, length);
-    this.callTime = resized(this.callTime, length);
-    this.returnTime = resized(this.returnTime, length);
-    this.node = resized(this.node, length);
+    const columns = this as Record<(typeof columnNames)[number], Column>;
+    for (const name of columnNames) columns[name] = resized(columns[name], length);
   }
-}
-
-type Column = Int32Array | Uint8Array | Int16Array | Float64Array;
-
-function resized<C extends Column>(column: C, length: number): C {
-  if (length <= column.length) return column.subarray(0, length) as C;
-  const larger = new (column.constructor as new (length: number) => C)(length);
-  larger.set(column);
-  return larger;
 }

@@ -150,32 +150,22 @@ function checkSameOperation(invocation: Pending, completion: Op): void {
 }
 
 function pair(invocation: Op, completion: Op | undefined): Operation | null {
-  const ending = completion === undefined ? open : judge(completion);
-  if (ending === null) return null;
+  const outcome = completion === undefined ? "open" : outcomeOf(completion);
+  if (outcome === null) return null;
   // One object literal, then the rare fields: histories have a million operations.
   const operation: { -readonly [field in keyof Operation]: Operation[field] } = {
     index: invocation.index,
     process: invocation.process as number,
     f: invocation.f,
     input: invocation.value,
-    outcome: ending.outcome,
+    outcome,
     call: invocation.index,
-    return: ending.return,
+    return: completion === undefined || outcome === "open" ? Infinity : completion.index,
   };
   if (invocation.key !== undefined) operation.key = invocation.key;
-  if (ending.outcome === "ok") operation.output = completion?.value;
+  if (outcome === "ok") operation.output = completion?.value;
   if (completion?.error !== undefined) operation.error = completion.error;
   return operation;
-}
-
-type Ending = Pick<Operation, "outcome" | "return">;
-
-const open: Ending = { outcome: "open", return: Infinity };
-
-function judge(completion: Op): Ending | null {
-  const outcome = outcomeOf(completion);
-  if (outcome === null) return null;
-  return outcome === "open" ? open : { outcome, return: completion.index };
 }
 
 /** The outcome that a completion records; null if the operation did nothing and saw nothing. */

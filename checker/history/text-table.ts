@@ -1,3 +1,5 @@
+import { resized } from "../base/grown.ts";
+
 /** Interns strings as small integers. The bytes live in one arena, and no JavaScript strings are created. */
 
 const textsMax = 2 ** 30;
@@ -79,14 +81,14 @@ export class TextTable {
     }
     if (end > this.#bytes.length) {
       const wanted = Math.min(bytesMax, Math.max(end, this.#bytes.length * 2));
-      this.#bytes = enlarged(this.#bytes, new Uint8Array(wanted));
+      this.#bytes = resized(this.#bytes, wanted);
     }
     // A short text is copied faster than a view of it is created.
     if (to - from > 32) this.#bytes.set(bytes.subarray(from, to), start);
     else for (let at = from; at < to; at++) this.#bytes[start + at - from] = bytes[at] as number;
     if (id === this.#hashes.length) {
-      this.#hashes = enlarged(this.#hashes, new Int32Array(id * 2));
-      this.#ends = enlarged(this.#ends, new Int32Array(id * 2 + 1));
+      this.#hashes = resized(this.#hashes, id * 2);
+      this.#ends = resized(this.#ends, id * 2 + 1);
     }
     this.#ends[id + 1] = end;
     this.#hashes[id] = hash;
@@ -106,9 +108,4 @@ export class TextTable {
     }
     this.#slots = slots;
   }
-}
-
-function enlarged<A extends Uint8Array | Int32Array>(old: A, larger: A): A {
-  larger.set(old);
-  return larger;
 }

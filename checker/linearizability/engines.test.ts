@@ -22,7 +22,7 @@ for (const [name, model] of Object.entries(models)) {
     t.equal(differences.length, 0);
     t.ok(tally.invalid > historiesCount / 20, `${tally.invalid} histories are not linearizable`);
     t.ok(tally.witnesses > historiesCount / 2, `${tally.witnesses} witnesses were replayed`);
-    t.ok(tally.streamed > historiesCount / 10, `${tally.streamed} were judged event by event`);
+    t.ok(tally.streamed > historiesCount / 10, `${tally.streamed} were checked event by event`);
     t.equal(tally.givenUp, 0);
     t.ok(tally.minimalCores > historiesCount / 100, `${tally.minimalCores} minimal cores`);
     const traceless = `${tally.vain} with appends and puts that leave no trace`;

@@ -1,4 +1,5 @@
 import { canonicalJson, fieldsOf, isSameJson } from "../base/json.ts";
+import { isCount } from "../base/numbers.ts";
 import type { Explanation, LookAhead, Model } from "../contracts/model.ts";
 import type { Operation } from "../history/operation.ts";
 import { forms, outcomes } from "../history/operations.ts";
@@ -25,7 +26,7 @@ export const model: Model<State> = {
   maybeIsEvaluated: true,
   malformed: ({ f, outcome, input, output }) => {
     const { version } = fieldsOf(f === "get" && outcome === "ok" ? output : input);
-    if ((f === "get" && outcome !== "ok") || isVersion(version)) return undefined;
+    if ((f === "get" && outcome !== "ok") || isCount(version)) return undefined;
     return `expected {"value":...,"version":non-negative integer}, got version ${JSON.stringify(version)}`;
   },
   readable: ({ functions, f, outcome, input, output }) => {
@@ -51,10 +52,6 @@ export const model: Model<State> = {
   explain,
   reason: reasonOfVersions,
 };
-
-function isVersion(version: unknown): boolean {
-  return Number.isSafeInteger(version) && Number(version) >= 0;
-}
 
 function stepGet(state: State, { outcome, output }: Operation): boolean {
   if (outcome === "refused") return state.version === 0;

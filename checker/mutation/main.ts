@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
+import { markdown } from "../bench/table.ts";
 import { type Mutant, mutants } from "./mutants.ts";
 import { inOrder, testFiles, Workshop } from "./workshop.ts";
 
@@ -18,10 +19,6 @@ const slow = /^mutation\/|browser|package\.test|bench\/|fuzz\//;
 
 type Outcome = { readonly mutant: Mutant; readonly caughtBy: string | null; readonly how: string };
 
-function write(text: string): void {
-  process.stdout.write(`${text}\n`);
-}
-
 async function main(): Promise<void> {
   const { values } = parseArgs({
     options: {
@@ -31,7 +28,7 @@ async function main(): Promise<void> {
     },
   });
   if (values.help) {
-    write(usage);
+    console.log(usage);
     return;
   }
   const tests = testFiles().filter((file) => !slow.test(file));
@@ -57,7 +54,7 @@ async function findRed(
     const complaint = await workshop.run(test);
     if (complaint === null) return;
     red.push(test);
-    write(`skipped, because it fails without a mutation: ${test}: ${complaint}`);
+    console.log(`skipped, because it fails without a mutation: ${test}: ${complaint}`);
   });
   return red;
 }
@@ -69,14 +66,14 @@ async function tryAll(
 ): Promise<Outcome[]> {
   const outcomes: Outcome[] = [];
   await share(workshops, [...chosen], async (workshop, mutant) => {
-    const outcome = await workshop.withFault(mutant, () => judge(workshop, tests, mutant));
+    const outcome = await workshop.withFault(mutant, () => evaluate(workshop, tests, mutant));
     outcomes.push(outcome);
     process.stderr.write(`${outcomes.length}/${chosen.length} ${mutant.name}: ${outcome.how}\n`);
   });
   return outcomes.sort((a, b) => chosen.indexOf(a.mutant) - chosen.indexOf(b.mutant));
 }
 
-async function judge(
+async function evaluate(
   workshop: Workshop,
   tests: readonly string[],
   mutant: Mutant,
@@ -107,19 +104,9 @@ function report(outcomes: readonly Outcome[]): void {
   const rows = outcomes.map(({ mutant, caughtBy, how }) => {
     return [mutant.name, mutant.file, caughtBy ?? "SURVIVED", how.slice(0, 60)];
   });
-  const widths = [0, 1, 2, 3].map((column) =>
-    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
-  );
-  for (const row of rows) {
-    write(
-      row
-        .map((cell, column) => cell.padEnd(widths[column] ?? 0))
-        .join("  ")
-        .trimEnd(),
-    );
-  }
+  console.log(markdown(["mutant", "file", "caught by", "failure"], rows));
   const survivors = outcomes.filter(({ caughtBy }) => caughtBy === null);
-  write(`\n${outcomes.length - survivors.length} of ${outcomes.length} mutants caught`);
+  console.log(`\n${outcomes.length - survivors.length} of ${outcomes.length} mutants caught`);
   process.exitCode = survivors.length === 0 ? 0 : 1;
 }
 

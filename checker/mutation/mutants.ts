@@ -40,7 +40,7 @@ const inReading: readonly Mutant[] = [
   {
     name: "the journal lets two operations of a process be open",
     file: "formats/journal.ts",
-    find: "if (state !== idle) this.#refuseCall(place, state, line);",
+    find: "if (state !== idle) this.#refuse(place, state, line);",
     replace: "",
   },
   {
@@ -343,7 +343,7 @@ const inCounters: readonly Mutant[] = [
   {
     name: "the first core of a lost add is accepted",
     file: "linearizability/fast-paths/counter/cores.ts",
-    find: "other < levels.count && search.looks < looksMax",
+    find: "other < levels.count && search.cost < costMax",
     replace: "other < 0",
   },
   {

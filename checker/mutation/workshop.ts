@@ -16,6 +16,7 @@ import type { Mutant } from "./mutants.ts";
 /** The repository and the package in it. */
 export const root: string = fileURLToPath(new URL("../..", import.meta.url));
 const ignored = new Set(["dist", "node_modules", ".tap"]);
+const isSource = (path: string): boolean => path.split("/").every((part) => !ignored.has(part));
 /** A fault may cause an infinite loop. That counts as caught, but the test must be ended. */
 const testTimeoutMs = 120_000;
 
@@ -31,13 +32,9 @@ export class Workshop {
     for (const name of ["package.json", "tsconfig.json"]) {
       cpSync(join(root, name), join(this.#folder, name));
     }
-    const isSource = (path: string): boolean =>
-      relative(root, path)
-        .split("/")
-        .every((part) => !ignored.has(part));
     cpSync(join(root, "checker"), join(this.#folder, "checker"), {
       recursive: true,
-      filter: isSource,
+      filter: (path) => isSource(relative(root, path)),
     });
     symlinkSync(join(root, "node_modules"), join(this.#folder, "node_modules"));
   }
@@ -97,16 +94,8 @@ function firstFailure(tap: string): string | undefined {
 
 /** Test files of the package, by their path in it. */
 export function testFiles(): string[] {
-  const found: string[] = [];
-  const walk = (folder: string): void => {
-    for (const entry of readdirSync(join(root, "checker", folder), { withFileTypes: true })) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory() && !ignored.has(entry.name)) walk(path);
-      else if (entry.name.endsWith(".test.ts")) found.push(path);
-    }
-  };
-  walk("");
-  return found;
+  const files = readdirSync(join(root, "checker"), { recursive: true, encoding: "utf8" });
+  return files.filter((path) => path.endsWith(".test.ts") && isSource(path));
 }
 
 /**

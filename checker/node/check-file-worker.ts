@@ -9,7 +9,7 @@ import { withSkipped } from "../contracts/accounting.ts";
 import { beginWith } from "../contracts/begin-with.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
-import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
+import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { refuseForeign } from "../contracts/refuse-foreign.ts";
 import { type ClientNames, withClientNames } from "../formats/processes.ts";
 import type { Op } from "../history/history.ts";
@@ -59,7 +59,7 @@ const emptyFile: Loaded = {
   truncatedAtLine: null,
   operationCount: 0,
   operations: null,
-  check: () => nothingToJudge,
+  check: () => nothingToCheck,
 };
 
 /** The share of the remaining memory that the search's tables may use. The resident size is monitored as well. */
@@ -200,7 +200,7 @@ async function load(checker: Checker): Promise<Loaded> {
     operationCount: operations.count,
     check: (options, budget) =>
       operations.count === 0 && operations.failed === undefined
-        ? nothingToJudge
+        ? nothingToCheck
         : checkOperations(operations, options, budget),
   };
 }
@@ -275,7 +275,7 @@ async function loadJournal(checker: Checker): Promise<Loaded> {
     operations: null,
     check: (options, budget) =>
       ops.every(({ process }) => process === "nemesis")
-        ? nothingToJudge
+        ? nothingToCheck
         : checker.check(ops, options, budget),
   };
 }

@@ -1,3 +1,4 @@
+import { groupBy } from "../base/group-by.ts";
 import type { Budget } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
 import { type Operations, operationAt } from "../history/operations.ts";
@@ -28,15 +29,10 @@ export function findWitness(
 ): LinearizableWitness | null {
   const certificate = certify(model, operations, budget);
   if (certificate.verdict !== "valid") return null;
-  const rowsByKey = new Map<string | undefined, number[]>();
-  for (const order of certificate.orders) {
-    for (const row of order) {
-      const key = model.partitionByKey ? operations.keys[operations.key[row] ?? -1] : undefined;
-      const rows = rowsByKey.get(key) ?? [];
-      rows.push(row);
-      rowsByKey.set(key, rows);
-    }
-  }
+  const ordered = certificate.orders.flatMap((order) => [...order]);
+  const rowsByKey = groupBy(ordered, (row) =>
+    model.partitionByKey ? operations.keys[operations.key[row] ?? -1] : undefined,
+  );
   const steps: WitnessStep[] = [];
   const orders = [...rowsByKey].map(([key, rows]) => {
     const place = key === undefined ? {} : { key };

@@ -1,6 +1,6 @@
 import { mapFunctions } from "../history/mapped-sink.ts";
 import { SinkNames } from "../history/names.ts";
-import type { HistoryReader, OperationSink, SinkEvent } from "../history/operation-sink.ts";
+import type { OperationSink, SinkEvent } from "../history/operation-sink.ts";
 import { PassingValues } from "../streaming/passing-values.ts";
 import { feed, formatOf, type Reading } from "./read-operations.ts";
 
@@ -13,39 +13,18 @@ export function lineOf(
   { format, nil, columns, functions }: Reading,
   index: number,
 ): number | null {
-  const sink = new LineSink(index, () => reader.line);
-  const reader: HistoryReader = formatOf(fd, format).open(
-    mapFunctions(sink, functions),
-    nil,
-    columns,
-  );
-  if (feed(fd, reader, () => sink.found !== null)) reader.end();
-  return sink.found;
-}
-
-/** Keeps only the line of one event. */
-class LineSink extends SinkNames implements OperationSink {
-  readonly values: PassingValues = new PassingValues();
-  found: number | null = null;
-  readonly #index: number;
-  readonly #currentLine: () => number;
-
-  constructor(index: number, currentLine: () => number) {
-    super();
-    this.#index = index;
-    this.#currentLine = currentLine;
-  }
-
-  onCall({ index }: SinkEvent): number {
-    this.#visit(index);
+  let found: number | null = null;
+  const visit = (event: SinkEvent): number => {
+    if (event.index === index) found ??= reader.line;
     return 0;
-  }
-
-  onReturn(_operation: number, { index }: SinkEvent): void {
-    this.#visit(index);
-  }
-
-  #visit(index: number): void {
-    if (index === this.#index) this.found ??= this.#currentLine();
-  }
+  };
+  const sink: OperationSink = {
+    ...new SinkNames(),
+    values: new PassingValues(),
+    onCall: visit,
+    onReturn: (_, event) => visit(event),
+  };
+  const reader = formatOf(fd, format).open(mapFunctions(sink, functions), nil, columns);
+  if (feed(fd, reader, () => found !== null)) reader.end();
+  return found;
 }

@@ -1,6 +1,6 @@
 import { HistoryError } from "../base/errors.ts";
 import type { Budget, CheckOptions, CheckResult } from "../contracts/checker.ts";
-import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
+import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { checkTransactions } from "../transactions/check-transactions.ts";
 import { TransactionsBuilder } from "../transactions/history/transactions-builder.ts";
 import { parseOptions } from "../transactions/parse-options.ts";
@@ -24,7 +24,7 @@ export function loadTransactions(
     model: transactions.keyKind,
     check: (options, budget) =>
       transactions.count === 0
-        ? nothingToJudge
+        ? nothingToCheck
         : checkTransactions(transactions, optionsFor(options, summary), budget),
   };
 }

@@ -84,13 +84,13 @@ t.test("third-party lines are exported and counted the same way as they are chec
   const out = createWriteStream(at("jepsen"));
   t.equal(await exportEdn(at("cut"), out, { transactions: false }), lines.length);
   for (const nil of ["unknown", "absent"] as const) {
-    const judged = ["others", "jepsen"].map(async (name) => {
+    const checked = ["others", "jepsen"].map(async (name) => {
       const options = { model: "register" };
       const asked = { ...auto, nil, checker: "linearizable", options, file: at(name) };
       return (await checkFile(asked)).result.verdict;
     });
     const verdict = nil === "absent" ? "invalid" : "vacuous";
-    t.same(await Promise.all(judged), [verdict, verdict], `a read of nil is ${nil}`);
+    t.same(await Promise.all(checked), [verdict, verdict], `a read of nil is ${nil}`);
   }
 
   const options = { okAtLeast: 1 };

@@ -1,7 +1,7 @@
 import { HistoryError, refuse } from "../base/errors.ts";
 import { isWholeJson, textOfUtf8 } from "../base/utf8.ts";
 import { ForeignOps, isForeign } from "../formats/foreign-ops.ts";
-import { Lines, nextLine, textEnd } from "../formats/lines.ts";
+import { Lines } from "../formats/lines.ts";
 import type { ClientNames } from "../formats/processes.ts";
 import type { HistoryHeader, Op } from "../history/history.ts";
 import { parseHeader, parseObject, parseOp } from "../history/op-codec.ts";
@@ -51,14 +51,11 @@ export class OpReader {
   }
 
   #take(bytes: Uint8Array, from: number, to: number): void {
-    for (let at = from; at < to; ) {
-      const line = ++this.#lines.line;
-      const next = nextLine(bytes, at);
-      const text = textOfUtf8(bytes.subarray(at, textEnd(bytes, at, next)));
-      at = next;
-      if (!this.#hasBegun) this.#begin(text, line);
-      else if (text.trim() !== "") this.#add(text, line);
-    }
+    this.#lines.split(bytes, from, to, (line) => {
+      const text = textOfUtf8(line);
+      if (!this.#hasBegun) this.#begin(text, this.lines);
+      else if (text.trim() !== "") this.#add(text, this.lines);
+    });
   }
 
   #begin(text: string, line: number): void {

@@ -77,11 +77,7 @@ export type CheckedResult = CheckResult & {
 };
 
 /** The input of a worker. */
-export type WorkerInput = {
-  readonly ops: readonly Op[];
-  readonly checks: readonly Check[];
-  /** For each check. */
-  readonly timeoutMs: number;
+export type WorkerInput = Pick<RunChecksInput, "ops" | "checks" | "timeoutMs"> & {
   readonly configurationsMax: number;
 };
 

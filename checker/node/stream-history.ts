@@ -4,7 +4,7 @@ import { HistoryError } from "../base/errors.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { CheckResult } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
-import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
+import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { detectFormat, type Format } from "../formats/detect-format.ts";
 import type { NilReading } from "../formats/op-lines.ts";
 import type { ColumnNames } from "../formats/records/columns.ts";
@@ -97,7 +97,7 @@ async function readAll(handle: FileHandle, input: StreamHistoryInput): Promise<S
   }
   if (reader === null || sink === null || format === undefined) {
     const facts = { lines: 0, skipped: 0, truncatedAtLine: null };
-    return { result: nothingToJudge, format: input.format?.name ?? "auto", model: null, ...facts };
+    return { result: nothingToCheck, format: input.format?.name ?? "auto", model: null, ...facts };
   }
   const { integersMax: _, ...facts } = { nilReads: 0, ...reader.end() };
   sink.end();

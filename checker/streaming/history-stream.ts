@@ -3,7 +3,7 @@ import { withSkipped } from "../contracts/accounting.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { CheckResult, OpenOperation } from "../contracts/checker.ts";
 import type { Model } from "../contracts/model.ts";
-import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
+import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { refuseFunction } from "../contracts/refuse-foreign.ts";
 import { linearizableSummary } from "../linearizability/minimal-core/unexplained.ts";
 import { describeProgress, listedMax, openOperation } from "../linearizability/progress.ts";
@@ -250,7 +250,7 @@ export class HistoryStream {
       return { verdict: "unknown", summary, anomalies, progress, stats };
     }
     if (operations === 0) {
-      return { verdict: "vacuous", summary: nothingToJudge.summary, anomalies, stats };
+      return { verdict: "vacuous", summary: nothingToCheck.summary, anomalies, stats };
     }
     const summary = linearizableSummary(operations, partitions);
     return { verdict: "valid", summary, anomalies, stats };

@@ -102,24 +102,24 @@ export class Comparison {
       const { kind } = batch[Number(key.slice(1))] ?? { kind: "blind" };
       if (kind === "correct" && !isValid) this.#report("oracle", "false alarm", list);
       const decision = decideFast?.(own) ?? null;
-      this.#judgeFast(decision, own, list, isValid);
+      this.#checkFast(decision, own, list, isValid);
       if (isWhole && !isValid) {
         const hint = decision?.verdict === "invalid" ? decision.core() : null;
-        this.#judgeCore(operations, own, list, hint);
+        this.#checkCore(operations, own, list, hint);
       }
-      const steps = this.#judgeSearch("search", search, own, list, isValid);
+      const steps = this.#checkSearch("search", search, own, list, isValid);
       if (vainSearch === undefined) continue;
-      const fewer = this.#judgeSearch("search of vain texts", vainSearch, own, list, isValid);
+      const fewer = this.#checkSearch("search of vain texts", vainSearch, own, list, isValid);
       if (fewer < steps) this.tally.vain++;
     }
     this.tally.invalid += invalid.size;
     if (!isWhole) return;
     const all = Array.from({ length: operations.count }, (_, row) => operationAt(operations, row));
-    this.#judgeDecide(operations, all, invalid);
-    this.#judgeStream(all, invalid);
+    this.#checkDecide(operations, all, invalid);
+    this.#checkStream(all, invalid);
   }
 
-  #judgeFast(
+  #checkFast(
     decision: FastDecision | null,
     rows: Int32Array,
     list: readonly Operation[],
@@ -147,7 +147,7 @@ export class Comparison {
   }
 
   /** Verifies that the core is a core and, if it claims to be minimal, that no operation can be removed. */
-  #judgeCore(
+  #checkCore(
     operations: Operations,
     rows: Int32Array,
     list: readonly Operation[],
@@ -174,7 +174,7 @@ export class Comparison {
   }
 
   /** Returns the number of steps taken. */
-  #judgeSearch(
+  #checkSearch(
     engine: string,
     search: WingGongSearch,
     rows: Int32Array,
@@ -199,7 +199,7 @@ export class Comparison {
   }
 
   /** Checks the whole history at once, as users do. */
-  #judgeDecide(operations: Operations, all: readonly Operation[], invalid: Set<string>): void {
+  #checkDecide(operations: Operations, all: readonly Operation[], invalid: Set<string>): void {
     const decision = decide(this.#model, operations, unlimited);
     if ((decision.verdict === "valid") !== (invalid.size === 0)) {
       this.#report("decide", `says ${decision.verdict}`, all);
@@ -221,7 +221,7 @@ export class Comparison {
   }
 
   /** Checks event by event, with occasional probes. The refuted keys must be exactly those without an order. */
-  #judgeStream(all: readonly Operation[], invalid: ReadonlySet<string>): void {
+  #checkStream(all: readonly Operation[], invalid: ReadonlySet<string>): void {
     const refuted = new Set<string>();
     const onAnomaly = ({ key = "" }: Anomaly): void => void refuted.add(key);
     const stream = new HistoryStream(this.#model, { onAnomaly });

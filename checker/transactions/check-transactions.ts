@@ -1,7 +1,7 @@
 import { formatCount, plural } from "../base/plural.ts";
 import type { Accounting } from "../contracts/accounting.ts";
 import type { Budget, CheckResult } from "../contracts/checker.ts";
-import { nothingToJudge } from "../contracts/nothing-to-judge.ts";
+import { nothingToCheck } from "../contracts/nothing-to-check.ts";
 import { decidingLevel, LevelDecision } from "./decide-levels.ts";
 import { dependencies, type Graph } from "./graph/graph.ts";
 import { access, endings, type Transactions } from "./history/transactions.ts";
@@ -31,8 +31,8 @@ export function checkTransactions(
   options: TransactionOptions,
   budget: Budget = defaultBudget,
 ): CheckResult {
-  if (recorded.count === 0) return nothingToJudge;
-  return { ...judge(recorded, options, budget), accounting: accountingOf(recorded) };
+  if (recorded.count === 0) return nothingToCheck;
+  return { ...evaluate(recorded, options, budget), accounting: accountingOf(recorded) };
 }
 
 /** A transaction that did not commit matters only through its writes, which others may have read. */
@@ -49,7 +49,11 @@ function accountingOf({ count, ending, kind, from, to }: Transactions): Accounti
   return { examined, skipped };
 }
 
-function judge(recorded: Transactions, options: TransactionOptions, budget: Budget): CheckResult {
+function evaluate(
+  recorded: Transactions,
+  options: TransactionOptions,
+  budget: Budget,
+): CheckResult {
   const transactions = withInitial(recorded, options.initial ?? null);
   const decision = new LevelDecision(transactions, options, budget);
   const { tally } = decision;

@@ -129,10 +129,10 @@ t.test("an add with an unknown outcome takes effect only once", async (t) => {
 
 t.test("a read settledMs after the last add must have caught up", async (t) => {
   const late = [...done(0, "add", 5), ...read(1, 0), ...lost(2, "add", 3), ...done(0, "add", 1)];
-  const judge = (last: number) =>
+  const evaluate = (last: number) =>
     checker.check(script(...late, ...read(1, last)), { settledMs: 10 }, unlimited).verdict;
 
-  t.equal(judge(6), "valid");
-  t.equal(judge(9), "valid");
-  t.equal(judge(5), "invalid");
+  t.equal(evaluate(6), "valid");
+  t.equal(evaluate(9), "valid");
+  t.equal(evaluate(5), "invalid");
 });

@@ -46,13 +46,17 @@ t.test("an acknowledged element is lost if the queue empties without it", async 
 
 t.test("delivered at least once: a last dequeue that finds nothing proves a loss", async (t) => {
   const start = [...enqueue(0, "a"), ...enqueue(0, "b"), ...dequeue(1, "a")];
-  const judge = (...rest: ReturnType<typeof empty>) =>
+  const evaluate = (...rest: ReturnType<typeof empty>) =>
     checker.check(script(...start, ...rest), atLeastOnce, unlimited);
 
-  t.match(judge(...empty(1)), { verdict: "invalid", stats: { lost: 1 } });
-  t.match(judge(...empty(1), ...dequeue(1, "b")), { verdict: "valid" }, "it was only late");
-  t.match(judge(...empty(1), ...enqueue(0, "c")), { verdict: "valid" }, "it may yet come");
-  t.match(judge(...lost(2, "dequeue"), ...empty(1)), { verdict: "valid" }, "another may have it");
+  t.match(evaluate(...empty(1)), { verdict: "invalid", stats: { lost: 1 } });
+  t.match(evaluate(...empty(1), ...dequeue(1, "b")), { verdict: "valid" }, "it was only late");
+  t.match(evaluate(...empty(1), ...enqueue(0, "c")), { verdict: "valid" }, "it may yet come");
+  t.match(
+    evaluate(...lost(2, "dequeue"), ...empty(1)),
+    { verdict: "valid" },
+    "another may have it",
+  );
 });
 
 t.test("a dequeue of unknown outcome may have taken one element, a drain any number", async (t) => {

@@ -3,8 +3,8 @@ import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
 import type { Checker, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { forms, type Operations, outcomes, passingValueAt } from "../../history/operations.ts";
-import { Elements } from "../evidence/elements.ts";
 import { describeRow, Findings } from "../evidence/findings.ts";
+import { ElementTable } from "../evidence/sets/element-table.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
@@ -32,7 +32,7 @@ function checkOperations(operations: Operations): CheckResult {
   /** By value: the first row that returned it, on the last key that has it. */
   const firstRows = new Int32Array(values.count + attempts).fill(-1);
   // A pair or a versioned value has no single number in `values`.
-  const compounds = new Elements();
+  const compounds = new ElementTable(values);
   for (const { returns } of timelines(operations)) {
     const before = issued.length;
     for (const row of returns) {
@@ -43,7 +43,7 @@ function checkOperations(operations: Operations): CheckResult {
       const id =
         output.form[row] === forms.plain
           ? (output.a[row] as number)
-          : values.count + compounds.idOf(value);
+          : values.count + compounds.idAt(output, row);
       const first = firstRows[id] as number;
       if (value === null) {
         findings.addAt(operations, row, () => ({

@@ -4,6 +4,7 @@ import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
+import { Allowance } from "../evidence/allowance.ts";
 import {
   type CausalViolation,
   checkCausalOrder,
@@ -91,7 +92,7 @@ class Attribution {
   readonly #operations: Operations;
   readonly #observations: readonly (Observation | undefined)[];
   readonly #budget: Budget;
-  #stepsLeft: number;
+  readonly #allowance: Allowance;
 
   constructor(
     operations: Operations,
@@ -101,7 +102,7 @@ class Attribution {
     this.#operations = operations;
     this.#observations = observations;
     this.#budget = { ...budget, stepsMax: Math.min(budget.stepsMax, clockStepsMax) };
-    this.#stepsLeft = Math.min(budget.stepsMax, searchStepsMax + 10 * operations.count);
+    this.#allowance = new Allowance(budget, searchStepsMax + 10 * operations.count);
   }
 
   decide(): Decision {
@@ -140,14 +141,14 @@ class Attribution {
     const operations = this.#operations;
     const { count, call, return: returned, functions, f } = operations;
     // Even a short history has a fixed cost.
-    this.#stepsLeft -= count + 100;
+    this.#allowance.spend(count + 100);
     const events = new Array<Event | undefined>(count).fill(undefined);
     const usedBy = new Int32Array(count).fill(-1);
     const rows = [...events.keys()].filter((row) => this.#isCertain(row));
     for (const row of rows) {
       const observation = this.#observations[row];
       if (observation === undefined || events[row] !== undefined) continue;
-      if (this.#stepsLeft < 0) return "unknown";
+      if (this.#allowance.isSpent) return "unknown";
       const { isCollection, saw, wrote } = observation;
       const sources: number[] = [];
       for (const item of saw) {
@@ -155,7 +156,7 @@ class Attribution {
           (one) => one !== row && usedBy[one] !== row && (call[one] ?? 0) < (returned[row] ?? 0),
         );
         if (writers.length === 0) return this.#explainImpossible(row, item);
-        this.#stepsLeft -= item.writers.length >> 4;
+        this.#allowance.spend(item.writers.length >> 4);
         const source = writers.length === 1 ? writers[0] : choose(writers);
         if (source === undefined) continue;
         sources.push(source);

@@ -3,8 +3,8 @@ import { formatCount, plural, times } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
+import { CheckedKeys, initialOption } from "../evidence/registers/check-keys.ts";
 import { findReplacedTwice, proofOf, type Violation } from "../evidence/registers/effects.ts";
-import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
 import type { Access, Register } from "../evidence/registers/register.ts";
 import { versionedFunctions } from "../evidence/versions.ts";
 
@@ -23,7 +23,7 @@ export const checker: Checker = columnChecker({
   checkOperations,
 });
 
-type Judgement = {
+type Evaluation = {
   readonly judged: number;
   readonly twice: number;
   readonly violations: readonly Violation[];
@@ -34,13 +34,13 @@ function checkOperations(
   options: CheckOptions,
   budget: Budget,
 ): CheckResult {
-  const keys = new JudgedKeys<Judgement>(operations, options, budget, {
+  const keys = new CheckedKeys<Evaluation>(operations, options, budget, {
     onRegister,
     onCollection: () => ({ judged: 0, twice: 0, violations: [] }),
     holds: ({ twice }) => twice === 0,
   });
   let [judged, twice] = [0, 0];
-  for (const one of keys.judgements) {
+  for (const one of keys.evaluations) {
     judged += one.judged;
     twice += one.twice;
     keys.report(one.violations);
@@ -60,7 +60,7 @@ function checkOperations(
   });
 }
 
-function onRegister(register: Register): Judgement {
+function onRegister(register: Register): Evaluation {
   const writes = register.accesses.filter((one) => one.condition !== null && one.knownBy !== null);
   const judged = writes.length;
   if (register.type === "versioned" || register.type === "numbered") {

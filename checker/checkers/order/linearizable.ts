@@ -3,7 +3,7 @@ import { accountFor } from "../../contracts/accounting.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Model } from "../../contracts/model.ts";
-import { nothingToJudge } from "../../contracts/nothing-to-judge.ts";
+import { nothingToCheck } from "../../contracts/nothing-to-check.ts";
 import { refuseForeignRows } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
@@ -78,7 +78,7 @@ export function checkLinearizable(
   const accounting = accountFor(operations, (row) =>
     outcome[row] === outcomes.open && isRead[f[row] ?? 0] ? "without-a-response" : null,
   );
-  if (count === 0) return { ...nothingToJudge, accounting };
+  if (count === 0) return { ...nothingToCheck, accounting };
   const decision = decide(model, operations, budget);
   const { partitions, engine, steps } = decision;
   const stats = { model: model.name, operations: count, partitions, engine, steps };

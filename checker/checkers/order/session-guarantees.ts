@@ -2,7 +2,7 @@ import { plural, times } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
-import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
+import { CheckedKeys, initialOption } from "../evidence/registers/check-keys.ts";
 import { sessionsOfCollection } from "../evidence/registers/list-sessions.ts";
 import { orderOption } from "../evidence/registers/precedence.ts";
 import { type Guarantee, sessionsOfRegister } from "../evidence/registers/sessions.ts";
@@ -34,7 +34,7 @@ function checkOperations(
   budget: Budget,
 ): CheckResult {
   const isCausal = options["order"] === "causal";
-  const keys = new JudgedKeys(operations, options, budget, {
+  const keys = new CheckedKeys(operations, options, budget, {
     onRegister: (register) => sessionsOfRegister(register, isCausal),
     onCollection: (collection) => sessionsOfCollection(collection, isCausal),
     holds: ({ breaches }) => breaches.length === 0,
@@ -45,10 +45,10 @@ function checkOperations(
     "monotonic-writes": 0,
     "writes-follow-reads": 0,
   };
-  const breaches = keys.judgements.flatMap((one) => one.breaches);
+  const breaches = keys.evaluations.flatMap((one) => one.breaches);
   for (const { guarantee } of breaches) broken[guarantee]++;
   keys.report(breaches);
-  const compared = keys.judgements.reduce((sum, one) => sum + one.compared, 0);
+  const compared = keys.evaluations.reduce((sum, one) => sum + one.compared, 0);
   const counts = Object.entries(broken).filter(([, count]) => count > 0);
   const what = counts.map(([guarantee, count]) => `${guarantee} ${times(count)}`).join(", ");
   return keys.result({

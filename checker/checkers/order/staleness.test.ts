@@ -162,13 +162,13 @@ t.test("vacuous where no read could have been stale", async (t) => {
 
 t.test("a read settledMs after the last write must have caught up", async (t) => {
   const behind = [...put(0, "a", 0), ...put(0, "b", 1), ...get(1, "a", 1), ...put(0, "c", 2)];
-  const judge = (settledMs: number, ...last: ReturnType<typeof get>) =>
+  const evaluate = (settledMs: number, ...last: ReturnType<typeof get>) =>
     checker.check(script(...behind, ...last), { versionsMax: 0, settledMs }, unlimited);
 
-  t.match(judge(10, ...get(1, "c", 3)), { verdict: "valid", stats: { reads: 1, stale: 0 } });
-  t.match(judge(10, ...get(1, "b", 2)), { verdict: "invalid", stats: { reads: 1, stale: 1 } });
-  t.equal(judge(11, ...get(1, "b", 2)).verdict, "vacuous", "nobody read so late");
-  t.equal(judge(0).verdict, "vacuous");
+  t.match(evaluate(10, ...get(1, "c", 3)), { verdict: "valid", stats: { reads: 1, stale: 0 } });
+  t.match(evaluate(10, ...get(1, "b", 2)), { verdict: "invalid", stats: { reads: 1, stale: 1 } });
+  t.equal(evaluate(11, ...get(1, "b", 2)).verdict, "vacuous", "nobody read so late");
+  t.equal(evaluate(0).verdict, "vacuous");
 });
 
 const settled = { versionsMax: 0, settledMs: 0, order: "causal" };

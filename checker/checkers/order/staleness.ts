@@ -6,7 +6,7 @@ import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
 import { anomalyAt, describeRow } from "../evidence/findings.ts";
 import { type Quantiles, quantilesOf } from "../evidence/quantiles.ts";
-import { initialOption, JudgedKeys } from "../evidence/registers/judge-keys.ts";
+import { CheckedKeys, initialOption } from "../evidence/registers/check-keys.ts";
 import { orderOption } from "../evidence/registers/precedence.ts";
 import {
   type Freshness,
@@ -65,19 +65,19 @@ export function checkStaleness(
   const isBeyond = (read: StaleRead): boolean => read.versions > versionsMax || read.ms > withinMs;
   const isAllowed = (read: StaleRead): boolean =>
     isBounded && read.versions <= versionsMax && (withinMs === Infinity || read.ms <= withinMs);
-  const keys = new JudgedKeys(operations, options, budget, {
+  const keys = new CheckedKeys(operations, options, budget, {
     onRegister: (register) => lagsOfRegister(register, freshness),
     onCollection: (collection) => lagsOfCollection(collection, freshness),
     holds: ({ stale, disagreements }) => disagreements.length === 0 && stale.every(isAllowed),
   });
-  const stale = keys.judgements.flatMap((one) => one.stale);
+  const stale = keys.evaluations.flatMap((one) => one.stale);
   stale.sort((a, b) => b.versions - a.versions || a.row - b.row);
   const beyond = stale.filter(isBeyond);
   for (const read of beyond)
     keys.findings.add(() => describe(operations, read), operations.key[read.row]);
-  const disagreements = keys.judgements.flatMap((one) => one.disagreements);
+  const disagreements = keys.evaluations.flatMap((one) => one.disagreements);
   keys.report(disagreements);
-  const reads = keys.judgements.reduce((sum, one) => sum + one.reads, 0);
+  const reads = keys.evaluations.reduce((sum, one) => sum + one.reads, 0);
   const stats = {
     reads,
     stale: stale.length,
@@ -100,7 +100,7 @@ export function checkStaleness(
     return { ...result, summary };
   }
   if (result.verdict !== "valid") return result;
-  if (!keys.judgements.some(({ couldLag }) => couldLag)) {
+  if (!keys.evaluations.some(({ couldLag }) => couldLag)) {
     const which = options["settledMs"] === undefined ? "read" : "settled read";
     return { ...result, verdict: "vacuous", summary: `no ${which} followed a write to its key` };
   }

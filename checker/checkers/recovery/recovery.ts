@@ -49,35 +49,35 @@ export const checker: Checker = {
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
-  const judged = findStretches(ops).map((stretch) => judge(ops, stretch, withinMs));
+  const checked = findStretches(ops).map((stretch) => evaluate(ops, stretch, withinMs));
   const count = (outcome: Outcome): number =>
-    judged.filter((stretch) => stretch.outcome === outcome).length;
-  const recoveriesMs = judged.flatMap(({ tookMs }) => tookMs ?? []);
+    checked.filter((stretch) => stretch.outcome === outcome).length;
+  const recoveriesMs = checked.flatMap(({ tookMs }) => tookMs ?? []);
   const slowestMs = recoveriesMs.reduce((top, ms) => (ms > withinMs ? top : Math.max(top, ms)), 0);
 
   const [met, missed] = [count("met"), count("missed")];
   const [stalled, undecided] = [count("stalled"), count("undecided")];
   const verdict = missed > 0 ? "invalid" : stalled > 0 ? "unknown" : "valid";
-  const recoveries = plural(judged.length, "recovery", "recoveries");
+  const recoveries = plural(checked.length, "recovery", "recoveries");
   const limit = formatLimit(withinMs);
   const summaries = {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
     valid:
       met === 0
-        ? nothingJudged(ops, judged.length)
+        ? whyVacuous(ops, checked.length)
         : `${plural(met, "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})`,
   };
   return {
     verdict,
     summary: summaries[verdict],
-    anomalies: judged.flatMap(({ anomaly }) => anomaly ?? []),
+    anomalies: checked.flatMap(({ anomaly }) => anomaly ?? []),
     stats: { withinMs, met, missed, stalled, undecided, recoveriesMs },
   };
 }
 
 /** Explains why no recovery was seen. Faults that leave a majority need no recovery. */
-function nothingJudged(ops: readonly Op[], returns: number): string {
+function whyVacuous(ops: readonly Op[], returns: number): string {
   if (returns > 0) {
     return `not measured: a majority reconnected ${times(returns)}, but too briefly`;
   }
@@ -108,13 +108,13 @@ function findStretches(ops: readonly Op[]): Stretch[] {
   return stretches;
 }
 
-type Judgement = {
+type Evaluation = {
   readonly outcome: Outcome;
   readonly tookMs: number | null;
   readonly anomaly?: Anomaly;
 };
 
-function judge(ops: readonly Op[], stretch: Stretch, withinMs: number): Judgement {
+function evaluate(ops: readonly Op[], stretch: Stretch, withinMs: number): Evaluation {
   const { startNs, endNs } = stretch;
   const first = findOfClients(ops, stretch, isServed);
   const tookMs = first === undefined ? null : (first.time - startNs) / nsPerMs;

@@ -38,54 +38,57 @@ function verdictOf(ops: readonly Op[], options: CheckOptions): string {
 
 t.test("p99 is below its bound if fewer than 1 of 100 took longer", async (t) => {
   const options = { p99BelowMs: 200 };
-  const judge = (...all: readonly Call[]) => verdictOf(history(all), options);
+  const evaluate = (...all: readonly Call[]) => verdictOf(history(all), options);
 
-  t.equal(judge(...calls(199, 5), [0, 900]), "valid: p99 latency 5 ms (limit 200 ms)");
-  t.match(judge(...calls(197, 5), ...calls(3, 900)), /^invalid: .*: 3 of 200 operations/);
-  t.match(judge(...calls(99, 5)), /^vacuous: only 99 operations .* needs 100/);
-  t.match(judge(...calls(5, 200)), /^invalid/, "no 95 more could mend that");
+  t.equal(evaluate(...calls(199, 5), [0, 900]), "valid: p99 latency 5 ms (limit 200 ms)");
+  t.match(evaluate(...calls(197, 5), ...calls(3, 900)), /^invalid: .*: 3 of 200 operations/);
+  t.match(evaluate(...calls(99, 5)), /^vacuous: only 99 operations .* needs 100/);
+  t.match(evaluate(...calls(5, 200)), /^invalid/, "no 95 more could mend that");
   const hung = calls(3, 1000, "info");
-  t.match(judge(...calls(197, 5), ...hung), /^invalid/, "who got no answer waited that long");
+  t.match(evaluate(...calls(197, 5), ...hung), /^invalid/, "who got no answer waited that long");
   const reset = calls(30, 1, "info");
   t.equal(
-    judge(...calls(170, 5), ...reset),
+    evaluate(...calls(170, 5), ...reset),
     "valid: p99 latency 5 ms (limit 200 ms)",
     "a quick reset is no answer",
   );
 });
 
 t.test("a rejection based on the store's contents is not an error, but others are", async (t) => {
-  const judge = (...all: readonly Call[]) => verdictOf(history(all), { errorsBelow: "1%" });
+  const evaluate = (...all: readonly Call[]) => verdictOf(history(all), { errorsBelow: "1%" });
 
-  t.match(judge(...calls(199, 5), [0, 5, "not-leader"]), /^valid: 1 of 200 .* \(0\.50%/);
-  t.match(judge(...calls(198, 5), ...calls(2, 5, "info")), /^invalid: 2 of 200 .*limit 1%/);
-  t.match(judge(...calls(100, 5), ...calls(100, 5, "ErrVersion")), /^valid: 0 of 200/);
-  t.match(judge(...calls(99, 5)), /^vacuous/);
-  t.match(judge(...calls(2, 5, "info")), /^invalid/);
+  t.match(evaluate(...calls(199, 5), [0, 5, "not-leader"]), /^valid: 1 of 200 .* \(0\.50%/);
+  t.match(evaluate(...calls(198, 5), ...calls(2, 5, "info")), /^invalid: 2 of 200 .*limit 1%/);
+  t.match(evaluate(...calls(100, 5), ...calls(100, 5, "ErrVersion")), /^valid: 0 of 200/);
+  t.match(evaluate(...calls(99, 5)), /^vacuous/);
+  t.match(evaluate(...calls(2, 5, "info")), /^invalid/);
 });
 
 t.test("an outage lasts from the last response to the next one", async (t) => {
-  const judge = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
+  const evaluate = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
   const before = calls(10, 5);
 
-  t.match(judge(...before, [80, 2900], [4000, 4001]), /^valid: longest outage 2,805 ms/);
-  t.match(judge(...before, [90, 3200]), /^invalid: no client was served from 0\.10 s to 3\.20 s/);
-  t.match(judge(...before, ...calls(400, 5, "ECONNREFUSED", 100)), /^invalid/, "to the end");
-  t.match(judge(...calls(400, 5, "empty")), /^valid/);
-  t.match(judge(...before), /^vacuous: the load lasted only 95 ms/);
+  t.match(evaluate(...before, [80, 2900], [4000, 4001]), /^valid: longest outage 2,805 ms/);
+  t.match(
+    evaluate(...before, [90, 3200]),
+    /^invalid: no client was served from 0\.10 s to 3\.20 s/,
+  );
+  t.match(evaluate(...before, ...calls(400, 5, "ECONNREFUSED", 100)), /^invalid/, "to the end");
+  t.match(evaluate(...calls(400, 5, "empty")), /^valid/);
+  t.match(evaluate(...before), /^vacuous: the load lasted only 95 ms/);
 });
 
 t.test("time without requests is not an outage", async (t) => {
-  const judge = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
+  const evaluate = (...all: readonly Call[]) => verdictOf(history(all), { goneAtMostMs: 3000 });
   const failed = calls(200, 5, "ECONNREFUSED", 100);
   const before = [...calls(10, 5), ...failed];
 
   t.match(
-    judge(...before, [9000, 9005]),
+    evaluate(...before, [9000, 9005]),
     /^valid: longest outage 1,995 ms/,
     "settling after the load",
   );
-  t.match(judge(...before, [9000, 9005, "info"], [9100, 9105]), /^invalid/, "it was still gone");
+  t.match(evaluate(...before, [9000, 9005, "info"], [9100, 9105]), /^invalid/, "it was still gone");
 });
 
 t.test("the store is not blamed while the machine stalls or there is no majority", async (t) => {

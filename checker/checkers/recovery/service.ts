@@ -66,7 +66,7 @@ export const checker: Checker = {
 };
 
 /** The result of checking one bound. */
-type Judgement = {
+type Evaluation = {
   readonly verdict: Verdict;
   readonly text: string;
   readonly anomaly?: Anomaly;
@@ -107,22 +107,22 @@ function checkLimits(
 ): CheckResult {
   const { p99BelowMs, errorsBelow, goneAtMostMs } = options;
   const stalls = stallsIn(ops);
-  const judged = [
-    ...(typeof p99BelowMs === "number" ? [judgeTimes(calls, p99BelowMs)] : []),
-    ...(typeof errorsBelow === "string" ? [judgeErrors(calls, errorsBelow)] : []),
-    ...(typeof goneAtMostMs === "number" ? [judgeGone(ops, stalls, goneAtMostMs)] : []),
+  const checked = [
+    ...(typeof p99BelowMs === "number" ? [checkLatency(calls, p99BelowMs)] : []),
+    ...(typeof errorsBelow === "string" ? [checkErrors(calls, errorsBelow)] : []),
+    ...(typeof goneAtMostMs === "number" ? [checkOutages(ops, stalls, goneAtMostMs)] : []),
   ];
-  if (judged.length === 0) {
+  if (checked.length === 0) {
     const summary = "no limit is set: set p99Below, errorsBelow or maxOutage";
     return { verdict: "unknown", summary, anomalies: [] };
   }
-  const verdict = mergeVerdicts(judged.map((one) => one.verdict));
-  const decisive = judged.filter((one) => one.verdict === verdict);
+  const verdict = mergeVerdicts(checked.map((one) => one.verdict));
+  const decisive = checked.filter((one) => one.verdict === verdict);
   return {
     verdict,
     summary: decisive.map(({ text }) => text).join("; "),
-    anomalies: judged.flatMap(({ anomaly }) => anomaly ?? []),
-    stats: Object.assign({ operations: calls.length }, ...judged.map(({ stats }) => stats)),
+    anomalies: checked.flatMap(({ anomaly }) => anomaly ?? []),
+    stats: Object.assign({ operations: calls.length }, ...checked.map(({ stats }) => stats)),
   };
 }
 
@@ -161,7 +161,7 @@ function callsIn(ops: readonly Op[], endNs: number) {
   return { calls, skipped };
 }
 
-function judgeTimes(calls: readonly Call[], belowMs: number): Judgement {
+function checkLatency(calls: readonly Call[], belowMs: number): Evaluation {
   if (calls.length > 0 && calls.every(({ ms }) => ms === 0)) {
     const text = "the history has no times, so it cannot test a latency limit";
     return { verdict: "vacuous", text, stats: { p99Ms: null } };
@@ -182,7 +182,7 @@ function judgeTimes(calls: readonly Call[], belowMs: number): Judgement {
   return { verdict, text: texts[verdict], stats: { p99Ms: p99 } };
 }
 
-function judgeErrors(calls: readonly Call[], below: string): Judgement {
+function checkErrors(calls: readonly Call[], below: string): Evaluation {
   const percentBelow = Number.parseFloat(below);
   const errors = calls.filter((call) => !call.isServed).length;
   const enough = Math.ceil(100 / percentBelow);
@@ -198,7 +198,11 @@ function judgeErrors(calls: readonly Call[], below: string): Judgement {
   };
 }
 
-function judgeGone(ops: readonly Op[], stalls: readonly Stretch[], atMostMs: number): Judgement {
+function checkOutages(
+  ops: readonly Op[],
+  stalls: readonly Stretch[],
+  atMostMs: number,
+): Evaluation {
   const unserved = unservedTimes();
   for (const op of ops) unserved.push(op);
   const times = [...unserved.end()].sort((a, b) => lengthMs(b) - lengthMs(a));

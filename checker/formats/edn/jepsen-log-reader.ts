@@ -2,7 +2,7 @@ import { refuse } from "../../base/errors.ts";
 import { textOfUtf8 } from "../../base/utf8.ts";
 import type { HistoryReader, OperationSink, ReadSummary } from "../../history/operation-sink.ts";
 import { excerpt } from "../excerpt.ts";
-import { Lines, nextLine, textEnd } from "../lines.ts";
+import { Lines } from "../lines.ts";
 import type { OpFields } from "../op-fields.ts";
 import { OpLines, type OpLinesOptions } from "../op-lines.ts";
 import { EdnParser } from "./edn-parser.ts";
@@ -39,12 +39,7 @@ export class JepsenLogReader implements HistoryReader {
   constructor(sink: OperationSink, options: OpLinesOptions = {}) {
     this.#operations = new OpLines(sink, { ...options, tuples: this.#parser.tuples });
     this.#lines = new Lines((bytes, from, to) => {
-      for (let at = from; at < to; ) {
-        this.#lines.line++;
-        const next = nextLine(bytes, at);
-        this.#take(bytes, at, textEnd(bytes, at, next));
-        at = next;
-      }
+      this.#lines.split(bytes, from, to, (line) => this.#take(line));
     });
   }
 
@@ -70,8 +65,8 @@ export class JepsenLogReader implements HistoryReader {
     return { ...summary, lines, skipped, truncatedAtLine, integersMax: null };
   }
 
-  #take(bytes: Uint8Array, from: number, to: number): void {
-    const text = this.#decoder.decode(bytes.subarray(from, to));
+  #take(bytes: Uint8Array): void {
+    const text = this.#decoder.decode(bytes);
     if (!isJepsenLogLine(text)) {
       this.#skipped++;
       return;
@@ -81,10 +76,10 @@ export class JepsenLogReader implements HistoryReader {
     const process = /^\d+$/.test(written) ? Number(written) : written;
     // Nemesis lines need not be EDN.
     const fields: OpFields = this.#operations.isClient(process, type, this.#lines.line)
-      ? this.#valueAndError(type, rest, excerpt(bytes, from, to))
+      ? this.#valueAndError(type, rest, excerpt(bytes, 0, bytes.length))
       : {};
     // Replacing invalid UTF-8 could make two values equal. In an error message that does not matter.
-    if (JSON.stringify(fields["value"])?.includes("\ufffd")) textOfUtf8(bytes.subarray(from, to));
+    if (JSON.stringify(fields["value"])?.includes("\ufffd")) textOfUtf8(bytes);
     this.#operations.add({ process, type, f, ...fields }, this.#lines.line);
   }
 

@@ -1,9 +1,9 @@
 import t from "tap";
 import { models } from "../../models.ts";
 import { generateLarge, type LargeShape } from "../../testing/large-histories.ts";
+import { searchOf } from "../../testing/search-of.ts";
 import { decide } from "../decide.ts";
 import { relax } from "../minimal-core/relax.ts";
-import { WingGongSearch } from "../search/wing-gong-search.ts";
 import { verifyWitness } from "../verify-witness.ts";
 
 // These histories are too large for the oracle: many clients, long chains of versions, and growing arrays.
@@ -37,10 +37,7 @@ for (const name of ["versioned-kv", "register", "cas-register"] as const) {
         const refuted = decide(model, corrupted, unlimited);
         t.equal(refuted.verdict, "invalid");
         if (refuted.verdict !== "invalid" || refuted.core === null) continue;
-        const search = new WingGongSearch(
-          model,
-          relax(model, corrupted, refuted.rows, refuted.core),
-        );
+        const search = searchOf(model, relax(model, corrupted, refuted.rows, refuted.core));
         t.equal(search.advance(Infinity, Infinity), "invalid", `${refuted.core.length} rows`);
       }
     }

@@ -7,10 +7,10 @@ import { corrupt } from "../../testing/corrupt.ts";
 import { generateHistory } from "../../testing/histories.ts";
 import { createRandom } from "../../testing/random.ts";
 import { unlimited } from "../../testing/script.ts";
+import { searchOf } from "../../testing/search-of.ts";
 import { certify } from "../certify.ts";
 import { decide } from "../decide.ts";
 import { relax } from "../minimal-core/relax.ts";
-import { WingGongSearch } from "../search/wing-gong-search.ts";
 import { verifyWitness } from "../verify-witness.ts";
 
 const model = models["kv"] as Model;
@@ -39,10 +39,7 @@ t.test("a read of a wrong string gives a minimal core that the search also refut
     const decision = decide(model, operations, budget);
     if (decision.verdict !== "invalid" || decision.core === null) continue;
     fast++;
-    const search = new WingGongSearch(
-      model,
-      relax(model, operations, decision.rows, decision.core),
-    );
+    const search = searchOf(model, relax(model, operations, decision.rows, decision.core));
     t.not(search.advance(100_000, Infinity), "valid", `seed ${seed}`);
     const certificate = certify(model, operations, budget);
     if (certificate.verdict !== "invalid") continue;

@@ -4,7 +4,7 @@ import { TextParts } from "./text-parts.ts";
 import { findConflict, sortByKey } from "./zones.ts";
 
 /** The limit on characters examined (a few tenths of a second). Longer strings are left to the search. */
-const looksMax = 4_000_000;
+const costMax = 4_000_000;
 /** A stand-in for the put of the initial value. */
 const beginning = -1;
 
@@ -97,7 +97,7 @@ class TextPath {
     const { f } = this.#operations;
     const texts = this.#texts(rows);
     const letters = texts.reduce((sum, { text }) => sum + text.length, 0);
-    if (letters * parts.looks > looksMax) return null;
+    if (letters * parts.cost > costMax) return null;
     const seen: Seen[] = [];
     for (const { row, text } of texts) {
       const ids = parts.idsOf(text);

@@ -4,7 +4,7 @@ export class TextParts {
   readonly #lengths: number[] = [];
 
   /** How often each character of a string is examined. */
-  get looks(): number {
+  get cost(): number {
     return this.#lengths.length;
   }
 

@@ -11,8 +11,8 @@ import { corrupt } from "../../testing/corrupt.ts";
 import { generateHistory } from "../../testing/histories.ts";
 import { createRandom } from "../../testing/random.ts";
 import { done, failed, lost, script } from "../../testing/script.ts";
+import { searchOf } from "../../testing/search-of.ts";
 import { decide, toList } from "../decide.ts";
-import { WingGongSearch } from "../search/wing-gong-search.ts";
 import { type Core, minimalCore } from "./minimal-core.ts";
 import { relax } from "./relax.ts";
 
@@ -118,7 +118,7 @@ function isRefutedBySearch(
 ): boolean {
   const relaxed = relax(model, operations, rows, kept);
   const all = Int32Array.from({ length: relaxed.count }, (_, row) => row);
-  return new WingGongSearch(model, toList(relaxed, all)).advance(Infinity, Infinity) === "invalid";
+  return searchOf(model, toList(relaxed, all)).advance(Infinity, Infinity) === "invalid";
 }
 
 /** Size of the smallest core among the operations that return no later than the last of `kept`. */

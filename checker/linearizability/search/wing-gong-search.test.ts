@@ -8,9 +8,9 @@ import { isLinearizable } from "../../testing/brute-force.ts";
 import { generateHistory } from "../../testing/histories.ts";
 import { generateLarge } from "../../testing/large-histories.ts";
 import { createRandom } from "../../testing/random.ts";
+import { searchOf } from "../../testing/search-of.ts";
 import { decide } from "../decide.ts";
 import { verifyWitness } from "../verify-witness.ts";
-import { WingGongSearch } from "./wing-gong-search.ts";
 
 const unlimited = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
@@ -46,7 +46,7 @@ t.test("thousands of open operations cost nothing if no operation needs them", a
   ];
   for (const { model, open: mutations, seen, verdict } of cases) {
     const operations = [...mutations, ...seen.map((value, i) => read(mutations.length + i, value))];
-    const search = new WingGongSearch(searched(model), operations);
+    const search = searchOf(searched(model), operations);
     t.equal(search.advance(Infinity, Infinity), verdict, `${model}: ${seen}`);
     t.ok(search.steps < links * links, `${search.steps} steps`);
   }
@@ -88,7 +88,7 @@ t.test("laying out a large partition polls shouldStop", async (t) => {
 
 t.test("an unknown result reports its progress and the open operations", async (t) => {
   const operations = [open(0, "cas", [1, 2]), read(1, null), read(2, 2), open(3, "write", 1)];
-  const search = new WingGongSearch(searched("cas-register"), operations);
+  const search = searchOf(searched("cas-register"), operations);
   t.equal(search.advance(Infinity, Infinity), "invalid");
   const { open: places, ...progress } = search.progress;
   t.same(progress, { ordered: 1, of: 2, state: "null", due: 2 });
@@ -127,7 +127,7 @@ t.test("a maybe operation may need a state that no other operation tests for", a
   const operations = [open(0, "write", "a"), open(2, "write", "a"), maybe, read(8, "b")];
   const model = searched("cas-register");
   t.ok(isLinearizable(model, operations));
-  t.equal(new WingGongSearch(model, operations).advance(Infinity, Infinity), "valid");
+  t.equal(searchOf(model, operations).advance(Infinity, Infinity), "valid");
 });
 
 t.test("a string that a put set may also have grown from the empty string earlier", async (t) => {
@@ -140,7 +140,7 @@ t.test("a string that a put set may also have grown from the empty string earlie
     { ...at(3), ...ok, f: "get", input: null, output: "b" },
   ];
 
-  t.equal(new WingGongSearch(searched("kv"), operations).advance(Infinity, Infinity), "valid");
+  t.equal(searchOf(searched("kv"), operations).advance(Infinity, Infinity), "valid");
 });
 
 t.test("strings: an observed write waits for its place in an unobserved state", async (t) => {
@@ -167,7 +167,7 @@ t.test("strings: an observed write waits for its place in an unobserved state", 
   };
   for (const [name, operations] of Object.entries(cases)) {
     t.ok(isLinearizable(searched("kv"), operations), name);
-    const search = new WingGongSearch(searched("kv"), operations, { vainFrom: 0 });
+    const search = searchOf(searched("kv"), operations, { vainFrom: 0 });
     t.equal(search.advance(Infinity, Infinity), "valid", name);
   }
 });

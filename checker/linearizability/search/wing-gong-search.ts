@@ -1,15 +1,14 @@
 import { grown } from "../../base/grown.ts";
 import type { Model } from "../../contracts/model.ts";
-import type { Operation } from "../../history/operation.ts";
-import { type Operations, operationAt } from "../../history/operations.ts";
-import { listOf } from "./listed-operations.ts";
+import type { Operations } from "../../history/operations.ts";
 import { LongestOrder } from "./longest-order.ts";
-import { createMachine, type SearchTuning, turnMachine } from "./machines/create-machine.ts";
+import { createMachine, type SearchTuning } from "./machines/create-machine.ts";
 import {
   ChoiceList,
   impossible,
   type Machine,
   neverHappened,
+  noStop,
   stopSignal,
 } from "./machines/machine.ts";
 import { Partition } from "./partition.ts";
@@ -37,7 +36,6 @@ const sliceSteps = 4096;
 const sliceConfigurations = 256;
 /** The size of the unit that a budget's `configurationsMax` counts. */
 const configurationBytes = 64;
-const noStop = (): boolean => false;
 
 /**
  * Decides whether one partition of a history is linearizable.
@@ -61,10 +59,7 @@ const noStop = (): boolean => false;
 export class WingGongSearch {
   /** The number of choices examined, over all loaded partitions. */
   steps: number = 0;
-  readonly #model: Model;
   #columns: Operations;
-  /** If the search was built from a list: each row's place in that list. */
-  readonly #places: Int32Array | null;
   readonly #partition = new Partition();
   readonly #machine: Machine;
   readonly #limits = new TimeLimits();
@@ -85,24 +80,14 @@ export class WingGongSearch {
   state: number = 0;
   #base = 0;
 
-  /** Takes either columns, whose rows you `load` later, or a list, which is loaded immediately as one partition. */
-  constructor(
-    model: Model,
-    operations: readonly Operation[] | Operations,
-    tuning: SearchTuning = {},
-  ) {
-    this.#model = model;
-    const list = "count" in operations ? null : listOf(operations);
-    this.#places = list?.places ?? null;
-    this.#columns = list?.operations ?? (operations as Operations);
-    const operationOf = list?.operationOf ?? ((row) => operationAt(this.#columns, row));
-    this.#machine = createMachine(model, this.#columns, operationOf, tuning);
-    if (list !== null) this.load(list.rows);
+  constructor(model: Model, operations: Operations, tuning: SearchTuning = {}) {
+    this.#columns = operations;
+    this.#machine = createMachine(model, operations, tuning);
   }
 
   /** Switches to another history of the same model; call `load` next. Returns false if a new search is needed. */
   turnTo(operations: Operations): boolean {
-    if (this.#places !== null || !turnMachine(this.#machine, this.#model, operations)) return false;
+    if (!this.#machine.turnTo(operations)) return false;
     this.#columns = operations;
     return true;
   }
@@ -395,8 +380,5 @@ export class WingGongSearch {
     return false;
   }
 
-  readonly #placeOf = (id: number): number => {
-    const place = this.#partition.places[id] ?? 0;
-    return this.#places === null ? place : (this.#places[place] ?? 0);
-  };
+  readonly #placeOf = (id: number): number => this.#partition.places[id] ?? 0;
 }

@@ -42,7 +42,7 @@ function* findWrongElements(transactions: Transactions): Generator<IsolationFind
   const { trunks, strays, key } = transactions;
   for (const { elements, shownBy, length } of trunks) {
     for (let place = 0; place < length; place++) {
-      yield* judge(transactions, shownBy[place] as number, elements[place] as number);
+      yield* evaluate(transactions, shownBy[place] as number, elements[place] as number);
     }
   }
   for (const [at, list] of strays) {
@@ -62,7 +62,7 @@ function* findWrongElements(transactions: Transactions): Generator<IsolationFind
         yield { ...shown(transactions, at), name: "duplicate-elements", version };
       }
       seen.add(version);
-      if (place >= same) yield* judge(transactions, at, version);
+      if (place >= same) yield* evaluate(transactions, at, version);
     }
     const other = trunk?.shownBy[same];
     if (isDuplicate || other === undefined || same === trunk?.length) continue;
@@ -76,7 +76,7 @@ function* findWrongElements(transactions: Transactions): Generator<IsolationFind
 }
 
 /** Checks one element at the read in which it first appears. */
-function* judge(
+function* evaluate(
   transactions: Transactions,
   at: number,
   version: number,

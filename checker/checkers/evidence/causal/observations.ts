@@ -1,5 +1,5 @@
+import { canonicalJson } from "../../../base/json.ts";
 import { forms, type Operations, valueAt } from "../../../history/operations.ts";
-import { Elements } from "../elements.ts";
 import { whyUnused } from "../reads.ts";
 import { timelines } from "../timelines.ts";
 import { dataTypesOf } from "../versions.ts";
@@ -81,11 +81,17 @@ function observerOf(
 }
 
 function itemTable(): (value: unknown) => Item {
-  const elements = new Elements();
-  const items: Item[] = [];
+  // Two maps, so that a compound value's JSON is not confused with an identical string.
+  const [simple, compound] = [new Map<unknown, Item>(), new Map<unknown, Item>()];
   return (value) => {
-    const id = elements.idOf(value);
-    items[id] ??= { value, writers: [], isRead: false };
-    return items[id];
+    const isCompound = typeof value === "object" && value !== null;
+    const items = isCompound ? compound : simple;
+    const key = isCompound ? canonicalJson(value) : (value ?? null);
+    let item = items.get(key);
+    if (item === undefined) {
+      item = { value, writers: [], isRead: false };
+      items.set(key, item);
+    }
+    return item;
   };
 }

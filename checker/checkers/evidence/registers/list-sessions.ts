@@ -1,6 +1,6 @@
 import { outcomes } from "../../../history/operations.ts";
 import type { Collection } from "./collection.ts";
-import { breachOf, type SessionJudgement } from "./sessions.ts";
+import { breachOf, type SessionEvaluation } from "./sessions.ts";
 
 type Session = {
   /** The copies that the client has read or added, in the order in which it first did, and the rows where it did. */
@@ -22,9 +22,9 @@ type Add = {
 };
 
 /** Checks the session guarantees of a list or a set. */
-export function sessionsOfCollection(collection: Collection, isCausal: boolean): SessionJudgement {
+export function sessionsOfCollection(collection: Collection, isCausal: boolean): SessionEvaluation {
   const { operations, timeline, set, isList } = collection;
-  const judgement: SessionJudgement = { compared: 0, breaches: [] };
+  const evaluation: SessionEvaluation = { compared: 0, breaches: [] };
   const sessions = new Map<number | undefined, Session>();
   const adds: Add[][] = [];
   const [reads, compared] = [new Set(set.reads), new Set<number>()];
@@ -36,7 +36,7 @@ export function sessionsOfCollection(collection: Collection, isCausal: boolean):
       session = { seen: [], rows: [], lastRead: -1, placedIn: -1, placedCount: 0 };
       sessions.set(process, session);
     }
-    if (reads.has(row)) judgeRead(row, session);
+    if (reads.has(row)) checkRead(row, session);
     const element = set.elementByAdd.get(row);
     if (element === undefined) continue;
     const add = { row, session, count: session.seen.length, usedIn: -1 };
@@ -47,10 +47,10 @@ export function sessionsOfCollection(collection: Collection, isCausal: boolean):
       set.attempts[element] === 1 ? element : firstUnseen(collection.copiesOf(element), session);
     if (copy !== undefined) see(session, copy, row);
   }
-  judgeDependencies(collection, adds, { judgement, compared });
-  return { ...judgement, compared: compared.size };
+  checkDependencies(collection, adds, { evaluation, compared });
+  return { ...evaluation, compared: compared.size };
 
-  function judgeRead(row: number, session: Session): void {
+  function checkRead(row: number, session: Session): void {
     const { seen, rows, lastRead } = session;
     const listed = collection.copiesAt(row);
     if (seen.length > 0) compared.add(row);
@@ -68,14 +68,14 @@ export function sessionsOfCollection(collection: Collection, isCausal: boolean):
     }
     if (lacked >= 0) {
       const demand = { row, before: rows[lacked] ?? -1, through: row };
-      judgement.breaches.push(breachOf(operations, demand, nameOf(collection, seen[lacked])));
+      evaluation.breaches.push(breachOf(operations, demand, nameOf(collection, seen[lacked])));
       return;
     }
     session.lastRead = row;
     if (!isList || isCausal || from === last.length) return;
     if (keepsOrder(set.listAt(lastRead), set.listAt(row))) return;
     const demand = { row, before: lastRead, through: row };
-    judgement.breaches.push(breachOf(operations, demand, "the order that"));
+    evaluation.breaches.push(breachOf(operations, demand, "the order that"));
   }
 }
 
@@ -108,10 +108,13 @@ function keepsOrder(earlier: Int32Array, later: Int32Array): boolean {
  * Rebuilds each read from adds whose dependencies are already in place. Placing a copy only enables more adds, so it does not
  * matter which of several equal adds is taken.
  */
-function judgeDependencies(
+function checkDependencies(
   collection: Collection,
   adds: readonly (readonly Add[])[],
-  { judgement, compared }: { readonly judgement: SessionJudgement; readonly compared: Set<number> },
+  {
+    evaluation,
+    compared,
+  }: { readonly evaluation: SessionEvaluation; readonly compared: Set<number> },
 ): void {
   const { operations, set, elementOf, isList } = collection;
   const placedIn = new Int32Array(elementOf.length).fill(-1);
@@ -143,7 +146,7 @@ function judgeDependencies(
     const { seen, rows, placedCount } = add.session;
     const demand = { row, before: rows[placedCount] ?? -1, through: add.row };
     const what = `${isList ? "an earlier " : ""}${nameOf(collection, seen[placedCount])}`;
-    judgement.breaches.push(breachOf(operations, demand, what));
+    evaluation.breaches.push(breachOf(operations, demand, what));
   }
 
   /** Elements are numbered in the order of their first adds, so one pass is enough unless values repeat. */

@@ -14,7 +14,7 @@ export type Guarantee =
 export type Breach = Violation & { readonly guarantee: Guarantee };
 
 /** `compared` counts the reads and conditions that had to reflect some write, on a key that was read. */
-export type SessionJudgement = { compared: number; readonly breaches: Breach[] };
+export type SessionEvaluation = { compared: number; readonly breaches: Breach[] };
 
 /** The operation at `row` must reflect what a client did `before` it, or before a write `through` that it shows. */
 export type Demand = { readonly row: number; readonly before: number; readonly through: number };
@@ -57,23 +57,23 @@ type Past = { readonly access: Access; readonly rest: Past } | null;
  * Builds one order of a register's writes, read by read. Each write that a read must reflect is part of its result, or
  * precedes the write that its result starts with. A read violates a guarantee if that would close a cycle.
  */
-export function sessionsOfRegister(register: Register, isCausal: boolean): SessionJudgement {
+export function sessionsOfRegister(register: Register, isCausal: boolean): SessionEvaluation {
   const { operations, initial, accesses } = register;
-  const judgement: SessionJudgement = { compared: 0, breaches: [] };
+  const evaluation: SessionEvaluation = { compared: 0, breaches: [] };
   const order = new WriteOrder(register, isCausal);
   const pastOfAppend = pastsOfAppends(accesses);
   const pasts = new Map<number, Past>();
   for (const access of accesses) {
     const past = pasts.get(access.process) ?? null;
-    const before = judgement.breaches.length;
-    if (access.kind === "read" || access.knownBy !== null) judge(access, past);
+    const before = evaluation.breaches.length;
+    if (access.kind === "read" || access.knownBy !== null) evaluate(access, past);
     // A client that was sent back is still owed what it had seen.
-    if (judgement.breaches.length === before) pasts.set(access.process, extended(past, access));
+    if (evaluation.breaches.length === before) pasts.set(access.process, extended(past, access));
   }
-  if (register.type === "numbered") judgeNumbers(register, judgement.breaches);
-  return accesses.some(({ kind }) => kind === "read") ? judgement : { ...judgement, compared: 0 };
+  if (register.type === "numbered") checkNumbers(register, evaluation.breaches);
+  return accesses.some(({ kind }) => kind === "read") ? evaluation : { ...evaluation, compared: 0 };
 
-  function judge({ row, shown }: Access, ownPast: Past): void {
+  function evaluate({ row, shown }: Access, ownPast: Past): void {
     const base = shown?.[0];
     if (shown === null || base === undefined) return;
     const pieces = shown.length > 1 ? new Set(shown) : null;
@@ -85,7 +85,7 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
           const cycle = pieces?.has(write) ? null : order.add(write, base, [at.access.row, row]);
           if (cycle === null) continue;
           const demand = { row, before: at.access.row, through };
-          judgement.breaches.push(breachOf(operations, demand, "nothing older than what", cycle));
+          evaluation.breaches.push(breachOf(operations, demand, "nothing older than what", cycle));
           return false;
         }
       }
@@ -96,7 +96,7 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
       const lasts = new Map(shown.slice(1).map((append) => [append.process, append]));
       [...lasts.values()].every((append) => meets(pastOfAppend.get(append) ?? null, append.row));
     }
-    if (isCompared) judgement.compared++;
+    if (isCompared) evaluation.compared++;
   }
 
   function isInOrder(row: number, pieces: readonly Access[]): boolean {
@@ -108,7 +108,7 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
       const expected = (): string =>
         `${first} before ${second}, which is the order of their writes`;
       const related = [piece.row, previous.row, ...cycle];
-      judgement.breaches.push({
+      evaluation.breaches.push({
         kind: "broken-session",
         guarantee: "monotonic-writes",
         row,
@@ -122,7 +122,7 @@ export function sessionsOfRegister(register: Register, isCausal: boolean): Sessi
 }
 
 /** Adds the operations that saw a lower version than their client had seen, whichever puts created those versions. */
-function judgeNumbers({ operations, witnesses }: Register, breaches: Breach[]): void {
+function checkNumbers({ operations, witnesses }: Register, breaches: Breach[]): void {
   const reported = new Set(breaches.map(({ row }) => row));
   const highest = new Map<number, Access>();
   for (const access of witnesses) {

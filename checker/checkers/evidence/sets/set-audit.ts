@@ -130,13 +130,13 @@ export class SetAudit {
       matchAcknowledged(operations, own, adds.get(element) ?? []);
   }
 
-  #count({ acknowledged, shown }: Copy, isJudged: boolean): void {
+  #count({ acknowledged, shown }: Copy, isChecked: boolean): void {
     this.counts.attempts++;
     if (acknowledged >= 0) this.counts.acknowledged++;
     else if (shown >= 0) this.counts.recovered++;
-    if (isJudged) this.counts.judged++;
+    if (isChecked) this.counts.judged++;
     if (shown >= 0) this.counts.stable++;
-    else if (acknowledged >= 0 && !isJudged) {
+    else if (acknowledged >= 0 && !isChecked) {
       this.counts.neverRead++;
       this.#unreadAdds.add(acknowledged);
     }

@@ -4,7 +4,7 @@ import type { Add } from "./cores.ts";
 import type { SumSeen } from "./levels.ts";
 
 /** The limit on reads and adds examined. Beyond it, the smallest set of rows found so far is used. */
-const looksMax = 4_000_000;
+const costMax = 4_000_000;
 
 /** The initial state of every history. */
 const start: SumSeen = { row: -1, sum: 0 };
@@ -42,7 +42,7 @@ class Bounds {
   readonly #lowered: Totals;
   readonly #ended: Totals;
   readonly #largest: number;
-  #looks = 0;
+  #cost = 0;
 
   constructor(operations: Operations, adds: readonly Add[], reads: readonly SumSeen[]) {
     const { outcome } = operations;
@@ -62,7 +62,7 @@ class Bounds {
   core(): readonly number[] | null {
     let best: readonly number[] = [];
     for (const read of this.#tooLow()) {
-      if (this.#looks > looksMax && best.length > 0) break;
+      if (this.#cost > costMax && best.length > 0) break;
       best = this.#fewest(read, best.length || Infinity) ?? best;
     }
     return best.length === 0 ? null : best;
@@ -99,11 +99,11 @@ class Bounds {
     let raised = 0;
     for (let place = this.#returnedBefore(until) - 1; place >= 0; place--) {
       const first = this.#byReturn[place] as SumSeen;
-      this.#looks++;
+      this.#cost++;
       for (; next >= 0; next--) {
         const add = this.#raising[next] as Add;
         if (this.#call(add) < this.#return(first)) break;
-        this.#looks++;
+        this.#cost++;
         if (this.#return(add) > until) continue;
         between.push(add);
         raised += add.size;
@@ -116,7 +116,7 @@ class Bounds {
       if (raised - this.#ended.before(this.#call(first)) <= rise) continue;
       const rows = [...reads, ...this.#largestOf(between, this.#call(first), rise)];
       if (rows.length < (best?.length ?? rowsMax)) best = rows;
-      if (this.#looks > looksMax && best !== null) break;
+      if (this.#cost > costMax && best !== null) break;
     }
     return best;
   }
@@ -124,7 +124,7 @@ class Bounds {
   /** Picks the largest of the adds in between and the earlier subtractions, until they exceed `rise`. */
   #largestOf(between: readonly Add[], before: number, rise: number): number[] {
     const ended = this.#lowering.filter((add) => this.#return(add) < before);
-    this.#looks += between.length + this.#lowering.length;
+    this.#cost += between.length + this.#lowering.length;
     const chosen: number[] = [];
     let sum = 0;
     for (const { row, size } of [...between, ...ended].sort(bySize)) {

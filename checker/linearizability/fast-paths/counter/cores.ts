@@ -3,7 +3,7 @@ import { type Operations, outcomes } from "../../../history/operations.ts";
 import type { CounterLevels } from "./levels.ts";
 
 /** The limit on adds examined. Beyond it, the best core found so far is used. */
-const looksMax = 4_000_000;
+const costMax = 4_000_000;
 
 export type Add = { readonly row: number; readonly size: number };
 
@@ -26,7 +26,7 @@ export function lostAdds(
   const largest = acknowledged.reduce((most, { size }) => Math.max(most, size), 0);
   const search = new LostAdds(operations, levels, acknowledged);
   let best = search.endingAt(level, Infinity);
-  for (let other = 0; other < levels.count && search.looks < looksMax; other++) {
+  for (let other = 0; other < levels.count && search.cost < costMax; other++) {
     const found = search.endingAt(other, ((best?.adds ?? Infinity) - 1) * largest);
     if (found !== null && (best === null || found.rows.length < best.rows.length)) best = found;
   }
@@ -35,7 +35,7 @@ export function lostAdds(
 }
 
 class LostAdds {
-  looks = 0;
+  cost = 0;
   readonly #operations: Operations;
   readonly #levels: CounterLevels;
   /** In reverse call order. */
@@ -63,7 +63,7 @@ class LostAdds {
       for (; next < this.#adds.length; next++) {
         const add = this.#adds[next] as Add;
         if ((call[add.row] ?? 0) <= since) break;
-        this.looks++;
+        this.cost++;
         if ((end[add.row] ?? 0) >= until) continue;
         between.push(add);
         sum += add.size;

@@ -7,10 +7,10 @@ import { models } from "../../../models.ts";
 import { generateHistory } from "../../../testing/histories.ts";
 import { createRandom } from "../../../testing/random.ts";
 import { done, lost, script, unlimited } from "../../../testing/script.ts";
+import { searchOf } from "../../../testing/search-of.ts";
 import { certify } from "../../certify.ts";
 import { decide } from "../../decide.ts";
 import { relax } from "../../minimal-core/relax.ts";
-import { WingGongSearch } from "../../search/wing-gong-search.ts";
 import { verifyWitness } from "../../verify-witness.ts";
 
 const model = models["counter"] as Model;
@@ -75,12 +75,12 @@ t.test("a lost add gives a minimal core that another engine also refutes", async
     const certificate = certify(model, operations, unlimited);
     t.equal(certificate.verdict, "invalid");
     if (certificate.verdict !== "invalid") continue;
-    const { core = [], isMinimal } = certificate.anomaly;
+    const { core = [], isMinimal, areOthersTimely } = certificate.anomaly;
     if (core.length <= 6 && isMinimal === true) small++;
     const indexes = core.map(({ index }) => index);
     const { rows } = asOnePart(operations);
     const kept = rows.filter((row) => indexes.includes(operations.index[row] ?? -1));
-    const search = new WingGongSearch(model, relax(model, operations, rows, kept));
+    const search = searchOf(model, relax(model, operations, rows, kept, areOthersTimely));
     t.equal(search.advance(Infinity, Infinity), "invalid", `core ${indexes}`);
   }
   t.ok(small >= seeds.length / 2, `${small} of ${seeds.length} cores are minimal and small`);
@@ -142,10 +142,7 @@ t.test("different amounts: a step between two sums that no adds make is invalid"
     t.match(decision, { verdict: "invalid", engine: "sums" }, name);
     if (decision.verdict !== "invalid" || decision.core === null) continue;
     t.equal(decision.core.length, core, name);
-    const search = new WingGongSearch(
-      model,
-      relax(model, operations, decision.rows, decision.core),
-    );
+    const search = searchOf(model, relax(model, operations, decision.rows, decision.core));
     t.equal(search.advance(Infinity, Infinity), "invalid", name);
   }
 });

@@ -57,7 +57,7 @@ export class TokensWritten {
     const broken = this.#findFallen(clusters) ?? this.#sort(clusters);
     if (broken !== null) return { core: broken };
     this.#place();
-    return this.#judgeRefused(rows);
+    return this.#checkRefused(rows);
   }
 
   #group(rows: Int32Array): Cluster[] | Ended {
@@ -87,7 +87,7 @@ export class TokensWritten {
       }
     }
     for (const cluster of named.values()) {
-      const ended = cluster.reads.length === 0 ? null : this.#judgeReads(cluster, initial);
+      const ended = cluster.reads.length === 0 ? null : this.#checkReads(cluster, initial);
       if (ended !== null) return ended;
     }
     const [, ...others] = named.values();
@@ -99,7 +99,7 @@ export class TokensWritten {
   }
 
   /** Checks a cluster that was read. */
-  #judgeReads(cluster: Cluster, initial: Cluster): Ended | null {
+  #checkReads(cluster: Cluster, initial: Cluster): Ended | null {
     const { call, return: end } = this.#operations;
     const { writer, reads, isRepeated } = cluster;
     if (isRepeated) return "undecided";
@@ -189,7 +189,7 @@ export class TokensWritten {
   }
 
   /** Checks that each rejection is explained by a write with a newer token. */
-  #judgeRefused(rows: Int32Array): Ended | null {
+  #checkRefused(rows: Int32Array): Ended | null {
     const { f, outcome, call, return: end } = this.#operations;
     for (const row of this.#refused) {
       const token = this.#tokenOf(row);

@@ -55,12 +55,12 @@ class RegisterPath {
     if (conflict !== null) return invalid(conflict.flatMap((root) => blocks.span(root)));
     const isExplained =
       clusters.refused.length === 0 || this.#place(rows, "low") || this.#place(rows, "high");
-    if (!isExplained) return this.#judgeRefused();
+    if (!isExplained) return this.#checkRefused();
     return { verdict: "valid", witness: () => this.#witness(rows) };
   }
 
   /** Invalid if a rejected cas missed a value that was certainly present. Otherwise nothing is known. */
-  #judgeRefused(): FastDecision | null {
+  #checkRefused(): FastDecision | null {
     const { refused } = this.#clusters;
     const { input } = this.#operations;
     for (const row of refused) {

@@ -1,8 +1,7 @@
 import type { Model } from "../../../contracts/model.ts";
-import type { Operation } from "../../../history/operation.ts";
 import type { Operations } from "../../../history/operations.ts";
 import type { Machine } from "./machine.ts";
-import { machineOfRules, RuleMachine, rulesOf } from "./rule-machine.ts";
+import { RuleMachine, rulesOf } from "./rule-machine.ts";
 import { StateMachine } from "./state-machine.ts";
 import { SumMachine } from "./sum-machine.ts";
 import { TextMachine } from "./text-machine.ts";
@@ -17,24 +16,11 @@ export type SearchTuning = {
 export function createMachine(
   model: Model,
   operations: Operations,
-  operationOf: (row: number) => Operation,
   { vainFrom }: SearchTuning,
 ): Machine {
-  const machine = machineOfRules(model, operations);
-  if (machine !== null) return machine;
-  if (model.sums !== undefined) return new SumMachine(model, model.sums, operations);
-  if (model.texts === undefined) return new StateMachine(model, operationOf);
-  return new TextMachine(model, model.texts, operations, vainFrom);
-}
-
-/** Switches the machine to another history of the model. Returns false if that needs another kind of machine. */
-export function turnMachine(machine: Machine, model: Model, operations: Operations): boolean {
-  if (machine instanceof TextMachine || machine instanceof SumMachine) {
-    machine.turnTo(operations);
-    return true;
-  }
   const ruleOf = rulesOf(model, operations);
-  if (!(machine instanceof RuleMachine)) return ruleOf === null;
-  if (ruleOf !== null) machine.turnTo(operations, ruleOf);
-  return ruleOf !== null;
+  if (model.rules && ruleOf) return new RuleMachine(model, model.rules, operations, ruleOf);
+  if (model.sums !== undefined) return new SumMachine(model, model.sums, operations);
+  if (model.texts === undefined) return new StateMachine(model, operations);
+  return new TextMachine(model, model.texts, operations, vainFrom);
 }

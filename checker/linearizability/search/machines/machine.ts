@@ -1,4 +1,6 @@
 import { grown } from "../../../base/grown.ts";
+import type { Model } from "../../../contracts/model.ts";
+import { type Operations, outcomes } from "../../../history/operations.ts";
 import type { Partition } from "../partition.ts";
 
 /** Result of `Machine.next`: the operation cannot have had its outcome in this state. */
@@ -9,6 +11,9 @@ export const stopSignal: unique symbol = Symbol("stopped");
 
 /** The choice that the due operation, which is optional, never happened. */
 export const neverHappened = -1;
+/** Operations loaded between two polls of `shouldStop`. */
+export const stride = 4096;
+export const noStop = (): boolean => false;
 
 /** The configuration whose choices are being listed. */
 export type Configuration = {
@@ -21,47 +26,73 @@ export type Configuration = {
 
 /**
  * An integer form of a model over one partition. Operations are the partition's ids, and states are numbered in order of
- * appearance. A machine serves one partition at a time.
+ * appearance. A machine serves one partition at a time. The defaults prune nothing.
  */
-export type Machine = {
+export abstract class Machine {
   /** State before the first operation. */
-  readonly first: number;
+  first: number = 0;
   /** True when `progress` and `limit` mean anything. */
-  readonly hasLimits: boolean;
+  hasLimits: boolean = false;
   /** True when `isBlind` is ever true. */
-  readonly hasBlind: boolean;
+  hasBlind: boolean = false;
   /** Polled between calls of the model's functions, which may be slow. True makes the machine throw `stopSignal`. */
-  shouldStop: () => boolean;
+  shouldStop: () => boolean = noStop;
   /** True if observers are only presumed, so that their steps must be verified in every configuration. */
-  readonly findsObservers: boolean;
+  findsObservers: boolean = false;
   /** True if a presumed observer changed a state, so that the search must restart. */
-  readonly isMistaken: boolean;
-  /** Bytes held. */
-  readonly bytes: number;
+  isMistaken: boolean = false;
+  protected readonly model: Model;
+  protected operations: Operations;
 
+  constructor(model: Model, operations: Operations) {
+    this.model = model;
+    this.operations = operations;
+  }
+
+  /** Bytes held. */
+  abstract get bytes(): number;
+  /** Switches to another history of the model. Returns false if that needs another kind of machine. */
+  abstract turnTo(operations: Operations): boolean;
   /** Loads a partition's operations and sets its flags. Returns false if stopped. */
-  load(partition: Partition, rows: Int32Array, shouldStop: () => boolean): boolean;
+  abstract load(partition: Partition, rows: Int32Array, shouldStop: () => boolean): boolean;
   /** The state after the operation, or `impossible`. */
-  next(state: number, id: number): number;
-  /** False when no order of all operations passes through the state. */
-  isAdmitted(state: number): boolean;
+  abstract next(state: number, id: number): number;
   /** How far the state has advanced. No step lowers this number. */
-  progress(state: number): number;
+  abstract progress(state: number): number;
   /** The highest progress at which a required operation is still possible. */
-  limit(id: number): number;
+  abstract limit(id: number): number;
   /** The latest call of an operation that is possible in this state only; -Infinity for none. */
-  neededUntil(state: number): number;
+  abstract neededUntil(state: number): number;
   /** True if the state cannot recur once it has been left. */
-  isUnique(state: number): boolean;
-  /** True when the operation is possible in every state, with the same result, see `LookAhead`. */
-  isBlind(id: number): boolean;
+  abstract isUnique(state: number): boolean;
   /** Lists the operations that may go next, except the due one, most promising first. Returns how many it examined. */
-  choices(configuration: Configuration, out: ChoiceList): number;
-  /** If `findsObservers`, checks whether an already ordered observer would change the state if it ran now. */
-  checkObservers(configuration: Configuration): void;
+  abstract choices(configuration: Configuration, out: ChoiceList): number;
   /** A human-readable description of the state after a valid order of operations. */
-  describe(order: Int32Array): string;
-};
+  abstract describe(order: Int32Array): string;
+
+  /** False when no order of all operations passes through the state. */
+  isAdmitted(_state: number): boolean {
+    return true;
+  }
+
+  /** True when the operation is possible in every state, with the same result, see `LookAhead`. */
+  isBlind(_id: number): boolean {
+    return false;
+  }
+
+  /** If `findsObservers`, checks whether an already ordered observer would change the state if it ran now. */
+  checkObservers(_configuration: Configuration): void {}
+
+  /** Sets the partition's flags for the operation `id`, which is at `row` in the history. */
+  protected classify(partition: Partition, id: number, row: number, isObserver: boolean): void {
+    const outcome = this.operations.outcome[row];
+    const isOpen = outcome === outcomes.open;
+    const isLax = outcome === outcomes.maybe && this.model.maybeIsEvaluated !== true;
+    partition.isOptional[id] = isOpen || isLax ? 1 : 0;
+    partition.isObserver[id] = isObserver ? 1 : 0;
+    if (isOpen && isObserver) partition.isSlotless[id] = 1;
+  }
+}
 
 /** Ids, or `neverHappened`, on a stack that grows. */
 export class ChoiceList {

@@ -60,7 +60,7 @@ export class OptionalIndex {
   readonly #found = new ChoiceList();
 
   /** How many states and second fields the last call of `candidates` visited. */
-  get looked(): number {
+  get cost(): number {
     return this.#count === 0 ? 0 : this.#asked.length;
   }
 

@@ -1,4 +1,5 @@
 import { grown } from "../../../base/grown.ts";
+import { countWhile } from "../../../base/numbers.ts";
 
 /** The state for every string that is not a prefix of an observed string. No operation can distinguish these. */
 export const unseen = 0;
@@ -129,13 +130,6 @@ export class Prefixes {
   /** The place of the first string that is not less than `text`. */
   #placeOf(text: string): number {
     const texts = this.#texts;
-    let low = 0;
-    let high = texts.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if ((texts[middle] as string) < text) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return countWhile(texts.length, (place) => (texts[place] as string) < text);
   }
 }

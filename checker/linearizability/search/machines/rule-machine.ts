@@ -6,15 +6,16 @@ import {
   type RuleForm,
   tests,
 } from "../../../contracts/rule-form.ts";
-import { type Operations, outcomes } from "../../../history/operations.ts";
+import type { Operations } from "../../../history/operations.ts";
 import type { Partition } from "../partition.ts";
 import { atLeast, TupleSet } from "../tuple-set.ts";
 import {
   type ChoiceList,
   type Configuration,
   impossible,
-  type Machine,
+  Machine,
   neverHappened,
+  stride,
 } from "./machine.ts";
 import { OptionalIndex } from "./optional-index.ts";
 
@@ -24,24 +25,15 @@ const stay = -2;
 const noState = -3;
 /** The first field of a state for which only the second field is ever tested. */
 const anyA = -0x8000_0000;
-const stride = 1 << 12;
 
 /**
  * A machine for a model in rule form. It distinguishes only the states that some operation in the partition tests for, and
  * merges all others that share a second field. This is exact, because no operation can distinguish the merged states, either
  * now or after the same operations are applied to both.
  */
-export class RuleMachine implements Machine {
-  readonly hasLimits: boolean;
-  shouldStop: () => boolean = () => false;
-  readonly findsObservers: boolean = false;
-  readonly isMistaken: boolean = false;
-  first: number = 0;
-  hasBlind: boolean = false;
+export class RuleMachine extends Machine {
   readonly #form: RuleForm;
-  #operations: Operations;
   #ruleOf: RuleOf;
-  readonly #isLax: boolean;
   readonly #rule: Rule = emptyRule();
   readonly #pair = new Int32Array(2);
   readonly #states = new TupleSet(2);
@@ -61,18 +53,19 @@ export class RuleMachine implements Machine {
   #fixed = new Int32Array(64);
   #anchor = new Int32Array(64);
 
-  constructor(form: RuleForm, operations: Operations, ruleOf: RuleOf, isLax: boolean) {
+  constructor(model: Model, form: RuleForm, operations: Operations, ruleOf: RuleOf) {
+    super(model, operations);
     this.#form = form;
-    this.#operations = operations;
     this.#ruleOf = ruleOf;
-    this.#isLax = isLax;
     this.hasLimits = form.rises;
   }
 
-  /** Switches to another history. */
-  turnTo(operations: Operations, ruleOf: RuleOf): void {
-    this.#operations = operations;
+  turnTo(operations: Operations): boolean {
+    const ruleOf = rulesOf(this.model, operations);
+    if (ruleOf === null) return false;
+    this.operations = operations;
     this.#ruleOf = ruleOf;
+    return true;
   }
 
   get bytes(): number {
@@ -116,7 +109,7 @@ export class RuleMachine implements Machine {
     return second === when || (second === 0 && test === tests.secondOrZero);
   }
 
-  isAdmitted(state: number): boolean {
+  override isAdmitted(state: number): boolean {
     if (!this.hasLimits) return true;
     const fixed = this.#fixed[this.#anchor[state] ?? 0] ?? -1;
     return fixed === -1 || fixed === state;
@@ -141,7 +134,7 @@ export class RuleMachine implements Machine {
     return (this.#setters[state] ?? 0) <= 1;
   }
 
-  isBlind(id: number): boolean {
+  override isBlind(id: number): boolean {
     return (
       this.hasBlind &&
       this.#test[id] === tests.none &&
@@ -180,10 +173,8 @@ export class RuleMachine implements Machine {
       const id = optional.ids[i] ?? 0;
       if (id !== e && !isAmong(out, start, enablersEnd, id)) out.push(id);
     }
-    return end - (from[e] ?? 0) + this.#index.looked;
+    return end - (from[e] ?? 0) + this.#index.cost;
   }
-
-  checkObservers(): void {}
 
   describe(order: Int32Array): string {
     const rule = this.#rule;
@@ -199,7 +190,7 @@ export class RuleMachine implements Machine {
       a = rule.setA;
       b = rule.setB;
     }
-    return this.#form.describe(this.#operations, a, b);
+    return this.#form.describe(this.operations, a, b);
   }
 
   /** A required operation that can go now. */
@@ -224,13 +215,9 @@ export class RuleMachine implements Machine {
     const rule = this.#rule;
     const row = this.#rowOf(id);
     this.#ruleOf(row, rule);
-    const outcome = this.#operations.outcome[row];
-    const isOptional =
-      outcome === outcomes.open || (outcome === outcomes.maybe && this.#isLax) ? 1 : 0;
     const hasTest = rule.test !== tests.none;
     const mayHit = hasTest && rule.onHit === effects.set;
-    partition.isOptional[id] = isOptional;
-    partition.isObserver[id] = mayHit || rule.onMiss === effects.set ? 0 : 1;
+    this.classify(partition, id, row, !mayHit && rule.onMiss !== effects.set);
     this.#test[id] = rule.test;
     if (!hasTest) this.#when[id] = noState;
     else if (rule.test === tests.state) this.#when[id] = this.#intern(rule.a, rule.b);
@@ -354,10 +341,4 @@ export function rulesOf({ rules }: Model, operations: Operations): RuleOf | null
     known.set(rules, ruleOf);
   }
   return ruleOf;
-}
-
-export function machineOfRules(model: Model, operations: Operations): RuleMachine | null {
-  const ruleOf = rulesOf(model, operations);
-  if (ruleOf === null || model.rules === undefined) return null;
-  return new RuleMachine(model.rules, operations, ruleOf, model.maybeIsEvaluated !== true);
 }

@@ -1,6 +1,7 @@
 import { canonicalJson } from "../../../base/json.ts";
 import type { LookAhead, Model } from "../../../contracts/model.ts";
 import type { Operation } from "../../../history/operation.ts";
+import { type Operations, operationAt } from "../../../history/operations.ts";
 import type { Partition } from "../partition.ts";
 import { atLeast } from "../tuple-set.ts";
 import { enablesAny, listChoices } from "./list-choices.ts";
@@ -8,18 +9,16 @@ import {
   type ChoiceList,
   type Configuration,
   impossible,
-  type Machine,
+  Machine,
+  noStop,
   stopSignal,
+  stride,
 } from "./machine.ts";
+import { rulesOf } from "./rule-machine.ts";
 import { TransitionMemo, unknownTransition } from "./transition-memo.ts";
 
-const stride = 1 << 12;
 /** Calls of `step` between two polls of `shouldStop`. They may be slow. */
 const callsUnasked = 4;
-const noStop = (): boolean => false;
-
-/** Returns a row's operation in the form that the model expects. */
-export type OperationOf = (row: number) => Operation;
 
 /**
  * A machine for a model written as TypeScript functions. States are interned by the model's `key`, and `step` is called once
@@ -31,15 +30,7 @@ export type OperationOf = (row: number) => Operation;
  * have ordered o earlier, reaches s by the same other steps, all called before o returned, and in every configuration it tries
  * every operation that could go there.
  */
-export class StateMachine implements Machine {
-  readonly first: number = 0;
-  shouldStop: () => boolean = noStop;
-  hasLimits: boolean = false;
-  hasBlind: boolean = false;
-  isMistaken: boolean = false;
-  readonly #model: Model;
-  readonly #operationOf: OperationOf;
-  readonly findsObservers: boolean;
+export class StateMachine extends Machine {
   /** `f` and outcome of operations that were seen to change a state. */
   readonly #mutations = new Set<string>();
   /** Whether `step` has read an operation's caller or times. If so, no two operations are interchangeable. */
@@ -57,10 +48,15 @@ export class StateMachine implements Machine {
   #neededUntil: number[] = [];
   #wanted: boolean[] = [];
 
-  constructor(model: Model, operationOf: OperationOf) {
-    this.#model = model;
-    this.#operationOf = operationOf;
+  constructor(model: Model, operations: Operations) {
+    super(model, operations);
     this.findsObservers = model.findsObservers === true;
+  }
+
+  turnTo(operations: Operations): boolean {
+    if (rulesOf(this.model, operations) !== null) return false;
+    this.operations = operations;
+    return true;
   }
 
   /** The size of a model's states is unknown, so this assumes 64 bytes each. */
@@ -71,21 +67,16 @@ export class StateMachine implements Machine {
   load(partition: Partition, rows: Int32Array, shouldStop: () => boolean): boolean {
     this.#partition = partition;
     this.#list.length = 0;
-    const isLax = this.#model.maybeIsEvaluated !== true;
     for (let id = 0; id < partition.count; id++) {
-      const operation = this.#watch(this.#operationOf(rows[partition.places[id] ?? 0] ?? 0));
-      const { outcome } = operation;
+      const row = rows[partition.places[id] ?? 0] ?? 0;
+      const operation = this.#watch(operationAt(this.operations, row));
       this.#list.push(operation);
-      const isOptional = outcome === "open" || (outcome === "maybe" && isLax);
-      partition.isOptional[id] = isOptional ? 1 : 0;
-      const isObserver = this.#isObserver(operation);
-      partition.isObserver[id] = isObserver ? 1 : 0;
-      if (isObserver && outcome === "open") partition.isSlotless[id] = 1;
+      this.classify(partition, id, row, this.#isObserver(operation));
       if (id % stride === stride - 1 && shouldStop()) return false;
     }
     this.#findTwins(partition);
     if (this.findsObservers) this.#findLatestCalls(partition);
-    this.#lookAhead = this.#model.lookAhead?.(this.#list);
+    this.#lookAhead = this.model.lookAhead?.(this.#list);
     this.hasLimits = this.#lookAhead !== undefined;
     this.hasBlind = this.#lookAhead !== undefined;
     this.#forget();
@@ -101,7 +92,7 @@ export class StateMachine implements Machine {
     return next;
   }
 
-  isAdmitted(state: number): boolean {
+  override isAdmitted(state: number): boolean {
     return this.#lookAhead === undefined || this.#lookAhead.admits(this.#states[state]);
   }
 
@@ -129,7 +120,7 @@ export class StateMachine implements Machine {
     return this.#lookAhead?.isUnique(this.#states[state]) === true;
   }
 
-  isBlind(id: number): boolean {
+  override isBlind(id: number): boolean {
     const operation = this.#list[id];
     if (this.#lookAhead === undefined || operation === undefined) return false;
     return this.#partition?.isOptional[id] === 0 && this.#lookAhead.isBlind(operation);
@@ -139,7 +130,7 @@ export class StateMachine implements Machine {
     return listChoices(this, this.#partition as Partition, configuration, out);
   }
 
-  checkObservers(configuration: Configuration): void {
+  override checkObservers(configuration: Configuration): void {
     this.#checkObserversIn(configuration.state, configuration);
   }
 
@@ -171,7 +162,7 @@ export class StateMachine implements Machine {
     this.shouldStop = noStop;
     let state = this.first;
     for (const id of order) state = this.next(state, id);
-    return this.#model.describeState(this.#states[state]);
+    return this.model.describeState(this.#states[state]);
   }
 
   isUseful(configuration: Configuration, id: number, next: number): boolean {
@@ -195,7 +186,7 @@ export class StateMachine implements Machine {
   }
 
   #isObserver(operation: Operation): boolean {
-    if (!this.findsObservers) return this.#model.isObserver(operation);
+    if (!this.findsObservers) return this.model.isObserver(operation);
     return operation.outcome !== "open" && !this.#mutations.has(kindOf(operation));
   }
 
@@ -203,7 +194,7 @@ export class StateMachine implements Machine {
     const operation = this.#list[id];
     if (operation === undefined) return impossible;
     if (this.#calls++ % callsUnasked === 0 && this.shouldStop()) throw stopSignal;
-    const result = this.#model.step(this.#states[state], operation);
+    const result = this.model.step(this.#states[state], operation);
     const next = result === undefined ? impossible : this.#intern(result);
     if (this.findsObservers && next !== impossible && next !== state)
       this.#checkObserver(id, operation);
@@ -226,7 +217,7 @@ export class StateMachine implements Machine {
   }
 
   #intern(state: unknown): number {
-    const key = this.#model.key(state);
+    const key = this.model.key(state);
     const known = this.#ids.get(key);
     if (known !== undefined) return known;
     const id = this.#states.length;
@@ -242,7 +233,7 @@ export class StateMachine implements Machine {
     this.#states.length = 0;
     this.#neededUntil.length = 0;
     this.#wanted.length = 0;
-    this.#intern(this.#model.init());
+    this.#intern(this.model.init());
   }
 
   #findLatestCalls({ completed, call, isObserver, isOptional }: Partition): void {

@@ -1,17 +1,16 @@
 import type { Model } from "../../../contracts/model.ts";
 import { type SumForm, type SumRule, sumKinds } from "../../../contracts/sum-form.ts";
-import { type Operations, outcomes } from "../../../history/operations.ts";
+import type { Operations } from "../../../history/operations.ts";
 import type { Partition } from "../partition.ts";
 import {
   type ChoiceList,
   type Configuration,
   impossible,
-  type Machine,
+  Machine,
   neverHappened,
+  stride,
 } from "./machine.ts";
 import { OpenAmounts, type Run } from "./open-amounts.ts";
-
-const stride = 1 << 12;
 
 /**
  * A machine for a model whose state is a sum. Adds commute and are always possible, so it can prune more than other machines.
@@ -26,18 +25,8 @@ const stride = 1 << 12;
  *
  * The add that comes closest to the due sum is tried first, and open adds are tried after the others.
  */
-export class SumMachine implements Machine {
-  readonly first: number = 0;
-  /** The sum only grows, or only falls. */
-  hasLimits: boolean = false;
-  readonly hasBlind: boolean = false;
-  shouldStop: () => boolean = () => false;
-  readonly findsObservers: boolean = false;
-  readonly isMistaken: boolean = false;
-  readonly #model: Model;
+export class SumMachine extends Machine {
   readonly #form: SumForm;
-  readonly #isLax: boolean;
-  #operations: Operations;
   #ruleOf: ReturnType<SumForm["prepare"]>;
   readonly #rule: SumRule = { kind: sumKinds.stay, amount: 0 };
   #partition: Partition | null = null;
@@ -58,17 +47,15 @@ export class SumMachine implements Machine {
   readonly #found: { readonly id: number; readonly distance: number }[] = [];
 
   constructor(model: Model, form: SumForm, operations: Operations) {
-    this.#model = model;
+    super(model, operations);
     this.#form = form;
-    this.#isLax = model.maybeIsEvaluated !== true;
-    this.#operations = operations;
     this.#ruleOf = form.prepare(operations);
   }
 
-  /** Switches to another history. */
-  turnTo(operations: Operations): void {
-    this.#operations = operations;
+  turnTo(operations: Operations): boolean {
+    this.operations = operations;
     this.#ruleOf = this.#form.prepare(operations);
+    return true;
   }
 
   get bytes(): number {
@@ -94,6 +81,7 @@ export class SumMachine implements Machine {
       most = Math.max(most, added);
       if (id % stride === stride - 1 && shouldStop()) return false;
     }
+    // The sum only grows, or only falls.
     this.hasLimits = least === 0 || most === 0;
     this.#sign = least < 0 ? -1 : 1;
     this.#open.load(partition, (id) => this.#added(id));
@@ -115,10 +103,6 @@ export class SumMachine implements Machine {
     return longer === null ? impossible : this.#intern(sum + amount, longer);
   }
 
-  isAdmitted(): boolean {
-    return true;
-  }
-
   progress(state: number): number {
     return this.hasLimits ? (this.#sums[state] ?? 0) * this.#sign : 0;
   }
@@ -136,14 +120,8 @@ export class SumMachine implements Machine {
     return this.hasLimits;
   }
 
-  isBlind(): boolean {
-    return false;
-  }
-
-  checkObservers(): void {}
-
   describe(order: Int32Array): string {
-    return this.#model.describeState(order.reduce((sum, id) => sum + this.#added(id), 0));
+    return this.model.describeState(order.reduce((sum, id) => sum + this.#added(id), 0));
   }
 
   choices(configuration: Configuration, out: ChoiceList): number {
@@ -156,7 +134,7 @@ export class SumMachine implements Machine {
     const reader = run === null ? -1 : around.readerOf(sum);
     if (reader !== -1) {
       if (reader !== e) out.push(reader);
-      return around.looks;
+      return around.cost;
     }
     if (run === null && partition.isOptional[e] === 1) out.push(neverHappened);
     const first = run?.last ?? 0;
@@ -164,13 +142,13 @@ export class SumMachine implements Machine {
     const missing = around.due === null ? 0 : around.due - sum;
     const least = this.#open.leastFrom(first) + (run === null ? around.least : 0);
     const most = this.#open.mostFrom(first) + (run === null ? around.most : 0);
-    const looks = around.looks + this.#open.count;
-    if (run === null && (missing < least || missing > most)) return looks;
+    const cost = around.cost + this.#open.count;
+    if (run === null && (missing < least || missing > most)) return cost;
     for (const id of run === null ? around.adds : []) this.#find(id, sum);
     this.#write(out);
     for (let group = first; group < this.#open.count; group++) this.#tryGroup(group, sum, run);
     this.#write(out);
-    return looks;
+    return cost;
   }
 
   #find(id: number, sum: number): void {
@@ -221,15 +199,11 @@ export class SumMachine implements Machine {
     const rule = this.#rule;
     this.#ruleOf(row, rule);
     const { kind, amount } = rule;
-    const outcome = this.#operations.outcome[row];
-    const isOpen = outcome === outcomes.open;
     // Adding 0 changes nothing.
     const isObserver = kind !== sumKinds.add || amount === 0;
     this.#kinds[id] = kind === sumKinds.add && amount === 0 ? sumKinds.stay : kind;
     this.#amounts[id] = amount;
-    partition.isOptional[id] = isOpen || (outcome === outcomes.maybe && this.#isLax) ? 1 : 0;
-    partition.isObserver[id] = isObserver ? 1 : 0;
-    if (isOpen && isObserver) partition.isSlotless[id] = 1;
+    this.classify(partition, id, row, isObserver);
     if (kind !== sumKinds.see) return;
     const call = partition.call[id] ?? 0;
     this.#needed.set(amount, Math.max(this.#needed.get(amount) ?? 0, call));
@@ -238,7 +212,7 @@ export class SumMachine implements Machine {
 
 /** The operations that are in flight and not settled in a configuration. */
 class Around {
-  looks = 0;
+  cost = 0;
   /** The sum that the due operation saw; null if it is not a read. */
   due: number | null = null;
   /** The sums that reads saw. */
@@ -262,7 +236,7 @@ class Around {
     const [start = 0, end = 0] = [from[e], from[e + 1]];
     for (const list of [this.wanted, this.adds, this.#readers]) list.length = 0;
     for (const set of [this.#required, this.#optional]) set.clear();
-    [this.least, this.most, this.looks, this.due] = [0, 0, end - start, null];
+    [this.least, this.most, this.cost, this.due] = [0, 0, end - start, null];
     for (let i = start; i < end; i++) {
       const id = underWay[i] ?? 0;
       if (configuration.isSettled(id)) continue;

@@ -1,13 +1,13 @@
+import { grown } from "../../../base/grown.ts";
 import type { Model } from "../../../contracts/model.ts";
 import { type TextForm, type TextRule, textKinds } from "../../../contracts/text-form.ts";
-import { type Operations, outcomes } from "../../../history/operations.ts";
+import type { Operations } from "../../../history/operations.ts";
 import type { Partition } from "../partition.ts";
 import { atLeast, TupleSet } from "../tuple-set.ts";
 import { enablesAny, listChoices } from "./list-choices.ts";
-import { type ChoiceList, type Configuration, impossible, type Machine } from "./machine.ts";
+import { type ChoiceList, type Configuration, impossible, Machine, stride } from "./machine.ts";
 import { Prefixes, unseen } from "./prefixes.ts";
 
-const stride = 1 << 12;
 /** The limit on characters scanned for traces of appends (a few tenths of a second). */
 const vainCostMax = 400_000_000;
 /** With fewer operations, the search finishes faster than that scan. */
@@ -23,19 +23,9 @@ const vainFromDefault = 64;
  * An observed string that cannot recur must remain until all its readers have been called. It cannot recur if it grows from a
  * single put, or from the initial state, because from there the string only gets longer.
  */
-export class TextMachine implements Machine {
-  /** Without puts the string never gets shorter. */
-  hasLimits: boolean = false;
-  readonly hasBlind: boolean = false;
-  shouldStop: () => boolean = () => false;
-  readonly findsObservers: boolean = false;
-  readonly isMistaken: boolean = false;
-  first: number = unseen;
-  readonly #model: Model;
+export class TextMachine extends Machine {
   readonly #form: TextForm;
-  readonly #isLax: boolean;
   readonly #vainFrom: number;
-  #operations: Operations;
   #ruleOf: ReturnType<TextForm["prepare"]>;
   readonly #rule: TextRule = { kind: textKinds.stay, text: "" };
   #partition: Partition | null = null;
@@ -64,18 +54,16 @@ export class TextMachine implements Machine {
     operations: Operations,
     vainFrom: number = vainFromDefault,
   ) {
-    this.#model = model;
+    super(model, operations);
     this.#form = form;
-    this.#isLax = model.maybeIsEvaluated !== true;
     this.#vainFrom = vainFrom;
-    this.#operations = operations;
     this.#ruleOf = form.prepare(operations);
   }
 
-  /** Switches to another history. */
-  turnTo(operations: Operations): void {
-    this.#operations = operations;
+  turnTo(operations: Operations): boolean {
+    this.operations = operations;
     this.#ruleOf = this.#form.prepare(operations);
+    return true;
   }
 
   get bytes(): number {
@@ -95,6 +83,7 @@ export class TextMachine implements Machine {
       if (id % stride === stride - 1 && shouldStop()) return false;
     }
     this.#prefixes.number();
+    // Without puts the string never gets shorter.
     this.hasLimits = this.#puts.length === 0;
     this.first = this.#prefixes.of("");
     this.#seen.clear();
@@ -123,10 +112,6 @@ export class TextMachine implements Machine {
     }
   }
 
-  isAdmitted(): boolean {
-    return true;
-  }
-
   progress(state: number): number {
     if (!this.hasLimits) return 0;
     return state === unseen ? Infinity : this.#prefixes.lengthOf(state);
@@ -150,10 +135,6 @@ export class TextMachine implements Machine {
     return this.#unique[place] === 1;
   }
 
-  isBlind(): boolean {
-    return false;
-  }
-
   choices(configuration: Configuration, out: ChoiceList): number {
     return listChoices(this, this.#partition as Partition, configuration, out);
   }
@@ -168,8 +149,6 @@ export class TextMachine implements Machine {
     return enablesAny(this, this.#partition as Partition, configuration, { id, next });
   }
 
-  checkObservers(): void {}
-
   describe(order: Int32Array): string {
     const rule = this.#rule;
     let text = "";
@@ -178,7 +157,7 @@ export class TextMachine implements Machine {
       if (rule.kind === textKinds.put) text = rule.text;
       else if (rule.kind === textKinds.append) text += rule.text;
     }
-    return this.#model.describeState(text);
+    return this.model.describeState(text);
   }
 
   #rowOf(id: number): number {
@@ -190,14 +169,10 @@ export class TextMachine implements Machine {
     const row = this.#rowOf(id);
     this.#ruleOf(row, rule);
     const { kind, text } = rule;
-    const outcome = this.#operations.outcome[row];
-    const isOpen = outcome === outcomes.open;
     const isMutation = kind === textKinds.put || kind === textKinds.append;
     this.#kinds[id] = kind;
     this.#texts.push(text);
-    partition.isOptional[id] = isOpen || (outcome === outcomes.maybe && this.#isLax) ? 1 : 0;
-    partition.isObserver[id] = isMutation ? 0 : 1;
-    if (isOpen && !isMutation) partition.isSlotless[id] = 1;
+    this.classify(partition, id, row, !isMutation);
     if (kind === textKinds.put) this.#puts.push(text);
     else if (kind === textKinds.see) this.#states[id] = this.#prefixes.add(text);
   }
@@ -217,7 +192,10 @@ export class TextMachine implements Machine {
       this.#needed[place] = Math.max(this.#needed[place] ?? 0, call);
       return;
     }
-    if (place === this.#needed.length) this.#resizeSeen(2 * place);
+    if (place === this.#needed.length) {
+      this.#needed = grown(this.#needed, place + 1);
+      this.#unique = grown(this.#unique, place + 1);
+    }
     this.#needed[place] = call;
     this.#unique[place] = -1;
   }
@@ -288,14 +266,5 @@ export class TextMachine implements Machine {
     this.#kinds = new Uint8Array(length);
     this.#states = atLeast(this.#states, length);
     this.#twins = atLeast(this.#twins, length);
-  }
-
-  #resizeSeen(length: number): void {
-    const needed = this.#needed;
-    const unique = this.#unique;
-    this.#needed = new Float64Array(length);
-    this.#needed.set(needed);
-    this.#unique = new Int8Array(length);
-    this.#unique.set(unique);
   }
 }

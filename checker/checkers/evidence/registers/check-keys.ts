@@ -20,10 +20,10 @@ export const initialOption = {
 } as const;
 
 /** One guarantee, for each family of data types. On a register, choosing more sources must never remove a violation. */
-export type Rules<Judgement> = {
-  onRegister(register: Register): Judgement;
-  onCollection(collection: Collection): Judgement;
-  holds(judgement: Judgement): boolean;
+export type Rules<Evaluation> = {
+  onRegister(register: Register): Evaluation;
+  onCollection(collection: Collection): Evaluation;
+  holds(evaluation: Evaluation): boolean;
 };
 
 /** The steps of the search for sources, which take some seconds in all. A step is one operation in one attempt. */
@@ -32,8 +32,8 @@ const stepsMax = { perKey: 10_000_000, inAll: 30_000_000 };
 class OutOfSteps extends Error {}
 
 /** Applies a guarantee to each key, after the rule that every read must be explainable. */
-export class JudgedKeys<Judgement> {
-  readonly judgements: Judgement[] = [];
+export class CheckedKeys<Evaluation> {
+  readonly evaluations: Evaluation[] = [];
   /** Starts with the violations of the shared rule. */
   readonly findings: Findings = new Findings();
   readonly #operations: Operations;
@@ -45,7 +45,7 @@ export class JudgedKeys<Judgement> {
     operations: Operations,
     { initial = null }: CheckOptions,
     budget: Budget,
-    rules: Rules<Judgement>,
+    rules: Rules<Evaluation>,
   ) {
     this.#operations = operations;
     this.#budget = budget;
@@ -63,10 +63,10 @@ export class JudgedKeys<Judgement> {
           initial,
           this.findings,
         );
-        if (collection !== null) this.judgements.push(rules.onCollection(collection));
+        if (collection !== null) this.evaluations.push(rules.onCollection(collection));
       } else {
         try {
-          this.#judge(registerOf(operations, timeline, { type, initial }), rules);
+          this.#evaluate(registerOf(operations, timeline, { type, initial }), rules);
         } catch (error) {
           if (!(error instanceof OutOfSteps)) throw error;
           this.#skipped.set(key, "undecided");
@@ -116,10 +116,10 @@ export class JudgedKeys<Judgement> {
     }
     if (unsupported === undefined) return result;
     const summary = `skipped ${plural(unsupported, "operation")} on keys that are not registers, versioned keys, strings, lists or sets`;
-    return { ...result, verdict: this.judgements.length === 0 ? "vacuous" : "unknown", summary };
+    return { ...result, verdict: this.evaluations.length === 0 ? "vacuous" : "unknown", summary };
   }
 
-  #judge(register: Register, rules: Rules<Judgement>): void {
+  #evaluate(register: Register, rules: Rules<Evaluation>): void {
     const own = new Allowance(this.#budget, stepsMax.perKey);
     const spend = (steps: number): void => {
       if (!own.spend(steps) || !this.#allowance.spend(steps)) throw new OutOfSteps();
@@ -134,7 +134,7 @@ export class JudgedKeys<Judgement> {
       });
     }
     this.report(traceEffects(register));
-    this.judgements.push(rules.onRegister(register));
+    this.evaluations.push(rules.onRegister(register));
   }
 }
 
