@@ -1,5 +1,6 @@
 import { pathToFileURL } from "node:url";
 import type { Page } from "playwright-core";
+import { quantile } from "../median.ts";
 import { launchChromium } from "../testing/browser.ts";
 
 const readyWithinMs = 120_000;
@@ -78,10 +79,9 @@ async function move(page: Page): Promise<Moving> {
     count: framesMeasured,
   });
   const sorted = frames.sort((a, b) => a - b);
-  const quantile = (share: number) => sorted[Math.ceil(share * sorted.length) - 1] ?? Number.NaN;
   return {
-    medianMs: quantile(0.5),
-    p95Ms: quantile(0.95),
+    medianMs: quantile(sorted, 0.5),
+    p95Ms: quantile(sorted, 0.95),
     onTime: sorted.filter((ms) => ms <= 25).length / sorted.length,
     longestTaskMs: Math.max(0, ...tasks),
   };

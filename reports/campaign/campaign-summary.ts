@@ -1,4 +1,5 @@
 import type { Verdict } from "porcupine-ts";
+import { groupBy } from "../group-by.ts";
 import {
   type CampaignResult,
   type CampaignRun,
@@ -14,7 +15,6 @@ import {
   cellName,
   cellsOf,
   countOutcomes,
-  groupBy,
   type OutcomeCounts,
 } from "./cells.ts";
 import type { RunDigest } from "./files/digest.ts";

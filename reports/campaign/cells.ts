@@ -1,4 +1,5 @@
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
+import { groupBy } from "../group-by.ts";
 import {
   type CampaignRun,
   type CellName,
@@ -99,21 +100,6 @@ export function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
   return [...counts]
     .map(([name, count]) => ({ class: name, count }))
     .sort((a, b) => b.count - a.count || (a.class < b.class ? -1 : 1));
-}
-
-/** Groups the items that have the same key, in the order of their first occurrence. */
-export function groupBy<Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => string,
-): [Item, ...Item[]][] {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return [...groups.values()];
 }
 
 /** The cells, in the order of their first runs. */

@@ -1,6 +1,7 @@
+import { groupBy } from "../group-by.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { type CampaignResult, type CampaignRun, skipReasons, vacuousRuns } from "./campaign.ts";
-import { cellName, cellsOf, groupBy, subjectName } from "./cells.ts";
+import { cellName, cellsOf, subjectName } from "./cells.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 

@@ -18,7 +18,7 @@ export type Flakiness = OverCampaigns & {
 /** Sorts mixed cells first, the most evenly mixed at the top, and the rest by how much is undecided. */
 export function flakinessOf(cells: Iterable<OverCampaigns>): Flakiness[] {
   return [...cells]
-    .map(judge)
+    .map(rateCell)
     .sort(
       (a, b) =>
         order[a.kind] - order[b.kind] || evenness(b) - evenness(a) || undecided(b) - undecided(a),
@@ -27,7 +27,7 @@ export function flakinessOf(cells: Iterable<OverCampaigns>): Flakiness[] {
 
 const order = { mixed: 0, undecided: 1, steady: 2 } as const;
 
-function judge(cell: OverCampaigns): Flakiness {
+function rateCell(cell: OverCampaigns): Flakiness {
   const { valid = 0, invalid = 0, skipped: _, ...rest } = cell.counts;
   const decided = valid + invalid;
   const isPartlyDecided = undecided(cell) > 0 && decided > 0;

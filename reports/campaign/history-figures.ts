@@ -1,4 +1,5 @@
 import { type Op, type UnservedTimes, unservedTimes } from "porcupine-ts";
+import { quantile } from "../median.ts";
 
 /** Quantiles of a measurement. Null is used if nothing was measured. */
 export type Quantiles = {
@@ -81,11 +82,6 @@ function rateOf(perSecond: readonly (number | undefined)[]): HistoryFigures["okP
   const all = Array.from(perSecond.slice(first), (count) => count ?? 0);
   const sorted = Float64Array.from(all.length > 2 ? all.slice(1, -1) : all).sort();
   return { p10: quantile(sorted, 0.1), p50: quantile(sorted, 0.5), max: quantile(sorted, 1) };
-}
-
-/** Uses the nearest-rank method. */
-export function quantile(sorted: Float64Array, share: number): number {
-  return sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)] ?? 0;
 }
 
 function rounded(value: number): number {

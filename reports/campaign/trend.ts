@@ -1,4 +1,4 @@
-import { groupBy } from "./cells.ts";
+import { groupBy } from "../group-by.ts";
 import { type Finding, findingsByCampaign } from "./findings/findings-over.ts";
 import type { ListedCampaign } from "./page-data.ts";
 

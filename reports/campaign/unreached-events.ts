@@ -1,6 +1,7 @@
+import { groupBy } from "../group-by.ts";
 import { formatCount, plural, printable } from "../wording/describe.ts";
 import type { CampaignResult } from "./campaign.ts";
-import { cellName, groupBy } from "./cells.ts";
+import { cellName } from "./cells.ts";
 import type { EventCoverage } from "./event-coverage.ts";
 
 /** What none of the simulated runs of one system reached. */

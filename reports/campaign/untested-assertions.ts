@@ -1,7 +1,8 @@
+import { groupBy } from "../group-by.ts";
 import type { AssertionResult } from "../result.ts";
 import { formatCount, plural, printable } from "../wording/describe.ts";
 import type { CampaignResult } from "./campaign.ts";
-import { cellName, groupBy } from "./cells.ts";
+import { cellName } from "./cells.ts";
 import { some } from "./evidence-gaps.ts";
 
 type Assertion = Omit<AssertionResult, "status">;

@@ -1,7 +1,7 @@
 import t from "tap";
 import { noMessages } from "../nodes/messages.ts";
-import { scanTrace } from "../nodes/trace-scan.ts";
 import { tableOf } from "../operations/table-builder.ts";
+import { scanTrace } from "../testing/synthetic-inside.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { evidenceOf, missingTraces } from "./missing-evidence.ts";
 

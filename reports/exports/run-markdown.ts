@@ -2,6 +2,7 @@ import type { PhrasingContent } from "mdast";
 import type { Focus } from "../explanation/anomaly-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
+import { groupBy } from "../group-by.ts";
 import type { FaultResult, RunResult } from "../result.ts";
 import type { ViewModel } from "../view-model.ts";
 import { checkName } from "../wording/check-name.ts";
@@ -149,15 +150,10 @@ type Alike = readonly [Focus, ...Focus[]];
 
 /** Groups repeated violations of one Raft invariant at the position of the first. */
 function alike(focuses: readonly Focus[]): Alike[] {
-  const groups = new Map<unknown, [Focus, ...Focus[]]>();
-  for (const focus of focuses) {
-    const promise = focus.operation === null && focus.expected !== null;
-    const key = promise ? JSON.stringify([focus.class, focus.expected]) : focus;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [focus]);
-    else group.push(focus);
-  }
-  return [...groups.values()];
+  return groupBy(focuses, (focus) => {
+    const isInvariant = focus.operation === null && focus.expected !== null;
+    return isInvariant ? JSON.stringify([focus.class, focus.expected]) : focus;
+  });
 }
 
 function againText(others: readonly Focus[]): string {

@@ -53,11 +53,11 @@ async function embedParts({ files, orders }: Page): Promise<string> {
   return (await Promise.all(elements)).join("\n");
 }
 
-type Judged = Pick<RunResult, "verdict" | "sentence">;
+type Headline = Pick<RunResult, "verdict" | "sentence">;
 
 /** The verdict, its summary and a line of facts. `above` and `below` are HTML around the facts. */
 export function verdictHeader(
-  result: Judged,
+  result: Headline,
   parts: { readonly facts: readonly string[]; readonly above?: string; readonly below?: string },
 ): string {
   const { facts, above = "", below = "" } = parts;
@@ -70,7 +70,7 @@ export function verdictHeader(
 }
 
 /** For an anomaly, the first clause is the decisive one. The rest is shown below it. */
-function headline({ verdict, sentence }: Judged): string {
+function headline({ verdict, sentence }: Headline): string {
   const text = printable(sentence);
   const end = verdict === "invalid" ? endOfClause(text) : -1;
   if (end < 0) return escapeHtml(text);

@@ -5,15 +5,18 @@ export type TakeLine = (bytes: Buffer, from: number, end: number, isUnterminated
 
 const newline = 0x0a;
 
-/** Passes each line of a string to `take`, including a last line without LF. */
-export function eachLineOf(text: string, take: TakeLine): void {
+export type LineScan<T> = { readonly take: TakeLine; readonly result: () => T };
+
+/** Scans each line of a string, including a last line without LF. */
+export function scanText<T>(text: string, scan: LineScan<T>): T {
   const bytes = Buffer.from(text);
   for (let from = 0; from < bytes.length; ) {
     const next = bytes.indexOf(newline, from);
     const end = next < 0 ? bytes.length : next;
-    take(bytes, from, end);
+    scan.take(bytes, from, end);
     from = end + 1;
   }
+  return scan.result();
 }
 
 /** Parses a line of JSON. Returns null for an invalid line, such as the torn last line of a killed process. */

@@ -1,5 +1,5 @@
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
-import { eachLineOf, type TakeLine } from "./byte-lines.ts";
+import { scanText, type TakeLine } from "./byte-lines.ts";
 import type { Steps } from "./trace-scan.ts";
 
 /** A line of a node's log, or several lines that share one timestamp. */
@@ -38,9 +38,7 @@ export type LogClock = { readonly wall: Steps; readonly startedMs: number };
 
 /** Runs `LogScan` on the text of a log. */
 export function logLines(text: string, windows: readonly TimeWindow[], clock: LogClock): NodeLog {
-  const scan = new LogScan(windows, clock);
-  eachLineOf(text, scan.take);
-  return scan.result();
+  return scanText(text, new LogScan(windows, clock));
 }
 
 /**

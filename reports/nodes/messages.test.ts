@@ -1,5 +1,6 @@
 import t from "tap";
-import { messageFates, messagesIn, messagesMax } from "./messages.ts";
+import { messagesIn } from "../testing/synthetic-inside.ts";
+import { messageFates, messagesMax } from "./messages.ts";
 
 const everything = [{ from: 0, to: 1e12 }];
 

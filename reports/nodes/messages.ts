@@ -1,12 +1,5 @@
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
-import {
-  behind,
-  bytesOf,
-  eachLineOf,
-  numberAt,
-  parseJsonLine,
-  type TakeLine,
-} from "./byte-lines.ts";
+import { behind, bytesOf, numberAt, parseJsonLine, type TakeLine } from "./byte-lines.ts";
 
 /** The messages between nodes around the anomaly, one per row, in send order. Strings are positions in `dictionary`. */
 export type Messages = {
@@ -91,19 +84,6 @@ export class MessageScan {
   result(): NodeLines {
     return { lines: this.#lines, firstNs: this.#firstNs, lastNs: this.#lastNs };
   }
-}
-
-/** Builds the messages from the text of each node's file. */
-export function messagesIn(
-  files: Readonly<Record<string, string>>,
-  windows: readonly TimeWindow[],
-): Messages {
-  const scans = Object.entries(files).map(([node, text]): [string, NodeLines] => {
-    const scan = new MessageScan(windows);
-    eachLineOf(text, scan.take);
-    return [node, scan.result()];
-  });
-  return joinMessages(Object.fromEntries(scans), windows);
 }
 
 /**

@@ -9,7 +9,7 @@ import type { RunResult } from "../result.ts";
 import type { RunFiles, TraceExcerpts } from "../run-files.ts";
 import { isRecord } from "../schema/shapes.ts";
 import { anomalyWindows } from "./anomaly-windows.ts";
-import { parseJsonLine, type TakeLine } from "./byte-lines.ts";
+import { type LineScan, parseJsonLine } from "./byte-lines.ts";
 import { eachLine } from "./file-lines.ts";
 import { LogScan } from "./log-lines.ts";
 import { joinMessages, MessageScan, noMessages } from "./messages.ts";
@@ -68,8 +68,6 @@ export async function readNemesisLines(
   });
   return { roles: reportedRoles(lines), load: scan.result() };
 }
-
-type LineScan<T> = { readonly take: TakeLine; readonly result: () => T };
 
 /** Reads line by line, because the file of a long run may exceed the maximum string length. */
 async function scanned<T>(file: string, scan: LineScan<T>): Promise<T> {

@@ -1,5 +1,6 @@
 import t from "tap";
-import { scanTrace, windowLinesMax } from "./trace-scan.ts";
+import { scanTrace } from "../testing/synthetic-inside.ts";
+import { windowLinesMax } from "./trace-scan.ts";
 
 const second = 1e9;
 

@@ -1,13 +1,6 @@
 import type { TraceLine } from "../result.ts";
 import { isWithin, type TimeWindow } from "./anomaly-windows.ts";
-import {
-  behind,
-  bytesOf,
-  eachLineOf,
-  numberAt,
-  parseJsonLine,
-  type TakeLine,
-} from "./byte-lines.ts";
+import { behind, bytesOf, numberAt, parseJsonLine, type TakeLine } from "./byte-lines.ts";
 
 /** A value over time: `value[i]` holds from `at[i]` (nanoseconds, ascending) to the next one. */
 export type Steps = { readonly at: readonly number[]; readonly value: readonly number[] };
@@ -57,14 +50,7 @@ const comma = 0x2c;
 const quote = 0x22;
 const closing = 0x7d;
 
-/** Reads the text of `trace/NODE.jsonl`; torn lines are left out. `endNs`: the run's last moment. */
-export function scanTrace(text: string, windows: readonly TimeWindow[], endNs: number): NodeTrace {
-  const scan = new TraceScan(windows, endNs);
-  eachLineOf(text, scan.take);
-  return scan.result();
-}
-
-/** Like `scanTrace`, but receives each line as bytes. */
+/** Reads `trace/NODE.jsonl`, receiving each line as bytes. Torn lines are left out. `endNs` is the run's last moment. */
 export class TraceScan {
   readonly #windows: readonly TimeWindow[];
   readonly #lines: TraceLine[] = [];

@@ -1,7 +1,7 @@
 import { isServed, type Op } from "porcupine-ts";
 import { isRecord } from "../schema/shapes.ts";
 import { printable } from "../wording/describe.ts";
-import { quantile } from "./series.ts";
+import { latencyAt } from "./series.ts";
 
 /** One phase of the load, with the figures of the operations that were invoked in it. Times are nanoseconds. */
 export type Phase = {
@@ -75,7 +75,7 @@ export class LoadScan {
   result(): LoadStructure {
     const phases = this.#phases.map(({ tookMs, ...phase }) => {
       const sorted = tookMs.sort((a, b) => a - b);
-      return { ...phase, p99Ms: quantile(sorted, 0.99) };
+      return { ...phase, p99Ms: latencyAt(sorted, 0.99) };
     });
     return { phases, groups: this.#groups };
   }

@@ -1,4 +1,5 @@
 import { firstPlace } from "../first-place.ts";
+import { compareNodes } from "../nodes/node-order.ts";
 import { layLanes } from "./client-lanes.ts";
 import { type LaidOperation, outcomes } from "./operation.ts";
 import type { OperationColumns } from "./operation-columns.ts";
@@ -119,8 +120,7 @@ export class OperationTable implements OperationColumns {
 
   /** The distinct strings of a coded column, in natural order (k2 before k10). */
   words(column: Int32Array): string[] {
-    const { compare } = new Intl.Collator("en", { numeric: true });
-    return [...new Set(column)].flatMap((code) => this.word(code) ?? []).sort(compare);
+    return [...new Set(column)].flatMap((code) => this.word(code) ?? []).sort(compareNodes);
   }
 
   /** The text of a code; null for -1. */

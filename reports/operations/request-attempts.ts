@@ -1,6 +1,7 @@
 import type { Op } from "porcupine-ts";
 import { parseJsonLine } from "../nodes/byte-lines.ts";
 import { eachLine } from "../nodes/file-lines.ts";
+import { isRecord } from "../schema/shapes.ts";
 
 /** One attempt of a request: its target, its times and its response. */
 export type RecordedAttempt = {
@@ -98,7 +99,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns null if the history does not record the attempt's target and times. */
 function copyOf(value: unknown, call: number): RecordedAttempt | null {
-  if (!isObject(value)) return null;
+  if (!isRecord(value)) return null;
   const { to, sent, back } = value;
   if (typeof to !== "string" || typeof sent !== "number" || typeof back !== "number") return null;
   const request = requestOf(value);
@@ -121,22 +122,18 @@ function answerOf({ status, error, lost, notSent, ...answer }: Fields): Answer {
 }
 
 function requestOf({ request, error, ...answer }: Fields): LockRequest | null {
-  if (!isObject(request)) return null;
+  if (!isRecord(request)) return null;
   const versionAfter = error === "ErrNoKey" ? 0 : numberOf(answer["version"]);
   if (request["method"] === "GET") {
     return { f: "get", value: textOf(answer["value"]), version: null, versionAfter };
   }
-  const body = isObject(request["body"]) ? request["body"] : {};
+  const body = isRecord(request["body"]) ? request["body"] : {};
   return {
     f: "put",
     value: textOf(body["value"]),
     version: numberOf(body["version"]),
     versionAfter,
   };
-}
-
-function isObject(value: unknown): value is Fields {
-  return typeof value === "object" && value !== null;
 }
 
 function textOf(value: unknown): string | null {

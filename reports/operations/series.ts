@@ -1,3 +1,4 @@
+import { quantile } from "../median.ts";
 import { sums } from "./differences.ts";
 import { outcomes } from "./operation.ts";
 import type { OperationTable } from "./operation-table.ts";
@@ -47,10 +48,10 @@ export function seriesOf(table: OperationTable, endNs: number): Series {
   return {
     at: tookMs.map((_, window) => ((window + 0.5) * windowNs) / 1e9),
     latency: {
-      median: tookMs.map((window) => quantile(window, 0.5)),
-      p99: tookMs.map((window) => quantile(window, 0.99)),
-      p95: tookMs.map((window) => quantile(window, 0.95)),
-      max: tookMs.map((window) => quantile(window, 1)),
+      median: tookMs.map((window) => latencyAt(window, 0.5)),
+      p99: tookMs.map((window) => latencyAt(window, 0.99)),
+      p95: tookMs.map((window) => latencyAt(window, 0.95)),
+      max: tookMs.map((window) => latencyAt(window, 1)),
     },
     rate,
     open: openOperations(table, windowNs, windowCount),
@@ -77,7 +78,6 @@ function zeros(length: number): number[] {
 }
 
 /** Uses the nearest rank, or null for no values. The minimum is a microsecond, because a log scale cannot show zero. */
-export function quantile(sorted: readonly number[], share: number): number | null {
-  const value = sorted[Math.max(0, Math.ceil(share * sorted.length) - 1)];
-  return value === undefined ? null : Math.max(0.001, value);
+export function latencyAt(sorted: readonly number[], share: number): number | null {
+  return sorted.length === 0 ? null : Math.max(0.001, quantile(sorted, share));
 }

@@ -7,9 +7,8 @@ import {
   takeApart,
   ValueTable,
 } from "porcupine-ts";
-import { allocate, enlarge, inCallOrder } from "./growing-columns.ts";
 import { outcomes } from "./operation.ts";
-import type { OperationColumns } from "./operation-columns.ts";
+import { allocate, columnsOf, listColumns, type NumberColumns } from "./operation-columns.ts";
 import { OperationTable } from "./operation-table.ts";
 
 const namesMax = 2 ** 30;
@@ -74,7 +73,8 @@ export class TableBuilder implements OperationSink {
 
   onCall(event: SinkEvent): number {
     const row = this.#size++;
-    if (row === this.#columns.index.length) this.#columns = enlarge(this.#columns);
+    if (row === this.#columns.index.length)
+      this.#columns = columnsOf(listColumns(this.#columns), 2 * row);
     const columns = this.#columns;
     columns.index[row] = event.index;
     columns.process[row] = event.process;
@@ -84,9 +84,9 @@ export class TableBuilder implements OperationSink {
     columns.call[row] = event.time;
     columns.took[row] = -1;
     columns.outcome[row] = unknownOutcome;
-    columns.inputForm[row] = event.form;
-    columns.inputA[row] = event.a;
-    columns.inputB[row] = event.b;
+    columns.input.form[row] = event.form;
+    columns.input.a[row] = event.a;
+    columns.input.b[row] = event.b;
     return row;
   }
 
@@ -103,48 +103,41 @@ export class TableBuilder implements OperationSink {
     columns.error[row] = event.error;
     columns.took[row] = Math.max(0, event.time - (columns.call[row] as number));
     if (event.node !== -1) columns.node[row] = event.node;
-    columns.outputForm[row] = event.form;
-    columns.outputA[row] = event.a;
-    columns.outputB[row] = event.b;
+    columns.output.form[row] = event.form;
+    columns.output.a[row] = event.a;
+    columns.output.b[row] = event.b;
   }
 
   /** Returns the table. Nothing can be added afterwards. */
   finish(): OperationTable {
-    const size = this.#size;
-    const own = this.#columns;
-    const dictionary: string[] = [];
-    const codeOf = new Map<string, number>();
-    const translate = (column: Int32Array, names: readonly string[], none: number) => {
-      const translated = names.map((name) => {
-        const code = codeOf.get(name) ?? dictionary.length;
-        if (code === dictionary.length) codeOf.set(name, dictionary.push(name) - 1);
-        return code;
-      });
-      return column.subarray(0, size).map((id) => (id === none ? -1 : (translated[id] as number)));
+    const own = inCallOrder(this.#columns, this.#size);
+    const dictionary = new Names(namesMax);
+    const translate = (column: Int32Array, names: Names, none: number) => {
+      const translated = names.list.map((name) => dictionary.intern(name));
+      return column.map((id) => (id === none ? -1 : (translated[id] as number)));
     };
-    const values = (side: "input" | "output") => ({
-      form: own[`${side}Form`].subarray(0, size),
-      a: own[`${side}A`].subarray(0, size),
-      b: own[`${side}B`].subarray(0, size),
-    });
-    const columns: OperationColumns = {
-      index: own.index.subarray(0, size),
-      process: own.process.subarray(0, size),
-      outcome: own.outcome.subarray(0, size),
-      call: own.call.subarray(0, size),
-      took: own.took.subarray(0, size),
-      f: translate(own.f, this.functions.list, -1),
-      key: translate(own.key, this.keys.list, -1),
-      node: translate(own.node, this.nodes.list, -1),
-      error: translate(own.error, this.errors.list, 0),
-      input: values("input"),
-      output: values("output"),
-      dictionary,
+    return new OperationTable({
+      ...own,
+      f: translate(own.f, this.functions, -1),
+      key: translate(own.key, this.keys, -1),
+      node: translate(own.node, this.nodes, -1),
+      error: translate(own.error, this.errors, 0),
+      dictionary: dictionary.list,
       texts: this.values,
       custom: [...this.custom],
-    };
-    return new OperationTable(inCallOrder(columns));
+    });
   }
+}
+
+/** The first `size` rows. Journal order is call order, unless time ran backwards in a damaged history. Those rows are sorted. */
+function inCallOrder(columns: NumberColumns, size: number): NumberColumns {
+  const used = listColumns(columns).map((column) => column.subarray(0, size));
+  const call = columns.call.subarray(0, size);
+  const isSorted = call.every((time, row) => row === 0 || time >= (call[row - 1] as number));
+  if (isSorted) return columnsOf(used, size);
+  const order = [...call.keys()].sort((a, b) => (call[a] as number) - (call[b] as number));
+  const sorted = used.map((column) => column.map((_, row) => column[order[row] ?? 0] as number));
+  return columnsOf(sorted, size);
 }
 
 /** The table of a history that is in memory. */

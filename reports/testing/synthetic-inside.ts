@@ -1,8 +1,9 @@
-import { anomalyWindows } from "../nodes/anomaly-windows.ts";
+import { anomalyWindows, type TimeWindow } from "../nodes/anomaly-windows.ts";
+import { scanText } from "../nodes/byte-lines.ts";
 import { logLines } from "../nodes/log-lines.ts";
-import { messagesIn, noMessages } from "../nodes/messages.ts";
+import { joinMessages, MessageScan, type Messages, noMessages } from "../nodes/messages.ts";
 import { linesOf } from "../nodes/read-recordings.ts";
-import { scanTrace } from "../nodes/trace-scan.ts";
+import { type NodeTrace, TraceScan } from "../nodes/trace-scan.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
@@ -49,6 +50,15 @@ export function insideOfTexts(
     trace,
     around: { traces, windows, messages: messagesIn(texts.messages, windows), logs },
   };
+}
+
+export function scanTrace(text: string, windows: readonly TimeWindow[], endNs: number): NodeTrace {
+  return scanText(text, new TraceScan(windows, endNs));
+}
+
+export function messagesIn(files: NodeTexts["messages"], windows: readonly TimeWindow[]): Messages {
+  const scanned = mapValues(files, (text) => scanText(text, new MessageScan(windows)));
+  return joinMessages(scanned, windows);
 }
 
 function mapValues<T, U>(

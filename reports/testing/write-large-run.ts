@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { formatHeader, formatOp } from "porcupine-ts";
+import { Output } from "../../checker/testing/write-history.ts";
 import type { FaultResult, RunResult, TraceLine } from "../result.ts";
 import { LargeHistory } from "./large-history.ts";
-import { LineFile } from "./line-file.ts";
 import { syntheticRun } from "./synthetic-run.ts";
 
 const cycleNs = 30e9;
@@ -20,15 +20,15 @@ export async function writeLargeRun(folder: string, operations: number): Promise
   }
   const history = new LargeHistory(operations);
   const traces = result.nodes.map((node) => {
-    const file = new LineFile(join(folder, "trace", `${node}.jsonl`));
+    const file = new Output(join(folder, "trace", `${node}.jsonl`));
     const fixed = (trace[node] ?? []).filter(({ kind }) => kind !== "status");
     return new LargeTrace(file, node, fixed);
   });
-  const file = new LineFile(join(folder, "history.jsonl"));
+  const file = new Output(join(folder, "history.jsonl"));
   const { run, seed, subject } = result;
-  file.add(formatHeader({ whitewater: 1, run, seed, subject, model: "versioned-kv" }));
+  file.line(formatHeader({ whitewater: 1, run, seed, subject, model: "versioned-kv" }));
   for (const op of history.lines()) {
-    file.add(formatOp(op));
+    file.line(formatOp(op));
     if (op.type === "ok" && op.f === "put") for (const one of traces) one.put(op.time);
   }
   for (const one of [file, ...traces]) one.close();
@@ -37,13 +37,13 @@ export async function writeLargeRun(folder: string, operations: number): Promise
 
 /** One node's trace: some fixed lines, plus four lines for every two puts. */
 class LargeTrace {
-  readonly #file: LineFile;
+  readonly #file: Output;
   readonly #node: string;
   readonly #lines: TraceLine[];
   #seq = 0;
   #puts = 0;
 
-  constructor(file: LineFile, node: string, lines: readonly TraceLine[]) {
+  constructor(file: Output, node: string, lines: readonly TraceLine[]) {
     this.#file = file;
     this.#node = node;
     this.#lines = [...lines];
@@ -73,7 +73,7 @@ class LargeTrace {
   #line(mono: number, fields: string): void {
     const wall = 1_700_000_000_000 + Math.floor(mono / 1e6);
     const stamp = `"mono":${mono},"wall":${wall},"node":"${this.#node}","inc":1,"seq":${this.#seq++}`;
-    this.#file.add(`{${stamp},${fields}}`);
+    this.#file.line(`{${stamp},${fields}}`);
   }
 
   close(): void {

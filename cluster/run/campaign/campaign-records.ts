@@ -1,5 +1,6 @@
 import type { CampaignRun, CellName, PlannedCell } from "../../../reports/campaign/campaign.ts";
-import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
+import { cellKey } from "../../../reports/campaign/cells.ts";
+import { groupBy } from "../../../reports/group-by.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";

@@ -9,7 +9,7 @@ import type {
   PlannedCell,
 } from "../../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
-import { cellKey, groupBy } from "../../../reports/campaign/cells.ts";
+import { cellKey } from "../../../reports/campaign/cells.ts";
 import { writeHeader } from "../../../reports/campaign/files/header.ts";
 import {
   readCampaign,
@@ -17,6 +17,7 @@ import {
 } from "../../../reports/campaign/files/read-campaign.ts";
 import { readStatusFile } from "../../../reports/campaign/files/read-status-file.ts";
 import { rewriteRunLog } from "../../../reports/campaign/files/run-log.ts";
+import { groupBy } from "../../../reports/group-by.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";

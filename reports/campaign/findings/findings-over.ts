@@ -111,9 +111,13 @@ function afterCampaign(
   for (const [name, finding] of known) {
     if (!seen.has(name)) after.set(name, withoutIt(finding, night, evidence));
   }
-  for (const [name, looks] of seen) {
+  for (const [name, appearances] of seen) {
     const before = known.get(name);
-    const finding = withLooks(before ?? unseen(name, night, looks), { night, looks, valid });
+    const finding = withIt(before ?? unseen(name, night, appearances), {
+      night,
+      appearances,
+      valid,
+    });
     after.set(name, { ...finding, state: isFirst ? "known" : stateOfSeen(before, finding) });
   }
   return after;
@@ -175,21 +179,21 @@ function anyBuild(key: string): string {
 }
 
 /** Runs that showed a finding. `others` lists their other findings, or is null if this is not their main finding. */
-type Look = { readonly sighting: Occurrence; readonly others: readonly string[] | null };
+type Appearance = { readonly sighting: Occurrence; readonly others: readonly string[] | null };
 
 function seenIn(
   { sightings }: CampaignSummary,
   fullNames: ReadonlyMap<string, string>,
-): Map<string, [Look, ...Look[]]> {
-  const seen = new Map<string, [Look, ...Look[]]>();
+): Map<string, [Appearance, ...Appearance[]]> {
+  const seen = new Map<string, [Appearance, ...Appearance[]]>();
   for (const sighting of sightings) {
     const names = namesIn(sighting.cell, sighting.symptoms);
     const [own, ...others] = new Set(names.map((name) => fullNames.get(findingId(name)) ?? name));
     for (const name of own === undefined ? [] : [own, ...others]) {
-      const look: Look = { sighting, others: name === own ? others : null };
+      const appearance: Appearance = { sighting, others: name === own ? others : null };
       const before = seen.get(name);
-      if (before === undefined) seen.set(name, [look]);
-      else before.push(look);
+      if (before === undefined) seen.set(name, [appearance]);
+      else before.push(appearance);
     }
   }
   return seen;
@@ -198,7 +202,7 @@ function seenIn(
 function unseen(
   name: string,
   night: CampaignSummary,
-  [{ sighting }]: readonly [Look, ...Look[]],
+  [{ sighting }]: readonly [Appearance, ...Appearance[]],
 ): Finding {
   const at = seenAt(night, sighting);
   const none = { nights: 0, runs: 0, runsNow: 0, classes: {}, beside: {}, cells: {} };
@@ -211,23 +215,23 @@ function seenAt({ base, startedAt, version }: CampaignSummary, run: Occurrence):
   return { base, startedAt, version: tested, run };
 }
 
-function withLooks(
+function withIt(
   before: Finding,
   of: {
     readonly night: CampaignSummary;
-    readonly looks: readonly [Look, ...Look[]];
+    readonly appearances: readonly [Appearance, ...Appearance[]];
     readonly valid: ValidRuns;
   },
 ): Finding {
-  const { night, looks, valid } = of;
-  const ownRuns = looks.reduce(
+  const { night, appearances, valid } = of;
+  const ownRuns = appearances.reduce(
     (sum, { sighting, others }) => sum + (others ? sighting.count : 0),
     0,
   );
   const classes = { ...before.classes };
   const beside = { ...before.beside };
   const cells = { ...before.cells };
-  for (const { sighting, others } of looks) {
+  for (const { sighting, others } of appearances) {
     const { cell, count, symptoms } = sighting;
     const rate = cells[cellKey(cell)] ?? { seen: 0, without: 0, since: 0 };
     cells[cellKey(cell)] = { ...rate, seen: rate.seen + count };
@@ -239,8 +243,8 @@ function withLooks(
   for (const [key, { seen, without, since }] of Object.entries(cells)) {
     cells[key] = { seen, without: without + since + (valid.get(key) ?? 0), since: 0 };
   }
-  const [first] = looks;
-  const telling = looks.find(({ others }) => others !== null) ?? first;
+  const [first] = appearances;
+  const telling = appearances.find(({ others }) => others !== null) ?? first;
   const last = seenAt(night, telling.sighting);
   const counts = { nights: before.nights + 1, runs: before.runs + ownRuns, runsNow: ownRuns };
   return { ...before, ...counts, last, classes, beside, cells, goneSince: null };

@@ -1,3 +1,4 @@
+import { groupBy } from "../../group-by.ts";
 import { compareNodes } from "../../nodes/node-order.ts";
 import { isRedirect, type RecordedAttempt } from "../../operations/request-attempts.ts";
 import { formatMoment } from "../../wording/describe.ts";
@@ -82,12 +83,10 @@ function holdingLines({ from, to, refusedAt, endedBy, isMistaken }: Holding): Co
 
 /** Returns one line per distinct response. */
 function together(copies: readonly RecordedAttempt[]): CoreLine[] {
-  const answers = [...new Set(copies.map(({ answer }) => answer))];
-  return answers.map((answer) => {
-    const group = copies.filter((copy) => copy.answer === answer);
+  return groupBy(copies, ({ answer }) => answer).map((group) => {
     const nodes = [...new Set(group.map(({ to }) => to))].sort(compareNodes).join(", ");
     return {
-      text: `${group.length} × ${answer} (${nodes})`,
+      text: `${group.length} × ${group[0].answer} (${nodes})`,
       isDecisive: false,
       marks: group.map(markOf),
     };

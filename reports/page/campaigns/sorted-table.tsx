@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from "preact";
-import { Table } from "./table.tsx";
+import { Table } from "../shared/table.tsx";
 
 /** A column that can be sorted by. */
 export type Column<Row> = {

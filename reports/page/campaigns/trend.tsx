@@ -3,8 +3,8 @@ import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/campaig
 import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
 import { formatDay, formatDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
+import { numeric, Section, Table } from "../shared/table.tsx";
 import { CampaignBar, Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";
-import { numeric, Section, Table } from "./table.tsx";
 
 const barsMax = 30;
 const columnsMax = 14;

@@ -8,6 +8,7 @@ import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
+import { numeric, Table } from "../shared/table.tsx";
 import { Argument } from "../transactions/argument.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
 import { Pager } from "./pager.tsx";
@@ -242,38 +243,29 @@ function Sidecar({ focus, onSelect }: OfFocus) {
 /** What the nodes traced, up to the record that broke the invariant. */
 function Records({ focus }: { readonly focus: Focus }) {
   return (
-    <div class="scroll">
-      <table class="records">
-        <caption>{aboutRecords(focus)}</caption>
-        <thead>
-          <tr>
-            <th class="number">Time</th>
-            <th>Node</th>
-            <th>Record</th>
-            <th>Details</th>
-          </tr>
-        </thead>
-        <tbody>
-          {focus.records.map(({ at, node, kind, pieces, isAgainst }, position) => (
-            <tr
-              key={position}
-              class={isAgainst || position === focus.records.length - 1 ? "culprit" : kind}
-            >
-              <td class="number">{formatMoment(at, 3)}</td>
-              <td>{node}</td>
-              <td>{kind}</td>
-              <td>
-                {pieces.map(({ text, isDifferent }, place) => (
-                  <>
-                    {place > 0 && ", "}
-                    {isDifferent ? <mark key={place}>{text}</mark> : text}
-                  </>
-                ))}
-              </td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
-    </div>
+    <Table
+      class="records"
+      caption={aboutRecords(focus)}
+      head={[numeric("Time"), "Node", "Record", "Details"]}
+    >
+      {focus.records.map(({ at, node, kind, pieces, isAgainst }, position) => (
+        <tr
+          key={position}
+          class={isAgainst || position === focus.records.length - 1 ? "culprit" : kind}
+        >
+          <td class="number">{formatMoment(at, 3)}</td>
+          <td>{node}</td>
+          <td>{kind}</td>
+          <td>
+            {pieces.map(({ text, isDifferent }, place) => (
+              <>
+                {place > 0 && ", "}
+                {isDifferent ? <mark key={place}>{text}</mark> : text}
+              </>
+            ))}
+          </td>
+        </tr>
+      ))}
+    </Table>
   );
 }

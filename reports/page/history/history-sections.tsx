@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import type { HistorySource } from "../../history/history-source.ts";
 import type { CheckerResult, RunResult } from "../../result.ts";
 import { asSentence, formatCount, withClients } from "../../wording/describe.ts";
+import { Section } from "../shared/table.tsx";
 
 // The sections that only the page of a plain history has.
 
@@ -23,8 +24,7 @@ export function Inconclusive(props: {
   if (meaning === undefined) return null;
   const { due = null, open = [] } = props.result.checks[0]?.progress ?? {};
   return (
-    <section id="nothing" aria-labelledby="nothing-title">
-      <h2 id="nothing-title">Why this check is inconclusive</h2>
+    <Section id="nothing" title="Why this check is inconclusive">
       <p class="meaning">{meaning}</p>
       {due !== null && (
         <ul>
@@ -39,7 +39,7 @@ export function Inconclusive(props: {
           ))}
         </ul>
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -48,8 +48,7 @@ export function UndrawnCore({ check }: { check: CheckerResult | undefined }): VN
   const core = check?.anomalies[0]?.core ?? [];
   if (core.length === 0) return null;
   return (
-    <section id="core" aria-labelledby="core-title">
-      <h2 id="core-title">The operations of the first anomaly</h2>
+    <Section id="core" title="The operations of the first anomaly">
       <ul>
         {core.map(({ index, observed }) => (
           <li key={index} class="op-line">
@@ -57,7 +56,7 @@ export function UndrawnCore({ check }: { check: CheckerResult | undefined }): VN
           </li>
         ))}
       </ul>
-    </section>
+    </Section>
   );
 }
 
@@ -72,8 +71,7 @@ export function Levels({ check }: { check: CheckerResult | undefined }): VNode |
   const { levels, limitation } = check?.stats ?? {};
   if (typeof levels !== "object" || levels === null) return null;
   return (
-    <section id="levels" aria-labelledby="levels-title">
-      <h2 id="levels-title">Isolation levels</h2>
+    <Section id="levels" title="Isolation levels">
       {typeof limitation === "string" && <p class="incomplete">{asSentence(limitation)}</p>}
       {levelStates.map(([state, tone, label]) => {
         const names = Object.entries(levels).flatMap(([name, one]) => (one === state ? name : []));
@@ -85,7 +83,7 @@ export function Levels({ check }: { check: CheckerResult | undefined }): VNode |
           )
         );
       })}
-    </section>
+    </Section>
   );
 }
 
@@ -94,8 +92,7 @@ export function Reading(props: { history: HistorySource; result: RunResult }): V
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
   const facts = [...props.history.facts, ...(ok + fail + info > 0 ? [["outcomes", outcomes]] : [])];
   return (
-    <section id="reading" aria-labelledby="reading-title">
-      <h2 id="reading-title">How the file was read</h2>
+    <Section id="reading" title="How the file was read">
       <dl class="facts-grid">
         {facts.map(([label, value]) => (
           <div key={label}>
@@ -107,6 +104,6 @@ export function Reading(props: { history: HistorySource; result: RunResult }): V
       {props.history.notes.map((note) => (
         <p key={note}>{note}</p>
       ))}
-    </section>
+    </Section>
   );
 }

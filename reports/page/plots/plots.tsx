@@ -4,6 +4,7 @@ import type uPlot from "uplot";
 import { formatCount } from "../../wording/describe.ts";
 import { useObserved, useSettled } from "../shared/observable.ts";
 import type { PageData } from "../shared/page-data.ts";
+import { Section } from "../shared/table.tsx";
 import type { Timeline } from "../timeline/model/timeline-model.ts";
 import type { Moves } from "../timeline/model/timeline-moves.ts";
 import { type Viewport, zoom } from "../timeline/model/viewport.ts";
@@ -57,8 +58,7 @@ export function Plots({ timeline, moves }: Props): VNode {
     [view],
   );
   return (
-    <section id="plots" aria-labelledby="plots-title">
-      <h2 id="plots-title">{isRun ? "Latency, rate, clocks and logs" : "Latency and rate"}</h2>
+    <Section id="plots" title={isRun ? "Latency, rate, clocks and logs" : "Latency and rate"}>
       <p class="hint">
         The plots follow the timeline's visible range, with a margin if that range is short. Drag
         over a plot to select another time range.{" "}
@@ -101,7 +101,7 @@ export function Plots({ timeline, moves }: Props): VNode {
         lines={(palette) => [{ label: "open", stroke: palette.ok, width: 1.5 }]}
       />
       {hasNodePlots(view) && <NodePlots data={data} {...common} />}
-    </section>
+    </Section>
   );
 }
 

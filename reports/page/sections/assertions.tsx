@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import type { CheckerResult } from "../../result.ts";
+import { Section, Table } from "../shared/table.tsx";
 
 const tones = { failed: "invalid", untested: "vacuous", passed: "valid" } as const;
 
@@ -8,36 +9,24 @@ export function Assertions({ checks }: { checks: readonly CheckerResult[] }): VN
   const check = checks.find(({ assertions = [] }) => assertions.length > 0);
   if (check?.assertions === undefined) return null;
   return (
-    <section id="assertions" aria-labelledby="assertions-title">
-      <h2 id="assertions-title">Assertions</h2>
+    <Section id="assertions" title="Assertions">
       <details open={check.assertions.length <= 20}>
         <summary>{check.summary}</summary>
-        <div class="scroll">
-          <table>
-            <thead>
-              <tr>
-                {["Status", "Assertion", "Kind", "Location"].map((title) => (
-                  <th key={title}>{title}</th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>
-              {check.assertions.map(({ status, message, kind, location }) => (
-                <tr key={`${kind} ${message}`}>
-                  <td>
-                    <span class={`chip ${tones[status]}`}>{status}</span>
-                  </td>
-                  <td>{message}</td>
-                  <td>{kind}</td>
-                  <td>
-                    <code>{location}</code>
-                  </td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table head={["Status", "Assertion", "Kind", "Location"]}>
+          {check.assertions.map(({ status, message, kind, location }) => (
+            <tr key={`${kind} ${message}`}>
+              <td>
+                <span class={`chip ${tones[status]}`}>{status}</span>
+              </td>
+              <td>{message}</td>
+              <td>{kind}</td>
+              <td>
+                <code>{location}</code>
+              </td>
+            </tr>
+          ))}
+        </Table>
       </details>
-    </section>
+    </Section>
   );
 }

@@ -5,6 +5,7 @@ import type { Inside } from "../../nodes/recordings.ts";
 import type { ViewModel } from "../../view-model.ts";
 import { formatCount, formatMoment, plural } from "../../wording/describe.ts";
 import { part } from "../shared/parts.ts";
+import { Section } from "../shared/table.tsx";
 import { filterEntries, type LogEntry, logEntries } from "./log-entries.ts";
 import { logId, withMarks } from "./log-excerpt.tsx";
 
@@ -13,14 +14,13 @@ type Props = { readonly view: ViewModel; readonly inside: Inside | null };
 /** The nodes' trace and log lines around the anomaly, and their full logs. */
 export function Logs({ view, inside }: Props): VNode {
   return (
-    <section id="logs" aria-labelledby="logs-title">
-      <h2 id="logs-title">Node traces and logs</h2>
+    <Section id="logs" title="Node traces and logs">
       {view.evidence.inside.length > 0 && (
         <p class="incomplete">{view.evidence.inside.join(" ")}</p>
       )}
       {view.focuses.length > 0 && <Story view={view} inside={inside} />}
       <FullLogs view={view} />
-    </section>
+    </Section>
   );
 }
 

@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import { type Diagnosis, nextSteps } from "../../wording/next-steps.ts";
+import { Section } from "../shared/table.tsx";
 import { Command } from "./sections.tsx";
 
 /** Shown near the top, because a shrunk run is much easier to read than this one. */
@@ -7,27 +8,25 @@ export function DiagnosisResults({ diagnosis }: { diagnosis: Diagnosis }): VNode
   const { rate, shrunk } = diagnosis;
   if (rate === null && shrunk === null) return null;
   return (
-    <section id="diagnosis" aria-labelledby="diagnosis-title">
-      <h2 id="diagnosis-title">Diagnosis</h2>
+    <Section id="diagnosis" title="Diagnosis">
       <p>
         {rate} {shrunk} {shrunk && <a href="shrunk/report.html">Open the shrunk run's report</a>}
       </p>
-    </section>
+    </Section>
   );
 }
 
 export function NextSteps({ diagnosis }: { diagnosis: Diagnosis }): VNode {
   const steps = nextSteps({ ...diagnosis, runDir: pageFolder() ?? diagnosis.runDir });
   return (
-    <section id="next" aria-labelledby="next-title">
-      <h2 id="next-title">Next steps</h2>
+    <Section id="next" title="Next steps">
       {steps.map(({ label, command }) => (
         <div key={label}>
           <p class="hint">{label}</p>
           <Command command={command} />
         </div>
       ))}
-    </section>
+    </Section>
   );
 }
 

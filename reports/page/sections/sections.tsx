@@ -7,6 +7,7 @@ import { formatCount, formatMoment, plural, withClients } from "../../wording/de
 import { exercisedLines } from "../../wording/exercised.ts";
 import { faultEvidence } from "../../wording/fault-evidence.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
+import { numeric, Section, Table } from "../shared/table.tsx";
 import { Figures } from "./figures.tsx";
 
 // The non-interactive sections of the page.
@@ -29,15 +30,14 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
   const isVacuous = result.verdict === "vacuous";
   const reasons = isVacuous ? result.vacuous : undecided;
   return (
-    <section id="nothing" aria-labelledby="nothing-title">
-      <h2 id="nothing-title">Why this run is inconclusive</h2>
+    <Section id="nothing" title="Why this run is inconclusive">
       <p class="meaning">{isVacuous ? meanings.vacuous : meanings.unknown}</p>
       <ul>
         {[...reasons, ...result.environment].map((reason) => (
           <li key={reason}>{reason}</li>
         ))}
       </ul>
-    </section>
+    </Section>
   );
 }
 
@@ -46,8 +46,7 @@ export function Exercised({ result }: { result: RunResult }): VNode | null {
   const lines = exercisedLines(result);
   if (lines.length === 0) return null;
   return (
-    <section id="exercised" aria-labelledby="exercised-title">
-      <h2 id="exercised-title">What the run exercised</h2>
+    <Section id="exercised" title="What the run exercised">
       <ul>
         {lines.map(([label, text]) => (
           <li key={text}>
@@ -55,7 +54,7 @@ export function Exercised({ result }: { result: RunResult }): VNode | null {
           </li>
         ))}
       </ul>
-    </section>
+    </Section>
   );
 }
 
@@ -64,38 +63,32 @@ export function Faults({ view }: { view: ViewModel }): VNode {
   const injected = faults.filter(({ skipped }) => skipped === null);
   const skipped = faults.filter((fault) => fault.skipped !== null);
   return (
-    <section id="faults" aria-labelledby="faults-title">
-      <h2 id="faults-title">Faults</h2>
+    <Section id="faults" title="Faults">
       {faults.length === 0 && <p class="hint">No faults were injected.</p>}
       {injected.length > 0 && (
-        <div class="scroll">
-          <table>
-            <thead>
-              <tr>
-                <th>Fault</th>
-                <th>Targets</th>
-                <th class="number">From</th>
-                <th class="number">To</th>
-                <th class="number">Operations</th>
-                <th>Took effect</th>
-                <th>Probe evidence</th>
-              </tr>
-            </thead>
-            <tbody>
-              {injected.map((fault) => (
-                <FaultRow
-                  key={fault.id}
-                  fault={fault}
-                  met={view.operationsDuring[fault.id]}
-                  isGone={!environment.some((trouble) => isNotGone(trouble, fault.id))}
-                />
-              ))}
-            </tbody>
-          </table>
-        </div>
+        <Table
+          head={[
+            "Fault",
+            "Targets",
+            numeric("From"),
+            numeric("To"),
+            numeric("Operations"),
+            "Took effect",
+            "Probe evidence",
+          ]}
+        >
+          {injected.map((fault) => (
+            <FaultRow
+              key={fault.id}
+              fault={fault}
+              met={view.operationsDuring[fault.id]}
+              isGone={!environment.some((trouble) => isNotGone(trouble, fault.id))}
+            />
+          ))}
+        </Table>
       )}
       {skipped.length > 0 && <SkippedFaults faults={skipped} />}
-    </section>
+    </Section>
   );
 }
 
@@ -164,10 +157,9 @@ function FaultRow({ fault, met, isGone }: FaultRowProps) {
 
 export function Repeat({ command }: { command: string }): VNode {
   return (
-    <section id="repeat" aria-labelledby="repeat-title">
-      <h2 id="repeat-title">Reproduce this run</h2>
+    <Section id="repeat" title="Reproduce this run">
       <Command command={command} />
-    </section>
+    </Section>
   );
 }
 
@@ -184,39 +176,25 @@ export function Command({ command }: { command: string }): VNode {
 
 export function Checks({ result: { checks, writes } }: { result: RunResult }): VNode {
   return (
-    <section id="checks" aria-labelledby="checks-title">
-      <h2 id="checks-title">Checks</h2>
-      <div class="scroll">
-        <table>
-          <thead>
-            <tr>
-              <th>Check</th>
-              <th>Verdict</th>
-              <th>Summary</th>
-              <th>Statistics</th>
-              <th class="number">Duration</th>
-            </tr>
-          </thead>
-          <tbody>
-            {checks.map((check) => (
-              <tr key={checkName(check)}>
-                <th scope="row">{checkName(check)}</th>
-                <td>
-                  <span class={`chip ${check.verdict}`}>{check.verdict}</span>
-                </td>
-                <td>
-                  {withClients(check.summary)}
-                  {check.accounting && <div>Examined {describeAccounting(check.accounting)}</div>}
-                </td>
-                <td class="figures">
-                  <Figures stats={check.stats} />
-                </td>
-                <td class="number">{formatCount(Math.round(check.tookMs))} ms</td>
-              </tr>
-            ))}
-          </tbody>
-        </table>
-      </div>
+    <Section id="checks" title="Checks">
+      <Table head={["Check", "Verdict", "Summary", "Statistics", numeric("Duration")]}>
+        {checks.map((check) => (
+          <tr key={checkName(check)}>
+            <th scope="row">{checkName(check)}</th>
+            <td>
+              <span class={`chip ${check.verdict}`}>{check.verdict}</span>
+            </td>
+            <td>
+              {withClients(check.summary)}
+              {check.accounting && <div>Examined {describeAccounting(check.accounting)}</div>}
+            </td>
+            <td class="figures">
+              <Figures stats={check.stats} />
+            </td>
+            <td class="number">{formatCount(Math.round(check.tookMs))} ms</td>
+          </tr>
+        ))}
+      </Table>
       {writes && (
         <>
           <h3>Acknowledged writes</h3>
@@ -229,7 +207,7 @@ export function Checks({ result: { checks, writes } }: { result: RunResult }): V
           </ul>
         </>
       )}
-    </section>
+    </Section>
   );
 }
 
@@ -246,8 +224,7 @@ export function Environment({ result }: { result: RunResult }): VNode {
     ...Object.entries(result.provenance),
   ];
   return (
-    <section id="environment" aria-labelledby="environment-title">
-      <h2 id="environment-title">Environment</h2>
+    <Section id="environment" title="Environment">
       {result.interrupted && <p>The run was interrupted.</p>}
       {lasting > 0 && (
         <p>
@@ -270,6 +247,6 @@ export function Environment({ result }: { result: RunResult }): VNode {
           </div>
         ))}
       </dl>
-    </section>
+    </Section>
   );
 }

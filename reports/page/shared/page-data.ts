@@ -1,5 +1,6 @@
 import type { KeyOrder } from "../../explanation/orders/find-orders.ts";
 import { type Inside, unpackInside } from "../../nodes/recordings.ts";
+import { allocate } from "../../operations/operation-columns.ts";
 import { OperationTable } from "../../operations/operation-table.ts";
 import { unpackTable } from "../../operations/packed-table.ts";
 import type { ViewModel } from "../../view-model.ts";
@@ -19,7 +20,9 @@ export type PageData = {
 /** Reads the small, immediately available part of the page's data, without operations. */
 export function readView(): PageData {
   const view = JSON.parse(document.querySelector("#data")?.textContent ?? "") as ViewModel;
-  return { view, table: emptyTable(), inside: null, orders: null, isRead: false };
+  const texts = { count: 0, text: () => "null" };
+  const table = new OperationTable({ ...allocate(0), dictionary: [], texts });
+  return { view, table, inside: null, orders: null, isRead: false };
 }
 
 /** Reads the complete data. Rejects if it is damaged or the browser is too old. */
@@ -36,24 +39,4 @@ export async function readOperations({ view }: PageData): Promise<PageData> {
     orders: JSON.parse(orders) as readonly KeyOrder[] | null,
     isRead: true,
   };
-}
-
-function emptyTable(): OperationTable {
-  const none = new Int32Array(0);
-  const values = { form: new Uint8Array(0), a: none, b: none };
-  const times = { call: new Float64Array(0), took: new Float64Array(0) };
-  return new OperationTable({
-    index: none,
-    process: none,
-    outcome: new Uint8Array(0),
-    f: none,
-    key: none,
-    node: none,
-    error: none,
-    ...times,
-    input: values,
-    output: values,
-    dictionary: [],
-    texts: { count: 0, text: () => "null" },
-  });
 }

@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import { type UntestedAssertions, whyUntested } from "../../../campaign/untested-assertions.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { Section, Table } from "../table.tsx";
+import { Section, Table } from "../../shared/table.tsx";
 
 /** The assertions inside the systems that no run exercised. */
 export function AssertionsSection({

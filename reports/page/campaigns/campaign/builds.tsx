@@ -11,7 +11,7 @@ import {
   formatShareOf,
 } from "../../../campaign/builds/comparison-in-words.ts";
 import { plural } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../table.tsx";
+import { numeric, Section, Table } from "../../shared/table.tsx";
 
 /** Compares a system's images, or a subject with and without a planted bug. Renders nothing for a single build. */
 export function BuildsSection(props: {

@@ -4,8 +4,8 @@ import { type Cell, scheduleName, subjectName } from "../../../campaign/cells.ts
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
 import { formatDuration, formatShare } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
+import { numeric, Section, Table } from "../../shared/table.tsx";
 import { Counts } from "../marks.tsx";
-import { numeric, Section, Table } from "../table.tsx";
 
 const rowsMax = 12;
 

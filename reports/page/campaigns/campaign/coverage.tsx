@@ -4,7 +4,7 @@ import type { CoverageCell, CoverageGrid } from "../../../campaign/coverage-grid
 import { marginMs } from "../../../campaign/event-coverage.ts";
 import { reachedInWords, type SystemEvents } from "../../../campaign/unreached-events.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
-import { Section, Table } from "../table.tsx";
+import { Section, Table } from "../../shared/table.tsx";
 
 const phaseTitles = { steady: "steady", election: "election", overlap: "other fault" } as const;
 

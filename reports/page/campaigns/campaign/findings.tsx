@@ -7,8 +7,8 @@ import { type VariantValue, variantsOfFinding } from "../../../campaign/variants
 import { type AnomalyClass, classNamed } from "../../../explanation/anomaly-classes.ts";
 import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
+import { numeric, Section, Table } from "../../shared/table.tsx";
 import { StateTag, titleOfFinding } from "../marks.tsx";
-import { numeric, Section, Table } from "../table.tsx";
 import { FindingDiagnosis } from "./finding-diagnosis.tsx";
 
 /** The main findings of runs, across all campaigns that the page knows. */
@@ -86,7 +86,7 @@ function FindingCell(props: {
   const { finding, chosen, onChoose } = props;
   const { name, note, last } = finding;
   const isChosen = chosen === name;
-  const looks = looksOf(finding);
+  const otherNames = otherNamesOf(finding);
   return (
     <>
       <button
@@ -102,13 +102,13 @@ function FindingCell(props: {
       <StateTag finding={finding} />
       {note !== null && <p class="note">{note || "known"}</p>}
       <p class="sentence">{last.run.sentence}</p>
-      {looks.length > 0 && <p class="hint">also seen as {looks.join(", ")}</p>}
+      {otherNames.length > 0 && <p class="hint">also seen as {otherNames.join(", ")}</p>}
     </>
   );
 }
 
 /** A finding's anomaly classes and its runs' other findings. Those first seen in this campaign are marked. */
-function looksOf({ classes: shown, beside, first, last }: NotedFinding): string[] {
+function otherNamesOf({ classes: shown, beside, first, last }: NotedFinding): string[] {
   const shapes = Object.entries(shown) as [AnomalyClass, string][];
   const isNewShape = (since: string) => since === last.startedAt && since !== first.startedAt;
   return [

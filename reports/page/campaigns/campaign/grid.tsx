@@ -2,8 +2,8 @@ import type { VNode } from "preact";
 import { type Grid, type GridCell, scheduleName, subjectName } from "../../../campaign/cells.ts";
 import { classNamed } from "../../../explanation/anomaly-classes.ts";
 import { plural } from "../../../wording/describe.ts";
+import { Section, Table } from "../../shared/table.tsx";
 import { Counts, countsInWords, present, ShareBar } from "../marks.tsx";
-import { Section, Table } from "../table.tsx";
 
 /** Workloads and subjects by schedules. Selecting a cell filters the runs listed below. */
 export function GridSection(props: {

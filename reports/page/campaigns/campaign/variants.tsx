@@ -1,7 +1,7 @@
 import type { VNode } from "preact";
 import type { VariantValue } from "../../../campaign/variants.ts";
 import { formatCount } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../table.tsx";
+import { numeric, Section, Table } from "../../shared/table.tsx";
 
 /** How often each value in the systems' `variants` ran, and how often it led to a finding. */
 export function VariantsSection({ values }: { values: readonly VariantValue[] }): VNode | null {

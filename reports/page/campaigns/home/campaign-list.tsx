@@ -4,6 +4,7 @@ import type { ListedCampaign } from "../../../campaign/page-data.ts";
 import type { Trend, TrendCampaign } from "../../../campaign/trend.ts";
 import { formatDay, formatDuration } from "../../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../../wording/describe.ts";
+import { numeric, Section, Table } from "../../shared/table.tsx";
 import {
   CampaignBar,
   Counts,
@@ -14,7 +15,6 @@ import {
   total,
 } from "../marks.tsx";
 import { type Column, SortedTable, sortRows } from "../sorted-table.tsx";
-import { numeric, Section, Table } from "../table.tsx";
 
 const barsMax = 20;
 

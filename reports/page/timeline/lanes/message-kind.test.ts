@@ -1,5 +1,5 @@
 import t from "tap";
-import { messagesIn } from "../../../nodes/messages.ts";
+import { messagesIn } from "../../../testing/synthetic-inside.ts";
 import { messageLines, styleOf, visibleMessages } from "./message-kind.ts";
 
 const windows = [{ from: 0, to: 1e9 }];

@@ -11,7 +11,8 @@ export function Section(props: {
   return (
     <section id={id} aria-labelledby={`${id}-title`}>
       <h2 id={`${id}-title`}>
-        {title} {note && <small>{note}</small>}
+        {title}
+        {note && [" ", <small>{note}</small>]}
       </h2>
       {children}
     </section>
@@ -21,12 +22,14 @@ export function Section(props: {
 /** A table that scrolls sideways. A string in `head` is a plain column heading, and `children` are the rows. */
 export function Table(props: {
   readonly class?: string;
+  readonly caption?: string;
   readonly head: readonly (string | VNode)[];
   readonly children: ComponentChildren;
 }): VNode {
   return (
     <div class="scroll">
       <table class={props.class}>
+        {props.caption && <caption>{props.caption}</caption>}
         <thead>
           <tr>{props.head.map((one) => (typeof one === "string" ? <th>{one}</th> : one))}</tr>
         </thead>
