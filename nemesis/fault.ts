@@ -121,8 +121,6 @@ export type FaultDisplay = {
 
 /** What other code needs to know about a fault, so that it compares no names. All methods must be pure. */
 export type FaultTraits = {
-  /** The YAML key that says how long an instance lasts. Default: `for`. */
-  readonly durationKey?: "restartAfter";
   /** What the heal does to a node, for progress lines. Default: `heal NAME`. */
   readonly healVerb?: string;
   /** Set if the parameter `to` is a value, and not a node. */

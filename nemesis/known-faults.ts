@@ -56,8 +56,3 @@ export const knownFaults: Map<unknown, Fault> = new Map(builtIn.map((one) => [on
 export function traitsOf(name: unknown): FaultTraits {
   return knownFaults.get(name) ?? {};
 }
-
-/** The YAML key that says how long an instance of the fault lasts. */
-export function durationKeyOf(name: unknown): "for" | "restartAfter" {
-  return traitsOf(name).durationKey ?? "for";
-}

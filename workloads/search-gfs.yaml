@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./workload.schema.json
 name: search-gfs
 summary: each seed chooses the configuration, load and faults (simulator only)
-subject: gfs
+system: gfs
 search: true

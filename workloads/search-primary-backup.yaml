@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./workload.schema.json
 name: search-primary-backup
 summary: each seed chooses the configuration, load and faults (simulator only)
-subject: primary-backup
+system: primary-backup
 search: true

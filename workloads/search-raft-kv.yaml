@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./workload.schema.json
 name: search-raft-kv
 summary: each seed chooses the cluster size, options, load and faults (simulator only; the default for `whitewater sim`)
-subject: raft-kv
+system: raft-kv
 search: true

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=./workload.schema.json
 name: search-two-phase-commit
 summary: each seed chooses the configuration, load and faults (simulator only)
-subject: two-phase-commit
+system: two-phase-commit
 search: true

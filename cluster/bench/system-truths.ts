@@ -7,7 +7,7 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
   ["promoting an asynchronous replica loses writes", ["postgres/failover.yaml"], "invalid"],
   [
     "promoting a synchronous replica loses no writes",
-    ["postgres/failover.yaml", "--subject", "workloads/systems/postgres/synchronous.yaml"],
+    ["postgres/failover.yaml", "--system", "workloads/systems/postgres/synchronous.yaml"],
     "valid",
   ],
   ["read committed allows lost updates", writeSkewAt("read-committed"), "invalid: Lost update"],
@@ -44,7 +44,7 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
 function writeSkewAt(level: string): string[] {
   return [
     "postgres-isolation/write-skew.yaml",
-    "--subject",
+    "--system",
     `workloads/systems/postgres-isolation/${level}.yaml`,
   ];
 }

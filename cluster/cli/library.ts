@@ -12,7 +12,9 @@ export type { RunOutcome } from "./run-outcome.ts";
 
 /** The flags of `whitewater run`, with the same defaults. */
 export type RunOptions = {
-  /** System under test, or its system file; default: the workload's. */
+  /** A built-in system, or the path of a system file; default: the workload's. */
+  readonly system?: string;
+  /** The former name of `system`. */
   readonly subject?: string;
   /** Default `auto`: Docker if it is available, and otherwise local processes. */
   readonly driver?: "auto" | "docker" | "process" | "sim";
@@ -26,7 +28,7 @@ export type RunOptions = {
   readonly duration?: string;
   /** The seed for all random choices; default: random. */
   readonly seed?: number;
-  /** The id of a planted bug to start the subject with. */
+  /** The id of a planted bug to start the system with. */
   readonly bug?: string;
   /** The folder of the run, which must be new or empty; default: a new folder in `whitewater-runs/`. */
   readonly out?: string;
@@ -56,13 +58,17 @@ export type RunOptions = {
  * and a remedy. The error's name is `InputError` or `WorkloadError` for bad input, and `ClusterError` for a problem with the machine.
  */
 export async function run(workload: string, options: RunOptions = {}): Promise<RunOutcome> {
-  const { nodes, seed, signal, trust, onProgress = () => undefined, ...named } = options;
+  const { system, nodes, seed, signal, trust, onProgress = () => undefined, ...named } = options;
   if (typeof workload !== "string") {
     throw new InputError(`run takes the path or name of a workload, got ${typeof workload}`);
+  }
+  if (system !== undefined && named.subject !== undefined) {
+    throw new InputError("subject is the old name of system, and both are set; remove subject");
   }
   const flags = {
     driver: "auto",
     ...named,
+    subject: system ?? named.subject,
     ...(nodes === undefined ? {} : { nodes: String(nodes) }),
     ...(seed === undefined ? {} : { seed: String(seed) }),
   };

@@ -186,7 +186,7 @@ t.test("list bugs groups the bugs, and --json keeps its fields", async (t) => {
 t.test("list faults NAME shows parameters, defaults, drivers and an example", async (t) => {
   const { stdout } = await callCli("list", "faults", "kill");
   t.match(stdout, /^ {2}signal \(.*default: `SIGKILL`\)$/m);
-  t.match(stdout, /^ {2}restartAfter \(.*required\)$/m);
+  t.match(stdout, /^ {2}for \(.*required\)$/m);
   t.match(stdout, /^ {2}Existing cluster +with `commands`$/m);
   t.match(stdout, /^ {2}- \{ fault: kill, /m);
 

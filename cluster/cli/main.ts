@@ -3,6 +3,7 @@ import { Command, CommanderError } from "commander";
 import { projectRoot, projectVersion } from "../interfaces/project.ts";
 import { commands } from "./command-table.ts";
 import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
+import { acceptFormerFlags, withTypedFlags } from "./terminal/former-flags.ts";
 import { visible } from "./terminal/output.ts";
 
 const exitCodeHelp = `
@@ -48,20 +49,21 @@ export async function runArguments(args: readonly string[]): Promise<void> {
     command.usage(["[options]", ...usage].join(" "));
     // Load only the named command. Loading all of them takes ten times as long as starting Node.
     if (args.includes(name)) (await load())(command);
+    acceptFormerFlags(command);
     command.addHelpText("after", manualHelp(manual));
   }
   try {
     await program.parseAsync(args, { from: "user" });
   } catch (error) {
-    process.exitCode = await fail(error);
+    process.exitCode = await fail(error, args);
   }
 }
 
 /** Prints the error, and returns its exit code. */
-async function fail(error: unknown): Promise<number> {
+async function fail(error: unknown, args: readonly string[]): Promise<number> {
   // Commander has printed its message; help and version are no errors.
   if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : exitCodes.badInput;
   const { errorExitCode, formatError } = await import("./terminal/errors.ts");
-  process.stderr.write(`${formatError(error)}\n`);
+  process.stderr.write(`${withTypedFlags(formatError(error), args)}\n`);
   return errorExitCode(error);
 }

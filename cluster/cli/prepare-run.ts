@@ -4,6 +4,7 @@ import { entriesOf } from "../../nemesis/plan/fault-kinds.ts";
 import { createRunDir } from "../../reports/store/run-folder.ts";
 import { tooShortNote } from "../../reports/wording/exercised.ts";
 import { loadWorkload, type Overrides } from "../../workloads/reader/load-workload.ts";
+import { isSystemPath } from "../../workloads/reader/named-system.ts";
 import { loadCustomChecks } from "../checks/run-custom-checks.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import { containersOf } from "../interfaces/deployment.ts";
@@ -111,10 +112,10 @@ async function readWorkload(
 ) {
   const loaded = await withScheduleFile(await loadRegistries(), flags.nemesis);
   const { subject = "" } = flags;
-  const isFile = /\.ya?ml$/.test(subject);
+  const isFile = isSystemPath(subject, ".", loaded);
   if (isStoredRun(name)) {
     if (isFile) {
-      const other = typedCommand("run", join(name, "workload.yaml"), "--subject", subject);
+      const other = typedCommand("run", join(name, "workload.yaml"), "--system", subject);
       throw new InputError(
         `${name} is a stored run, which includes its system. To run its workload on another system: ${other}`,
       );

@@ -1,7 +1,9 @@
 import { dirname, resolve } from "node:path";
 import { stringify } from "yaml";
+import { isSystemPath } from "../../workloads/reader/named-system.ts";
 import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
+import { aliases } from "../interfaces/aliases.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { Variant } from "../interfaces/variants.ts";
 import type { FullRegistries } from "../registry/registry.ts";
@@ -23,18 +25,18 @@ export function withSystem(
   registries: WithSystems,
   onWarning?: OnWarning,
 ): { readonly text: string; readonly registries: WithSystems } {
+  if (isSystemFile({ file, text })) return addSystem(file, registries, onWarning);
   const written = mappingIn(parseYamlSource(file, text).value);
-  const isSystem =
-    "image" in written ||
-    "compose" in written ||
-    "extends" in written ||
-    "port" in written ||
-    Array.isArray(written["nodes"]);
-  const named = written["system"];
-  if (!isSystem && typeof named !== "string") return { text, registries };
-  const path = isSystem ? file : resolve(dirname(file), String(named));
-  const added = addSystem(path, registries, onWarning);
-  return isSystem ? added : { ...added, text };
+  const named = written["system"] ?? written[aliases.keys.system];
+  if (!isSystemPath(named, dirname(file), registries)) return { text, registries };
+  return { ...addSystem(resolve(dirname(file), named), registries, onWarning), text };
+}
+
+/** A workload has the key `system` too, so other keys decide. */
+export function isSystemFile({ file, text }: NamedFile): boolean {
+  const written = mappingIn(parseYamlSource(file, text).value);
+  const hasOwnKey = ["image", "compose", "extends", "port"].some((key) => key in written);
+  return hasOwnKey || Array.isArray(written["nodes"]);
 }
 
 /** Adds this file's system to the subjects, and returns the text of its default workload. */

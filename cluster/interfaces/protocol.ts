@@ -7,7 +7,7 @@ export type Protocol = {
   readonly checker: string;
   /** The steps that the program passes to `NodeEnv.reach`. The `crash` fault kills a node at one of them. */
   readonly steps: readonly string[];
-  /** The admin commands that the `order` fault can send to a node with `POST /orders/NAME`. */
+  /** The admin commands that the `admin` fault can send to a node with `POST /orders/NAME`. */
   readonly orders?: readonly string[];
   /** Creates a watch that must observe one run from its start. */
   watch(): ProtocolWatch;

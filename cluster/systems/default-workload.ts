@@ -36,11 +36,11 @@ function scheduleOf(system: System): readonly { readonly fault: string }[] {
   const { nodesDefault, hasFailover, allowsRestartAll, timeouts } = system;
   const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
   const powerLoss = { fault: "power-loss", survives: "none" };
-  const blackout = { ...powerLoss, nodes: "all", restartAfter: "1s" };
+  const blackout = { ...powerLoss, nodes: "all", for: "1s" };
   // A store that syncs on a timer may have done so just before one of them.
   const blackouts = [blackout, { ...blackout }];
   if (nodesDefault === 1) {
-    const kill = { fault: "kill", nodes: "all", restartAfter: "1s..2s" };
+    const kill = { fault: "kill", nodes: "all", for: "1s..2s" };
     const pause = { fault: "pause", nodes: "all", for: "5s" };
     return [kill, pause, kill, loseMessages, kill, ...blackouts];
   }
@@ -48,16 +48,16 @@ function scheduleOf(system: System): readonly { readonly fault: string }[] {
   const hold = hasFailover ? formatDuration(timeouts.failoverMs) : "8s";
   const faults = [
     { fault: "partition", shape: "isolate-leader", ...until, for: hold },
-    { fault: "kill", nodes: "leader", ...until, restartAfter: hold },
+    { fault: "kill", nodes: "leader", ...until, for: hold },
     { fault: "pause", nodes: "leader", ...until, for: hold },
     loseMessages,
     { fault: "slow-links", delayUpTo: "100ms", for: "3s" },
     { fault: "partition", shape: "halves", for: "4s" },
   ];
-  const restartAll = { fault: "kill", nodes: "all", restartAfter: "1s" };
+  const restartAll = { fault: "kill", nodes: "all", for: "1s" };
   return allowsRestartAll
     ? [...faults, restartAll, ...blackouts]
-    : [...faults, { ...powerLoss, nodes: "leader", ...until, restartAfter: hold }];
+    : [...faults, { ...powerLoss, nodes: "leader", ...until, for: hold }];
 }
 
 /** The default faults that a system does not promise to survive. */
@@ -107,7 +107,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
         .toLowerCase()
         .match(/[a-z0-9]+/g)
         ?.join("-") ?? "default",
-    subject: name,
+    system: name,
     ...(model !== null && { model }),
     ...(ratePerSecond !== undefined && { rate: `${ratePerSecond}/s` }),
     keys,

@@ -3,6 +3,7 @@ import { type ConsistencyLevel, models } from "../../workloads/models.ts";
 import { sizeSchema } from "../../workloads/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
+import { aliases } from "../interfaces/aliases.ts";
 import { valueBytesMax } from "../interfaces/sized-values.ts";
 import { readBytes } from "../interfaces/sizes.ts";
 import { builtInModels } from "./custom-operations.ts";
@@ -14,7 +15,7 @@ import type { SystemConfig } from "./system-config.ts";
 /** What the system guarantees, and under which faults. */
 export const guaranteeKeys: KeySchemas = {
   consistency: withAlias(
-    "promise",
+    aliases.keys.consistency,
     key(
       oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
       "The consistency model that the system guarantees: `linearizable`, `causal` (no client sees an effect without its cause), `session` (each client sees its own writes, and never reads older data than before) or `eventual` (all replicas converge). For transactions, the isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",

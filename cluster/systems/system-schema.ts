@@ -16,6 +16,7 @@ import {
   sentence,
   when,
 } from "../../workloads/yaml/schema.ts";
+import { aliases } from "../interfaces/aliases.ts";
 import { customKeys } from "./custom-operations.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
@@ -57,7 +58,7 @@ const asked: KeySchemas = {
 const operation = mapping("a mapping with a request or with arguments", {
   ...asked,
   rejected: withAlias(
-    "refused",
+    aliases.keys.rejected,
     key(
       text,
       "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A custom operation can use any short name. A rejected operation had no effect.",
@@ -79,7 +80,7 @@ const leader = mapping(
   {
     ...asked,
     isLeader: withAlias(
-      "leads",
+      aliases.keys.isLeader,
       key(text, "An expression that is true if the responding node is the leader."),
     ),
     term: key(
@@ -138,7 +139,7 @@ const file = mapping(
   {
     from: key(text, "The file to copy, relative to this file."),
     template: withAlias(
-      "fill",
+      aliases.keys.template,
       key(boolean, "Whether to evaluate the `${...}` expressions in the file.", false),
     ),
   },
@@ -274,7 +275,7 @@ const clientKeys: KeySchemas = {
     "Regular expressions for responses that mean that the operation had no effect and never will. They are matched against `STATUS BODY`, or against the line for `tcp`.",
   ),
   tryNextNode: withAlias(
-    "elsewhere",
+    aliases.keys.tryNextNode,
     key(
       patterns,
       "Like `fail`, but another node may accept the operation, so the client tries that node next.",
@@ -331,10 +332,10 @@ export function systemSchema(
       "For an existing cluster: commands by name, which run with `sh` on this machine. `kill` and `start` enable the `kill` fault, and `pause` and `resume` enable the `pause` fault. Other names are admin commands. Default: Whitewater never stops a node.",
     ),
     admin: withAlias(
-      "orders",
+      aliases.keys.admin,
       key(
         scripts("a mapping of commands"),
-        "Admin commands by name, such as the promotion of a replica. The `order` fault runs them with `sh` in a node.",
+        "Admin commands by name, such as the promotion of a replica. The `admin` fault runs them with `sh` in a node.",
       ),
     ),
     port: key(
@@ -386,15 +387,10 @@ function modelSchema(models: Iterable<string>): Schema {
     title: "a JavaScript module such as ./model.mjs",
     pattern: "\\.[cm]?[jt]s$",
   };
-  return {
-    if: { type: "array" },
-    // biome-ignore lint/suspicious/noThenProperty: a keyword of JSON Schema
-    then: {
-      type: "array",
-      minItems: 1,
-      uniqueItems: true,
-      items: oneOf(Object.keys(transactionModels)),
-    },
-    else: when({ type: "string", pattern: pathPattern.source }, modulePath, oneOf(models)),
-  };
+  const items = oneOf(Object.keys(transactionModels));
+  return when(
+    { type: "array" },
+    { type: "array", minItems: 1, uniqueItems: true, items },
+    when({ type: "string", pattern: pathPattern.source }, modulePath, oneOf(models)),
+  );
 }

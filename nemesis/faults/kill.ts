@@ -12,11 +12,10 @@ export const fault: Fault = stopFault({
   name: "kill",
   summary: "Crash nodes with SIGKILL, or stop them with SIGTERM, and restart them later",
   examples: [
-    "{ fault: kill, nodes: leader, every: 15s, restartAfter: 2s..4s }",
-    "{ fault: kill, nodes: random, signal: SIGTERM, every: 12s, restartAfter: 2s }",
+    "{ fault: kill, nodes: leader, every: 15s, for: 2s..4s }",
+    "{ fault: kill, nodes: random, signal: SIGTERM, every: 12s, for: 2s }",
   ],
   needs: "kill",
-  durationKey: "restartAfter",
   healVerb: "restart",
   words: {
     signal: {

@@ -12,7 +12,7 @@ const nameSchema = { title: "the name of an admin command", type: "string", minL
 export const fault: Fault = {
   name: "order",
   summary: "Run an admin command from the system file on nodes, such as a promotion",
-  examples: ["{ fault: order, order: promote, nodes: n2, for: 1s }"],
+  examples: ["{ fault: admin, order: promote, nodes: n2, for: 1s }"],
   needs: "written-orders",
   failsBySetup: true,
   isMomentary: true,

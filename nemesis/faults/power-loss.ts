@@ -10,11 +10,8 @@ const survivals = ["all", "none", "prefix", "torn"] as const satisfies readonly 
 const stop = stopFault({
   name: "power-loss",
   summary: "Kill nodes, discard writes that they did not fsync, and restart them later",
-  examples: [
-    "{ fault: power-loss, nodes: all, survives: [none, torn], every: 10s, restartAfter: 1s }",
-  ],
+  examples: ["{ fault: power-loss, nodes: all, survives: [none, torn], every: 10s, for: 1s }"],
   needs: "power-loss",
-  durationKey: "restartAfter",
   healVerb: "restart",
   cutsPower: true,
   losesUnsynced: ({ survives }) => survives !== "all",

@@ -15,7 +15,7 @@ export type FaultSpec = {
   readonly when?: Trigger;
   /** The delay after that event, in milliseconds. */
   readonly afterMs?: Range;
-  /** How long an instance lasts, milliseconds. For `kill`: `restartAfter`. */
+  /** How long an instance lasts, milliseconds. */
   readonly forMs: Range;
   /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. */
   readonly until?: "failover";

@@ -1,16 +1,18 @@
+import { aliases } from "../../cluster/interfaces/aliases.ts";
+import { withMergedAlias } from "../yaml/aliases.ts";
 import {
   duration,
   integer,
   kebabCase,
   key,
   mapping,
-  oneOf,
   type Schema,
   sentence,
 } from "../yaml/schema.ts";
 import { runsMax } from "./expand-matrix.ts";
 import { imageSchema } from "./image.ts";
 import { keepSchema } from "./keep.ts";
+import { systemNameSchema } from "./named-system.ts";
 import type { Registries } from "./registries.ts";
 
 const address: Schema = {
@@ -81,7 +83,7 @@ const maxVacuous: Schema = {
 };
 
 /** The JSON Schema (draft 7) of a campaign file. It does not restrict the names of workloads and schedules. */
-export function campaignSchema({ subjects, schedules }: Registries): Schema {
+export function campaignSchema(registries: Registries): Schema {
   const bug = {
     title: "none, or the id of a planted bug such as M28",
     type: "string",
@@ -92,22 +94,18 @@ export function campaignSchema({ subjects, schedules }: Registries): Schema {
   const schedule = {
     title: "own, the name of a schedule, or the path of its file",
     type: "string",
-    examples: ["own", ...schedules.keys()],
+    examples: ["own", ...registries.schedules.keys()],
   };
   const keys = {
     name: key(kebabCase, "The name of the campaign, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the campaign."),
     workloads: key(
       listOf("workloads", workload),
-      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system in `systems`.",
-    ),
-    subjects: key(
-      listOf("subjects", oneOf(subjects.keys())),
-      "Built-in systems. Each workload runs on each system. Default: the workload's system.",
+      "The workloads to run. An entry is the name or path of a file, relative to this file, or the name of a built-in workload. `default` is the default run of each system file in `systems`.",
     ),
     systems: key(
-      listOf("system files", { title: "the path of a system file", type: "string" }),
-      "The paths of system files. Each workload runs on each of these systems, in addition to `subjects`.",
+      withMergedAlias(aliases.keys.systems, listOf("systems", systemNameSchema(registries))),
+      "The names of built-in systems, or the paths of system files. Each workload runs on each system. Default: the workload's system.",
     ),
     schedules: key(
       listOf("schedules", schedule),

@@ -1,6 +1,7 @@
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { checkers } from "porcupine-ts";
+import { aliases } from "../../cluster/interfaces/aliases.ts";
 import { customCheckOf, mapPath, pathPattern, requiredFiles } from "../custom-check.ts";
 import { hasOwnChecker } from "../models.ts";
 import type { CheckSpec, Workload } from "../workload.ts";
@@ -89,7 +90,8 @@ function optionSchema(name: string, schema: Schema, models: Iterable<string> | n
     const title = `one of ${[...models].join(", ")}, or the path of a custom model`;
     return { ...when(anyPath, modulePath, oneOf(models)), title, description };
   }
-  if (name === "goneAtMostMs") return withAlias("goneAtMost", { ...duration, description });
+  if (name === "goneAtMostMs")
+    return withAlias(aliases.keys.maxOutage, { ...duration, description });
   if (name.endsWith("PerSecond")) return { ...rate, description };
   return name.endsWith("Ms") ? { ...duration, description } : schema;
 }

@@ -1,5 +1,4 @@
 import { formatCount } from "../../cluster/interfaces/format-count.ts";
-import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import { operationsMax } from "../workload.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
@@ -35,15 +34,15 @@ export function* checkLoadLimits(
   isSimulated: boolean,
 ): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
-  const { subject, duration, rate, clients, after } = load;
+  const { system, duration, rate, clients, after } = load;
   const { settle } = mappingIn(after);
   if (Number(durationIn(settle)) > dayMs)
     yield unexpected(["after", "settle"], "at most 24h", settle);
   const durationMs = durationIn(duration) ?? defaultDurationMs;
   if (durationMs === 0 || durationMs > dayMs) return;
   const isBuiltIn =
-    subjects.has(subject as string) &&
-    ![...(systemFiles?.values() ?? [])].includes(subject as string);
+    subjects.has(system as string) &&
+    ![...(systemFiles?.values() ?? [])].includes(system as string);
   if ("groups" in load || "phases" in load) {
     yield* checkTotal(
       load,
@@ -127,7 +126,7 @@ export function* checkScheduleLimits(
   for (const list of ["faults", "script"]) {
     for (const [at, entry] of listIn(written[list]).map(mappingIn).entries()) {
       yield* checkLengths(entry, [list, at]);
-      const lengthMs = meanMs(entry[durationKeyOf(entry["fault"])]) ?? 0;
+      const lengthMs = meanMs(entry["for"]) ?? 0;
       yield* checkEvery(entry["every"], lengthMs, [list, at, "every"], durationMs);
     }
   }

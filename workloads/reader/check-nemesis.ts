@@ -1,6 +1,6 @@
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
 import type { Observation } from "../../nemesis/fault.ts";
-import { durationKeyOf, traitsOf } from "../../nemesis/known-faults.ts";
+import { traitsOf } from "../../nemesis/known-faults.ts";
 import { namesLeader } from "../../nemesis/plan/sequence.ts";
 import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
@@ -127,9 +127,8 @@ function* checkFault(
   const { every } = fault;
   if (durationRangeIn(every)?.from === 0)
     yield unexpected([...path, "every"], "more than 0s", every);
-  const lasting = durationKeyOf(fault["fault"]);
-  if (fault["fault"] !== "kill" && durationRangeIn(fault[lasting])?.to === 0) {
-    yield unexpected([...path, lasting], "more than 0s", fault[lasting]);
+  if (fault["fault"] !== "kill" && durationRangeIn(fault["for"])?.to === 0) {
+    yield unexpected([...path, "for"], "more than 0s", fault["for"]);
   }
   if (fault["fault"] === "partition") yield* checkPartition(fault, path);
   if (fault["fault"] === "order" && orders.length > 0) {

@@ -24,8 +24,10 @@ export function* checkSteps(steps: readonly Mapping[]): Generator<Diagnostic> {
     }
     if (typeof fault !== "string" || typeof id !== "string") continue;
     if (begun.has(id)) {
-      const path = ["script", at, step["id"] === undefined ? "fault" : "id"];
-      yield unexpected(path, "a unique id", id);
+      const message = "fault: an earlier step has this name as its id; give this step a unique id";
+      yield "id" in step
+        ? unexpected(["script", at, "id"], "a unique id", id)
+        : { path: ["script", at, "fault"], message };
     }
     begun.add(id);
     for (const [key, value] of Object.entries(step)) {

@@ -22,7 +22,7 @@ import { loadKeys } from "./workload-schema.ts";
  */
 export function* checkWorkload(written: unknown, registries: Registries): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
-  const { subject: name, duration, timeout, clients, clientsMax } = load;
+  const { system: name, duration, timeout, clients, clientsMax } = load;
   const subject = registries.subjects.get(name as string);
   yield* checkModel(load, subject, registries);
   yield* checkService(load, registries);
@@ -124,7 +124,7 @@ function* checkSubject(
   if (typeof nodes === "number" && nodeCounts.length < nodesMax && !nodeCounts.includes(nodes)) {
     const isRange = nodeCounts.length > 2 && nodeCounts.every((count, at) => count === at + 1);
     const sizes = isRange ? `1 to ${nodeCounts.length}` : nodeCounts.join(" or ");
-    yield unexpected(["nodes"], `${sizes} for subject ${name}`, nodes);
+    yield unexpected(["nodes"], `${sizes} for system ${name}`, nodes);
   }
 }
 

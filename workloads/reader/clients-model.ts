@@ -16,7 +16,7 @@ export function withClientsModel(source: YamlSource, { subjects }: Registries): 
   const check = isImplied ? [...listed, { checker: "linearizable", model }] : listed;
   if (!check.some(isCustom)) return source;
   const used = operationsIn(source.value).map(({ operation }) => operation["f"] as string);
-  const supported = Object.entries(subjects.get(others["subject"] as string)?.models ?? {});
+  const supported = Object.entries(subjects.get(others["system"] as string)?.models ?? {});
   const fitting = supported.find(([, functions]) => used.every((f) => functions.includes(f)));
   const [name = customModel] = fitting ?? supported[0] ?? [];
   const isNeeded = name !== customModel && findModel(check) < 0;

@@ -2,7 +2,6 @@ import { Ajv } from "ajv";
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Observation } from "../../nemesis/fault.ts";
-import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";
 import { rangeIn } from "../../nemesis/targets/draw-numbers.ts";
 import {
@@ -79,7 +78,7 @@ function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepCon
 }
 
 function parseFault({ fault, at, every, when, after, until, ...written }: WrittenFault): FaultSpec {
-  const { [durationKeyOf(fault)]: lasting, ...parameters } = written;
+  const { for: lasting, ...parameters } = written;
   return {
     fault,
     ...(at !== undefined && { atMs: parseDurationMs(String(at)) }),
@@ -141,7 +140,7 @@ function formatFault(
     when: when && formatTrigger(when),
     after: afterMs && formatDurationRange(afterMs),
     until,
-    [durationKeyOf(fault)]: formatDurationRange(forMs),
+    for: formatDurationRange(forMs),
   };
 }
 

@@ -19,10 +19,11 @@ import type { Registries } from "./registries.ts";
 import { afterKeys, loadKeys } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
-export type WorkloadConfig = Pick<Workload, "name" | "subject"> &
+export type WorkloadConfig = Pick<Workload, "name"> &
   Partial<Pick<Workload, "summary" | "nodes" | "options" | "model" | "randomStreams">> &
   Partial<WrittenLoad> &
   WrittenGroupsAndPhases & {
+    readonly system: string;
     readonly keys?: Partial<Workload["keys"]>;
     readonly after?: Partial<WrittenAfter>;
     readonly check: readonly WrittenCheck[];
@@ -43,7 +44,7 @@ export function parseWorkload(
   nemesis: NemesisSpec,
   { subjects, checkers }: Registries,
 ): Workload {
-  const subject = subjects.get(written.subject);
+  const subject = subjects.get(written.system);
   const nodes = written.nodes ?? subject?.nodesDefault ?? 1;
   // A client stays with one node, so a large cluster needs more than the default to load every node.
   const load =
@@ -80,7 +81,7 @@ export function parseWorkload(
   return {
     name: written.name,
     summary: written.summary ?? "",
-    subject: written.subject,
+    subject: written.system,
     nodes,
     options: withDefaults(written.options, subject?.options ?? {}),
     ...groups,

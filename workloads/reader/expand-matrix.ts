@@ -9,6 +9,7 @@ export type RawCampaign = {
   readonly name: string;
   readonly summary?: string;
   readonly workloads: readonly string[];
+  /** The former key for the built-in entries of `systems`. */
   readonly subjects?: readonly string[];
   readonly systems?: readonly string[];
   readonly schedules?: readonly string[];
@@ -55,7 +56,7 @@ export type CampaignImage = {
 /** A schedule as the campaign names it (`own` is the workload's schedule), and the overrides of the workload's keys. */
 export type Setup = {
   readonly schedule: string;
-  /** The system as the campaign names it. Absent if the subject is not one of `systems`. */
+  /** The system as the campaign names it. Absent unless it is a system file in `systems`. */
   readonly system?: string | undefined;
   readonly overrides: Omit<Overrides, "nodes">;
 };
@@ -73,7 +74,10 @@ export function setupsOf(
 ): Setup[] {
   const tested = [
     ...subjects.map((subject) => ({ subject })),
-    ...systems.map((system) => ({ system, subject: files.systems.get(system)?.file })),
+    ...systems.map((system) => {
+      const file = files.systems.get(system)?.file;
+      return file === undefined ? { subject: system } : { system, subject: file };
+    }),
   ];
   return (tested.length === 0 ? [{ subject: undefined }] : tested).flatMap(({ subject, ...rest }) =>
     schedules.map((schedule) => {

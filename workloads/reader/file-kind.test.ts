@@ -33,7 +33,7 @@ t.test("the error for a file of no known kind lists what each kind needs", async
   const source = parseYamlSource("other.yaml", "servers: {}\nvolumes: {}\n");
   t.throws(() => fileKindOf(source), {
     name: "WorkloadError",
-    message: /^other\.yaml:1:1: .* got servers, volumes: a workload needs name, subject/,
+    message: /^other\.yaml:1:1: .* got servers, volumes: a workload needs name, system/,
   });
 });
 

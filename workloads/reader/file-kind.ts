@@ -9,7 +9,7 @@ export type FileKind = "workload" | "campaign" | "schedule" | "system";
 const kinds = {
   workload: {
     keys: "subject search randomStreams options clients clientsMax groups phases route rate timeout keys nemesis after check",
-    needs: "name, subject, operations and check",
+    needs: "name, system, operations and check",
     command: "whitewater run FILE",
   },
   campaign: {
@@ -76,5 +76,7 @@ function kindByKeys(value: unknown): FileKind | undefined {
 
 function keysOf(value: unknown, kind: FileKind | undefined): string[] {
   const known = kind === undefined ? [] : kinds[kind].keys.split(" ");
+  // A system file has its own name in `system`, and no `name`.
+  if (kind === "workload" && "name" in mappingIn(value)) known.push("system");
   return Object.keys(mappingIn(value)).filter((key) => known.includes(key));
 }

@@ -1,5 +1,7 @@
 import { dirname, isAbsolute, join, resolve } from "node:path";
+import { aliases } from "../../cluster/interfaces/aliases.ts";
 import type { Dimensions, Variant } from "../../cluster/interfaces/variants.ts";
+import { acceptAliases } from "../yaml/aliases.ts";
 import { type Diagnostic, didYouMean, expectedGot, unexpected } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { parseDurationMs } from "../yaml/units.ts";
@@ -18,9 +20,9 @@ import { findOtherKind } from "./file-kind.ts";
 import { imageName } from "./image.ts";
 import { convertKeep, type Keep } from "./keep.ts";
 import { loadWorkload, withOverrides } from "./load-workload.ts";
+import { unknownSystem } from "./named-system.ts";
 import type { RegisteredSubject, Registries } from "./registries.ts";
 import { sampleVariants, type VariantSampler } from "./sample-variants.ts";
-import { suggestTemplate } from "./suggest-template.ts";
 import { type Canary, takeCanaries } from "./take-canaries.ts";
 
 /** What a campaign file may refer to. */
@@ -94,8 +96,8 @@ export function loadCampaign(
   const source = withOverrides(parseYamlSource(file, text), overrides);
   throwIfAny(source.problems);
   throwIfAny(findOtherKind(source.value, "campaign").map(source.locate));
-  const schema = campaignSchema(options.registries);
-  throwIfAny(findSchemaProblems(source.value, schema).map(suggestTemplate).map(source.locate));
+  const schema = acceptAliases(campaignSchema(options.registries));
+  throwIfAny(findSchemaProblems(source.value, schema).map(source.locate));
   const raw = source.value as RawCampaign;
   throwIfAny(unknownFiles(raw, options).map(source.locate));
   if (raw.budget !== undefined && parseDurationMs(raw.budget) === 0) {
@@ -157,13 +159,20 @@ function unknownFiles(
       return [{ path: [key, at], message }];
     });
   const schedules = new Set(["own", ...scheduleFiles.keys(), ...registries.schedules.keys()]);
-  const defaults = raw.systems === undefined ? [] : [defaultWorkload];
-  const missing = (raw.systems ?? []).flatMap((name, at) =>
-    systems.has(name) ? [] : [unexpected(["systems", at], "the path of a system file", name)],
-  );
+  const { subjects: former = [], systems: listed = [] } = raw;
+  const isBuiltIn = (name: string) => registries.subjects.has(name) && !systems.has(name);
+  const defaults = listed.every(isBuiltIn) ? [] : [defaultWorkload];
   return [
     ...unknown("workloads", [...defaults, ...workloads.keys()]),
-    ...missing,
+    ...former.flatMap((name, at) => {
+      const path = [aliases.keys.systems, at];
+      if (!registries.subjects.has(name)) return unknownSystem(path, name, registries);
+      const message = `${path[0]}: this is the old name of systems, and both list ${name}; remove it here`;
+      return isBuiltIn(name) && listed.includes(name) ? { path, message } : [];
+    }),
+    ...listed.flatMap((name, at) =>
+      isBuiltIn(name) || systems.has(name) ? [] : unknownSystem(["systems", at], name, registries),
+    ),
     ...unknown("schedules", [...schedules]),
   ];
 }

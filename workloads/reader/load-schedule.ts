@@ -10,7 +10,7 @@ import { findOtherKind } from "./file-kind.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { nodesMax, type Registries } from "./registries.ts";
-import { withCrashesWrittenOut } from "./short-crashes.ts";
+import { inStoredForm } from "./stored-form.ts";
 import { warnNemesis } from "./warn-nemesis.ts";
 
 export type NamedText = { readonly file: string; readonly text: string };
@@ -24,7 +24,7 @@ export function readSchedule({ file, text }: NamedText, registries: Registries):
   const schema = nemesisSchema(registries);
   const { value, problems, locate } = resolveAliases(source, schema);
   const all = [...problems, ...findSchemaProblems(value, schema).map(locate)];
-  return withCrashesWrittenOut({ value, problems: all, locate });
+  return inStoredForm({ value, problems: all, locate });
 }
 
 /** The schedule under a key of a mapping: a part of this file, or the schedule file that it names. */
@@ -37,7 +37,7 @@ export function scheduleAt(
   const text = typeof written === "string" ? registries.schedules.get(written) : undefined;
   if (typeof written !== "string" || text === undefined) {
     const inside = (finding: Diagnostic) => locate({ ...finding, path: [key, ...finding.path] });
-    return withCrashesWrittenOut({ value: written, problems: [], locate: inside });
+    return inStoredForm({ value: written, problems: [], locate: inside });
   }
   const file = /[./]/.test(written) ? written : `nemesis/schedules/${written}.yaml`;
   return readSchedule({ file, text }, registries);

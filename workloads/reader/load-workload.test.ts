@@ -144,7 +144,7 @@ t.test("a flag replaces a key, and a mistake in it names the flag", async (t) =>
   t.equal(workload.durationMs, 20_000);
   t.equal(workload.nemesis.faults[0]?.fault, "partition");
   t.same(problemsOf(small, { nodes: 8 }), [
-    "--nodes: nodes: expected 1 to 7 for subject raft-kv, got 8",
+    "--nodes: nodes: expected 1 to 7 for system raft-kv, got 8",
   ]);
   t.match(problemsOf(small, { nemesis: "partition" })[0], /^--nemesis: .*did you mean partitions/);
 });

@@ -18,10 +18,10 @@ import { findOtherKind } from "./file-kind.ts";
 import { checkGroupsAndPhases } from "./load/check.ts";
 import { scaledPhases } from "./load/convert.ts";
 import { scheduleAt } from "./load-schedule.ts";
+import { checkSystem, withSystemName } from "./named-system.ts";
 import { nemesisContext } from "./nemesis-context.ts";
 import { phaseSchedules } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";
-import { suggestTemplate } from "./suggest-template.ts";
 import { warnNemesis } from "./warn-nemesis.ts";
 import { workloadSchema } from "./workload-schema.ts";
 
@@ -58,23 +58,20 @@ export function loadWorkload(options: LoadOptions): Workload {
   const written = parseYamlSource(file, text);
   throwIfAny(written.problems);
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
-  const { subject: override } = overrides;
-  const subject =
-    override === undefined
-      ? systemOf(written.value, file, registries)
-      : (registries.systemFiles?.get(resolve(override)) ?? override);
   const schema = workloadSchema(registries);
-  const flagged = withFlags(written, { ...overrides, subject });
+  const own = resolveAliases(withSystemName(written, dirname(file), registries), schema);
+  const flagged = withFlags(own, overrides, registries);
   const isSearch = mappingIn(written.value)["search"] === true;
   const schemaProblems = ({ value, locate }: YamlSource) =>
     options.matchesSchema === true
       ? []
-      : findSchemaProblems(value, schema).map(suggestTemplate).map(locate);
+      : [...checkSystem(value, registries), ...findSchemaProblems(value, schema)].map(locate);
   // A search's own keys are validated first, because its choices depend on them.
-  if (isSearch) throwIfAny(schemaProblems(resolveAliases(flagged, schema)));
-  const complete = isSearch ? withDrawnKeys(flagged, registries, options.seed ?? 0) : flagged;
-  const resolved = resolveAliases(complete, schema);
-  const source = withClientsModel(resolved, registries);
+  if (isSearch) throwIfAny(schemaProblems(flagged));
+  const complete = isSearch
+    ? resolveAliases(withDrawnKeys(flagged, registries, options.seed ?? 0), schema)
+    : flagged;
+  const source = withClientsModel(complete, registries);
   const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
   // A schedule from a flag or a campaign replaces all of the workload's faults.
@@ -123,15 +120,13 @@ export function workloadOfSeed(workload: Workload, seed: number, registries: Reg
     : { ...drawn, nemesis: withoutKinds(drawn.nemesis, new Set(without)) };
 }
 
-/** The subject of the system file that a workload names. The path is relative to the workload's file. */
-function systemOf(value: unknown, file: string, { systemFiles }: Registries): string | undefined {
-  const { system } = mappingIn(value);
-  const path = typeof system === "string" ? resolve(dirname(file), system) : "";
-  return systemFiles?.get(path);
-}
-
 /** A workload with phases has no `duration` to replace, so that flag scales its phases. */
-function withFlags(source: YamlSource, flags: Overrides): YamlSource {
+function withFlags(
+  source: YamlSource,
+  { subject, ...others }: Overrides,
+  { systemFiles }: Registries,
+): YamlSource {
+  const flags = { ...others, system: subject && (systemFiles?.get(resolve(subject)) ?? subject) };
   const phases = scaledPhases(source.value, flags.duration);
   if (phases === null) return withOverrides(source, flags);
   const value = { ...mappingIn(source.value), phases };

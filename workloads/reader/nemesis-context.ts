@@ -27,7 +27,7 @@ export type NemesisContext = {
 /** Takes a workload's unvalidated value, which may be malformed. */
 export function nemesisContext(written: unknown, { subjects, faults }: Registries): NemesisContext {
   const workload = mappingIn(written);
-  const subject = subjects.get(workload["subject"] as string);
+  const subject = subjects.get(workload["system"] as string);
   const { duration, nodes = subject?.nodesDefault } = workload;
   const { protocol, deployment, adminCommands: orders } = subject ?? {};
   const versions = deployment && containersOf({ deployment })?.versions;

@@ -1,5 +1,5 @@
+import { aliases, currentName } from "../../cluster/interfaces/aliases.ts";
 import type { Fault } from "../../nemesis/fault.ts";
-import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
@@ -16,7 +16,7 @@ import {
   when,
 } from "../yaml/schema.ts";
 import type { Registries } from "./registries.ts";
-import { shortCrashLasts } from "./short-crashes.ts";
+import { shortCrashLasts } from "./stored-form.ts";
 import { triggerSchema } from "./trigger.ts";
 
 const every = key(
@@ -64,7 +64,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       "Swarm testing: whether each run uses a random variation of the schedule. The seed decides which entries are omitted, how often the others occur, and which parts of their lists and ranges are used. Default: `false`.",
     ),
     faultLimits: key(
-      withAlias("atlas", oneOf(["within", "beyond"])),
+      withAlias(aliases.keys.faultLimits, oneOf(["within", "beyond"])),
       "The fault limits. `within` injects only faults that a correct Raft cluster must tolerate. `beyond` allows more, such as data loss on a majority. Only safety is then checked, as far as it is still defined. Default: `within`, but a timed script is limited only if you set `within` explicitly. The same holds for steps and sequential schedules, unless they inject disk faults in Docker.",
     ),
     faults: {
@@ -97,7 +97,7 @@ function scriptListSchema(faults: Registries["faults"]): Schema {
     type: "array",
     items: when(
       { anyOf: [{ required: ["at"] }, { required: ["action"] }] },
-      momentSchema(faults.keys()),
+      momentSchema([...faults.keys()].map((name) => currentName("faults", name))),
       stepSchema([...faults.values()]),
     ),
   };
@@ -105,23 +105,20 @@ function scriptListSchema(faults: Registries["faults"]): Schema {
 
 /** One entry of `faults`. */
 export function faultSchema({ name, parameters, required }: Fault): Schema {
-  const lasting = durationKeyOf(name);
   return {
     additionalProperties: false,
-    required: [lasting, ...required],
+    required: ["for", ...required],
     properties: {
-      fault: key({ const: name }, "The name of the fault."),
+      fault: key({ const: currentName("faults", name) }, "The name of the fault."),
       ...parameters,
       ...timing,
       until: key(
         oneOf(["failover"]),
-        "With `sequential`: heals a fault on the leader after a failover. `for` or `restartAfter` is then the time limit.",
+        "With `sequential`: heals a fault on the leader after a failover. `for` is then the time limit.",
       ),
-      [lasting]: key(
-        durationRange,
-        lasting === "for"
-          ? "How long each injection lasts. It may be longer than the run. `kill` and `power-loss` take `restartAfter` instead."
-          : "How long the nodes stay down. Only `kill` and `power-loss` take this key, instead of `for`.",
+      for: key(
+        withAlias(aliases.keys.for, durationRange),
+        "How long each injection lasts, such as the time until a killed node restarts. It may be longer than the run.",
       ),
     },
   };
@@ -149,7 +146,7 @@ function stepSchema(faults: readonly Fault[]): Schema {
     required: ["fault"],
     oneOf: faults.map(({ name, parameters, required }) => {
       const fault = key(
-        { const: name },
+        { const: currentName("faults", name) },
         "The fault to inject. Add its parameters to the same step.",
       );
       const properties = { fault, ...waits, ...parameters, id };

@@ -8,7 +8,7 @@ import { phaseDurationMs } from "./load/convert.ts";
 import { scheduleAt } from "./load-schedule.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import type { Registries } from "./registries.ts";
-import { withCrashesWrittenOut } from "./short-crashes.ts";
+import { inStoredForm } from "./stored-form.ts";
 
 const nemesis = "#/definitions/nemesis";
 
@@ -54,7 +54,7 @@ export function phaseSchedules(
     const source =
       script === undefined && !Array.isArray(faults)
         ? scheduleAt({ value: phase, problems: [], locate }, "faults", registries)
-        : withCrashesWrittenOut({ value: { faults, script }, problems: [], locate });
+        : inStoredForm({ value: { faults, script }, problems: [], locate });
     // The other phases take the place of a built-in schedule's quiet periods.
     const { quiet, ...withoutQuiet } = mappingIn(source.value);
     const isNamed = typeof faults === "string" && quiet !== undefined;

@@ -21,7 +21,7 @@ t.test(
     const cases = [
       {
         nemesis: "{ faults: [{ fault: pause, every: 2s, for: 3s }] }",
-        says: "w.yaml:6:44: every: expected more than for \\(3s\\), got 2s. Each fault .* recovery is never tested",
+        says: "w.yaml:6:44: every: expected more than the fault's duration \\(3s\\), got 2s. Each fault .* recovery is never tested",
       },
       {
         nemesis:

@@ -1,4 +1,3 @@
-import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep } from "../../nemesis/plan/nemesis-spec.ts";
 import { isPlanned } from "../../nemesis/plan/plan-faults.ts";
 import type { PlannedFault } from "../../nemesis/plan/planned-fault.ts";
@@ -38,9 +37,9 @@ function busyShare(entry: FaultSpec): number {
   return everyMs === undefined || !isPlanned(entry) ? 0 : forMs.from / everyMs.to;
 }
 
-function warnEndless({ fault, everyMs, forMs }: FaultSpec, at: number): Diagnostic {
+function warnEndless({ everyMs, forMs }: FaultSpec, at: number): Diagnostic {
   const every = everyMs === undefined ? "" : formatDurationRange(everyMs);
-  const lasting = `${durationKeyOf(fault)} (${formatDurationRange(forMs)})`;
+  const lasting = `the fault's duration (${formatDurationRange(forMs)})`;
   const message = `every: expected more than ${lasting}, got ${every}. ${noRecovery}`;
   return { path: ["faults", at, "every"], message };
 }

@@ -19,7 +19,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     name: "unknown subject",
     from: "raft-kv",
     to: "raft-kw",
-    says: 'w.yaml:2:10: subject: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, got "raft-kw"; did you mean raft-kv',
+    says: 'w.yaml:2:10: subject: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, or the path of a system file, got "raft-kw"; did you mean raft-kv',
   },
   {
     name: "a third-party subject",
@@ -85,7 +85,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     name: "subject that is a mapping",
     from: "raft-kv",
     to: "{ toString: 7 }",
-    says: "w.yaml:2:10: subject: expected one of kvsrv, raft-kv, primary-backup, two-phase-commit, znodes, gfs, got a mapping",
+    says: "w.yaml:2:10: subject: expected the name of a built-in system, or the path of a system file, got a mapping",
   },
   {
     name: "more nodes than memory",
@@ -109,7 +109,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     name: "node count of another subject",
     from: "duration",
     to: "nodes: 8\nduration",
-    says: "w.yaml:3:8: nodes: expected 1 to 7 for subject raft-kv, got 8",
+    says: "w.yaml:3:8: nodes: expected 1 to 7 for system raft-kv, got 8",
   },
   {
     name: "clientsMax below clients",
@@ -214,8 +214,8 @@ const nemesisMistakes: readonly { nemesis: string; says: string }[] = [
     says: "w.yaml:6:21: missing key shape",
   },
   {
-    nemesis: "{ faults: [{ fault: kill, nodes: all, for: 3s }] }",
-    says: "w.yaml:6:48: unknown key for: expected one of fault, nodes, signal, at, every, when, after, until, restartAfter",
+    nemesis: "{ faults: [{ fault: kill, nodes: all, restartAfter: 3 }] }",
+    says: "w.yaml:6:62: nemesis.faults.0..restartAfter: expected a duration",
   },
   {
     nemesis: "{ faults: [{ fault: pause, nodes: leeder, for: 3s }] }",

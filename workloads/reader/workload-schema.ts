@@ -1,4 +1,6 @@
+import { aliases } from "../../cluster/interfaces/aliases.ts";
 import { pathPattern } from "../custom-check.ts";
+import { withMergedAlias } from "../yaml/aliases.ts";
 import {
   boolean,
   duration,
@@ -15,6 +17,7 @@ import {
 } from "../yaml/schema.ts";
 import { checkEntrySchema } from "./check-entries.ts";
 import { groupsSchema, loadKeys, phasesSchema } from "./load/schema.ts";
+import { systemNameSchema } from "./named-system.ts";
 import { nemesisSchema } from "./nemesis-schema.ts";
 import { keysSchema, operationSchema } from "./operation-schema.ts";
 import { phaseFaultKeys } from "./phase-faults.ts";
@@ -55,13 +58,9 @@ export function workloadSchema(registries: Registries): Schema {
   const keys = {
     name: key(kebabCase, "The name of the workload, in kebab-case. Use the name of the file."),
     summary: key(sentence, "A one-sentence description of the workload."),
-    subject: key(
-      oneOf(subjects.keys()),
-      "The built-in system to test. Omit it if you set `system`.",
-    ),
     system: key(
-      { title: "the path of a system file", type: "string" },
-      "The path of a system file, relative to this file. Use it instead of `subject` to test your own system.",
+      withMergedAlias(aliases.keys.system, systemNameSchema(registries)),
+      "The system to test: a name from `whitewater list systems`, or the path of a system file, relative to this file.",
     ),
     search: key(
       boolean,
@@ -76,7 +75,7 @@ export function workloadSchema(registries: Registries): Schema {
       "The number of nodes, which are named `n1`, `n2` and so on. The system must support this cluster size. Default: set by the system.",
     ),
     options: {
-      title: "a mapping of the subject's options",
+      title: "a mapping of the system's options",
       description: "Settings that the nodes of a built-in system receive at startup.",
       type: "object",
     },
@@ -111,10 +110,10 @@ export function workloadSchema(registries: Registries): Schema {
       items: checkEntrySchema(registries),
     },
   };
-  const title = "a workload: a mapping with at least name, subject, duration, operations and check";
+  const title = "a workload: a mapping with at least name, system, duration, operations and check";
   return {
     $schema: "http://json-schema.org/draft-07/schema#",
-    ...mapping(title, keys, "name", "subject"),
+    ...mapping(title, keys, "name", "system"),
     if: { anyOf: [{ required: ["groups"] }, { required: ["phases"] }, isSearch] },
     else: { required: ["operations"], properties: { operations: { title: operations.title } } },
     allOf: [
@@ -122,15 +121,16 @@ export function workloadSchema(registries: Registries): Schema {
         if: { anyOf: [isSearch, hasModelFile] },
         else: { required: ["check"], properties: { check: { title: keys.check.title } } },
       },
-      ...[...subjects.values()].map(subjectOptions),
+      ...[...subjects.values()].flatMap(subjectOptions),
     ],
     definitions: { nemesis: nemesisSchema(registries) },
   };
 }
 
 /** The available options depend on the subject. */
-function subjectOptions({ name, options }: RegisteredSubject): Schema {
+function subjectOptions({ name, options }: RegisteredSubject): Schema[] {
   const none = { title: `no options, because ${name} has none`, maxProperties: 0 };
   const known = { additionalProperties: false, properties: options };
-  return whenTagIs("subject", name, { options: Object.keys(options).length === 0 ? none : known });
+  const keys = { options: Object.keys(options).length === 0 ? none : known };
+  return ["system", aliases.keys.system].map((tag) => whenTagIs(tag, name, keys));
 }

@@ -1,6 +1,6 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
-import { durationKeyOf, traitsOf } from "../../nemesis/known-faults.ts";
+import { traitsOf } from "../../nemesis/known-faults.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 
 /** What a schedule has to fit. */
@@ -47,7 +47,7 @@ export function drawSchedule(
   const isBrief = setting.failoverMs > 1500 && rng.chance(2, 3);
   const reactions = triggered
     .slice(0, most - 1)
-    .map((entry) => (isBrief ? { ...entry, [durationKeyOf(entry.fault)]: "1ms..900ms" } : entry));
+    .map((entry) => (isBrief ? { ...entry, for: "1ms..900ms" } : entry));
   const count = rng.int(reactions.length > 0 ? 1 : 2, Math.max(1, most - reactions.length));
   const timed = setting.testsLeases
     ? []
@@ -98,9 +98,9 @@ function withTimes(entry: Entry, count: number, { failoverMs }: Setting, rng: Rn
     : rng.pick(entry.fault === "transfer" ? [300] : [300, 600, 900, longMs]);
   // Together, the faults leave the clients some time to succeed.
   const everyMs = Math.max(forMs * 1.5, (Math.max(forMs, failoverMs) * count) / rng.pick([1, 2]));
-  const key = durationKeyOf(entry.fault);
-  const lasting = range(key === "for" || forMs > 900 ? forMs * 0.7 : 0, forMs);
-  return { ...entry, every: range(everyMs, everyMs * 1.5), [key]: lasting };
+  const canRestartAtOnce = ["kill", "power-loss"].includes(entry.fault) && forMs <= 900;
+  const lasting = range(canRestartAtOnce ? 0 : forMs * 0.7, forMs);
+  return { ...entry, every: range(everyMs, everyMs * 1.5), for: lasting };
 }
 
 /** These faults last for the whole load, so that every other fault finds old messages, unsynced writes or clock skew. */

@@ -1,5 +1,4 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import { durationKeyOf } from "../../nemesis/known-faults.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
 import type { Setting } from "./draw-schedule.ts";
 
@@ -36,7 +35,7 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
       ...entry,
       when: { event, oncePer },
       after: `0ms..${rng.pick([0, 0, 5, Math.round(failoverMs / 4)])}ms`,
-      [durationKeyOf(entry.fault)]: `1ms..${ms(forMs)}`,
+      for: `1ms..${ms(forMs)}`,
     };
   });
   return [...chain.map((link) => entryOf(link, failoverMs)), ...sampled];
@@ -55,7 +54,7 @@ function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: num
     ...entry,
     when: { event: on, oncePer: ms(oncePer * failoverMs) },
     after: `0ms..${Math.round(within * failoverMs)}ms`,
-    [durationKeyOf(entry.fault)]: lasts.map((part) => ms(part * failoverMs)).join(".."),
+    for: lasts.map((part) => ms(part * failoverMs)).join(".."),
   };
 }
 

@@ -21,7 +21,7 @@ type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
 /** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
 const genericOneIn = 12;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
-const keysOfAnyWorkload = ["name", "summary", "subject", "nemesis", "duration", "randomStreams"];
+const keysOfAnyWorkload = ["name", "summary", "system", "nemesis", "duration", "randomStreams"];
 const attemptsMax = 10_000;
 const randomStreams = "separate";
 

@@ -13,7 +13,7 @@ export function withDrawnKeys(
   const reject = (key: string, message: string): WorkloadError =>
     new WorkloadError([source.locate({ path: [key], message: `${key}: ${message}`, at: "key" })]);
   const { search: _, ...given } = mappingIn(source.value);
-  const subject = registries.subjects.get(String(given["subject"]));
+  const subject = registries.subjects.get(String(given["system"]));
   if (subject?.search === undefined) {
     throw reject(
       "search",

@@ -1,3 +1,4 @@
+import { currentName, storedFaultName } from "../../cluster/interfaces/aliases.ts";
 import type { Diagnostic, Path } from "./diagnostic.ts";
 import type { KeySchemas, Schema } from "./schema.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "./yaml-source.ts";
@@ -7,8 +8,13 @@ export function withAlias(alias: string, schema: Schema): Schema {
   return { ...schema, alias };
 }
 
+/** For two keys that used to be separate, so that a file may have both. The reader of the file combines them. */
+export function withMergedAlias(alias: string, schema: Schema): Schema {
+  return { ...schema, alias, allowsBoth: true };
+}
+
 /**
- * Renames each alias in a file to its current key, so that later code knows only current keys. Errors keep the position and
+ * Renames each alias in a file to its current name, so that the schema needs only current names. Errors keep the position and
  * the spelling in the file. A mapping that has both spellings adds a problem.
  */
 export function resolveAliases<Source extends YamlSource>(source: Source, root: Schema): Source {
@@ -18,6 +24,7 @@ export function resolveAliases<Source extends YamlSource>(source: Source, root: 
   function rename(value: unknown, schemas: readonly unknown[], path: Path): unknown {
     const forms = schemas.flatMap((schema) => formsOf(schema, value, root));
     if (forms.length === 0) return value;
+    if (path.at(-1) === "fault" && forms.some(namesIn)) return currentName("faults", value);
     const items = forms.map((form) => form["items"]);
     if (Array.isArray(value)) return value.map((item, at) => rename(item, items, [...path, at]));
     if (!isMapping(value)) return value;
@@ -62,8 +69,9 @@ function formsOf(schema: unknown, value: unknown, root: Schema): Schema[] {
   if (!isMapping(schema)) return [];
   const { then, else: otherwise, anyOf, oneOf, discriminator, $ref } = schema;
   const tag = mappingIn(discriminator)["propertyName"] as string | undefined;
+  const name = currentName("faults", mappingIn(value)[tag ?? ""]);
   const chosen = (listIn(oneOf) as { properties: KeySchemas }[]).filter(
-    ({ properties }) => tag === undefined || properties[tag]?.["const"] === mappingIn(value)[tag],
+    ({ properties }) => tag === undefined || properties[tag]?.["const"] === name,
   );
   const defined =
     typeof $ref === "string" &&
@@ -74,16 +82,33 @@ function formsOf(schema: unknown, value: unknown, root: Schema): Schema[] {
 
 /** Formats a schema for editors. Aliases become `patternProperties`, which editors accept but do not offer as completions. */
 export function formatSchema(schema: object): string {
-  return `${JSON.stringify(schema, (_, part) => (isMapping(part) ? acceptAliases(part) : part), 2)}\n`;
+  const accept = (key: string, part: unknown): unknown => {
+    if (!isMapping(part)) return part;
+    return key === "fault" ? acceptFormerFaults(part) : acceptAliases(part);
+  };
+  return `${JSON.stringify(schema, accept, 2)}\n`;
 }
 
-function acceptAliases(schema: Schema): Schema {
+function namesIn(schema: Schema): readonly unknown[] | undefined {
+  return "const" in schema ? [schema["const"]] : (schema["enum"] as unknown[] | undefined);
+}
+
+function acceptFormerFaults(schema: Schema): Schema {
+  const { const: _, ...others } = schema;
+  const names = namesIn(schema) ?? [];
+  const all = new Set([...names, ...names.map(storedFaultName)]);
+  return all.size === names.length ? schema : { ...others, enum: [...all] };
+}
+
+/** Lets the schema of a mapping accept the aliases of its own keys. */
+export function acceptAliases(schema: Schema): Schema {
   const keys = Object.entries(mappingIn(schema["properties"]) as KeySchemas);
   const renamed = keys.filter(([, { alias }]) => typeof alias === "string");
   if (renamed.length === 0) return schema;
   const required = listIn(schema["required"]);
-  const rules = renamed.map(([name, { alias }]) => {
+  const rules = renamed.map(([name, { alias, allowsBoth }]) => {
     const spellings = [{ required: [name] }, { required: [alias] }];
+    if (allowsBoth) return required.includes(name) ? { anyOf: spellings } : {};
     return required.includes(name) ? { oneOf: spellings } : { not: { allOf: spellings } };
   });
   return {

@@ -244,7 +244,7 @@ t.test("each workload runs on each system, including the system's default worklo
   t.match(result.canaries, [{ name: "./stale.yaml" }]);
   const refused = (file: string) => campaign(file, { dryRun: true });
   t.match(await refused("twins.yaml"), { code: 64, stderr: /are both named stale/ });
-  const lost = /lost\.yaml:1:\d+: systems: expected the path of a system file, got/;
+  const lost = /lost\.yaml:1:\d+: systems: expected .* the path of a system file, got/;
   t.match(await refused("lost.yaml"), { code: 64, stderr: lost });
 });
 

@@ -19,7 +19,7 @@ t.test("commands, options and the names from list are completed", async (t) => {
   const cases: readonly (readonly [string, readonly string[]])[] = [
     ["whitewater va", ["validate"]],
     ["whitewater run qu", ["quickstart"]],
-    ["whitewater run quickstart --subj", ["--subject"]],
+    ["whitewater run quickstart --sys", ["--system"]],
     ["whitewater run --nemesis part", ["partitions"]],
     ["whitewater sim --bug M2", ["M2", "M20", "M21"]],
     ["whitewater list fa", ["faults"]],

@@ -92,6 +92,8 @@ async function casesOf(command: Command): Promise<string> {
   const names: string[] = [];
   let files = "";
   for (const argument of command.registeredArguments) {
+    // The argument of `try` is a file, and never a built-in system.
+    if (argument.name() === "system") continue;
     const choices = argument.description.split(" | ");
     names.push(...(choices.length > 1 ? choices : await namesOf(argument.name())));
     if (choices.length === 1 && argument.name() !== "name") files = " files=too";

@@ -2,6 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
 import type { ModelOperation } from "../../../workloads/models.ts";
+import { currentName, storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
@@ -18,9 +19,9 @@ type Entry = {
 
 /** Each list loads only its own items, because shell completion reads lists while the user types. */
 export const lists: ReadonlyMap<string, () => Promise<Entry[]>> = new Map([
-  ["subjects", async () => summaries(await loadSubjects())],
+  ["systems", async () => summaries(await loadSubjects())],
   ["workloads", () => yamlSummaries("workloads")],
-  ["faults", async () => summaries(await (await import("../../registry/faults.ts")).loadFaults())],
+  ["faults", listFaults],
   ["schedules", () => yamlSummaries("nemesis/schedules")],
   ["checkers", async () => summaries(Object.values((await import("porcupine-ts")).checkers))],
   ["models", listModels],
@@ -40,22 +41,36 @@ export function declareList(command: Command): void {
     )
     .option("--json", "print the result as JSON")
     .addHelpText("after", "\nExample:\n  whitewater list faults\n  whitewater list faults kill")
-    .action(async (what: string, only: string | undefined, flags: { readonly json?: boolean }) => {
+    .action(async (typed: string, only: string | undefined, flags: { readonly json?: boolean }) => {
       const output = createOutput(flags);
-      const all = await findByName("list", what, lists)();
-      const byName = new Map(all.map((entry) => [entry.name, entry]));
-      const entries = only === undefined ? all : [findByName(what.slice(0, -1), only, byName)];
+      const what = currentName("lists", typed);
       if (what === "faults" && only !== undefined) {
         const { describeFault, faultText } = await import("../reference/describe-fault.ts");
         const fault = await describeFault(only);
         output.say(faultText(fault, process.stdout.columns));
-        output.json(fault);
+        output.json(withStoredName(fault));
         return;
       }
+      const all = await findByName("list", what, lists)();
+      const byName = new Map(all.map((entry) => [entry.name, entry]));
+      const entries = only === undefined ? all : [findByName(what.slice(0, -1), only, byName)];
       printEntries(output, entries);
-      const values = entries.map(({ details: _, group: __, ...entry }) => entry);
+      const values = entries.map(({ details: _, group: __, ...entry }) =>
+        what === "faults" ? withStoredName(entry) : entry,
+      );
       output.json(only === undefined ? values : values[0]);
     });
+}
+
+async function listFaults(): Promise<Entry[]> {
+  const faults = await (await import("../../registry/faults.ts")).loadFaults();
+  return faults.map(({ name, summary }) => ({ name: currentName("faults", name), summary }));
+}
+
+/** In JSON, a fault has the same `name` as in results. */
+function withStoredName(fault: Entry): object {
+  const name = storedFaultName(fault.name);
+  return name === fault.name ? fault : { ...fault, name, currentName: fault.name };
 }
 
 function printEntries(output: Output, entries: readonly Entry[]): void {

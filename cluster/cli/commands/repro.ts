@@ -41,7 +41,7 @@ import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger, seedMax } from "../terminal/inputs.ts";
 
 type ReproFlags = SessionFlags & {
-  readonly times?: string;
+  readonly runs?: string;
   readonly image?: string;
   readonly current?: boolean;
 };
@@ -64,7 +64,7 @@ export function declareRepro(command: Command): void {
   command
     .argument("<run-dir>", "the folder of an invalid run")
     .option(
-      "--times <count>",
+      "--runs <count>",
       `the number of runs (default: 1 in the simulator; otherwise ${timesDefault}, and up to ${runsToGiveUp} until one fails)`,
     )
     .option(
@@ -82,7 +82,7 @@ Exit codes: 0 the failure did not recur, 1 it recurred, 125 undecided. During a 
 error exits with 128, which stops \`git bisect run\`.
 
 Examples:
-  whitewater repro RUN_DIR --times 20
+  whitewater repro RUN_DIR --runs 20
   git bisect run npx whitewater repro RUN_DIR`,
     )
     .exitOverride((error) => {
@@ -93,7 +93,7 @@ Examples:
       const isInGit = isBisecting();
       const decide = isInGit ? guardExitCode() : undefined;
       const times =
-        flags.times === undefined ? undefined : parseInteger("--times", flags.times, 1, 100_000);
+        flags.runs === undefined ? undefined : parseInteger("--runs", flags.runs, 1, 100_000);
       const code = await withSession(run, flags, (session) =>
         reproduce({ ...session, flags, times, isInGit }),
       );
@@ -207,7 +207,7 @@ async function testVersion(repro: Repro): Promise<Conclusion> {
   if (!Number.isFinite(cleanRuns) && !signal.aborted) {
     throw new InputError(
       `the failure's rate decides how many runs a good version must pass, but its repeats gave ${describeRate(rate)}. ` +
-        "Repeat it more often with `whitewater repro` outside a bisection, or set the number of runs with --times",
+        "Repeat it more often with `whitewater repro` outside a bisection, or set the number of runs with --runs",
     );
   }
   const { image } = flags;

@@ -23,7 +23,10 @@ import { variantFlag } from "../with-variant.ts";
 type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 
 /** The value after `--keep` may have been meant as the argument. */
-type TypedFlags = Omit<CommandFlags, "keep"> & { readonly keep?: true | string };
+type TypedFlags = Omit<CommandFlags, "keep"> & {
+  readonly keep?: true | string;
+  readonly system?: string;
+};
 
 export function declareRun(command: Command): void {
   command
@@ -33,7 +36,7 @@ export function declareRun(command: Command): void {
       "a workload file, a system file, a built-in workload, or the folder of a run to reproduce",
     )
     .option(
-      "--subject <name>",
+      "--system <name>",
       "the system to test: a built-in system or a system file (default: set by the workload)",
     )
     .option(...driverFlag, "auto")
@@ -73,14 +76,14 @@ cleans up. A second Ctrl-C only cleans up.
 Example:
   whitewater run kv-contended --seed 7`,
     )
-    .action(async (argument: string | undefined, { keep, ...flags }: TypedFlags) => {
+    .action(async (argument: string | undefined, { keep, system, ...flags }: TypedFlags) => {
       const workload = argument ?? (typeof keep === "string" ? keep : undefined);
       if (workload === undefined) command.error("error: missing required argument 'workload'");
       const when = argument === undefined ? keep !== undefined : (keep ?? false);
       if (typeof when === "string" && when !== "failed") {
         throw new InputError(`--keep takes "failed" or nothing, got ${when}`);
       }
-      process.exitCode = await runCommand(workload, { ...flags, keep: when });
+      process.exitCode = await runCommand(workload, { ...flags, subject: system, keep: when });
     });
   addOutputFlags(command);
 }

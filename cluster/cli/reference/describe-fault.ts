@@ -1,6 +1,7 @@
 import type { Fault } from "../../../nemesis/fault.ts";
 import { faultSchema } from "../../../workloads/reader/nemesis-schema.ts";
 import { runningDriver } from "../../drivers/external/external-driver.ts";
+import { currentName } from "../../interfaces/aliases.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import type { RunningCluster } from "../../interfaces/running.ts";
 import type { Subject } from "../../interfaces/subject.ts";
@@ -20,9 +21,11 @@ export type FaultDescription = Pick<Fault, "name" | "summary"> & {
   readonly examples: readonly string[];
 };
 
-export async function describeFault(name: string): Promise<FaultDescription> {
+export async function describeFault(typed: string): Promise<FaultDescription> {
   const { faults, subjects } = await loadRegistries();
-  const fault = findByName("fault", name, faults);
+  const name = currentName("faults", typed);
+  const byName = new Map([...faults.values()].map((one) => [currentName("faults", one.name), one]));
+  const fault = findByName("fault", name, byName);
   return {
     name,
     summary: fault.summary,

@@ -9,6 +9,7 @@ import { checkSchema } from "../../../workloads/reader/check-entries.ts";
 import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
 import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
 import type { Schema } from "../../../workloads/yaml/schema.ts";
+import { storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { systemSchema } from "../../systems/system-schema.ts";
@@ -109,7 +110,9 @@ async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
   const regions: Regions = {};
   const common = new Map<string, KeyRow>();
   for (const { name, parameters, examples } of described) {
-    const own = parameters.filter((row) => row.name in (faults.get(name)?.parameters ?? {}));
+    const own = parameters.filter(
+      (row) => row.name in (faults.get(storedFaultName(name))?.parameters ?? {}),
+    );
     for (const row of parameters) if (!own.includes(row)) common.set(row.name, row);
     const yaml = fenced("yaml", examples.map((example) => `- ${example}`).join("\n"));
     regions[`fault ${name}`] = `${faultParameters(own)}\n\n${yaml}`;

@@ -5,8 +5,8 @@
 name: workload
 summary: conditional puts on a few keys while leaders are killed and partitioned
 
-# The system under test (npx whitewater list subjects).
-subject: raft-kv
+# The system under test (npx whitewater list systems).
+system: raft-kv
 nodes: 5
 
 # Operations start at `rate`, regardless of responses.
@@ -28,7 +28,7 @@ operations:
 nemesis:
   quiet: { first: 2s, last: 4s } # no faults at the start and at the end
   faults:
-    - { fault: kill, nodes: leader, every: 6s, restartAfter: 1s..3s }
+    - { fault: kill, nodes: leader, every: 6s, for: 1s..3s }
     - { fault: partition, shape: [isolate-leader, halves], every: 7s, for: 2s..4s }
 
 # The checks to run on the history (npx whitewater list checkers).

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { CampaignContext } from "../../../workloads/reader/load-campaign.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { isSystemFile } from "../with-system.ts";
 import { type NamedFile, readNamed } from "./inputs.ts";
 
 /**
@@ -25,6 +26,12 @@ export async function readSibling<Context extends CampaignContext>(
   const workloads = await readFiles(folder, value?.workloads);
   const systems = await readFiles(folder, value?.systems);
   const schedules = await readFiles(folder, value?.schedules);
+  // A workload next to the campaign may be named after the built-in system that it tests.
+  for (const [name, file] of systems.files) {
+    const text = systems.texts.get(name) ?? "";
+    if (builtIn.registries.subjects.has(name) && !isSystemFile({ file, text }))
+      systems.files.delete(name);
+  }
   // Keyed by path, as for `run --nemesis`, so that a name in a workload still means the built-in schedule.
   const byPath = [...schedules.files].map(
     ([name, file]) => [file, schedules.texts.get(name) ?? ""] as const,

@@ -15,16 +15,7 @@ export type PlanFlags = {
   readonly skipUnsupported?: boolean;
 };
 
-const valueFlags = [
-  "subject",
-  "variant",
-  "nodes",
-  "nemesis",
-  "duration",
-  "bug",
-  "image",
-  "base",
-] as const;
+const valueFlags = ["variant", "nodes", "nemesis", "duration", "bug", "image", "base"] as const;
 
 /** The POSIX shell command that reproduces the run with this seed from the user's current folder. */
 export function repeatCommand(options: {
@@ -38,6 +29,7 @@ export function repeatCommand(options: {
   const words = ["run", options.source];
   // For an existing cluster, the system file gives the location.
   if (options.driver.name !== "running") words.push("--driver", options.driver.name);
+  if (flags.subject !== undefined) words.push("--system", flags.subject);
   for (const flag of valueFlags) {
     const value = flags[flag];
     if (value !== undefined) words.push(`--${flag}`, value);

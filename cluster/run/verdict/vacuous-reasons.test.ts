@@ -139,7 +139,7 @@ const cases: readonly {
     name: "an instance without effect, though another one of its kind had one",
     records: [{}, { from: 20, to: 22, effective: false }],
     kinds: ["kill"],
-    reasons: [/^no-effect:kill kill-2 .*what was seen.*`restartAfter`/],
+    reasons: [/^no-effect:kill kill-2 .*what was seen.*`for`/],
   },
   {
     name: "a kind whose injection failed: what went wrong is told once, and no remedy for something else",
@@ -239,7 +239,7 @@ const cases: readonly {
       { from: 12.1, until: 60 },
     ],
     records: [{ from: 9.95, to: 12 }],
-    reasons: [/^too-few-ok:kill .*: 9 \(minimum 10\).* `restartAfter: 7s`$/],
+    reasons: [/^too-few-ok:kill .*: 9 \(minimum 10\).* `for: 7s`$/],
   },
   {
     name: "ten in all windows of the kind together",

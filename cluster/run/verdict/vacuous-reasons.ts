@@ -1,5 +1,5 @@
 import { isReadOnly, type Op } from "porcupine-ts";
-import { durationKeyOf, traitsOf } from "../../../nemesis/known-faults.ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
@@ -166,7 +166,7 @@ export function notSeen({ windows }: Run): VacuousReason[] {
     );
     if (isExplained) return [];
     if (record.failure !== undefined) return [notInjected(record)];
-    const longer = `Set a longer \`${durationKeyOf(record.fault)}\` to give it more time`;
+    const longer = `Set a longer \`for\` to give it more time`;
     return reason(
       `no-effect:${record.fault}`,
       `${record.id} was injected without effect: ${record.evidence}. ${checkFiles(record) ?? longer}`,
@@ -243,7 +243,7 @@ export function tooFewUnderKind({ windows, outages, calls, isSequential }: Run):
     const okCount = countIn(calls.filter(isOk), own, outages);
     if (okCount >= okPerKindMin) return [];
     const hasEnoughCalls = countIn(calls, own, outages) >= okPerKindMin;
-    const remedy = hasEnoughCalls ? longerFault(kind, own) : "Add `clients` to send more requests";
+    const remedy = hasEnoughCalls ? longerFault(own) : "Add `clients` to send more requests";
     return reason(
       `too-few-ok:${kind}`,
       `too few operations succeeded during ${kind} faults that left a connected majority: ` +
@@ -253,12 +253,12 @@ export function tooFewUnderKind({ windows, outages, calls, isSequential }: Run):
 }
 
 /** A store must detect a lost node before it can continue, and some take longer than the fault lasted. */
-function longerFault(kind: string, windows: readonly Window[]): string {
+function longerFault(windows: readonly Window[]): string {
   const longestNs = Math.max(...windows.map(({ from, to }) => to - from));
   const longer = formatDuration(Math.ceil((3 * longestNs) / 1e9) * 1000);
   return (
     `The longest fault lasted ${formatMoment(longestNs, 1)}, and the system may need longer to recover. ` +
-    `Try \`${durationKeyOf(kind)}: ${longer}\``
+    `Try \`for: ${longer}\``
   );
 }
 

@@ -10,6 +10,6 @@ keys: { count: 5 }
 operations: [{ f: get }, { f: put, weight: 2, value: unique, version: latest }]
 nemesis:
   quiet: { first: 2s, last: 2s }
-  faults: [{ fault: power-loss, nodes: all, survives: none, restartAfter: 1s }]
+  faults: [{ fault: power-loss, nodes: all, survives: none, for: 1s }]
 after: { settle: 1s, readEveryKey: true }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 10 }]

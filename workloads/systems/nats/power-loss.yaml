@@ -10,6 +10,6 @@ keys: { count: 20 }
 operations: [{ f: write, weight: 2, value: unique }, { f: read }]
 nemesis:
   quiet: { first: 2s, last: 2s }
-  faults: [{ fault: power-loss, nodes: all, survives: none, restartAfter: 1s }]
+  faults: [{ fault: power-loss, nodes: all, survives: none, for: 1s }]
 after: { settle: 1s, readEveryKey: true }
 check: [{ checker: linearizable, model: register }, { checker: stats, okAtLeast: 10 }]

@@ -60,7 +60,7 @@ ready:
 version: patroni --version; /usr/lib/postgresql/*/bin/postgres --version; etcd --version | head -1
 # A failover waits for the lease to expire, and a client waits 2 s for each node that does not respond.
 timeouts: { start: 3m, setup: 3m, restart: 2m, failover: 60s, recovery: 90s, operation: 4s }
-# A planned change of the primary, for the `order` fault.
+# A planned change of the primary, for the `admin` fault.
 admin:
   switchover: curl -fsS ${node}:8008/switchover -d '{"leader":"${node}"}'
 

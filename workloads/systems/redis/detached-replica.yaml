@@ -7,6 +7,6 @@ keys: { count: 4, rotateAfterOps: 200 }
 operations: [{ f: append, value: unique }, { f: read }]
 nemesis:
   script:
-    - { after: 2s, fault: order, order: detach, nodes: n3 }
+    - { after: 2s, fault: admin, order: detach, nodes: n3 }
 after: { settle: 0s }
 check: [{ checker: convergence, model: append-list }]

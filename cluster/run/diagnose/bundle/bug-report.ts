@@ -128,7 +128,7 @@ function howToRun({ name, view: { result }, shared }: BugFacts): Block[] {
     ...Object.entries(shared.omitted).slice(0, listedMax).map(file),
   ];
   const timing =
-    " The failure may depend on timing. `whitewater repro ./run --times 10` repeats the test and counts the failures.";
+    " The failure may depend on timing. `whitewater repro ./run --runs 10` repeats the test and counts the failures.";
   const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
   const exit = `The command exits with code 1 if it finds an anomaly.${driver === "sim" ? "" : timing}`;
   return [

@@ -1,9 +1,10 @@
 import { majoritySize } from "../../../../nemesis/targets/majority-size.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
+import { aliases } from "../../../interfaces/aliases.ts";
 import { type FailingRun, type Injection, without } from "./failing-run.ts";
 
-const timingKeys = ["at", "every", "when", "after", "until", "for", "restartAfter", "id"];
+const timingKeys = ["at", "every", "when", "after", "until", "for", aliases.keys.for, "id"];
 
 /** The entry or step of the schedule that most likely caused this injection. */
 export function sourceOf({ workload }: FailingRun, injection: Injection): Mapping {

@@ -1,4 +1,3 @@
-import { durationKeyOf } from "../../../../nemesis/known-faults.ts";
 import { durationIn, formatDuration } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import type { Rng } from "../../../interfaces/rng.ts";
@@ -105,7 +104,7 @@ function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Vari
       at: time(Math.max(0, dueMs - shiftMs)),
       ...trigger,
       ...byRole(run, one, { kept, hasTrigger, usesNames }),
-      [durationKeyOf(one.fault)]: time(Math.max(1, lastsMs * (rng?.pick([0.5, 1, 1, 1, 2]) ?? 1))),
+      for: time(Math.max(1, lastsMs * (rng?.pick([0.5, 1, 1, 1, 2]) ?? 1))),
     };
   });
   const { swarm, faultLimits } = mappingIn(run.workload["nemesis"]);

@@ -1,7 +1,7 @@
-import { durationKeyOf } from "../../../../nemesis/known-faults.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
+import { aliases } from "../../../interfaces/aliases.ts";
 import {
   entriesIn,
   type FailingRun,
@@ -55,7 +55,8 @@ function shorter(run: FailingRun): Variation[] {
   const entries = isListed(workload) ? entriesIn(workload) : [];
   const retimed = (move: (ms: number) => number, factor: number, endMs = move(loadMs)) => {
     const faults = entries.map((entry) => {
-      const key = durationKeyOf(entry["fault"]);
+      // An earlier release may have stored the run.
+      const key = aliases.keys.for in entry ? aliases.keys.for : "for";
       const at = rounded(move(Number(durationIn(entry["at"]))));
       const lastsMs = Math.min(Number(durationIn(entry[key])) * factor, endMs);
       return { ...entry, at, [key]: rounded(Math.max(1, lastsMs)) };

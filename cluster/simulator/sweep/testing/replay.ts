@@ -8,12 +8,12 @@ import { loadBuiltIn, registries } from "../../testing/shipped-workload.ts";
 const sequential = `sequential: true
 faults:
   - { fault: partition, shape: isolate-leader, until: failover, for: 30s }
-  - { fault: kill, nodes: leader, until: failover, restartAfter: 30s }
+  - { fault: kill, nodes: leader, until: failover, for: 30s }
   - { fault: pause, nodes: leader, until: failover, for: 30s }
   - { fault: lose-messages, replies: 10%, for: 3s }
   - { fault: slow-links, delayUpTo: 100ms, for: 3s }
   - { fault: partition, shape: halves, for: 4s }
-  - { fault: kill, nodes: all, restartAfter: 1s }`;
+  - { fault: kill, nodes: all, for: 1s }`;
 
 /** The text of every shipped schedule, by name. */
 export const schedules: ReadonlyMap<string, string> = new Map([

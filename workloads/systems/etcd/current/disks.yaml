@@ -15,9 +15,9 @@ nemesis:
   faults:
     - { fault: disk, nodes: leader, kind: [full, stall], for: 3s }
     - { fault: disk, nodes: leader, kind: [write-errors, flush-errors], for: 3s }
-    - { fault: power-loss, nodes: all, survives: [prefix, torn], restartAfter: 1s }
+    - { fault: power-loss, nodes: all, survives: [prefix, torn], for: 1s }
     - { fault: disk, kind: rot, files: ["*.wal", db], for: 1s }
-    - { fault: kill, nodes: all, restartAfter: 1s }
+    - { fault: kill, nodes: all, for: 1s }
 check:
   - { checker: linearizable, model: versioned-kv }
   - { checker: stats }

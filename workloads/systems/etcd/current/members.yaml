@@ -14,9 +14,9 @@ operations:
 nemesis:
   every: 20s
   script:
-    - { after: 2s, fault: order, order: retire, nodes: n3, id: retire }
+    - { after: 2s, fault: admin, order: retire, nodes: n3, id: retire }
     - { fault: kill, nodes: n3, id: stop }
-    - { fault: order, order: replace-n3, nodes: n1, id: replace }
+    - { fault: admin, order: replace-n3, nodes: n1, id: replace }
     - { after: 1s, heal: stop }
     - { after: 0ms..500ms, fault: kill, nodes: [n1, n2], id: crash }
     - { after: 2s, heal: crash }

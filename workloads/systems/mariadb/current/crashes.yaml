@@ -14,6 +14,6 @@ nemesis:
   quiet: { first: 3s, last: 20s }
   faults:
     - { fault: partition, shape: [isolate, bridge], every: 20s..30s, for: 3s..10s }
-    - { fault: kill, every: 40s..60s, restartAfter: 12s } # The others wait 5 s for it.
+    - { fault: kill, every: 40s..60s, for: 12s } # The others wait 5 s for it.
     - { fault: pause, when: { log: Receiving IST }, every: 20s, nodes: random, for: 8s..10s } # The others wait 5 s for it too.
 check: [{ checker: linearizable, model: append-list }, { checker: recovery }, { checker: stats }]

@@ -11,11 +11,11 @@ nemesis:
   faults:
     # Several times, because a deposed leader's uncommitted entries are where most labs go wrong.
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
-    - { fault: kill, nodes: leader, until: failover, restartAfter: 30s }
+    - { fault: kill, nodes: leader, until: failover, for: 30s }
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
     - { fault: lose-messages, replies: 10%, for: 2s }
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
-    - { fault: kill, nodes: all, restartAfter: 1s }
+    - { fault: kill, nodes: all, for: 1s }
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }
     - { fault: pause, nodes: leader, until: failover, for: 30s }
     - { fault: partition, shape: deafen-leader, until: failover, for: 30s }

@@ -11,7 +11,7 @@ nemesis:
   sequential: true
   faults:
     - { fault: upgrade, to: next, nodes: [[n1, n2]], rollback: false, for: 2s }
-    - { fault: kill, nodes: leader, restartAfter: 2s }
+    - { fault: kill, nodes: leader, for: 2s }
     - { fault: upgrade, to: next, nodes: n3, rollback: false, for: 2s }
 check:
   - { checker: staleness, versionsMax: 0, settled: 1s }

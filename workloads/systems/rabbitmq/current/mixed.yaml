@@ -19,5 +19,5 @@ nemesis:
     - { fault: pause, when: { log: "candidate -> leader|detected a new leader" }, nodes: event-node, every: 25s, for: 1s..6s }
     - { at: 85s, fault: disk, kind: rot, files: "*.wal", for: 1s }
     # Last, because a node can need minutes to boot.
-    - { at: 100s, fault: power-loss, nodes: [majority, all], survives: [none, torn], restartAfter: 1s }
+    - { at: 100s, fault: power-loss, nodes: [majority, all], survives: [none, torn], for: 1s }
 check: [{ checker: queue, delivery: at-least-once }, { checker: stats }]

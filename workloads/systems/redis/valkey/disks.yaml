@@ -10,7 +10,7 @@ nemesis:
   faults:
     - { fault: disk, nodes: leader, kind: [full, stall], for: 3s }
     - { fault: disk, nodes: leader, kind: [write-errors, flush-errors], for: 3s }
-    - { fault: power-loss, nodes: all, survives: [prefix, torn], restartAfter: 1s }
+    - { fault: power-loss, nodes: all, survives: [prefix, torn], for: 1s }
 check:
   - { checker: linearizable, model: append-list }
   - { checker: stats }

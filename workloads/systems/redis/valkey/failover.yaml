@@ -9,7 +9,7 @@ operations: [{ f: append, weight: 4, value: unique }, { f: read }]
 nemesis:
   overlap: true
   faults:
-    - { fault: order, order: hand-over, nodes: leader, every: 5s, for: 1s }
+    - { fault: admin, order: hand-over, nodes: leader, every: 5s, for: 1s }
     - { fault: slow-links, nodes: all, delayUpTo: 100ms, every: 10s, for: 5s }
 check:
   - { checker: linearizable, model: append-list }

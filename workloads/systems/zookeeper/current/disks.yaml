@@ -11,9 +11,9 @@ nemesis:
   faults:
     - { fault: disk, nodes: leader, kind: [full, stall], for: 3s }
     - { fault: disk, nodes: leader, kind: [write-errors, flush-errors], for: 3s }
-    - { fault: power-loss, nodes: all, survives: [prefix, torn], restartAfter: 1s }
+    - { fault: power-loss, nodes: all, survives: [prefix, torn], for: 1s }
     - { fault: disk, kind: rot, files: ["log.*", "snapshot.*"], for: 1s }
-    - { fault: kill, nodes: all, restartAfter: 1s }
+    - { fault: kill, nodes: all, for: 1s }
 check:
   - { checker: session-guarantees }
   - { checker: conditional-writes }

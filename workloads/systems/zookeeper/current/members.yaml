@@ -9,10 +9,10 @@ operations: [{ f: get }, { f: put, value: unique, version: latest }]
 nemesis:
   sequential: true
   faults:
-    - { fault: order, order: leave, nodes: n3, for: 1s }
-    - { fault: kill, nodes: leader, restartAfter: 1s }
-    - { fault: order, order: join, nodes: n3, for: 1s }
-    - { fault: kill, nodes: leader, restartAfter: 1s }
+    - { fault: admin, order: leave, nodes: n3, for: 1s }
+    - { fault: kill, nodes: leader, for: 1s }
+    - { fault: admin, order: join, nodes: n3, for: 1s }
+    - { fault: kill, nodes: leader, for: 1s }
 check:
   - { checker: session-guarantees }
   - { checker: conditional-writes }

@@ -12,12 +12,12 @@ nemesis:
   overlap: true
   faults:
     - { fault: partition, shape: [isolate, bridge, one-way], every: 25s..40s, for: 6s..10s }
-    - { fault: kill, nodes: random, every: 30s..40s, restartAfter: 9s }
+    - { fault: kill, nodes: random, every: 30s..40s, for: 9s }
     - { fault: pause, nodes: random, every: 25s..40s, for: 4s..9s }
     - { fault: clock, nodes: random, offset: -90s..90s, every: 15s, for: 5s }
     - { fault: lossy-links, loss: 5%..20%, every: 25s, for: 3s }
     - { fault: clog, drain: 100ms..500ms, every: 25s, for: 1s..3s }
-    - { fault: power-loss, when: { log: Learner received NEWLEADER|Snapshotting }, nodes: event-node, every: 25s, restartAfter: 9s }
+    - { fault: power-loss, when: { log: Learner received NEWLEADER|Snapshotting }, nodes: event-node, every: 25s, for: 9s }
 check:
   - { checker: session-guarantees }
   - { checker: conditional-writes }

@@ -1,3 +1,4 @@
+import { storedFaultName } from "../../cluster/interfaces/aliases.ts";
 import type { Path } from "../yaml/diagnostic.ts";
 import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 
@@ -11,8 +12,11 @@ const shortPaths: Readonly<Record<string, Path>> = {
 /** Long enough for another node to take over. */
 export const shortCrashLasts = "3s";
 
-/** Expands each `crash: { node, at }` to the full `crash` fault. Errors still point to the original position. */
-export function withCrashesWrittenOut(source: YamlSource): YamlSource {
+/**
+ * Expands each `crash: { node, at }` to the full `crash` fault, and gives each fault its stored name. Errors still point to
+ * the original position.
+ */
+export function inStoredForm(source: YamlSource): YamlSource {
   const { value } = source;
   if (!isMapping(value)) return source;
   const { faults, script } = value;
@@ -23,7 +27,9 @@ export function withCrashesWrittenOut(source: YamlSource): YamlSource {
       ...(Array.isArray(faults) && {
         faults: faults.map((entry) => writeOut(entry, { for: shortCrashLasts })),
       }),
-      ...(Array.isArray(script) && { script: script.map((entry) => writeOut(entry, {})) }),
+      ...(Array.isArray(script) && {
+        script: script.map((step) => writeOut(withStoredId(step, script), {})),
+      }),
     },
     locate: (finding) => {
       const [list = "", at = 0, key = "", ...rest] = finding.path;
@@ -34,9 +40,18 @@ export function withCrashesWrittenOut(source: YamlSource): YamlSource {
   };
 }
 
+/** A step without an `id` is healed by the name of its fault. */
+function withStoredId(step: unknown, script: readonly unknown[]): unknown {
+  if (!isMapping(step) || !("heal" in step)) return step;
+  const named = script.map(mappingIn).filter(({ fault, id = fault }) => id === step["heal"]);
+  const isDefault = named.length > 0 && named.every(({ id }) => id === undefined);
+  return isDefault ? { ...step, heal: storedFaultName(step["heal"]) } : step;
+}
+
 function writeOut(entry: unknown, defaults: object): unknown {
   const { crash, ...others } = mappingIn(entry);
-  if (!isMapping(crash)) return entry;
+  if (!isMapping(crash))
+    return "fault" in others ? { ...others, fault: storedFaultName(others["fault"]) } : entry;
   const { node, at } = crash;
   return {
     fault: "crash",
