@@ -67,7 +67,7 @@ export type CheckOptions = Readonly<Record<string, unknown>>;
 export type AnomalyClassText = { readonly title: string; readonly meaning: string };
 
 /** What other code needs to know about a checker, so that it compares no names. */
-export type CheckerTraits = {
+type CheckerTraits = {
   /** Those of its `functions` that change nothing. A name must mean the same in all models and checkers. */
   readonly reads?: readonly string[];
   /** Its own classes of anomalies, by the name that an anomaly has in `class`. */

@@ -9,7 +9,7 @@ export type FunctionMap = ReadonlyMap<string, string | null>;
 export const ignored: number = 2 ** 30;
 
 /** Forwards a reader's events to another sink, renaming functions. */
-export class MappedSink implements OperationSink {
+class MappedSink implements OperationSink {
   /** The function names as they appear in the file. */
   readonly functions: Names = new Names(255);
   readonly keys: Names;

@@ -29,8 +29,8 @@ export const model: Model<State> = {
       return error === "empty" && elements.length > 0 ? undefined : elements;
     }
     const [oldest] = elements;
-    const isTold = outcome === "ok" || output !== undefined;
-    if (isTold && oldest !== canonicalJson(output)) return undefined;
+    const hasResult = outcome === "ok" || output !== undefined;
+    if (hasResult && oldest !== canonicalJson(output)) return undefined;
     return elements.slice(1);
   },
   key: (elements) => elements.join(),

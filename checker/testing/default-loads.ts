@@ -3,7 +3,7 @@ import type { Random } from "./random.ts";
 import { type Answer, createStore } from "./stores.ts";
 
 export type Request = Pick<Op, "f" | "value"> & { readonly suffix?: string };
-export type Draws = { readonly random: Random; readonly fresh: () => string };
+type Draws = { readonly random: Random; readonly fresh: () => string };
 
 /** A model's default load, as in the testbed, and a correct store for it. */
 export type Load = {

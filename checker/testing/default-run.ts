@@ -27,7 +27,7 @@ const lineNs = 1e6;
 const settleNs = 5e9;
 
 /** The history of a linearizable store under a model's default load. It ends with a read of every key through every node. */
-export function* defaultRun({ model, operations, unknown }: RunShape): Generator<Op> {
+function* defaultRun({ model, operations, unknown }: RunShape): Generator<Op> {
   const load = loads[model];
   if (load === undefined) throw new RangeError(`no load for the model ${model}`);
   const random = createRandom(7);

@@ -15,7 +15,7 @@ export type Contradiction = {
 const earlierMax = 3;
 
 /** `zxid 0x200000017`, as ZooKeeper's logs have it. */
-export function zxidOf({ zxid }: Pick<Answer, "zxid">): string {
+function zxidOf({ zxid }: Pick<Answer, "zxid">): string {
   return `zxid 0x${zxid.toString(16)}`;
 }
 

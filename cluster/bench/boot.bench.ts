@@ -1,4 +1,5 @@
-import { bootRaftKv, median } from "../testing/raft-kv-cluster.ts";
+import { median } from "../../reports/median.ts";
+import { bootRaftKv } from "../testing/raft-kv-cluster.ts";
 
 // Measures a five-node Docker cluster from boot to the first acknowledged write, and its removal.
 

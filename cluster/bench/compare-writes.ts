@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { models } from "porcupine-ts";
+import { median } from "../../reports/median.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { Connections } from "../systems/clients/connections.ts";
@@ -8,7 +9,6 @@ import { fillRequest, parseBody } from "../systems/clients/http-messages.ts";
 import { queryLeader } from "../systems/clients/query-leader.ts";
 import { readSystem } from "../systems/read-system.ts";
 import type { RequestOperation, System } from "../systems/system.ts";
-import { median } from "../testing/raft-kv-cluster.ts";
 
 const rounds = 11;
 const sliceMs = 1500;

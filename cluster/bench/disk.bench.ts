@@ -1,9 +1,10 @@
 import { promisify } from "node:util";
+import { median } from "../../reports/median.ts";
 import type { Done } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { untilHealthy } from "../run/lifecycle/await-health.ts";
 import { systemSubject } from "../systems/system-subject.ts";
-import { bootHealthy, median } from "../testing/raft-kv-cluster.ts";
+import { bootHealthy } from "../testing/raft-kv-cluster.ts";
 import { compareWrites, readProjectSystem } from "./compare-writes.ts";
 
 // Measures what disk faults cost, with two etcd clusters of three nodes. One has plain directories, and the other has the file

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { median } from "../../reports/median.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { median } from "../testing/raft-kv-cluster.ts";
 
 // Compares the startup time of informational commands with an idle Node process. They run alternately, so that other load on
 // the machine affects all of them equally.

@@ -37,7 +37,7 @@ export type StateMachine<Reply> = {
 };
 
 /** Receives the result of a command: either a rejection or the state machine's reply. */
-export type Done<Reply> = (refusal: Refusal | null, reply: Reply | null) => void;
+type Done<Reply> = (refusal: Refusal | null, reply: Reply | null) => void;
 
 /** A `done` callback may run before the call returns, and must not call the node itself. */
 export type RaftNode<Reply> = {

@@ -102,9 +102,3 @@ export function linksAround(node: NodeName, nodes: readonly NodeName[]): Link[] 
       { from: node, to: other },
     ]);
 }
-
-/** The upper median; NaN for an empty list. */
-export function median(figures: readonly number[]): number {
-  const sorted = [...figures].sort((one, other) => one - other);
-  return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
-}

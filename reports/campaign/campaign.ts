@@ -34,7 +34,7 @@ export type CampaignResult = {
   readonly merged?: MergedShards;
 };
 
-export type Shard = {
+type Shard = {
   /** From 1 to `count`. */
   readonly index: number;
   readonly count: number;

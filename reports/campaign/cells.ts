@@ -14,7 +14,7 @@ import { nameFinding, type Symptom } from "./findings/name-finding.ts";
 export type OutcomeCounts = Readonly<Partial<Record<Outcome, number>>>;
 
 /** An anomaly class and the number of runs that found it. */
-export type ClassCount = { readonly class: AnomalyClass; readonly count: number };
+type ClassCount = { readonly class: AnomalyClass; readonly count: number };
 
 /** One cell of the matrix with its runs. */
 export type Cell = {
@@ -89,7 +89,7 @@ export function findingsIn(run: CampaignRun): string[] {
 }
 
 /** Counts the classes that the leading check of each run found, most frequent first. */
-export function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
+function countClasses(runs: readonly CampaignRun[]): ClassCount[] {
   const counts = new Map<AnomalyClass, number>();
   for (const run of runs) {
     const symptoms = outcomeOf(run) === "invalid" ? (run.digest?.symptoms ?? []) : [];

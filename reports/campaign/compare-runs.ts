@@ -6,7 +6,7 @@ import { anomalyClassOf, cellName, findingsIn, scheduleName, subjectName } from 
 /** Two runs side by side. */
 export type Comparison = { readonly groups: readonly ComparedGroup[] };
 
-export type ComparedGroup = { readonly title: string; readonly rows: readonly ComparedRow[] };
+type ComparedGroup = { readonly title: string; readonly rows: readonly ComparedRow[] };
 
 export type ComparedRow = {
   readonly name: string;

@@ -1,6 +1,6 @@
 import { faultBands } from "../nodes/fault-bands.ts";
 import type { FaultResult } from "../result.ts";
-import { isRecord, isText } from "../schema/shapes.ts";
+import { fieldsOf, isRecord, isText } from "../schema/shapes.ts";
 import { nodesHit } from "./coverage.ts";
 
 /**
@@ -54,7 +54,7 @@ export function eventCoverageOf(
 }
 
 export function isEventCoverage(value: unknown): value is EventCoverage {
-  const { reached, unreached, met } = isRecord(value) ? value : {};
+  const { reached, unreached, met } = fieldsOf(value);
   const lists = [reached, unreached, isRecord(met) && Object.values(met)];
   return lists.every((list) => Array.isArray(list) && list.every(isText));
 }

@@ -2,7 +2,7 @@ import { type Op, type UnservedTimes, unservedTimes } from "porcupine-ts";
 import { quantile } from "../median.ts";
 
 /** Quantiles of a measurement. Null is used if nothing was measured. */
-export type Quantiles = {
+type Quantiles = {
   readonly p50: number;
   readonly p90: number;
   readonly p99: number;

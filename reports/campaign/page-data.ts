@@ -20,7 +20,7 @@ export type CampaignData = {
   readonly now: CampaignStatus | null;
 };
 
-export type ServerLinks = { readonly news: string; readonly home: string };
+type ServerLinks = { readonly news: string; readonly home: string };
 
 /** The update that a campaign's page polls for: new runs and the live status. */
 export type CampaignNews = {

@@ -35,7 +35,7 @@ export type CampaignMessage = {
   readonly vacuousRuns: readonly string[];
 };
 
-export type NewFinding = {
+type NewFinding = {
   /** As in `findings.yaml`: `raft-kv, invariant violation, election-safety`. */
   readonly name: string;
   readonly state: "new" | "back";

@@ -43,7 +43,7 @@ function intervalOf(table: OperationTable, index: number | undefined): TimeWindo
 }
 
 /** Merges windows that touch or overlap. */
-export function merged(windows: readonly TimeWindow[]): TimeWindow[] {
+function merged(windows: readonly TimeWindow[]): TimeWindow[] {
   const joined: TimeWindow[] = [];
   for (const window of [...windows].sort((a, b) => a.from - b.from)) {
     const last = joined.at(-1);

@@ -22,7 +22,7 @@ export const alignments = {
   none: "not aligned, because they have no readable timestamps",
 } as const;
 
-export const logLinesMax = 3000;
+const logLinesMax = 3000;
 
 const runStamp = /^(-?\d{1,9}\.\d{3,9}) /;
 /** Go's `log` separates the parts of a date with slashes. */

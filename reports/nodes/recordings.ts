@@ -31,7 +31,7 @@ export type InsideNode = {
 };
 
 /** A trace line formatted for display. */
-export type NodeEvent = { readonly at: number; readonly kind: string; readonly text: string };
+type NodeEvent = { readonly at: number; readonly kind: string; readonly text: string };
 
 const noSteps: Steps = { at: [], value: [] };
 const noLog: NodeLog = { lines: [], alignment: "absent", omitted: 0 };

@@ -1,4 +1,4 @@
-import { isRecord } from "../schema/shapes.ts";
+import { fieldsOf, isRecord } from "../schema/shapes.ts";
 
 /** A role that a node reported through the status request of a system file. It holds until the node's next report. */
 export type ReportedRole = {
@@ -18,7 +18,7 @@ export function reportedRoles(lines: Iterable<unknown>): ReportedRoles {
   for (const line of lines) {
     if (!isRecord(line) || line["process"] !== "nemesis" || line["f"] !== "role") continue;
     const { time, value } = line;
-    const { node, role, term } = isRecord(value) ? value : {};
+    const { node, role, term } = fieldsOf(value);
     if (typeof time !== "number" || typeof node !== "string" || typeof role !== "string") continue;
     const roles = byNode.get(node) ?? [];
     roles.push({ at: Math.max(0, time), role, term: typeof term === "number" ? term : null });

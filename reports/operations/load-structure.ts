@@ -1,5 +1,5 @@
 import { isServed, type Op } from "porcupine-ts";
-import { isRecord } from "../schema/shapes.ts";
+import { fieldsOf } from "../schema/shapes.ts";
 import { printable } from "../wording/describe.ts";
 import { latencyAt } from "./series.ts";
 
@@ -55,7 +55,7 @@ export class LoadScan {
   }
 
   #onNemesis({ f, value, time, index }: Op): void {
-    const { name: written, process } = isRecord(value) ? value : {};
+    const { name: written, process } = fieldsOf(value);
     const name = typeof written === "string" ? printable(written) : null;
     if (f === "group" && name !== null && typeof process === "number") this.#groups[process] = name;
     if (f !== "phase") return;

@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import { parseJsonLine } from "../nodes/byte-lines.ts";
 import { eachLine } from "../nodes/file-lines.ts";
-import { isRecord } from "../schema/shapes.ts";
+import { fieldsOf, isRecord } from "../schema/shapes.ts";
 
 /** One attempt of a request: its target, its times and its response. */
 export type RecordedAttempt = {
@@ -127,7 +127,7 @@ function requestOf({ request, error, ...answer }: Fields): LockRequest | null {
   if (request["method"] === "GET") {
     return { f: "get", value: textOf(answer["value"]), version: null, versionAfter };
   }
-  const body = isRecord(request["body"]) ? request["body"] : {};
+  const body = fieldsOf(request["body"]);
   return {
     f: "put",
     value: textOf(body["value"]),

@@ -11,7 +11,7 @@ export function runsFolder(): string {
 }
 
 /** Whether the working directory is in the checkout that contains this code. */
-export function isInCheckout(): boolean {
+function isInCheckout(): boolean {
   const below = relative(projectRoot(), process.cwd());
   return !/^\.\.([\\/]|$)/.test(below) && !isAbsolute(below);
 }

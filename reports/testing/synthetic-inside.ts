@@ -1,3 +1,4 @@
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import { anomalyWindows, type TimeWindow } from "../nodes/anomaly-windows.ts";
 import { scanText } from "../nodes/byte-lines.ts";
 import { logLines } from "../nodes/log-lines.ts";
@@ -59,15 +60,6 @@ export function scanTrace(text: string, windows: readonly TimeWindow[], endNs: n
 export function messagesIn(files: NodeTexts["messages"], windows: readonly TimeWindow[]): Messages {
   const scanned = mapValues(files, (text) => scanText(text, new MessageScan(windows)));
   return joinMessages(scanned, windows);
-}
-
-function mapValues<T, U>(
-  record: Readonly<Record<string, T>>,
-  map: (value: T, name: string) => U,
-): Record<string, U> {
-  return Object.fromEntries(
-    Object.entries(record).map(([name, value]) => [name, map(value, name)]),
-  );
 }
 
 function leaderAt(ns: number): string {

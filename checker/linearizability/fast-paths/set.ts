@@ -1,5 +1,6 @@
 import { canonicalJson } from "../../base/json.ts";
 import type { FastDecision, FastPath } from "../../contracts/fast-path.ts";
+import { invalid } from "../../contracts/fast-path.ts";
 import { never, type Operations, outcomes, valueAt } from "../../history/operations.ts";
 import { orderOf } from "./moments.ts";
 
@@ -60,8 +61,7 @@ class SetPath {
   decide(rows: Int32Array): FastDecision {
     const core = this.#read(rows) ?? this.#solve();
     if (core === null) return { verdict: "valid", witness: () => this.#order(rows) };
-    const distinct = Int32Array.from(new Set(core)).sort();
-    return { verdict: "invalid", core: () => distinct };
+    return invalid(core);
   }
 
   /** Sorts the reads into levels. Returns rows that contradict each other, or null. */
@@ -107,13 +107,13 @@ class SetPath {
     const name = `${output.form[row]} ${output.a[row]} ${output.b[row]}`;
     let list = this.#lists.get(name);
     if (list === undefined) {
-      list = this.#look(valueAt(values, output, row) ?? []);
+      list = this.#elementsOf(valueAt(values, output, row) ?? []);
       this.#lists.set(name, list);
     }
     return list;
   }
 
-  #look(value: unknown): readonly Element[] | null {
+  #elementsOf(value: unknown): readonly Element[] | null {
     const list: Element[] = [];
     for (const one of Array.isArray(value) ? value : []) {
       const element = this.#elements.get(canonicalJson(one));

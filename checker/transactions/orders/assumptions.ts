@@ -2,7 +2,7 @@ import type { Roles } from "../history/roles.ts";
 import { access, endings, nothing, type Transactions } from "../history/transactions.ts";
 
 /** Records that one version of a key precedes another. */
-export type OnVersionOrder = (key: number, before: number, after: number) => void;
+type OnVersionOrder = (key: number, before: number, after: number) => void;
 
 export type AssumptionName = "wfr-keys" | "sequential-keys" | "linearizable-keys";
 

@@ -10,7 +10,7 @@ import type { Rng } from "../../interfaces/rng.ts";
 import type { Schedule } from "./fake-schedule.ts";
 
 /** Probabilities in thousandths, which apply to every frame between nodes. */
-export type Hostility = { readonly lossPermille: number; readonly duplicatePermille: number };
+type Hostility = { readonly lossPermille: number; readonly duplicatePermille: number };
 
 /** The handlers of a running node. */
 export type Listener = {

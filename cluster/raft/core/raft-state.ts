@@ -119,7 +119,7 @@ export type Progress = {
 };
 
 /** During a transfer, the leader accepts no proposals and starts no new round. */
-export type Transfer = {
+type Transfer = {
   readonly ticket: Ticket;
   readonly to: NodeName;
   readonly deadlineMs: number;
@@ -127,9 +127,9 @@ export type Transfer = {
 };
 
 /** A call that waits for the entry at `index` to be applied. */
-export type Proposal = { readonly index: Index; readonly ticket: Ticket };
+type Proposal = { readonly index: Index; readonly ticket: Ticket };
 
-export type PendingRead = {
+type PendingRead = {
   readonly ticket: Ticket;
   /** The `commitIndex` when the read arrived. */
   readonly readIndex: Index;

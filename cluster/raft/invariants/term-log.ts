@@ -37,10 +37,6 @@ export class TermLog {
     this.last += 1;
   }
 
-  set(index: Index, term: Term): void {
-    if (index > this.base && index <= this.last) this.#terms[index - this.#origin - 1] = term;
-  }
-
   /** Removes what follows `last`. */
   cutAfter(last: Index): void {
     if (last < this.base) this.reset(last, last === 0 ? 0 : unknownTerm);

@@ -19,9 +19,6 @@ export type LabOptions = {
 /** More entries than any scenario has. */
 const never = 1_000_000_000;
 
-/** An expectation of a scenario was not met. */
-export class ScenarioFailure extends Error {}
-
 /** A network without loss. Clients are a few milliseconds away. */
 const reliable: BackgroundFaults = { ...calm, clients: { delayMinUs: 1000, delayMaxUs: 3000 } };
 
@@ -147,7 +144,7 @@ export class Lab extends ScriptedCluster {
   }
 
   fail(message: string): never {
-    throw new ScenarioFailure(`at ${(this.world.now() / 1e9).toFixed(3)} s: ${message}`);
+    throw new Error(`at ${(this.world.now() / 1e9).toFixed(3)} s: ${message}`);
   }
 
   #stored(node: NodeName, file: string): readonly Json[] {

@@ -1,4 +1,4 @@
-/** A port of one test from the 6.5840 labs. On failure, it throws a `ScenarioFailure` that says what was expected. */
+/** A port of one test from the 6.5840 labs. On failure, it throws an error that says what was expected. */
 export type Scenario = {
   /** The lab and name of the original test, such as `3B Backup`. */
   readonly name: string;

@@ -1,5 +1,5 @@
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
-import { isNumber, isRecord, isText } from "../../schema/shapes.ts";
+import { fieldsOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { isEventCoverage } from "../event-coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
@@ -67,7 +67,7 @@ function parseDigest(value: unknown): RunDigest | null {
 }
 
 function isAssertionDigest(value: unknown): value is AssertionDigest {
-  const { tested, untested } = isRecord(value) ? value : {};
+  const { tested, untested } = fieldsOf(value);
   const isAssertion = (one: unknown): boolean => isRecord(one) && isText(one["message"]);
   return Array.isArray(tested) && Array.isArray(untested) && untested.every(isAssertion);
 }

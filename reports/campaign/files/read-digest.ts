@@ -5,6 +5,7 @@ import { parseJsonLine } from "../../nodes/byte-lines.ts";
 import { eachLine } from "../../nodes/file-lines.ts";
 import type { RunResult } from "../../result.ts";
 import { parseResult } from "../../schema/parse-result.ts";
+import { fieldsOf } from "../../schema/shapes.ts";
 import { shownHistory } from "../../store/shown-history.ts";
 import type { RoleTurn } from "../coverage.ts";
 import { createFigureReader } from "../history-figures.ts";
@@ -50,8 +51,7 @@ async function readTurns(folder: string): Promise<Record<string, RoleTurn[]>> {
 }
 
 function turnOf(line: unknown): RoleTurn | null {
-  if (typeof line !== "object" || line === null) return null;
-  const { mono, term, role = "follower" } = line as Record<string, unknown>;
+  const { mono, term, role = "follower" } = fieldsOf(line);
   if (typeof mono !== "number" || typeof term !== "number") return null;
   return { at: mono, term, role: String(role) };
 }

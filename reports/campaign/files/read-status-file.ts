@@ -16,7 +16,7 @@ export async function readStatusFile(folder: string): Promise<CampaignStatus | n
 /** Like `readStatusFile`, but also returns the last status of a process that was killed. */
 export async function readLastStatus(folder: string): Promise<CampaignStatus | null> {
   const now = await readJson(join(folder, statusFile), bytesMax);
-  return isNow(now) ? now : null;
+  return isStatus(now) ? now : null;
 }
 
 const silentMsMax = 3_600_000;
@@ -33,7 +33,7 @@ function isAlive({ pid, host, updatedAt }: CampaignStatus): boolean {
   return silentMs < silentMsMax;
 }
 
-function isNow(value: unknown): value is CampaignStatus {
+function isStatus(value: unknown): value is CampaignStatus {
   if (!isRecord(value)) return false;
   const { whitewater, kind, runs } = value;
   return (
@@ -42,11 +42,11 @@ function isNow(value: unknown): value is CampaignStatus {
     ["name", "host", "startedAt", "updatedAt"].every((name) => isText(value[name])) &&
     ["pid", "done", "total"].every((name) => isNumber(value[name])) &&
     Array.isArray(runs) &&
-    runs.every(isRunNow)
+    runs.every(isRunStatus)
   );
 }
 
-function isRunNow(value: unknown): boolean {
+function isRunStatus(value: unknown): boolean {
   if (!isRecord(value)) return false;
   const names = ["workload", "schedule", "subject", "driver", "progress"];
   return (

@@ -10,7 +10,7 @@ export type NotedFinding = Finding & {
 };
 
 /** Whether a note marks the defect as fixed, by starting with `fixed` or `mended`. */
-export function isFixed(note: string): boolean {
+function isFixed(note: string): boolean {
   return /^\s*(mended|fixed)\b/i.test(note);
 }
 

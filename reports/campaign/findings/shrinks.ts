@@ -1,4 +1,4 @@
-import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
+import { fieldsOf, isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { ShrinkAttempt, ShrunkTest } from "../campaign.ts";
 import type { CampaignSummary } from "../campaign-summary.ts";
 import { mayBe } from "./name-finding.ts";
@@ -28,7 +28,7 @@ export function shrunkInWords({ summary, steps }: ShrunkTest): string {
 }
 
 export function isShrinkAttempt(value: unknown): value is ShrinkAttempt {
-  const { finding, runDir, durationMs, shrunk, error } = isRecord(value) ? value : {};
+  const { finding, runDir, durationMs, shrunk, error } = fieldsOf(value);
   const isShrunk =
     isRecord(shrunk) && isText(shrunk["summary"]) && isListOf(shrunk["steps"], isText);
   const hasOutcome = shrunk === undefined ? isText(error) : isShrunk;

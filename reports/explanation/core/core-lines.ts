@@ -12,7 +12,7 @@ export type CoreLine = {
   readonly marks: readonly CoreMark[];
 };
 
-export type CoreMark = {
+type CoreMark = {
   readonly from: number;
   /** Null if it extends past the visible range. */
   readonly to: number | null;

@@ -11,7 +11,7 @@ import { isBefore, isOverBefore, seenBy } from "../anomaly-analysis.ts";
 import { inWords as inPageWords } from "../explain-any.ts";
 
 /** One possible order of the core, and the point at which it fails. */
-export type StruckOrder = {
+type StruckOrder = {
   /** The letters of the operations in this order. The last operation is impossible. */
   readonly letters: readonly string[];
   /** The operations that the order never reaches, in call order. */

@@ -1,6 +1,7 @@
 import type { Anomaly, AnomalyDetail } from "porcupine-ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { CheckerResult, TraceLine } from "../../result.ts";
+import { fieldsOf } from "../../schema/shapes.ts";
 import { formatValue, truncated } from "../../wording/describe.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
 import { detailOf } from "../anomaly-detail.ts";
@@ -289,8 +290,4 @@ function shownFields(record: Readonly<Record<string, unknown>>): Field[] {
     const value = field === null ? "none" : truncated(formatValue(field), fieldMax);
     return { name, value, text: `${name} ${value}` };
   });
-}
-
-function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === "object" && value !== null ? (value as Record<string, unknown>) : {};
 }

@@ -23,7 +23,7 @@ import { OutcomeChip, outcomeMarks } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
 
 /** A run with its position in the campaign. */
-export type PlacedRun = { readonly run: CampaignRun; readonly at: number };
+type PlacedRun = { readonly run: CampaignRun; readonly at: number };
 
 const shownFirst = 25;
 
@@ -92,7 +92,7 @@ export function hasWords(text: string, state: HashState): boolean {
   return words.every((word) => text.toLowerCase().includes(word));
 }
 
-export function findRuns(runs: readonly CampaignRun[], state: HashState): PlacedRun[] {
+function findRuns(runs: readonly CampaignRun[], state: HashState): PlacedRun[] {
   const { outcome, cell, finding } = state as Partial<Record<string, string>>;
   return runs
     .map((run, at) => ({ run, at }))

@@ -71,7 +71,7 @@ export function CoreDrawing(props: CoreProps): VNode | null {
 }
 
 /** Excludes operations that merely ran at the same time. */
-export function coreOf(focus: Focus): FocusOperation[] {
+function coreOf(focus: Focus): FocusOperation[] {
   return focus.operations.filter(({ part }) => part !== "context");
 }
 

@@ -1,6 +1,7 @@
 import { isClientName } from "../../wording/notation.ts";
+
 /** What a term looks at; `any` = key, function, node, error, argument and result. */
-export type Field = "any" | (typeof fields)[number];
+type Field = "any" | (typeof fields)[number];
 
 /** One condition of a search. */
 export type Term =

@@ -198,7 +198,7 @@ function onSelect(plot: uPlot, window: PlotWindow): void {
   window.show({ from, to });
 }
 
-export function shortFigure(value: number): string {
+function shortFigure(value: number): string {
   const size = Math.abs(value);
   if (size >= 10_000) return `${Number((value / 1000).toPrecision(3))}k`;
   return String(Number(value.toPrecision(3)));

@@ -12,40 +12,27 @@ import { TokensWritten } from "./tokens-written.ts";
  */
 export const fastPath: FastPath = {
   name: "tokens",
-  prepare: (operations) => (rows) => new FencedLock(operations).decide(rows),
+  prepare: (operations) => (rows) => decide(operations, rows),
 };
 
-class FencedLock {
-  readonly #operations: Operations;
-  readonly #granted: TokensGranted;
-  readonly #written: TokensWritten;
-
-  constructor(operations: Operations) {
-    this.#operations = operations;
-    this.#granted = new TokensGranted(operations);
-    this.#written = new TokensWritten(operations);
-  }
-
-  decide(rows: Int32Array): FastDecision | null {
-    const granted = this.#granted.solve(rows);
-    if (granted !== null) return invalid(granted);
-    const written = this.#written.solve(rows);
-    if (written === "undecided") return null;
-    if (written !== null) return invalid(written.core);
-    return { verdict: "valid", witness: () => this.#order(rows) };
-  }
-
-  #order(rows: Int32Array): Int32Array {
+function decide(operations: Operations, rows: Int32Array): FastDecision | null {
+  const [granted, written] = [new TokensGranted(operations), new TokensWritten(operations)];
+  const core = granted.solve(rows);
+  if (core !== null) return invalid(core);
+  const failure = written.solve(rows);
+  if (failure === "undecided") return null;
+  if (failure !== null) return invalid(failure.core);
+  const witness = (): Int32Array => {
     const moments = new Map<number, Moment>();
-    this.#granted.moments(moments);
-    this.#written.moments(moments);
-    const { call, outcome } = this.#operations;
+    granted.moments(moments);
+    written.moments(moments);
     return orderOf(rows, (row) => {
       const known = moments.get(row);
       if (known !== undefined) return known;
       // Rejections that observed nothing.
-      if (outcome[row] !== outcomes.refused) return null;
-      return { row, time: call[row] ?? 0, version: -1, isWrite: false };
+      if (operations.outcome[row] !== outcomes.refused) return null;
+      return { row, time: operations.call[row] ?? 0, version: -1, isWrite: false };
     });
-  }
+  };
+  return { verdict: "valid", witness };
 }

@@ -22,7 +22,7 @@ export function onInstallSnapshot(raft: Raft, from: NodeName, request: InstallSn
 }
 
 /** Handles a chunk from the current leader. */
-export function receivePart(raft: Raft, from: NodeName, request: InstallSnapshot): void {
+function receivePart(raft: Raft, from: NodeName, request: InstallSnapshot): void {
   if (!raft.rules.isSnapshotNeeded(raft, request)) {
     if ((raft.incoming?.lastIncludedIndex ?? 0) <= raft.commitIndex) raft.incoming = null;
     answerPart(raft, from, request, { offset: request.offset, isHeld: true });
@@ -75,7 +75,7 @@ function installSnapshot(raft: Raft, request: InstallSnapshot, data: string): vo
   raft.effects.add({ kind: "restore", snapshot });
 }
 
-export function answerPart(
+function answerPart(
   raft: Raft,
   to: NodeName,
   { term: requestTerm, round, lastIncludedIndex }: InstallSnapshot,

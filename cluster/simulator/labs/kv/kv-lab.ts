@@ -6,7 +6,7 @@ import { Lab, type LabOptions } from "../lab.ts";
 /** The lab's clerks wait forever, so these clerks wait longer than any scenario lasts. */
 const timeoutMsDefault = 600_000;
 /** labrpc reports a lost message to its caller promptly, so the scenarios' time limits do not allow for timeouts. */
-const tellMs = 13;
+const lossNoticedMs = 13;
 
 export type KvLabOptions = LabOptions & { readonly subject: Subject };
 
@@ -60,7 +60,7 @@ export class KvLab extends Lab {
         request: (to, request, withinMs, done) => {
           const fate = this.#drawFate();
           if (!reachable(to)) clock.setTimer(withinMs, () => done(lost));
-          else if (fate === "request-lost") clock.setTimer(tellMs, () => done(lost));
+          else if (fate === "request-lost") clock.setTimer(lossNoticedMs, () => done(lost));
           else {
             requester.request(to, request, withinMs, (outcome) =>
               done(fate === "reply-lost" ? lost : outcome),
@@ -112,16 +112,16 @@ export class KvLab extends Lab {
     return completion as unknown as Completion;
   }
 
-  get(client: LabClient, key: string, withinMs?: number): Found {
-    const { type, value, error } = this.await(client, { f: "get", key }, withinMs);
+  get(client: LabClient, key: string): Found {
+    const { type, value, error } = this.await(client, { f: "get", key });
     if (type !== "ok") this.fail(`get ${key} returned ${type} ${error}, expected ok`);
     return value as Found;
   }
 
   /** Returns `ok` or the error. */
-  put(client: LabClient, key: string, value: string, version: number, withinMs?: number): string {
+  put(client: LabClient, key: string, value: string, version: number): string {
     const operation = { f: "put", key, value: { value, version } };
-    const { type, error } = this.await(client, operation, withinMs);
+    const { type, error } = this.await(client, operation);
     return type === "ok" ? "ok" : String(error);
   }
 

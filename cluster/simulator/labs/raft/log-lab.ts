@@ -80,9 +80,9 @@ export class LogLab extends Lab {
 
   /** Gets a command applied within 10 s, and returns the reply. */
   execute(command: string): number {
-    const look = this.pursue(command);
+    const poll = this.pursue(command);
     for (;;) {
-      const reply = look();
+      const reply = poll();
       if (reply !== null) return reply;
       this.run(10);
     }

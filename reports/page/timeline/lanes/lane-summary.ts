@@ -158,7 +158,7 @@ export function readSummary(
 }
 
 /** An operation that spans at least this many columns gets its own bar. */
-export const wideColumns = 3;
+const wideColumns = 3;
 
 /**
  * Like `readSummary`, but reads the operations themselves when zoomed in beyond the summary. It counts operations narrower

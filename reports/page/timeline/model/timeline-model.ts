@@ -23,7 +23,7 @@ export type Timeline = {
   readonly end: () => void;
 };
 
-export type Found = Matches & { readonly isBusy: boolean };
+type Found = Matches & { readonly isBusy: boolean };
 
 /** The state outlives the data, because the page creates it before the operations are loaded. */
 export function createTimeline(data: PageData, state: Observable<TimelineState>): Timeline {
