@@ -2,6 +2,7 @@ import type { Capability, Control, Done } from "../cluster/interfaces/control.ts
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
 import type { Rng } from "../cluster/interfaces/rng.ts";
 import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/subject.ts";
+import type { Topology } from "../cluster/interfaces/topology.ts";
 import type { Effect } from "./effect.ts";
 
 /** The nemesis's view of the cluster when it chooses targets. */
@@ -11,8 +12,7 @@ export type ClusterView = {
   readonly leader: NodeName | null;
   /** The voters according to that leader, or null if it does not report them. */
   readonly voters: readonly NodeName[] | null;
-  /** The voters of the healthy cluster, from which `minority` and `majority` are chosen. Default: all nodes. */
-  readonly electorate?: readonly NodeName[];
+  readonly topology: Topology;
   /** The nodes that a fault has stopped, or that are down for any other reason. */
   readonly down: ReadonlySet<NodeName>;
   /** The effects of the other instances. Query them with `marked`. */

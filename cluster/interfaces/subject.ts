@@ -6,6 +6,7 @@ import type { Protocol } from "./protocol.ts";
 import type { ReadyProbe } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
 import type { Timeouts } from "./timeouts.ts";
+import type { Topology } from "./topology.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation that the interpreter invokes. */
@@ -194,6 +195,8 @@ export type Subject<Deployed extends Deployment = Deployment> = {
   readonly summary: string;
   readonly deployment: Deployed;
   readonly guarantees: Guarantees;
+  /** Divides the nodes of a run into groups. */
+  readonly topology: (nodes: readonly NodeName[], options: NodeOptions) => Topology;
   /** Null if code defines the subject. */
   readonly source: Source | null;
   /** The limits that the subject states. */

@@ -9,6 +9,7 @@ import { type Evaluation, evaluateRunNow } from "../run/verdict/evaluate-run.ts"
 import { explainRun } from "../run/verdict/explain-run.ts";
 import type { Judged } from "../run/verdict/judged.ts";
 import { logsToCheck } from "../run/verdict/logs-to-check.ts";
+import { subjectTermsOf } from "../run/verdict/run-terms.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
 import { type Simulated, simulate } from "./simulate.ts";
 
@@ -34,6 +35,7 @@ export function evaluateSimulated(
   const { load, unhealthy, invariants, watch, exits, logs, stats } = simulated;
   const { protocol, checkTraces } = subject;
   return evaluateRunNow({
+    ...subjectTermsOf({ workload, subject }),
     workload,
     load,
     ...(unhealthy === null ? { checkHistory } : { bootFailure: unhealthy }),

@@ -3,6 +3,7 @@ import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import { type Control, type Done, type Link, linkKey } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { createRng } from "../interfaces/rng.ts";
+import { oneGroup } from "../interfaces/topology.ts";
 import {
   type Absence,
   type CorePlan,
@@ -18,7 +19,7 @@ const nodes = ["n1", "n2", "n3", "n4", "n5"];
 
 t.test("a core is at least a majority, and never includes a node that lost its data", async (t) => {
   const plans = Array.from({ length: 200 }, (_, seed) =>
-    drawCore(nodes, new Set(["n2"]), createRng(seed)),
+    drawCore(oneGroup(nodes), new Set(["n2"]), createRng(seed)),
   );
 
   for (const { core, away } of plans) {
@@ -32,7 +33,7 @@ t.test("a core is at least a majority, and never includes a node that lost its d
 
 t.test("if only a bare majority is left, it is the core", async (t) => {
   const lost = new Set(["n1", "n5"]);
-  const plan = drawCore(nodes, lost, createRng(1));
+  const plan = drawCore(oneGroup(nodes), lost, createRng(1));
   t.match(plan, { core: ["n2", "n3", "n4"], away: ["n1", "n5"] });
   t.notOk(isDisturbed(plan), "who has lost its data is stopped in any case");
   t.equal(describeAway(plan), "n1 was down for good, n5 was down for good");
@@ -51,10 +52,10 @@ t.test("an early core is a majority whether or not a membership change took effe
     }),
   );
   for (let seed = 0; seed < 10; seed++) {
-    const { core } = drawEarlyCore(seven, records, createRng(seed));
+    const { core } = drawEarlyCore(oneGroup(seven), records, createRng(seed));
     t.match([core.length, core[0], core.includes("n2")], [5, "n1", false]);
   }
-  t.equal(drawEarlyCore(seven, [], createRng(1)).core.length, 4);
+  t.equal(drawEarlyCore(oneGroup(seven), [], createRng(1)).core.length, 4);
 });
 
 /** Returns the calls that `play` makes on a cluster's control, in order. */
@@ -109,4 +110,18 @@ t.test("nodes outside the core are stopped or cut off, as the plan specifies", a
     callsOf((control, done) => reunite(plan("only-sends"), control, done)),
     [`join ${hears}`, "start n4"],
   );
+});
+
+t.test("a core has a quorum of every group", async (t) => {
+  const topology = [
+    ...oneGroup(["n1", "n2", "n3"]),
+    { name: "other", nodes: ["n4", "n5"], quorum: 1 },
+  ];
+  for (let seed = 0; seed < 20; seed++) {
+    t.match(
+      drawCore(topology, new Set(), createRng(seed)).core.join(""),
+      /^(n[123]){2,3}(n[45])+$/,
+    );
+    t.match(drawEarlyCore(topology, [], createRng(seed)).core.join(""), /^(n[123]){2}n[45]$/);
+  }
 });

@@ -3,6 +3,7 @@ import { forEach } from "../interfaces/callbacks.ts";
 import type { Control, Done, Link } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { Rng } from "../interfaces/rng.ts";
+import { membersOf, quorumSize, type Topology } from "../interfaces/topology.ts";
 
 /**
  * How the other nodes are excluded while the core must serve. They are either stopped, or running but cut off in one or both
@@ -33,43 +34,44 @@ export function neverBack(records: readonly FaultRecord[]): Set<NodeName> {
 }
 
 /**
- * Chooses a random core: all eligible nodes in half of the runs, and otherwise at least a majority of the cluster. The nodes
+ * Chooses a random core. Each group gives all its eligible nodes in half of the runs, and otherwise at least a quorum. The nodes
  * in `lost` have lost their data and must never take part again.
  */
-export function drawCore(
-  nodes: readonly NodeName[],
-  lost: ReadonlySet<NodeName>,
-  rng: Rng,
-): CorePlan {
-  const able = nodes.filter((node) => !lost.has(node));
-  const majority = Math.floor(nodes.length / 2) + 1;
-  const isSmall = able.length > majority && rng.chance(1, 2);
-  const size = isSmall ? rng.int(majority, able.length - 1) : able.length;
-  const drawn = new Set(rng.shuffle(able).slice(0, size));
-  const core = nodes.filter((node) => drawn.has(node));
-  const away = nodes.filter((node) => !drawn.has(node));
-  return { core, away, lost, absence: rng.pick(absences) };
+export function drawCore(topology: Topology, lost: ReadonlySet<NodeName>, rng: Rng): CorePlan {
+  const drawn = topology.flatMap((group) => {
+    const able = group.nodes.filter((node) => !lost.has(node));
+    const isSmall = able.length > quorumSize(group) && rng.chance(1, 2);
+    const size = isSmall ? rng.int(quorumSize(group), able.length - 1) : able.length;
+    return rng.shuffle(able).slice(0, size);
+  });
+  return { ...split(topology, drawn), lost, absence: rng.pick(absences) };
 }
 
 /**
  * Chooses the smallest core that must make progress while faults are still active.
  *
  * A node whose membership is changing may or may not be a voter, and different nodes may disagree about it. The core has all
- * such nodes and a majority of the other voters, so it is a majority of every possible configuration.
+ * such nodes and a quorum of the other nodes of each group, so it is a quorum of every possible configuration.
  */
 export function drawEarlyCore(
-  voters: readonly NodeName[],
+  topology: Topology,
   records: readonly FaultRecord[],
   rng: Rng,
 ): CorePlan {
   const lost = new Set(records.flatMap(({ effect }) => effect.retired ?? []));
   const changing = [...neverBack(records)].filter((node) => !lost.has(node));
-  const stable = voters.filter((node) => !changing.includes(node));
-  const able = rng.shuffle(stable.filter((node) => !lost.has(node)));
-  const drawn = new Set([...changing, ...able.slice(0, Math.floor(stable.length / 2) + 1)]);
-  const core = voters.filter((node) => drawn.has(node));
-  const away = voters.filter((node) => !drawn.has(node));
-  return { core, away, lost, absence: "cut-off", isEarly: true };
+  const drawn = topology.flatMap((group) => {
+    const stable = group.nodes.filter((node) => !changing.includes(node));
+    const able = rng.shuffle(stable.filter((node) => !lost.has(node)));
+    return able.slice(0, quorumSize({ ...group, nodes: stable }));
+  });
+  return { ...split(topology, [...changing, ...drawn]), lost, absence: "cut-off", isEarly: true };
+}
+
+function split(topology: Topology, drawn: readonly NodeName[]): Pick<CorePlan, "core" | "away"> {
+  const members = membersOf(topology);
+  const core = members.filter((node) => drawn.includes(node));
+  return { core, away: members.filter((node) => !drawn.includes(node)) };
 }
 
 /** Whether any excluded node is running and could disrupt the core. */

@@ -24,7 +24,7 @@ import {
 } from "../run/lifecycle/clients-and-nemesis.ts";
 import { demandLiveness, healsMajority } from "../run/lifecycle/demand-liveness.ts";
 import { runPhases } from "../run/lifecycle/run-phases.ts";
-import { nodeNames, voterNames } from "../run/planning/node-names.ts";
+import { nodeNames, topologyOf } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";
 import {
@@ -197,7 +197,7 @@ function execute(
   ops: Op[],
   alone: MajorityAlone | null,
 ): Executed {
-  const { workload, isInterrupted, onProgress } = simulation;
+  const { workload, subject, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({
     context: alone?.context ?? simulation,
@@ -216,6 +216,7 @@ function execute(
     {
       actors,
       workload,
+      subject,
       clock: env.clock,
       onLoadEnd: () => alone?.isolate(),
       demandLiveness: (done) =>
@@ -285,12 +286,13 @@ function demandOfCore(
   const { control, clientEnv: env } = of.world;
   const { interpreter, recorder, nemesis } = of.actors;
   const lost = neverBack(nemesis.records());
-  const plan =
-    of.alone?.isolate() ?? drawCore(voterNames(workload), lost, createRng(seed).fork("core"));
+  const topology = topologyOf(of.simulation);
+  const plan = of.alone?.isolate() ?? drawCore(topology, lost, createRng(seed).fork("core"));
   const demand = {
     // A node that could not be made a voter again may still be needed for its vote, but it need not catch up.
     core: plan.core.filter((node) => !lost.has(node)),
     ...(of.alone !== null && { heal: "majority" as const }),
+    topology,
     others: describeAway(plan),
     subject,
     env,

@@ -2,6 +2,7 @@ import type { Program } from "../interfaces/deployment.ts";
 import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
 import { siblingModule } from "../interfaces/project.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
+import { oneGroup } from "../interfaces/topology.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { probeStatus } from "./clients/probe-status.ts";
@@ -12,7 +13,14 @@ type Families = {
   readonly [family in BugFamily]?: Readonly<Record<string, Bug<unknown> | ClientBug<ClientRules>>>;
 };
 
-type Optional = "guarantees" | "checkTraces" | "options" | "findOptionProblem" | "status" | "order";
+type Optional =
+  | "guarantees"
+  | "topology"
+  | "checkTraces"
+  | "options"
+  | "findOptionProblem"
+  | "status"
+  | "order";
 type Derived = "deployment" | "source" | "leaderFrom" | "customOperations" | "schedules" | "bugs";
 type Definition = Omit<Subject, Optional | Derived> &
   Partial<Pick<Subject, Optional>> &
@@ -25,6 +33,7 @@ export function defineSubject(
 ): Subject<Program> {
   return {
     guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },
+    topology: oneGroup,
     checkTraces: null,
     options: {},
     findOptionProblem: () => null,

@@ -4,6 +4,7 @@ import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { StatusProbe, Subject } from "../interfaces/subject.ts";
+import { oneGroup } from "../interfaces/topology.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
@@ -51,6 +52,7 @@ export function systemSubject(system: System): Subject {
       survivesDataLoss: promises(system, "data-loss"),
       allowsRestartAll: system.allowsRestartAll,
     },
+    topology: oneGroup,
     source: sourceOf(system),
     adminCommands: adminCommandsOf(system),
     schedules: defaultSchedules(system),

@@ -1,10 +1,9 @@
-import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
 import { hasLimits } from "../plan/fault-limits.ts";
 import type { Known } from "../probes/view-cluster.ts";
-import { hasConnectedMajority } from "../verdict/connected-majority.ts";
+import { hasQuorums } from "../verdict/quorums.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import type { ActiveFaults } from "./active-faults.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
@@ -16,15 +15,13 @@ export const anotherActive = "another fault was active";
 
 export type Draw = { readonly parameters: Observation; readonly rng: Rng };
 
-type Cluster = Known & { readonly voters: readonly NodeName[] };
-
 /** Decides whether an instance may start, given the active faults of its schedule, the fault limits and the driver. */
 export class Admission {
   readonly #options: NemesisOptions;
-  readonly #known: Cluster;
+  readonly #known: Known;
   readonly #active: ActiveFaults;
 
-  constructor(options: NemesisOptions, known: Cluster, active: ActiveFaults) {
+  constructor(options: NemesisOptions, known: Known, active: ActiveFaults) {
     this.#options = options;
     this.#known = known;
     this.#active = active;
@@ -38,7 +35,7 @@ export class Admission {
     return this.resolveAtOnce(fault, view, draw, slow);
   }
 
-  /** As `resolve`, for a fault that does not wait for others. It must leave a majority next to the `slow` restarts. */
+  /** As `resolve`, for a fault that does not wait for others. It must leave every quorum next to the `slow` restarts. */
   resolveAtOnce(
     fault: Fault,
     view: ClusterView,
@@ -47,9 +44,9 @@ export class Admission {
   ): Instance | string {
     const drawn = fault.resolve(view, parameters, rng);
     const instance = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
-    // A schedule without overlap did not ask for two faults that together take the majority away.
+    // A schedule without overlap did not ask for two faults that together take a quorum away.
     if (typeof instance !== "string" && slow.length > 0) {
-      if (!hasConnectedMajority(this.#known.voters, [...slow, instance.effect])) {
+      if (!hasQuorums(this.#known.topology, [...slow, instance.effect])) {
         return `${marked(slow, "down").join(", ")} had not finished restarting`;
       }
     }
@@ -79,7 +76,7 @@ export class Admission {
   }
 
   #whyNot(effect: Effect): string | null {
-    const { voters, effects } = this.#known;
-    return whyNotSurvivable(voters, effects(), effect, this.#options.survivesDataLoss);
+    const { topology, effects } = this.#known;
+    return whyNotSurvivable(topology, effects(), effect, this.#options.survivesDataLoss);
   }
 }

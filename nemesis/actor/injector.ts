@@ -1,4 +1,4 @@
-import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
 import type { Effect } from "../effect.ts";
 import type { Fault, Instance, Observation } from "../fault.ts";
@@ -8,8 +8,8 @@ import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { hasStateProof, provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
-import { hasConnectedMajority } from "../verdict/connected-majority.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
+import { hasQuorums } from "../verdict/quorums.ts";
 import { ActiveFaults } from "./active-faults.ts";
 import { finished, type Recorded, type Requests, type Started } from "./exact-replay.ts";
 import { FaultRun, type FaultRunOptions } from "./fault-run.ts";
@@ -38,7 +38,7 @@ export type Injection = Target &
 export class Injector {
   readonly active: ActiveFaults = new ActiveFaults();
   readonly ids: FaultIds;
-  readonly known: Known & { readonly voters: readonly NodeName[] };
+  readonly known: Known;
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
   readonly started: Map<string, Started> = new Map();
@@ -55,7 +55,7 @@ export class Injector {
     this.ids = new FaultIds(spec.script?.map(({ id }) => id));
     this.known = {
       nodes: control.nodes,
-      voters: options.voters ?? control.nodes,
+      topology: options.topology ?? oneGroup(control.nodes),
       atlas: "within",
       hasRealDisks: control.probeDisk !== undefined,
       effects: () => this.active.effects(),
@@ -161,7 +161,7 @@ export class Injector {
     if (run.phase === "active") this.active.keepLasting(run);
     const restarting = this.#options.restartMs === undefined ? [] : this.active.restarting();
     const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
-    const majority = hasConnectedMajority(this.known.voters, effects);
+    const majority = hasQuorums(this.known.topology, effects);
     if (majority !== this.#hasMajority) this.emit("quorum", { majority });
     this.#hasMajority = majority;
   }

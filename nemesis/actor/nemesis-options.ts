@@ -1,7 +1,8 @@
 import type { Control } from "../../cluster/interfaces/control.ts";
-import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
+import type { Topology } from "../../cluster/interfaces/topology.ts";
 import type { Fault } from "../fault.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
@@ -30,8 +31,8 @@ export type NemesisOptions = Requests & {
   readonly rng: Rng;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly control: Control;
-  /** The voters of the healthy cluster. Default: all nodes. */
-  readonly voters?: readonly NodeName[];
+  /** Default: one group of all nodes. */
+  readonly topology?: Topology;
   /** Whether the system promises to survive a minority of nodes that forget what they acknowledged. */
   readonly survivesDataLoss?: boolean | undefined;
   readonly clock: Clock;

@@ -1,5 +1,6 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
+import { quorumSize } from "../../cluster/interfaces/topology.ts";
 import { changeMember, type Standing, standingOf } from "../admin/change-member.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
@@ -10,7 +11,6 @@ import {
   probeAdminCommands,
 } from "../probes/admin-command-probe.ts";
 import { drawWord, wordsSchema } from "../targets/draw-words.ts";
-import { majoritySize } from "../targets/majority-size.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
 
 const standings = ["removed", "learner"] as const satisfies readonly Standing[];
@@ -45,7 +45,7 @@ export const fault: Fault = {
     const chosen = drawNodes(parameters["nodes"], view, rng, whyNoVoter(view));
     if (typeof chosen === "string") return chosen;
     const standing = drawWord(parameters["as"], standings, rng);
-    const spare = spareCount(view);
+    const spare = removableCount(view);
     if (spare <= 0) return "too few voters would remain";
     const targets = chosen.length <= spare ? chosen : rng.shuffle(chosen).slice(0, spare);
     const detail = { as: standing, ...(parameters["handover"] === false && { handover: false }) };
@@ -81,11 +81,12 @@ export const fault: Fault = {
   },
 };
 
-/** How many more voters can be removed. Nodes that are permanently gone do not count as remaining voters. */
-function spareCount({ nodes, electorate = nodes, voters, effects }: ClusterView): number {
+/** How many more voters the leader's group can lose. Nodes that are permanently gone do not count as voters. */
+function removableCount({ topology, leader, voters, effects }: ClusterView): number {
+  const group = topology.find(({ nodes }) => nodes.includes(leader ?? "")) ?? topology[0];
+  if (group === undefined) return 0;
   const gone = [...marked(effects, "retired"), ...marked(effects, "away")];
-  const useful = (voters ?? electorate).filter((node) => !gone.includes(node));
-  return useful.length - majoritySize(electorate.length);
+  return (voters ?? group.nodes).filter((node) => !gone.includes(node)).length - quorumSize(group);
 }
 
 function wantedOf({ detail }: Instance): Standing {

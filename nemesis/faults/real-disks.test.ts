@@ -1,4 +1,5 @@
 import t from "tap";
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import type { Observation } from "../fault.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
 import type { NemesisSpec, ScriptStep, Step } from "../plan/nemesis-spec.ts";
@@ -141,7 +142,7 @@ t.test(
 t.test("only a minority loses data, and forgets only with the system's promise", async (t) => {
   const losers = (faults: NemesisSpec["faults"], survivesDataLoss: boolean) => {
     const { records, cluster } = run({ faults }, { survivesDataLoss, durationMs: 60_000 });
-    const expected = expectationsOf(cluster.control.nodes, records, survivesDataLoss);
+    const expected = expectationsOf(oneGroup(cluster.control.nodes), records, survivesDataLoss);
     t.same(expected, { safeUntilNs: Number.POSITIVE_INFINITY, liveness: true });
     return new Set(records.flatMap(({ targets }) => targets)).size;
   };
@@ -158,8 +159,8 @@ t.test("only a minority loses data, and forgets only with the system's promise",
 t.test("the promise ends when a majority has lost data", async (t) => {
   const wipe = (injectedAt: number, node: string) => ({ injectedAt, effect: { forgets: [node] } });
   const records = [wipe(1, "n1"), wipe(2, "n1"), wipe(3, "n2")];
-  t.equal(expectationsOf(["n1", "n2", "n3"], records, true).safeUntilNs, 3);
-  t.equal(expectationsOf(["n1", "n2", "n3"], records).safeUntilNs, 1);
+  t.equal(expectationsOf(oneGroup(["n1", "n2", "n3"]), records, true).safeUntilNs, 3);
+  t.equal(expectationsOf(oneGroup(["n1", "n2", "n3"]), records).safeUntilNs, 1);
 });
 
 t.test("no other fault on a node overlaps its stall, in either order", async (t) => {

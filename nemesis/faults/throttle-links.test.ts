@@ -2,11 +2,12 @@ import { Ajv } from "ajv";
 import t from "tap";
 import type { Control } from "../../cluster/interfaces/control.ts";
 import { plainLink } from "../../cluster/interfaces/link-shape.ts";
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import { firstDifference, run } from "../../cluster/simulator/sweep/testing/replay.ts";
 import { createEchoWorld } from "../../cluster/simulator/testing/echo-world.ts";
 import { createSharedControl } from "../actor/shared-control.ts";
 import { createFakeCluster } from "../testing/fake-cluster.ts";
-import { hasConnectedMajority } from "../verdict/connected-majority.ts";
+import { hasQuorums } from "../verdict/quorums.ts";
 import { fault } from "./throttle-links.ts";
 
 const link = { from: "n1", to: "n2" };
@@ -87,7 +88,7 @@ t.test(
 );
 
 t.test("no service is owed under a limit", async (t) => {
-  t.notOk(hasConnectedMajority(["n1", "n2", "n3"], [instanceOf("1B/s").effect]));
+  t.notOk(hasQuorums(oneGroup(["n1", "n2", "n3"]), [instanceOf("1B/s").effect]));
 });
 
 t.test("it is verified next to other link faults, and replays exactly", async (t) => {

@@ -1,10 +1,10 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
+import { membersOf, spareCount, type Topology } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import type { Fault } from "../fault.ts";
 import { wholeView } from "../probes/view-cluster.ts";
-import { majoritySize } from "../targets/majority-size.ts";
-import { whyNotSurvivable } from "../verdict/survivable.ts";
+import { describeSpare, whyNotSurvivable } from "../verdict/survivable.ts";
 import type { Entry } from "./fault-kinds.ts";
 import type { NemesisSpec } from "./nemesis-spec.ts";
 
@@ -23,7 +23,7 @@ export function hasLimits(spec: NemesisSpec, hasRealDisks = false): boolean {
 
 export type LimitedCluster = {
   readonly nodes: readonly NodeName[];
-  readonly voters: readonly NodeName[];
+  readonly topology: Topology;
   readonly hasRealDisks: boolean;
   readonly survivesDataLoss: boolean;
 };
@@ -35,14 +35,13 @@ export function whyAlwaysBeyond(
   cluster: LimitedCluster,
 ): string | null {
   if (fault.needs !== "disk" && fault.needs !== "wipe") return null;
-  const { voters, survivesDataLoss } = cluster;
+  const { topology, survivesDataLoss } = cluster;
   const effects = possibleEffects(fault, entry, cluster);
   const isAllowed = (effect: Effect): boolean =>
-    whyNotSurvivable(voters, [], effect, survivesDataLoss) === null;
+    whyNotSurvivable(topology, [], effect, survivesDataLoss) === null;
   if (effects.length === 0 || effects.some(isAllowed)) return null;
-  const lostMax = voters.length - majoritySize(voters.length);
-  if (lostMax === 0) {
-    return `only a minority of nodes may lose data, and a cluster of ${voters.length} has no minority. Add nodes, or set \`faultLimits: beyond\``;
+  if (topology.every((group) => spareCount(group) === 0)) {
+    return `only a minority of nodes may lose data, and a cluster of ${membersOf(topology).length} has no minority. Add nodes, or set \`faultLimits: beyond\``;
   }
   if (!survivesDataLoss && effects.some(({ forgets }) => forgets !== undefined)) {
     return (
@@ -50,7 +49,8 @@ export function whyAlwaysBeyond(
       "`survives` in its system file. Otherwise set `faultLimits: beyond`, which checks only the history before that fault"
     );
   }
-  return `at most ${lostMax} of ${voters.length} nodes may lose data. Choose fewer \`nodes\`, or set \`faultLimits: beyond\``;
+  const limits = topology.map((group) => describeSpare(group, topology)).join(" and ");
+  return `at most ${limits} may lose data. Choose fewer \`nodes\`, or set \`faultLimits: beyond\``;
 }
 
 function possibleEffects(
@@ -59,7 +59,7 @@ function possibleEffects(
   cluster: LimitedCluster,
 ): Effect[] {
   const known = { ...cluster, atlas: "within", effects: () => [] } as const;
-  const view = wholeView(known, cluster.voters[0] ?? null);
+  const view = wholeView(known, membersOf(cluster.topology)[0] ?? null);
   if (targets !== undefined) {
     const effect = fault.effectOf?.({ targets, detail: given, effect: {} }, view);
     return typeof effect === "object" ? [effect] : [];

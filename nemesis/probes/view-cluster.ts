@@ -1,6 +1,7 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
+import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { AtlasMode, ClusterView, FaultContext, Lead } from "../fault.ts";
 import { queryStatus } from "./status-probe.ts";
@@ -12,8 +13,7 @@ export type Known = {
   readonly hasRealDisks?: boolean;
   /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
-  /** The voters of the healthy cluster. Default: all nodes. */
-  readonly voters?: readonly NodeName[];
+  readonly topology: Topology;
 };
 
 /** The result of a status request to each node. */
@@ -87,7 +87,7 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
   return {
     nodes,
     leader: lead?.leader ?? null,
-    electorate: known.voters ?? nodes,
+    topology: known.topology,
     voters: lead?.members?.voters ?? null,
     down: new Set([...refusing, ...broken, ...marked(effects, "down")]),
     effects,

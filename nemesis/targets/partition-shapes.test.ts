@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import t from "tap";
 import { type Link, linkKey } from "../../cluster/interfaces/control.ts";
-import { hasConnectedMajority } from "../verdict/connected-majority.ts";
-import { majoritySize } from "./majority-size.ts";
+import { majoritySize, oneGroup } from "../../cluster/interfaces/topology.ts";
+import { hasQuorums } from "../verdict/quorums.ts";
 import { bridge, halves, isolate, majoritiesRing, oneWay } from "./partition-shapes.ts";
 
 const nodesFrom = (countMin: number) =>
@@ -115,7 +115,7 @@ t.test(
 t.test("majorities ring: no majority is fully connected", async () => {
   const property = fc.property(
     nodesFrom(3),
-    (nodes) => !hasConnectedMajority(nodes, [{ cut: majoritiesRing(nodes) }]),
+    (nodes) => !hasQuorums(oneGroup(nodes), [{ cut: majoritiesRing(nodes) }]),
   );
   fc.assert(property);
 });

@@ -1,6 +1,6 @@
 import type { Link } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import { majoritySize } from "./majority-size.ts";
+import { majoritySize } from "../../cluster/interfaces/topology.ts";
 
 /**
  * Partition shapes, as lists of cut links. Each is a pure function of the node order, so shuffle the nodes first to get a

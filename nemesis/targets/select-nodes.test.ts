@@ -1,5 +1,6 @@
 import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import type { ClusterView } from "../fault.ts";
 import { fiveNodes } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";
@@ -54,7 +55,7 @@ t.test("nodes that are down or paused are not selected", async (t) => {
 });
 
 t.test("a single node has no minority", async (t) => {
-  const single = { ...healthyView, nodes: ["n1"], leader: "n1" };
+  const single = { ...healthyView, nodes: ["n1"], topology: oneGroup(["n1"]), leader: "n1" };
   t.equal(select("minority", single), "a cluster of 1 has no minority");
   t.same(select("majority", single), ["n1"]);
 });
@@ -90,11 +91,15 @@ t.test("only a voter that is up and running can be removed", async (t) => {
   t.same(why, [null, null, "not a voter", "already removed or demoted", "already down"]);
   const untold = { ...healthyView, voters: null };
   t.equal(whyNoVoter(untold)("n3"), null, "where nobody says who votes");
-  t.equal(whyNoVoter({ ...untold, electorate: ["n1", "n2"] })("n3"), "not a voter", "nor ever did");
+  t.equal(
+    whyNoVoter({ ...untold, topology: oneGroup(["n1", "n2"]) })("n3"),
+    "not a voter",
+    "nor ever did",
+  );
 });
 
 t.test("minority and majority count voters only", async (t) => {
-  const view = { ...healthyView, electorate: ["n1", "n2", "n3"] };
+  const view = { ...healthyView, topology: oneGroup(["n1", "n2", "n3"]) };
   for (const [selector, size] of [
     ["minority", 1],
     ["majority", 2],

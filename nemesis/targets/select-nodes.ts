@@ -1,9 +1,9 @@
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { majoritySize, membersOf } from "../../cluster/interfaces/topology.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
-import { majoritySize } from "./majority-size.ts";
 
 export const selectors = ["leader", "follower", "minority", "majority", "random", "all"] as const;
 
@@ -48,7 +48,7 @@ export function selectNodes(
   excluded: (node: NodeName) => string | null,
 ): readonly NodeName[] | string {
   const candidates = view.nodes.filter((node) => excluded(node) === null);
-  const voters = view.electorate ?? view.nodes;
+  const voters = membersOf(view.topology);
   const draw = (size: number, of = view.nodes): readonly NodeName[] | string => {
     if (size === 0) return `a cluster of ${of.length} has no ${String(selector)}`;
     const able = candidates.filter((node) => of.includes(node));
@@ -100,7 +100,7 @@ export function whyAsleep(view: ClusterView): (node: NodeName) => string | null 
 export function whyNoVoter(view: ClusterView): (node: NodeName) => string | null {
   const whyNot = whyAsleep(view);
   // If no leader reports the voters, use those of the healthy cluster: the heal would make any other node a voter too.
-  const voters = view.voters ?? view.electorate ?? view.nodes;
+  const voters = view.voters ?? membersOf(view.topology);
   return (node) => {
     if (marked(view.effects, "away").includes(node)) return "already removed or demoted";
     if (!voters.includes(node)) return "not a voter";

@@ -1,3 +1,4 @@
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import type { ClusterView } from "../fault.ts";
 import { fiveNodes } from "./fake-cluster.ts";
 
@@ -6,6 +7,7 @@ export const healthyView: ClusterView = {
   nodes: fiveNodes,
   leader: "n2",
   voters: fiveNodes,
+  topology: oneGroup(fiveNodes),
   down: new Set(),
   effects: [],
   atlas: "within",

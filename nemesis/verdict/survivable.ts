@@ -1,16 +1,21 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import {
+  type Group,
+  spareCount,
+  type Topology,
+  tolerates,
+} from "../../cluster/interfaces/topology.ts";
 import { type Effect, marked } from "../effect.ts";
-import { majoritySize } from "../targets/majority-size.ts";
 import type { FaultRecord } from "./fault-records.ts";
 
 /**
- * Pure functions that decide whether Raft must survive the combined faults of a run. See "Fault limits" in
+ * Pure functions that decide whether a system must survive the combined faults of a run. See "Fault limits" in
  * nemesis/docs/schedules.md.
  *
  * Stopped nodes, cut links and clock skew have no limit, because they affect only liveness, and only while they last. Data
- * loss is limited: a node that has lost durable state (an acknowledged entry or a vote) must never rejoin, and at most a
- * minority may be lost this way. A node that is temporarily not a voter counts toward that minority, so the remaining voters
- * are always a majority of all voters. So does a node with damaged files, and one that forgets with the system's consent.
+ * loss is limited: a node that has lost durable state (an acknowledged entry or a vote) must never rejoin, and every group
+ * must keep a quorum without such nodes. A node that is temporarily not a voter counts as lost. So does a node with damaged
+ * files, and one that forgets with the system's consent.
  */
 
 /** The part of an effect that remains after the heal, or null if nothing remains. */
@@ -25,11 +30,11 @@ function lostIn(effects: readonly Effect[]): NodeName[] {
 }
 
 /**
- * Returns a short reason why one more instance would exceed what Raft must survive, or null if it would not. `effects` has the
+ * Returns a short reason why one more instance would exceed what the system must survive, or null if it would not. `effects` has the
  * effects of all active instances and the permanent effects of the others.
  */
 export function whyNotSurvivable(
-  voters: readonly NodeName[],
+  topology: Topology,
   effects: readonly Effect[],
   next: Effect,
   survivesDataLoss = false,
@@ -44,13 +49,16 @@ export function whyNotSurvivable(
   if (stranded.length > 0) return `${list(stranded)} could never become a voter again`;
   // The next instance loses no further node.
   if (lostIn([next]).length === 0 && next.away === undefined) return null;
-  const missing = among(voters, [...lostIn(effects), ...away]);
-  const lost = among(voters, [...missing, ...lostIn([next]), ...(next.away ?? [])]);
-  const lostMax = voters.length - majoritySize(voters.length);
-  if (lost.size > missing.size && lost.size > lostMax) {
+  const missing = [...lostIn(effects), ...away];
+  const lost = [...missing, ...lostIn([next]), ...(next.away ?? [])];
+  // A group that is already beyond its limit objects only to losing another node.
+  const broken = topology.find(
+    (group) => spareCount(group, lost) < Math.min(0, spareCount(group, missing)),
+  );
+  if (broken !== undefined) {
     const isAway = away.size > 0 || next.away !== undefined;
     const what = isAway ? "be removed or lose their data" : "lose their data";
-    return `no more than ${lostMax} of ${voters.length} nodes may ${what}`;
+    return `no more than ${describeSpare(broken, topology)} may ${what}`;
   }
   return null;
 }
@@ -88,33 +96,32 @@ export type Expectations = {
 };
 
 /**
- * Retired and damaged nodes affect only liveness, and only if no majority is left. Once a node silently loses data and may rejoin, nothing
- * is guaranteed any more, unless the system promises to survive that and only a minority has lost data.
+ * Retired and damaged nodes affect only liveness, and only if a quorum is lost. Once a node silently loses data and may rejoin, nothing
+ * is guaranteed any more, unless the system promises to survive that and every group keeps a quorum.
  */
 export function expectationsOf(
-  voters: readonly NodeName[],
+  topology: Topology,
   records: readonly Pick<FaultRecord, "injectedAt" | "effect">[],
   survivesDataLoss = false,
 ): Expectations {
   const injected = records
     .filter(({ injectedAt }) => injectedAt !== null)
     .sort((one, other) => (one.injectedAt ?? 0) - (other.injectedAt ?? 0));
-  const lostMax = voters.length - majoritySize(voters.length);
-  const lost = new Set<NodeName>();
+  const lost: NodeName[] = [];
   let hasForgotten = false;
   for (const { injectedAt, effect } of injected) {
-    for (const node of among(voters, lostIn([effect]))) lost.add(node);
+    lost.push(...lostIn([effect]));
     hasForgotten ||= (effect.forgets ?? []).length > 0;
-    if (hasForgotten && (!survivesDataLoss || lost.size > lostMax)) {
+    if (hasForgotten && (!survivesDataLoss || !tolerates(topology, lost))) {
       return { safeUntilNs: injectedAt ?? 0, liveness: false };
     }
   }
-  return { safeUntilNs: Number.POSITIVE_INFINITY, liveness: lost.size <= lostMax };
+  return { safeUntilNs: Number.POSITIVE_INFINITY, liveness: tolerates(topology, lost) };
 }
 
-/** Losing a node that does not vote does not affect the majority. */
-function among(voters: readonly NodeName[], some: readonly NodeName[]): Set<NodeName> {
-  return new Set(some.filter((node) => voters.includes(node)));
+/** Such as `2 of 5 nodes`: how many nodes the group can lose. It is named if there are several. */
+export function describeSpare(group: Group, topology: Topology): string {
+  return `${spareCount(group)} of ${group.nodes.length} nodes${topology.length > 1 ? ` of ${group.name}` : ""}`;
 }
 
 function list(nodes: readonly NodeName[]): string {

@@ -5,6 +5,7 @@ import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { bytesOf, compact, expand } from "../../cluster/interfaces/sized-values.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import { loadOf } from "../../cluster/run/run-request.ts";
 import { evaluateRunNow } from "../../cluster/run/verdict/evaluate-run.ts";
 import { loadBuiltIn } from "../../cluster/simulator/testing/shipped-workload.ts";
@@ -69,7 +70,12 @@ function checkRead(stored: unknown, untilNs = Number.POSITIVE_INFINITY) {
     anomalies: [],
     tookMs: 0,
   } as const;
-  return evaluateRunNow({ workload, load, checkHistory: () => [stats] }).checks[1];
+  return evaluateRunNow({
+    topology: oneGroup(load.nodes),
+    workload,
+    load,
+    checkHistory: () => [stats],
+  }).checks[1];
 }
 
 t.test("a value has its exact size, and compresses neither alone nor with another", async (t) => {

@@ -21,7 +21,7 @@ import type { Control, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { BugInfo, Subject } from "../../interfaces/subject.ts";
-import { voterNames } from "../planning/node-names.ts";
+import { topologyOf } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { openObserved } from "./observe-client.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
@@ -47,7 +47,6 @@ export type ClientsAndNemesis = {
   readonly events: EventSource;
   /** How soon the system must serve requests after all faults are healed. */
   readonly recoveryMs: number;
-  readonly survivesDataLoss?: boolean | undefined;
   /** Holds the error once writing the history has failed. */
   readonly failure: { error: Error | null };
 };
@@ -75,7 +74,6 @@ export function createClientsAndNemesis(options: {
 }): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env, journal } = options;
   const { workload, model, subject, seed } = context;
-  const { survivesDataLoss } = subject.guarantees;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
   const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
@@ -127,26 +125,26 @@ export function createClientsAndNemesis(options: {
     spec: workload.nemesis,
     durationMs: loadLimitMs(workload),
     restartMs: subject.timeouts?.restartMs,
-    survivesDataLoss,
+    survivesDataLoss: subject.guarantees.survivesDataLoss,
     sequence: {
       leadership,
       recoveryMs,
       writesMin,
-      // Only system files have `timeouts`. The built-in systems elect a leader, and need no time to rejoin.
-      waitsForWriters: subject.timeouts !== undefined,
+      // A system that traces its roles elects one leader, and its nodes need no time to rejoin.
+      waitsForWriters: subject.leaderFrom !== "traces",
       onEnd: interpreter.stop,
     },
     rng: rng.fork("nemesis"),
     faults: context.faults,
     control,
-    voters: voterNames(workload),
+    topology: topologyOf(context),
     clock: env.clock,
     ...requestsOf(subject, nemesisEnv, options.runOrder),
     simulated: simulatedOf(context, options),
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  return { interpreter, nemesis, recorder, events, recoveryMs, survivesDataLoss, failure };
+  return { interpreter, nemesis, recorder, events, recoveryMs, failure };
 }
 
 function simulatedOf(

@@ -1,6 +1,7 @@
 import t from "tap";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { createSchedule } from "../../node-runtime/testing/fake-schedule.ts";
 import { demandLiveness } from "./demand-liveness.ts";
 
@@ -10,7 +11,7 @@ const core = ["n1", "n2", "n3"];
 type Says = (node: string, ms: number) => Partial<NodeStatus>;
 
 /** The liveness record of a core that acknowledges a write at once. Other operations take `othersMs`. */
-function demand(says: Says, steadyMs?: number, othersMs = 0): unknown {
+function demand(says: Says, steadyMs?: number, othersMs = 0, topology = oneGroup(core)): unknown {
   const schedule = createSchedule();
   const wallMs = (): number => schedule.now() / 1e6;
   const setTimer = (delayMs: number, run: () => void) => schedule.after(delayMs * 1e6, run);
@@ -20,6 +21,7 @@ function demand(says: Says, steadyMs?: number, othersMs = 0): unknown {
   demandLiveness(
     {
       core,
+      topology,
       subject: {
         status: (_env, node, _withinMs, done) => {
           const base = { role: "follower", term: 3, leader: "n1", wallMs: 0 } as const;
@@ -105,4 +107,11 @@ t.test("with steadyMs, the leader must stay leader for that long", async (t) => 
   const again: Says = (node, ms) => ({ ...n1Leads(node, ms), term: ms < 1000 ? 3 : 5 });
   const other = "n1, which had led term 3, was leader in term 5";
   t.match(demand(again, 1500), { deposed: other }, "one that is elected again was deposed, too");
+});
+
+t.test("each group needs its own leader, and has its own term", async (t) => {
+  const topology = [...oneGroup(["n1", "n2"]), { name: "other", nodes: ["n3"], quorum: 1 }];
+  const bothLead: Says = (node, ms) => (node === "n3" ? { ...leads, term: 8 } : n1Leads(node, ms));
+  t.match(demand(bothLead, 1500, 0, topology), alive);
+  t.match(demand(n1Leads, 1500, 0, topology), { missing: "there was no leader" });
 });

@@ -3,6 +3,7 @@ import { type JournalLine, nemesisLine } from "../../../workloads/clients/record
 import type { Workload } from "../../../workloads/workload.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe, Subject } from "../../interfaces/subject.ts";
+import type { Topology } from "../../interfaces/topology.ts";
 import { probeAll } from "./await-health.ts";
 
 const pollMs = 50;
@@ -13,8 +14,9 @@ export function healsMajority({ check }: Pick<Workload, "check">): boolean {
 }
 
 export type LivenessOptions = {
-  /** Nodes that are up and connected to one another. They form at least a majority. */
+  /** Nodes that are up and connected to one another. They include a quorum of each group. */
   readonly core: readonly NodeName[];
+  readonly topology: Topology;
   /** Describes how the other nodes are kept out meanwhile. Null or absent if no node is. */
   readonly others?: string | null;
   /** Set if the other nodes have been kept out since the load ended. */
@@ -69,8 +71,9 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   /** An acknowledged write is committed, so the leader's current commit index includes it. */
   function pollUntilCaughtUp(): void {
     probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
-      const missing = whatIsMissing(core, probes);
-      if (missing === null) checkSteady(sinceStartMs(), statusesOf(probes));
+      const statuses = statusesOf(core, probes);
+      const missing = inAnyGroup(options, (nodes) => whatIsMissing(nodes, statuses));
+      if (missing === null) checkSteady(sinceStartMs(), statuses);
       else if (isOver() || sinceStartMs() > withinMs) finish(null, missing);
       else clock.setTimer(pollMs, pollUntilCaughtUp);
     });
@@ -83,9 +86,11 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
       return;
     }
     clock.setTimer(steadyMs, () =>
-      probeAll({ nodes: core, subject: options.subject, env }, (probes) =>
-        finish(caughtUpMs, null, howDeposed(core, before, statusesOf(probes))),
-      ),
+      probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
+        const after = statusesOf(core, probes);
+        const deposition = inAnyGroup(options, (nodes) => howDeposed(nodes, before, after));
+        finish(caughtUpMs, null, deposition);
+      }),
     );
   }
 
@@ -104,7 +109,8 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   );
 }
 
-type Statuses = readonly (NodeStatus | null)[];
+/** A node that did not respond has no entry. */
+type Statuses = ReadonlyMap<NodeName, NodeStatus>;
 
 /** `leader` led `term` and stopped leading; `deposed` describes that for people. */
 type Deposition = {
@@ -113,13 +119,26 @@ type Deposition = {
   readonly term: number | undefined;
 };
 
-function statusesOf(probes: readonly StatusProbe[]): Statuses {
-  return probes.map((probe) => (probe.kind === "answers" ? probe.status : null));
+function statusesOf(nodes: readonly NodeName[], probes: readonly StatusProbe[]): Statuses {
+  return new Map(
+    nodes.flatMap((node, at) =>
+      probes[at]?.kind === "answers" ? [[node, probes[at].status]] : [],
+    ),
+  );
+}
+
+/** Terms and log positions are comparable only within a group, so `find` gets the core of each group in turn. */
+function inAnyGroup<Problem>(
+  { core, topology }: LivenessOptions,
+  find: (nodes: readonly NodeName[]) => Problem | null,
+): Problem | null {
+  const problems = topology.map(({ nodes }) => find(core.filter((node) => nodes.includes(node))));
+  return problems.find((problem) => problem !== null) ?? null;
 }
 
 /** Null if there is a leader, all nodes are in its term, and all have applied what it has committed. */
-function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[]): string | null {
-  const statuses = statusesOf(probes);
+function whatIsMissing(nodes: readonly NodeName[], all: Statuses): string | null {
+  const statuses = nodes.map((node) => all.get(node) ?? null);
   const silent = nodes.filter((_, at) => statuses[at] === null);
   if (silent.length > 0) return `${silent.join(", ")} did not respond`;
   const leader = leaderAmong(statuses);
@@ -139,7 +158,7 @@ function whatIsMissing(nodes: readonly NodeName[], probes: readonly StatusProbe[
     : `${elsewhere.join(", ")}, but the leader was in term ${leader.term}`;
 }
 
-function leaderAmong(statuses: Statuses): NodeStatus | null {
+function leaderAmong(statuses: readonly (NodeStatus | null)[]): NodeStatus | null {
   let leader: NodeStatus | null = null;
   for (const status of statuses) {
     const leads = status?.role === "leader" || status?.role === "single";
@@ -154,12 +173,13 @@ function howDeposed(
   before: Statuses,
   after: Statuses,
 ): Deposition | null {
-  const leader = leaderAmong(before);
-  const at = before.indexOf(leader);
-  const now = after[at];
+  const statuses = nodes.map((node) => before.get(node) ?? null);
+  const leader = leaderAmong(statuses);
+  const node = nodes[statuses.indexOf(leader)] ?? "";
+  const now = after.get(node);
   // No other leader was observed.
-  if (leader === null || now === null || now === undefined) return null;
+  if (leader === null || now === undefined) return null;
   if (now.role === leader.role && now.term === leader.term) return null;
-  const deposed = `${nodes[at]}, which had led term ${leader.term}, was ${now.role} in term ${now.term}`;
-  return { deposed, leader: nodes[at] as NodeName, term: leader.term };
+  const deposed = `${node}, which had led term ${leader.term}, was ${now.role} in term ${now.term}`;
+  return { deposed, leader: node, term: leader.term };
 }

@@ -11,7 +11,8 @@ import type { ProcessExit } from "../../interfaces/exits.ts";
 import { noteSecrets } from "../../interfaces/history-secrets.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { voterNames } from "../planning/node-names.ts";
+import { membersOf, tolerates } from "../../interfaces/topology.ts";
+import { topologyOf } from "../planning/node-names.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/failed-restarts.ts";
 import {
@@ -174,6 +175,7 @@ async function runUntilEnd(
   const phases: PhasesOptions = {
     actors,
     workload,
+    subject: request.subject,
     clock: env.clock,
     isOver,
     onProgress: request.onProgress,
@@ -199,13 +201,13 @@ function demandOfIntactNodes(
   isOver: () => boolean,
   done: () => void,
 ): void {
-  const damaged = damagedNodes(nemesis.records());
-  const voters = voterNames(workload);
-  const intact = voters.filter((node) => !damaged.has(node));
-  const core = intact.length * 2 > voters.length ? intact : voters;
+  const damaged = [...damagedNodes(nemesis.records())];
+  const topology = topologyOf({ subject, workload });
+  const excused = tolerates(topology, damaged) ? damaged : [];
+  const core = membersOf(topology).filter((node) => !excused.includes(node));
   const withinMs = checkOption(workload, "liveness", "withinMs", 10_000);
   const { record } = recorder;
-  demandLiveness({ core, subject, env, interpreter, record, isOver, withinMs }, done);
+  demandLiveness({ core, topology, subject, env, interpreter, record, isOver, withinMs }, done);
 }
 
 function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {

@@ -4,6 +4,7 @@ import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Clock, Timer } from "../../interfaces/node-env.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import { type EndOfRun, owesService, whatIsUnhealed } from "../verdict/availability.ts";
 import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
 import { runLoadPhases } from "./run-load-phases.ts";
@@ -11,6 +12,7 @@ import { runLoadPhases } from "./run-load-phases.ts";
 export type PhasesOptions = {
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
+  readonly subject: Subject;
   readonly clock: Clock;
   /** Called when the load has ended, before the faults are healed. */
   readonly onLoadEnd?: () => void;
@@ -62,7 +64,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
     actors.events.stop();
     const records = nemesis.records();
     healedAt = Math.round(clock.now());
-    isOwed = owesService(workload, records, actors.survivesDataLoss);
+    isOwed = owesService(options, records);
     if (isOver() || !isOwed || checksLiveness) {
       settle();
       return;

@@ -1,5 +1,7 @@
 import type { Workload } from "../../../workloads/workload.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import type { Topology } from "../../interfaces/topology.ts";
 
 /**
  * `n1`, `n2`, ... The names are taken from object keys, which V8 interns and compares by address. This matters because a
@@ -10,8 +12,9 @@ export function nodeNames(count: number): NodeName[] {
   return Object.keys(Object.fromEntries(names));
 }
 
-/** The initial voters: every node, or the first few if an option limits their number. */
-export function voterNames({ nodes, options }: Pick<Workload, "nodes" | "options">): NodeName[] {
-  const count = Number(options["initialVoters"] ?? 0);
-  return nodeNames(nodes).slice(0, count === 0 ? nodes : count);
+export function topologyOf(run: {
+  readonly subject: Subject;
+  readonly workload: Workload;
+}): Topology {
+  return run.subject.topology(nodeNames(run.workload.nodes), run.workload.options);
 }

@@ -6,7 +6,7 @@ import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import type { RunRequest } from "../run-request.ts";
-import { nodeNames, voterNames } from "./node-names.ts";
+import { nodeNames, topologyOf } from "./node-names.ts";
 
 type Run = Pick<RunRequest, "driver" | "subject" | "faults">;
 
@@ -108,7 +108,7 @@ export function whyBeyondLimits(
     return null;
   return whyAlwaysBeyond(fault, entry, {
     nodes: nodeNames(workload.nodes),
-    voters: voterNames(workload),
+    topology: topologyOf({ subject, workload }),
     hasRealDisks,
     survivesDataLoss: subject.guarantees.survivesDataLoss,
   });

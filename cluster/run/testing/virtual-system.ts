@@ -7,6 +7,7 @@ import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { Control } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation, Subject } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { defaultWorkload } from "../../systems/default-workload.ts";
 import type { System } from "../../systems/system.ts";
@@ -87,7 +88,7 @@ export function runVirtualSystem(
     clock.setTimer(behavior.stallAtMs, () => record("stall", { ms: 2000 }));
   }
   let isDone = false;
-  const phases = { actors, workload, clock, isOver: () => false, onProgress: null };
+  const phases = { actors, workload, subject, clock, isOver: () => false, onProgress: null };
   runPhases({ ...phases, demandLiveness: (done) => done() }, () => {
     isDone = true;
   });
@@ -103,7 +104,10 @@ export function runVirtualSystem(
     ...checkAvailability(workload, load),
   ];
   const durationMs = clock.now() / 1e6;
-  const judged = explainRun(evaluateRunNow({ workload, load, checks }), { durationMs });
+  const judged = explainRun(
+    evaluateRunNow({ topology: oneGroup(fiveNodes), workload, load, checks }),
+    { durationMs },
+  );
   return { ...judged, records: load.records, durationMs };
 }
 

@@ -7,8 +7,8 @@ import { formatMoment, plural } from "../../../reports/wording/describe.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
-import { voterNames } from "../planning/node-names.ts";
-import type { Load } from "../run-request.ts";
+import { topologyOf } from "../planning/node-names.ts";
+import type { Load, RunRequest } from "../run-request.ts";
 
 /** The value of the history line `availability`, the last line of a run that owes service at its end. */
 export type EndOfRun = {
@@ -23,16 +23,16 @@ export type EndOfRun = {
 
 /** Whether the system must serve requests once these faults are healed. */
 export function owesService(
-  workload: Workload,
+  run: Pick<RunRequest, "subject" | "workload">,
   records: readonly FaultRecord[],
-  survivesDataLoss = false,
 ): boolean {
+  const { workload, subject } = run;
   const lost = new Set(
     records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
   );
   return (
     schedulesOf(workload.nemesis).every(({ atlas }) => atlas !== "beyond") &&
-    expectationsOf(voterNames(workload), records, survivesDataLoss).liveness &&
+    expectationsOf(topologyOf(run), records, subject.guarantees.survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.
     lost.size < workload.clients
   );

@@ -6,6 +6,7 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { evaluateRunNow } from "./evaluate-run.ts";
@@ -73,8 +74,11 @@ function loadFrom(lines: readonly Line[][], exits: readonly ProcessExit[] = []):
   return { ...loadOf(ops, nodes), exits };
 }
 
-function verdictOf(load: Load, checks: readonly CheckerResult[], terms: RunTerms = {}) {
-  return explainRun(evaluateRunNow({ workload, load, checks, ...terms }), { durationMs: 20_000 });
+function verdictOf(load: Load, checks: readonly CheckerResult[], terms: Partial<RunTerms> = {}) {
+  return explainRun(
+    evaluateRunNow({ topology: oneGroup(load.nodes), workload, load, checks, ...terms }),
+    { durationMs: 20_000 },
+  );
 }
 
 function check(load: Load, checker: string, options = {}): CheckerResult {
@@ -259,7 +263,7 @@ const forgets = { down: ["n3"], forgets: ["n3"], damaged: ["n3"] };
 const wiped = { targets: ["n3"], effect: forgets };
 
 t.test("a real run whose checks end at its first fault is vacuous", async (t) => {
-  const codesOf = (lines: Line[][], terms: RunTerms) =>
+  const codesOf = (lines: Line[][], terms: Partial<RunTerms>) =>
     verdictOf(loadFrom(lines), passed, terms).vacuousCodes ?? [];
   const real = { isRealCluster: true, whyNoPowerLoss: "none" };
   const wipe = fault("wipe", 5, wiped);

@@ -1,4 +1,5 @@
 import t from "tap";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { loadBuiltIn } from "../../simulator/testing/shipped-workload.ts";
 import { loadOf } from "../run-request.ts";
 import { type Step, sequentialHistory } from "../testing/sequential-history.ts";
@@ -9,17 +10,18 @@ const workload = loadBuiltIn("sim-default", { overrides: { nemesis: "none" } });
 const transactions = (f: string, count: number): Step[] =>
   Array(count).fill(["txn", [[f, "x", 1]]]);
 const load = loadOf(sequentialHistory([...transactions("w", 99), ...transactions("r", 9)]), ["n1"]);
+const topology = oneGroup(load.nodes);
 const finding = { verdict: "invalid", summary: "", anomalies: [], tookMs: 0 } as const;
 const checkHistory: RunEvidence["checkHistory"] = (checks, ops) =>
   checks.map(({ checker }) => ({ ...finding, checker, summary: `${ops.length} lines` }));
 
 t.test("a transaction of reads does not count as a write", async (t) => {
-  const { vacuous } = await evaluateRun({ workload, load });
+  const { vacuous } = await evaluateRun({ workload, topology, load });
   t.match(vacuous, [{ code: "too-few-writes", text: /: 99 / }]);
 });
 
 t.test("a prefix gets only the checkers that are sound on it", async (t) => {
-  const { checks } = await evaluateRun({ workload, load, checkHistory, isPrefix: true });
+  const { checks } = await evaluateRun({ workload, topology, load, checkHistory, isPrefix: true });
   t.same(
     checks.map(({ checker }) => checker),
     ["linearizable"],
@@ -38,7 +40,7 @@ t.test("after a loss of data, neither later lines, nor liveness, nor crashes cou
   } as const;
   const { records } = loadOf([wipe], []);
   const crashes = [{ node: "n1", reason: "panic", atNs: 9e6, isFatal: true }];
-  const evidence = { workload, load, checkHistory, crashes };
+  const evidence = { workload, topology, load, checkHistory, crashes };
 
   const { checks } = await evaluateRun({ ...evidence, load: { ...load, records } });
 

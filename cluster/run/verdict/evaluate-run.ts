@@ -37,8 +37,7 @@ export function evaluateRunNow(evidence: RunEvidence): Evaluation {
 }
 
 function withRange(evidence: RunEvidence): Evaluation["run"] {
-  const { workload, load, survivesDataLoss } = evidence;
-  return { ...evidence, ...checkedRange(workload, load, survivesDataLoss) };
+  return { ...evidence, ...checkedRange(evidence, evidence.load) };
 }
 
 function conclude(run: Evaluation["run"], all: readonly CheckerResult[]): Evaluation {

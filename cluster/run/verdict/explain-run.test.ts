@@ -1,6 +1,7 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { evaluateRunNow } from "./evaluate-run.ts";
 import { explainRun } from "./explain-run.ts";
@@ -31,7 +32,9 @@ function environmentOf(errors: readonly string[]): readonly string[] {
     exits: [],
     machine: {},
   };
-  return explainRun(evaluateRunNow({ workload, load }), { durationMs: 4000 }).environment;
+  return explainRun(evaluateRunNow({ topology: oneGroup(load.nodes), workload, load }), {
+    durationMs: 4000,
+  }).environment;
 }
 
 t.test(

@@ -1,8 +1,10 @@
 // Runs in its own process, because it adds an entry to the list of checkers before that list is loaded.
+
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { register } from "node:module";
 import { join } from "node:path";
 import t from "tap";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { type Step, sequentialHistory } from "../testing/sequential-history.ts";
 
 // This is the only edit that the sample needs.
@@ -30,6 +32,7 @@ const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };
 
 function resultOf(steps: readonly Step[]) {
   const evaluation = evaluateRunNow({
+    topology: oneGroup(["n1"]),
     workload,
     load: loadOf(sequentialHistory(steps), ["n1"]),
     checkHistory: (checks, ops) =>

@@ -4,7 +4,6 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import type { CheckSpec, Workload } from "../../../workloads/workload.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
-import { voterNames } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
 import type { SourcedRecord } from "./check-assertions.ts";
 import type { RunTerms } from "./run-terms.ts";
@@ -41,11 +40,10 @@ export type CheckedRange = Expectations &
   Pick<Load, "ops" | "records"> & { readonly isWhole: boolean };
 
 export function checkedRange(
-  workload: Workload,
+  { topology, survivesDataLoss }: RunTerms,
   { ops, records }: Pick<Load, "ops" | "records">,
-  survivesDataLoss?: boolean,
 ): CheckedRange {
-  const expected = expectationsOf(voterNames(workload), records, survivesDataLoss);
+  const expected = expectationsOf(topology, records, survivesDataLoss);
   const { safeUntilNs } = expected;
   const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
   return {

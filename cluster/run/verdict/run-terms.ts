@@ -1,9 +1,12 @@
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import type { Topology } from "../../interfaces/topology.ts";
+import { topologyOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/supported-faults.ts";
 import type { RunRequest } from "../run-request.ts";
 
 /** What a verdict depends on besides the workload and the history. */
 export type RunTerms = {
+  readonly topology: Topology;
   /** Faults that the subject does not promise to survive. Default: none. */
   readonly unpromisedFaults?: readonly string[];
   /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */
@@ -16,12 +19,14 @@ export type RunTerms = {
 
 type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
 
+/** The terms that hold on every driver. */
+export function subjectTermsOf(plan: Omit<Plan, "driver">): RunTerms {
+  return { ...plan.subject.guarantees, topology: topologyOf(plan) };
+}
+
 export function termsOf(plan: Plan): RunTerms {
-  const { subject, driver } = plan;
-  const { unpromisedFaults, survivesDataLoss } = subject.guarantees;
-  const real =
-    driver.name === "sim" ? {} : { isRealCluster: true, whyNoPowerLoss: whyNoPowerLoss(plan) };
-  return { unpromisedFaults, survivesDataLoss, ...real };
+  if (plan.driver.name === "sim") return subjectTermsOf(plan);
+  return { ...subjectTermsOf(plan), isRealCluster: true, whyNoPowerLoss: whyNoPowerLoss(plan) };
 }
 
 function whyNoPowerLoss(plan: Plan): string {

@@ -4,7 +4,6 @@ import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
-import { voterNames } from "../planning/node-names.ts";
 import { unreadAfterPowerLoss } from "./durability.ts";
 import { incompleteLoad } from "./incomplete-load.ts";
 import type { CheckedRange, RunEvidence } from "./run-evidence.ts";
@@ -87,7 +86,6 @@ export function vacuityInput(run: RunEvidence & CheckedRange): Input {
     isSequential: hasSequence(nemesis),
     isSwarm: nemesis.swarm === true && nemesis.phases === undefined,
     kinds: isWhole ? kindsRequested(nemesis, records) : [...begun],
-    voters: voterNames(workload),
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
   };

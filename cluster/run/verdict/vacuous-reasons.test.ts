@@ -3,6 +3,7 @@ import t from "tap";
 import type { Effect } from "../../../nemesis/effect.ts";
 import { isolate } from "../../../nemesis/targets/partition-shapes.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { loadBuiltIn } from "../../simulator/testing/shipped-workload.ts";
 import { loadOf } from "../run-request.ts";
 import { vacuousReasons } from "./vacuity-rules.ts";
@@ -384,7 +385,7 @@ for (const { name, stretches = busy, records = [], kinds = [], reasons } of case
       ops: opsOf(stretches),
       records: recordsOf(records),
       kinds,
-      voters: nodes,
+      topology: oneGroup(nodes),
       okAtLeast: 100,
       withinMs: 10_000,
     };

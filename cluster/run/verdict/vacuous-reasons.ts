@@ -1,11 +1,12 @@
 import { isReadOnly, type Op } from "porcupine-ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
-import { hasConnectedMajority } from "../../../nemesis/verdict/connected-majority.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
+import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
 import { formatCount, formatMoment } from "../../../reports/wording/describe.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { linkKey } from "../../interfaces/control.ts";
+import type { Topology } from "../../interfaces/topology.ts";
 
 /** The inputs for deciding whether a run is vacuous. Times are nanoseconds since the run began. */
 export type VacuousOptions = {
@@ -13,8 +14,7 @@ export type VacuousOptions = {
   readonly records: readonly FaultRecord[];
   /** Kinds of faults that the schedule asks for. */
   readonly kinds: readonly string[];
-  /** The voters of the healthy cluster. Majorities are counted among these nodes. */
-  readonly voters: readonly string[];
+  readonly topology: Topology;
   readonly okAtLeast: number;
   /** How long a majority must have been connected before a response is due. */
   readonly withinMs: number;
@@ -294,8 +294,8 @@ export function noneAfterOutage(run: Run): VacuousReason[] {
 
 type Outage = { readonly from: number; readonly to: number };
 
-/** The time ranges without a connected majority under all faults combined, in chronological order. */
-function outagesOf({ voters, ops }: VacuousOptions, windows: readonly Window[]): Outage[] {
+/** The time ranges in which a group has no quorum under all faults combined, in chronological order. */
+function outagesOf({ topology, ops }: VacuousOptions, windows: readonly Window[]): Outage[] {
   const ends = windows.flatMap(({ from, to }) => [from, to]);
   // A permanent effect remains after the last window has ended.
   const times = [...new Set([...ends, endOf(ops)])].sort((a, b) => a - b);
@@ -305,7 +305,7 @@ function outagesOf({ voters, ops }: VacuousOptions, windows: readonly Window[]):
     const effects = begun.flatMap(({ record: { effect }, to: healed }) =>
       healed >= to ? [effect] : (lastingOf(effect) ?? []),
     );
-    return hasConnectedMajority(voters, effects) ? [] : [{ from, to }];
+    return hasQuorums(topology, effects) ? [] : [{ from, to }];
   });
 }
 

@@ -2,10 +2,10 @@ import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } fro
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import { eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
 import { createFigureReader } from "../../../reports/campaign/history-figures.ts";
-import type { Workload } from "../../../workloads/workload.ts";
 import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts";
 import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
 import { checkedRange } from "../../run/verdict/run-evidence.ts";
+import { subjectTermsOf } from "../../run/verdict/run-terms.ts";
 import { eventKinds } from "../../subjects/event-kinds.ts";
 import { evaluateSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
@@ -89,7 +89,7 @@ function simulateAndWrite(plan: SimPlan, order: SimRequest, compared: ComparedRu
   const { seed, onProgress, onAnomaly = () => undefined } = order;
   const files = new RunFiles(order.runDir);
   files.history(formatHeader(order.header));
-  const live = watchRun(plan.workload, onAnomaly, (op) => {
+  const live = watchRun(plan, onAnomaly, (op) => {
     const line = formatOp(op);
     files.history(line);
     compared.history(line);
@@ -117,14 +117,14 @@ function simulateAndWrite(plan: SimPlan, order: SimRequest, compared: ComparedRu
  * disks lost more data than Raft tolerates.
  */
 function watchRun(
-  workload: Workload,
+  plan: SimPlan,
   onAnomaly: (anomaly: Anomaly) => void,
   write: (op: Op) => void,
 ): LiveCheck {
   const faultLines: Op[] = [];
   let nowNs = 0;
   return watchJournal({
-    workload,
+    workload: plan.workload,
     journal: {
       append: (op) => {
         write(op);
@@ -133,7 +133,7 @@ function watchRun(
       },
     },
     onAnomaly: (anomaly) => {
-      const { safeUntilNs } = checkedRange(workload, {
+      const { safeUntilNs } = checkedRange(subjectTermsOf(plan), {
         ops: [],
         records: faultRecords(faultLines),
       });

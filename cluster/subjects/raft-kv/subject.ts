@@ -1,5 +1,6 @@
 import type { Program } from "../../interfaces/deployment.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { giveKvOrder } from "../clients/admin-client.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
@@ -32,6 +33,8 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   checkTraces: async (traces) =>
     (await import("../../raft/trace-check/check-traces.ts")).checkTraces(traces),
   program,
+  topology: (nodes, { initialVoters }) =>
+    oneGroup(nodes.slice(0, Number(initialVoters) || nodes.length)),
   bugs: { clients, elections, locks, membership, persistence, reads, replication, snapshots },
   options: optionSchemas,
   findOptionProblem,

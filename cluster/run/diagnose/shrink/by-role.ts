@@ -1,7 +1,7 @@
-import { majoritySize } from "../../../../nemesis/targets/majority-size.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../../interfaces/aliases.ts";
+import { majoritySize } from "../../../interfaces/topology.ts";
 import { type FailingRun, type Injection, without } from "./failing-run.ts";
 
 const timingKeys = ["at", "every", "when", "after", "until", "for", aliases.keys.for, "id"];

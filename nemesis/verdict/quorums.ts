@@ -1,25 +1,21 @@
 import { linkKey } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { quorumSize, type Topology } from "../../cluster/interfaces/topology.ts";
 import { type Effect, marked } from "../effect.ts";
-import { majoritySize } from "../targets/majority-size.ts";
 
-/** A node with one of these marks cannot be part of a majority. */
+/** A node with one of these marks cannot be part of a quorum. */
 const missingMarks = ["down", "paused", "retired", "damaged", "away", "throttled"] as const;
 
 /**
- * Whether more than half of the voters are still voters, running, not paused and all connected both ways while all these
- * effects are active. Raft can then elect a leader and commit.
+ * Whether every group has a quorum of nodes that are still members, running, not paused and all connected both ways while
+ * all these effects are active.
  *
  * Searches for a clique by brute force, which is fast enough for the few nodes of a cluster.
  */
-export function hasConnectedMajority(
-  voters: readonly NodeName[],
-  effects: readonly Effect[],
-): boolean {
+export function hasQuorums(topology: Topology, effects: readonly Effect[]): boolean {
   // A leader that still sends its heartbeats is not replaced, so one such node or link can stop the whole cluster.
   if (effects.some(({ impaired, degraded }) => impaired ?? degraded)) return false;
   const missing = new Set(missingMarks.flatMap((mark) => marked(effects, mark)));
-  const alive = voters.filter((node) => !missing.has(node));
   const cut = new Set(marked(effects, "cut").map(linkKey));
   const isOpen = (from: NodeName, to: NodeName): boolean => !cut.has(linkKey({ from, to }));
 
@@ -32,5 +28,8 @@ export function hasConnectedMajority(
       return hasClique(size - 1, peers);
     });
   }
-  return hasClique(majoritySize(voters.length), alive);
+  return topology.every((group) => {
+    const alive = group.nodes.filter((node) => !missing.has(node));
+    return hasClique(quorumSize(group), alive);
+  });
 }

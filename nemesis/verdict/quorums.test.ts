@@ -1,7 +1,8 @@
 import t from "tap";
+import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import { bridge, halves, isolate, majoritiesRing, oneWay } from "../targets/partition-shapes.ts";
-import { hasConnectedMajority } from "./connected-majority.ts";
+import { hasQuorums } from "./quorums.ts";
 
 const five = ["n1", "n2", "n3", "n4", "n5"];
 const four = five.slice(0, 4);
@@ -123,6 +124,16 @@ const cases: readonly {
 
 for (const { name, nodes, effects, expected } of cases) {
   t.test(`connected majority: ${name}`, async (t) => {
-    t.equal(hasConnectedMajority(nodes, effects), expected);
+    t.equal(hasQuorums(oneGroup(nodes), effects), expected);
   });
 }
+
+t.test("each group keeps or loses its own quorum", async (t) => {
+  const meta = { name: "meta", nodes: three, quorum: "majority" } as const;
+  const storage = { name: "storage", nodes: ["n4", "n5"], quorum: 1 };
+  const quorums = (effect: Effect): boolean[] =>
+    [[meta], [storage], [meta, storage]].map((topology) => hasQuorums(topology, [effect]));
+  t.same(quorums({ down: ["n1", "n2"] }), [false, true, false]);
+  t.same(quorums({ down: ["n4", "n5"] }), [true, false, false]);
+  t.same(quorums({ down: ["n1", "n4"] }), [true, true, true]);
+});
