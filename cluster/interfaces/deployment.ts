@@ -8,6 +8,8 @@ export type Deployment = Program | ContainerPlan | RunningCluster;
 /** A program that is written against `NodeEnv`, so that it runs both on real nodes and in the simulator. */
 export type Program = {
   readonly kind: "program";
+  /** The URL of the module that exports the `subject`. Simulator threads import it, because code cannot be sent to them. */
+  readonly module: string;
   readonly program: NodeProgram<unknown>;
   /** Absolute path of the module that exports it as `program`. This module is bundled for real nodes. */
   readonly programFile: string;

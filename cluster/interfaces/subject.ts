@@ -221,8 +221,8 @@ export type Subject<Deployed extends Deployment = Deployment> = {
   /** Checks the nodes' traces against the Raft invariants. Null if there is nothing to check. */
   readonly checkTraces: CheckTraces | null;
   readonly protocol?: Protocol;
-  /** The kinds of protocol event that a trigger can wait for in the simulator. */
-  readonly events?: readonly string[] | undefined;
+  /** The kinds of protocol event that a trigger can wait for in the simulator, as `ProtocolEvents` names them. */
+  readonly events?: readonly string[];
   /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
   readonly transactionKeysMax?: number;
   /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */

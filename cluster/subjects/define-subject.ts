@@ -6,7 +6,6 @@ import { oneGroup } from "../interfaces/topology.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
 import { probeStatus } from "./clients/probe-status.ts";
-import { eventKinds } from "./event-kinds.ts";
 
 /** The exports of a subject's bug files, by family and ID. */
 type Families = {
@@ -39,9 +38,13 @@ export function defineSubject(
     findOptionProblem: () => null,
     status: probeStatus,
     order: null,
-    events: eventKinds[definition.name],
     ...definition,
-    deployment: { kind: "program", program, programFile: siblingModule(url, "program") },
+    deployment: {
+      kind: "program",
+      module: url,
+      program,
+      programFile: siblingModule(url, "program"),
+    },
     source: null,
     leaderFrom: "traces",
     customOperations: new Map(),

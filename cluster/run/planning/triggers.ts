@@ -22,7 +22,7 @@ export function checkTriggers(
 ): void {
   const kinds = triggersOf(workload).map(({ kind }) => kind);
   if (kinds.includes("event") && driver !== "sim") {
-    const remedy = subject.events ? "Use --driver sim, or" : "For a system file, use";
+    const remedy = subject.source === null ? "Use --driver sim, or" : "For a system file, use";
     throw new InputError(
       `${source} waits for a protocol event, which only the simulator can see. ${remedy} a \`log\` trigger.`,
     );

@@ -6,7 +6,6 @@ import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts"
 import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
 import { checkedRange } from "../../run/verdict/run-evidence.ts";
 import { subjectTermsOf } from "../../run/verdict/run-terms.ts";
-import { eventKinds } from "../../subjects/event-kinds.ts";
 import { evaluateSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
@@ -59,7 +58,7 @@ export function simulateInMemory(plan: SimPlan, seed: number): InMemoryResult {
   const reader = createFigureReader();
   for (const op of load.ops) reader.push(op);
   const figures = reader.figures();
-  const events = eventCoverageOf(eventKinds[plan.workload.subject] ?? [], bursts, load.records);
+  const events = eventCoverageOf(plan.subject.events ?? [], bursts, load.records);
   const anomalyTimes = judged.checks.map(({ anomalies: [first] }) => timeOf(first, load.ops));
   const times = { loadStartNs: load.ops[0]?.time ?? 0, anomalyTimes };
   return { judged, nodes: load.nodes, ...figuresOf(simulated), figures, turns, events, ...times };

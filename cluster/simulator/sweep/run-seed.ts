@@ -2,7 +2,6 @@ import { formatOp, type Verdict } from "porcupine-ts";
 import { type EventCoverage, eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { countOutcomes } from "../../run/verdict/explain-run.ts";
-import { eventKinds } from "../../subjects/event-kinds.ts";
 import { simulateAndCheck } from "../check-simulated.ts";
 import { Comparison, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";
@@ -62,7 +61,7 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
   if (repeats === "all" || (repeats === "failures" && isFailure)) verify(plan, seed, simulated);
   const untilNs = judged.checkedUntilNs ?? Number.POSITIVE_INFINITY;
   const { ok, fail, info } = countOutcomes(simulated.load.ops.filter(({ time }) => time < untilNs));
-  const kinds = eventKinds[plan.workload.subject] ?? [];
+  const kinds = plan.subject.events ?? [];
   return {
     seed,
     verdict,

@@ -1,6 +1,7 @@
 import type { Program } from "../../interfaces/deployment.ts";
 import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
+import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
 import { outages } from "../tolerated-faults.ts";
@@ -24,6 +25,11 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   readsWallClock: false,
   protocol: { checker: "chunks", steps, orders: ["flip-bit"], watch: () => new ChunkWatch() },
   program,
+  events: [
+    ...raftEvents,
+    ..."holds chunk dropped flipped asked primary round".split(" "),
+    ...sent("heartbeat leases seal copy copied mutate mutated"),
+  ],
   bugs: { leases, persistence, replication },
   options: { snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema },
   search: {

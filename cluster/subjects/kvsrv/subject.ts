@@ -20,6 +20,7 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   },
   readsWallClock: false,
   program,
+  events: [],
   bugs: { clients, locks, server },
   search: {
     workloads: ["kvsrv-unreliable", "kvsrv-lock"],

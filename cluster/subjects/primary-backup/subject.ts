@@ -2,6 +2,7 @@ import type { Program } from "../../interfaces/deployment.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
+import { sent } from "../raft-events.ts";
 import { outages } from "../tolerated-faults.ts";
 import * as elections from "./bugs/elections.ts";
 import * as persistence from "./bugs/persistence.ts";
@@ -26,6 +27,10 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   readsWallClock: true,
   protocol: { checker: "take-overs", steps, watch: () => new TakeOverWatch() },
   program,
+  events: [
+    ..."start follower leader deposed view lead apply answer".split(" "),
+    ...sent("look propose view join state operations received"),
+  ],
   bugs: { elections, persistence, reads, replication },
   search: {
     workloads: ["primary-backup", "sim-primary-backup"],

@@ -4,6 +4,7 @@ import { oneGroup } from "../../interfaces/topology.ts";
 import { giveKvOrder } from "../clients/admin-client.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
+import { raftEvents } from "../raft-events.ts";
 import * as clients from "./bugs/clients.ts";
 import * as elections from "./bugs/elections.ts";
 import * as locks from "./bugs/locks.ts";
@@ -33,6 +34,7 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   checkTraces: async (traces) =>
     (await import("../../raft/trace-check/check-traces.ts")).checkTraces(traces),
   program,
+  events: [...raftEvents, "restored", "send timeoutNow"],
   topology: (nodes, { initialVoters }) =>
     oneGroup(nodes.slice(0, Number(initialVoters) || nodes.length)),
   bugs: { clients, elections, locks, membership, persistence, reads, replication, snapshots },

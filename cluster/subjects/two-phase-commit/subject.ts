@@ -2,6 +2,7 @@ import { mapValues } from "../../interfaces/callbacks.ts";
 import type { Program } from "../../interfaces/deployment.ts";
 import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
+import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
 import { outages } from "../tolerated-faults.ts";
@@ -25,6 +26,11 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   protocol: { checker: "atomic-commit", steps, watch: watchCommits },
   transactionKeysMax: keysMax,
   program,
+  events: [
+    ...raftEvents,
+    ..."begun prepared refused decided given-up presumed-abort committed aborted".split(" "),
+    ...sent("prepare vote commit committed abort ask"),
+  ],
   bugs: { locks, outcomes, persistence },
   options: {
     ...mapOptions,

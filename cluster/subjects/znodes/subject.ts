@@ -1,6 +1,7 @@
 import type { Program } from "../../interfaces/deployment.ts";
 import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
+import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
 import { defaultTiming, snapshotSizes } from "../raft-kv/search-space.ts";
 import { outages } from "../tolerated-faults.ts";
@@ -21,6 +22,7 @@ export const subject: Subject<Program> = defineSubject(import.meta.url, {
   models: { znodes: [...localReads, ...logged, "move-session", "drop-session"] },
   readsWallClock: false,
   program,
+  events: [...raftEvents, ...sent("forward heard")],
   bugs: { reads, sessions, snapshots },
   options: { snapshotEntriesMax: optionSchemas["snapshotEntriesMax"] as OptionSchema },
   search: {
