@@ -86,11 +86,18 @@ export async function driverOfRunning(
 /** A driver for planning runs that other machines execute, whether or not it works on this machine. */
 export async function remoteDriver(name: DriverName): Promise<Driver> {
   const load = name === "process" ? loadProcessDriver : loadDockerDriver;
-  const { capabilities, supports } = name === "sim" ? simDriver() : await load();
+  const {
+    capabilities,
+    supports,
+    isSimulated = false,
+    hasContainers = false,
+  } = name === "sim" ? simDriver() : await load();
   return {
     name,
     capabilities,
     supports,
+    isSimulated,
+    hasContainers,
     unavailable: async () => null,
     boot: () => Promise.reject(new Error("other machines execute the runs of this campaign")),
   };

@@ -288,6 +288,10 @@ export type DriverName = "docker" | "process" | "sim" | "running";
 export type Driver = {
   readonly name: DriverName;
   readonly supports: (deployment: Deployment) => boolean;
+  /** Whether time and disks are virtual, so that a seed determines the whole run. */
+  readonly isSimulated?: boolean;
+  /** Whether each node runs in a container, which gives it an image and its own clock and file system. */
+  readonly hasContainers?: boolean;
   readonly capabilities: ReadonlySet<Capability>;
   /** For each capability that is unavailable on this machine, the reason and the remedy. */
   readonly missing?: ReadonlyMap<string, string>;

@@ -71,7 +71,7 @@ export type DriverResult = {
 };
 
 /** A driver that executes the whole run itself, in virtual time. */
-export type Simulator = Pick<Driver, "name" | "supports" | "capabilities" | "missing"> & {
+export type Simulator = Omit<Driver, "onThisMachine" | "unavailable" | "getImages" | "boot"> & {
   /** Writes `history.jsonl`, `trace/` and `logs/` into the run's folder. */
   drive(request: RunRequest): Promise<DriverResult>;
   /** Starts a thread that executes runs one at a time. Aborting `abortSignal` abandons the current run. */

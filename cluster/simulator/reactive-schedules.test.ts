@@ -166,8 +166,8 @@ t.test("a rare kind of event gets about as many turns as a common one", async (t
 
 t.test("only the simulator accepts protocol events", async (t) => {
   const workload = load(`${head}nemesis: { script: [{ until: { event: any } }] }`);
-  t.doesNotThrow(() => checkTriggers(workload, subject, "w.yaml", "sim"));
-  t.throws(() => checkTriggers(workload, subject, "w.yaml", "docker"), /Use --driver sim/);
+  t.doesNotThrow(() => checkTriggers(workload, subject, "w.yaml", { isSimulated: true }));
+  t.throws(() => checkTriggers(workload, subject, "w.yaml", {}), /Use --driver sim/);
 });
 
 const rolling = "faults: [{ fault: kill, nodes: each, restartAfter: 500ms }]";

@@ -79,9 +79,9 @@ async function driverSupport(
 }
 
 /** `yes`, with the values of a parameter such as `kind` that the driver does not support. */
-function supportOfVariants({ variants }: Fault, { name, capabilities }: Driver): string {
+function supportOfVariants({ variants }: Fault, { isSimulated, capabilities }: Driver): string {
   const lacking = (variants?.values ?? []).filter(
-    (value) => variants && !capabilities.has(variants.needs(value, {}, name !== "sim").capability),
+    (value) => variants && !capabilities.has(variants.needs(value, {}, !isSimulated).capability),
   );
   return lacking.length === 0 ? "yes" : `except ${lacking.map((one) => `\`${one}\``).join(", ")}`;
 }

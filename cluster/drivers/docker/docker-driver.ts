@@ -50,6 +50,7 @@ export function dockerDriver(
 ): Driver {
   return {
     name: "docker",
+    hasContainers: true,
     supports: ({ kind }) => kind !== "external",
     capabilities: new Set(capabilities.filter((can) => !missing.has(can))),
     missing,

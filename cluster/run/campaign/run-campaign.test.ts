@@ -26,7 +26,12 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
 
 const registries = await loadRegistries();
-const fake = { name: "sim", supports: () => true, capabilities: new Set<never>() } as const;
+const fake = {
+  name: "sim",
+  isSimulated: true,
+  supports: () => true,
+  capabilities: new Set<never>(),
+} as const;
 const workload = `
 name: tiny
 subject: raft-kv
@@ -356,7 +361,7 @@ t.test("a violation that was recorded before the disk filled up is a finding", a
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1]"), folder, before: null, notes: {}, registries },
-    driver: { ...fake, name: "process", boot, unavailable: async () => null },
+    driver: { ...fake, isSimulated: false, name: "process", boot, unavailable: async () => null },
     ...{
       flags: {},
       jobs: 1,

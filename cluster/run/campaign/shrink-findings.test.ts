@@ -28,7 +28,12 @@ const shrunk = { summary: "It still fails.", steps: ["Kill the leader."], isMini
 const stale = "raft-kv, stale read";
 const minute = 60_000;
 const ignore = (): void => undefined;
-const driver = { name: "sim", capabilities: new Set(), openThread: () => ({ close: ignore }) };
+const driver = {
+  name: "sim",
+  isSimulated: true,
+  capabilities: new Set(),
+  openThread: () => ({ close: ignore }),
+};
 
 type Options = Partial<CampaignRequest> & { readonly shard?: string };
 

@@ -92,7 +92,12 @@ t.test(
     const own = registries.subjects.get("raft-kv") as Subject;
     const others = { ...own, deployment: { kind: "containers" }, source: {} } as Subject;
     const known = { ...registries, subjects: new Map([["raft-kv", others]]) };
-    const driver = { ...processDriver(), name: "docker", supports: () => true } as const;
+    const driver = {
+      ...processDriver(),
+      name: "docker",
+      hasContainers: true,
+      supports: () => true,
+    } as const;
     const clock = "{ fault: clock, for: 1s }";
     t.same(plan("raft-kv", clock, driver, {}, known).skippedFaults, []);
     const missing = new Map([["foreign-clock", "its processor is arm64"]]);
@@ -153,6 +158,7 @@ t.test("admin commands need no driver capability", async (t) => {
 const withDisks: AnyDriver = {
   ...processDriver(),
   name: "docker",
+  hasContainers: true,
   capabilities: new Set(allCapabilities.filter((each) => each !== "silent-writes")),
 };
 

@@ -48,7 +48,7 @@ export function planRun(options: {
   readonly seed: number;
 }): RunPlan {
   const { source, flags, registries, driver, seed } = options;
-  if (options.workload.search !== undefined && driver.name !== "sim") {
+  if (options.workload.search !== undefined && !driver.isSimulated) {
     throw new InputError(
       `${source} is a search, which only the simulator can run. Use --driver sim`,
     );
@@ -76,7 +76,7 @@ export function planRun(options: {
   }
   const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
   const resolved = { ...workload, nemesis };
-  checkTriggers(resolved, subject, source, driver.name);
+  checkTriggers(resolved, subject, source, driver);
   if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),
@@ -98,7 +98,7 @@ export function planRun(options: {
 /** Throws an `InputError` unless the run can require progress from a majority alone. */
 function checkMajorityHeal(subject: Subject, driver: AnyDriver, source: string): void {
   const what = `${source} sets \`heal: majority\` on the liveness check`;
-  if (driver.name !== "sim") {
+  if (!driver.isSimulated) {
     throw new InputError(
       `${what}, which only the simulator supports. Remove the option, or use --driver sim with a built-in subject.`,
     );
@@ -124,11 +124,7 @@ function checkDeployment(
     };
     throw new InputError(`${name} ${problems[deployment.kind]}`);
   }
-  if (
-    deployment.kind === "containers" &&
-    driver.name === "process" &&
-    (keep || image !== undefined)
-  ) {
+  if (deployment.kind === "containers" && !driver.hasContainers && (keep || image !== undefined)) {
     throw new InputError(
       `--keep and --image need Docker, but the nodes of ${name} run as local processes`,
     );

@@ -31,7 +31,7 @@ export function whyNot(
   if (need === "crash-step" && subject.protocol === undefined)
     return `${subject.name} defines no crash steps`;
   if (need === "clock" && deployment.kind === "containers") {
-    if (driver.name === "process") return "a third-party system needs Docker for clock faults";
+    if (!driver.hasContainers) return "a third-party system needs Docker for clock faults";
     const problem = driver.missing?.get("foreign-clock");
     return problem === undefined ? null : `not supported on this machine (${problem})`;
   }
@@ -58,7 +58,7 @@ export function capabilitiesOf(
   const needs = entriesOf(spec).flatMap((entry) => {
     const fault = faults.get(entry.fault);
     if (fault === undefined) return [];
-    const variants = variantsOf(fault, entry, driver.name !== "sim");
+    const variants = variantsOf(fault, entry, !driver.isSimulated);
     return [fault.needs, ...variants.map(({ needs }) => needs)];
   });
   return new Set(needs.filter(isCapability));
@@ -69,7 +69,7 @@ export function splitFaults(
   workload: Workload,
   run: Run,
 ): { nemesis: NemesisSpec; needs: Set<Capability>; unsupported: Unsupported } {
-  const hasRealDisks = run.driver.name !== "sim";
+  const hasRealDisks = !run.driver.isSimulated;
   const unsupported: Unsupported = new Map();
   const passes = (name: string, reason: string | null, need = ""): boolean => {
     if (reason !== null) unsupported.set(name, { reason, need });
@@ -102,7 +102,7 @@ export function whyBeyondLimits(
   workload: Workload,
   { driver, subject, faults }: Run,
 ): string | null {
-  const hasRealDisks = driver.name !== "sim";
+  const hasRealDisks = !driver.isSimulated;
   const fault = faults.get(entry.fault);
   if (fault === undefined || !hasLimits(entry.schedule ?? workload.nemesis, hasRealDisks))
     return null;

@@ -18,10 +18,10 @@ export function checkTriggers(
   workload: Workload,
   subject: RunRequest["subject"],
   source: string,
-  driver: string,
+  driver: Pick<RunRequest["driver"], "isSimulated">,
 ): void {
   const kinds = triggersOf(workload).map(({ kind }) => kind);
-  if (kinds.includes("event") && driver !== "sim") {
+  if (kinds.includes("event") && !driver.isSimulated) {
     const remedy = subject.source === null ? "Use --driver sim, or" : "For a system file, use";
     throw new InputError(
       `${source} waits for a protocol event, which only the simulator can see. ${remedy} a \`log\` trigger.`,

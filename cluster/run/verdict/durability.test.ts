@@ -186,14 +186,14 @@ t.test("a real run without a power loss says that durability was not tested", as
   };
   const why = (driver: object, faults?: Line[]) =>
     judged(driver, faults).exercised?.durabilityNotTested;
-  const docker = { name: "docker", capabilities: new Set(["power-loss"]) };
+  const docker = { name: "docker", hasContainers: true, capabilities: new Set(["power-loss"]) };
 
   t.match(judged(docker).sentence, /\. Durability was not tested\.$/);
   t.match(why(docker), /the schedule has no power loss.*--nemesis durability/);
   t.match(why({ ...docker, missing: new Map([["power-loss", "rootless"]]) }), /rootless.*doctor/);
   t.match(why({ name: "process" }), "Docker");
   t.equal(why(docker, powerLoss), undefined);
-  t.equal(why({ name: "sim" }), undefined);
+  t.equal(why({ name: "sim", isSimulated: true }), undefined);
 });
 
 t.test("a wipe limits the verdict, unless the system promises to survive it", async (t) => {

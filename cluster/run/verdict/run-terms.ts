@@ -25,14 +25,14 @@ export function subjectTermsOf(plan: Omit<Plan, "driver">): RunTerms {
 }
 
 export function termsOf(plan: Plan): RunTerms {
-  if (plan.driver.name === "sim") return subjectTermsOf(plan);
+  if (plan.driver.isSimulated) return subjectTermsOf(plan);
   return { ...subjectTermsOf(plan), isRealCluster: true, whyNoPowerLoss: whyNoPowerLoss(plan) };
 }
 
 function whyNoPowerLoss(plan: Plan): string {
   const { subject, driver, workload } = plan;
   const schedule = "`--nemesis durability`";
-  if (driver.name !== "docker") {
+  if (!driver.hasContainers) {
     return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;
   }
   const unsupported = whyNot({ needs: "power-loss" }, plan);

@@ -6,6 +6,7 @@ import { capabilities } from "../world/control.ts";
 export function simDriver(): Simulator {
   return {
     name: "sim",
+    isSimulated: true,
     supports: ({ kind }) => kind === "program",
     capabilities,
     drive: async (request) => {
