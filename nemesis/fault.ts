@@ -119,6 +119,9 @@ export type FaultDisplay = {
   readonly clause?: string;
 };
 
+/** `target`: every instance is aimed at the leader. `lookup`: choosing the targets may need to know the leader. */
+export type LeaderUse = "target" | "lookup" | null;
+
 /** What other code needs to know about a fault, so that it compares no names. All methods must be pure. */
 export type FaultTraits = {
   /** What the heal does to a node, for progress lines. Default: `heal NAME`. */
@@ -131,6 +134,8 @@ export type FaultTraits = {
   readonly cutsPower?: true;
   /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */
   readonly failsBySetup?: true;
+  /** How an entry depends on the leader, apart from its selectors. */
+  leaderUse?(parameters: Observation): LeaderUse;
   /** Whether an instance discards writes that no fsync has confirmed. */
   losesUnsynced?(detail: Observation): boolean;
   /** Whether an instance fails its targets' I/O or changes their files, so that they may refuse to start. */

@@ -3,9 +3,9 @@ import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
 import type { ClusterView, Fault, Instance } from "../fault.ts";
+import { leaderUseOf } from "../plan/leader-use.ts";
 import type { FaultSpec } from "../plan/nemesis-spec.ts";
 import { drawMs } from "../plan/plan-faults.ts";
-import { namesLeader } from "../plan/sequence.ts";
 import { type Cause, neverFired, oncePerMsOf } from "../plan/triggers.ts";
 import { findLeader, viewCluster, viewOf, wholeView } from "../probes/view-cluster.ts";
 import { namesRole, withCast } from "../targets/roles.ts";
@@ -59,10 +59,7 @@ export class EntryRunner {
     this.#isInTurn = namesRole(entry.parameters, "each");
     this.#isDirect =
       (entry.when ?? entry.atMs) !== undefined && scope.injector.isDirect(this.#fault);
-    this.#needsLeader =
-      !this.#isDirect &&
-      (namesLeader(entry) ||
-        /leader|follower|transfer/.test(JSON.stringify([entry.fault, entry.parameters])));
+    this.#needsLeader = !this.#isDirect && leaderUseOf(entry) !== null;
     this.#baselines = new Baselines(scope.injector, scope.options.clock, () => this.#candidates());
     this.#nextNs = Math.max(scope.firstNs, scope.nsAt(entry.atMs ?? 0));
   }

@@ -1,9 +1,10 @@
 import type { Control } from "../../cluster/interfaces/control.ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { leaderUseOf } from "../plan/leader-use.ts";
 import type { FaultSpec, NemesisSpec, Range } from "../plan/nemesis-spec.ts";
 import { drawMs } from "../plan/plan-faults.ts";
-import { hasRoomForFailover, namesLeader, quietOf, withoutLeader } from "../plan/sequence.ts";
+import { hasRoomForFailover, quietOf, withoutLeader } from "../plan/sequence.ts";
 import { namesRole, withCast } from "../targets/roles.ts";
 import { tooLate } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
@@ -187,7 +188,7 @@ export class SequenceRunner {
     const leader = leadership.leaderAt(clock.now());
     const [first] = this.#turns;
     if (first === undefined) return;
-    if (leader === null && first.node === undefined && namesLeader(first.entry)) {
+    if (leader === null && first.node === undefined && leaderUseOf(first.entry) === "target") {
       this.#turns.splice(0, 1, ...nodes.map((node) => ({ ...first, node })));
     }
     if (this.#options.waitsForWriters) this.#writers = leadership.writersSince(this.#healedNs);
@@ -283,7 +284,7 @@ export class SequenceRunner {
   #shareMs(): number {
     const { leadership, nodes } = this.#options;
     const isInTurn = ({ entry, node }: Turn): boolean =>
-      !leadership.knowsLeader && node === undefined && namesLeader(entry);
+      !leadership.knowsLeader && node === undefined && leaderUseOf(entry) === "target";
     const count = this.#turns.reduce((sum, turn) => sum + (isInTurn(turn) ? nodes.length : 1), 0);
     return Math.max(0, this.#endMs - this.#nowMs()) / (this.#pass > 1 ? 1 : Math.max(1, count));
   }

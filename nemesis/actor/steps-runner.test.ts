@@ -50,14 +50,14 @@ t.test("steps repeat, and leftover faults are healed before each repetition", as
   t.same(ids.slice(0, 3), ["freeze-1", "freeze-2", "freeze-3"]);
 });
 
-t.test("steps that name nodes need no leader, and other steps wait for a leader", async (t) => {
+t.test("steps that name nodes need no leader, whatever their id, and others wait", async (t) => {
   const leaderless = (steps: Step[]): ReturnType<typeof beginRun> => {
     const run = beginRun({ steps });
     // No node is connected to a majority, so there is no leader.
     for (const node of ["n3", "n4", "n5"]) run.cluster.control.kill(node, () => undefined);
     return run;
   };
-  t.match(leaderless([{ ...after(1000), ...pause("freeze", "n2") }]).finish(), [
+  t.match(leaderless([{ ...after(1000), ...pause("freeze-follower", "n2") }]).finish(), [
     { targets: ["n2"], effective: true },
   ]);
   t.same(leaderless([{ ...after(1000), ...pause("freeze", "leader") }]).finish(), []);

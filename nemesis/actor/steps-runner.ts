@@ -1,6 +1,7 @@
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { Act, Step } from "../plan/nemesis-spec.ts";
+import { leaderUseOf } from "../plan/leader-use.ts";
+import type { Act, Inject, Step } from "../plan/nemesis-spec.ts";
 import { drawMs } from "../plan/plan-faults.ts";
 import { type Cause, neverFired, triggerText, watchedBy } from "../plan/triggers.ts";
 import { findLeader } from "../probes/view-cluster.ts";
@@ -13,8 +14,6 @@ import { ScriptEvents } from "./script-events.ts";
 
 /** The polling interval while waiting for a leader. */
 const pollMs = 50;
-
-type Inject = Extract<Act, { readonly kind: "inject" }>;
 
 /**
  * Runs the steps of a script in order, each when the previous one is done, and then repeats the script. All faults up to the
@@ -257,5 +256,5 @@ function injectsIn(steps: readonly Step[]): Inject[] {
 /** Whether the step waits for a leader, or its fault needs to know the leader. */
 function isAboutLeaders({ until, act }: Step): boolean {
   if (until === "new leader") return true;
-  return act?.kind === "inject" && /leader|follower|transfer/.test(JSON.stringify(act));
+  return act?.kind === "inject" && leaderUseOf(act) !== null;
 }

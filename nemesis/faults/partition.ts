@@ -29,16 +29,8 @@ const groupsSchema = {
   },
 };
 
-const shapes = [
-  "isolate",
-  "isolate-leader",
-  "deafen-leader",
-  "leader-in-minority",
-  "halves",
-  "bridge",
-  "majorities-ring",
-  "one-way",
-];
+const leaderShapes = ["isolate-leader", "deafen-leader", "leader-in-minority"];
+const shapes = ["isolate", ...leaderShapes, "halves", "bridge", "majorities-ring", "one-way"];
 
 /**
  * Silently drops messages between nodes, on links that form one of several shapes. Clients still reach every node.
@@ -70,6 +62,11 @@ export const fault: Fault = {
   },
   // Either `shape` or `groups` is required, which `checkNemesis` enforces.
   required: [],
+
+  leaderUse({ shape }) {
+    if (!leaderShapes.some((one) => [shape].flat().includes(one))) return null;
+    return Array.isArray(shape) ? "lookup" : "target";
+  },
 
   resolve(view, parameters, rng) {
     const { groups } = parameters;
@@ -136,8 +133,7 @@ function drawShape(
   }
   const shuffled = rng.shuffle(nodes);
   const random = rng.pick(nodes);
-  const isOfLeader = ["isolate-leader", "deafen-leader", "leader-in-minority"].includes(shape);
-  const victim = isOfLeader ? leader : random;
+  const victim = leaderShapes.includes(shape) ? leader : random;
   if (victim === null) return "no leader known";
   const half = Math.floor(nodes.length / 2);
   switch (shape) {

@@ -19,6 +19,7 @@ export const fault: Fault = {
   examples: ["{ fault: transfer, to: follower, every: 5s, for: 1s }"],
   needs: "orders",
   isMomentary: true,
+  leaderUse: () => "lookup",
   parameters: {
     to: { ...nodesSchema, description: "The node that becomes the leader. Default: `follower`." },
   },

@@ -4,9 +4,11 @@ import type { AtlasMode, Instance, Observation } from "../fault.ts";
 /** A closed range from which a duration or number is chosen at random. The field's name gives the unit. */
 export type Range = { readonly from: number; readonly to: number };
 
+/** A fault with its own parameters, as given. Durations are in milliseconds, and ranges are `Range`s. */
+export type FaultCall = { readonly fault: string; readonly parameters: Observation };
+
 /** One entry of `nemesis.faults`. Its instances run in sequence until the quiet period at the end. */
-export type FaultSpec = {
-  readonly fault: string;
+export type FaultSpec = FaultCall & {
   /** When the first instance is due, or from when it waits for its event. Without `everyMs`, it is the only instance. */
   readonly atMs?: number;
   /** The time between the starts of two instances, in milliseconds. If absent, the fault runs once. */
@@ -19,8 +21,6 @@ export type FaultSpec = {
   readonly forMs: Range;
   /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. */
   readonly until?: "failover";
-  /** The fault's own parameters, as given, durations in milliseconds and ranges as `Range`. */
-  readonly parameters: Observation;
 };
 
 /** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */
@@ -67,15 +67,10 @@ export type Step = {
   readonly act?: Act;
 };
 
-export type Act =
-  | {
-      readonly kind: "inject";
-      readonly id: string;
-      readonly fault: string;
-      /** As in `FaultSpec`; nodes may be named by their roles (`nemesis/targets/roles.ts`). */
-      readonly parameters: Observation;
-    }
-  | { readonly kind: "heal"; readonly id: string };
+/** Its parameters may name nodes by their roles (`nemesis/targets/roles.ts`). */
+export type Inject = FaultCall & { readonly kind: "inject"; readonly id: string };
+
+export type Act = Inject | { readonly kind: "heal"; readonly id: string };
 
 export type NemesisSpec = {
   /** The fault-free periods at the start and end of the run, in milliseconds. */

@@ -1,20 +1,6 @@
 import type { Instance } from "../fault.ts";
-import { leaderNames } from "../targets/select-nodes.ts";
 import { schedulesOf } from "./fault-kinds.ts";
-import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
-
-const leaderWords = [
-  "leader",
-  ...leaderNames,
-  "isolate-leader",
-  "deafen-leader",
-  "leader-in-minority",
-];
-
-/** Whether the fault is aimed at the leader. */
-export function namesLeader({ parameters }: Pick<FaultSpec, "parameters">): boolean {
-  return Object.values(parameters).some((value) => leaderWords.some((word) => word === value));
-}
+import type { NemesisSpec } from "./nemesis-spec.ts";
 
 /** An instance on a node that is not known to lead must not be reported as one on the leader. */
 export function withoutLeader(instance: Instance): Instance {

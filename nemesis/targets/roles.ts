@@ -2,6 +2,7 @@ import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Observation } from "../fault.ts";
+import { traitsOf } from "../known-faults.ts";
 
 /**
  * The roles that script steps can name. `follower` and `other-follower` are two nodes that are neither the current nor the old
@@ -15,8 +16,12 @@ type Role = (typeof roles)[number] | "event-node" | "each";
 /** The node in each role. In a small cluster, some roles stay empty. */
 export type Cast = Readonly<Partial<Record<Role, NodeName>>>;
 
-/** Parameters of faults that name nodes. */
-export const nodeParameters = ["nodes", "from", "to", "groups"] as const;
+const nodeParameters = ["nodes", "from", "to", "groups"];
+
+/** The parameters of this fault that can name nodes. */
+export function nodeKeysOf(fault: unknown): readonly string[] {
+  return traitsOf(fault).hasOwnTo ? ["nodes"] : nodeParameters;
+}
 
 /** `leader` is null if no leader is known. `oldLeader` is null before the first leader change. */
 export function castRoles(

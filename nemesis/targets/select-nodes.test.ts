@@ -1,16 +1,17 @@
 import t from "tap";
+import type { Json } from "../../cluster/interfaces/node-env.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import type { ClusterView } from "../fault.ts";
 import { fiveNodes } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";
-import { drawSelector, type Selector, selectNodes, whyAsleep, whyNoVoter } from "./select-nodes.ts";
+import { drawSelector, parseSelector, selectNodes, whyAsleep, whyNoVoter } from "./select-nodes.ts";
 
-function select(selector: Selector, view: ClusterView, seed = 1): readonly string[] | string {
-  return selectNodes(selector, view, createRng(seed), whyAsleep(view));
+function select(selector: Json, view: ClusterView, seed = 1): readonly string[] | string {
+  return selectNodes(parseSelector(selector), view, createRng(seed), whyAsleep(view));
 }
 
-function selectOften(selector: Selector, view: ClusterView): (readonly string[] | string)[] {
+function selectOften(selector: Json, view: ClusterView): (readonly string[] | string)[] {
   return Array.from({ length: 100 }, (_, seed) => select(selector, view, seed));
 }
 
@@ -34,7 +35,7 @@ t.test("follower selects any one node except the leader", async (t) => {
 t.test("minority, majority, random and all have their sizes, in the cluster's order", async (t) => {
   const sizes = { minority: 2, majority: 3, random: 1, all: 5 } as const;
   for (const [selector, size] of Object.entries(sizes)) {
-    for (const drawn of selectOften(selector as Selector, healthyView)) {
+    for (const drawn of selectOften(selector, healthyView)) {
       t.equal(drawn.length, size, selector);
       t.same(
         drawn,
@@ -69,15 +70,14 @@ t.test("names select the named nodes that can be targets", async (t) => {
 
 t.test("a parameter is a selector, a name, or a list from which one entry is chosen", async (t) => {
   const rng = createRng(1);
-  t.equal(drawSelector("leader", "all", rng), "leader");
-  t.same(drawSelector("n4", "all", rng), ["n4"]);
-  t.equal(drawSelector(undefined, "all", rng), "all");
-  t.same(drawSelector([["n1", "n2"]], "all", rng), ["n1", "n2"]);
+  t.same(drawSelector("primary", "all", rng), { kind: "leader" });
+  t.same(drawSelector("n4", "all", rng), { kind: "names", names: ["n4"] });
+  t.same(drawSelector(undefined, "all", rng), { kind: "all" });
   const drawn = new Set<string>();
   for (let draw = 0; draw < 50; draw++) {
-    drawn.add(JSON.stringify(drawSelector(["leader", ["n1", "n2"], "n3"], "all", rng)));
+    drawn.add(Object.values(drawSelector(["leader", ["n1", "n2"], "n3"], "all", rng)).join(" "));
   }
-  t.same([...drawn].sort(), ['"leader"', '["n1","n2"]', '["n3"]']);
+  t.same([...drawn].sort(), ["leader", "names n1,n2", "names n3"]);
 });
 
 t.test("only a voter that is up and running can be removed", async (t) => {

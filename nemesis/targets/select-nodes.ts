@@ -10,8 +10,12 @@ export const selectors = ["leader", "follower", "minority", "majority", "random"
 /** What other protocols call their leader. */
 export const leaderNames: readonly string[] = ["coordinator", "primary", "master"];
 
-/** `nodes:` of a fault in YAML: a selector, or names. */
-export type Selector = (typeof selectors)[number] | readonly NodeName[];
+type Word = (typeof selectors)[number];
+
+/** One choice of a parameter that takes nodes. */
+type Selector =
+  | { readonly kind: Word }
+  | { readonly kind: "names"; readonly names: readonly NodeName[] };
 
 const name = { type: "string", minLength: 1 };
 const names = { type: "array", minItems: 1, items: name };
@@ -25,13 +29,16 @@ export const nodesSchema: object = {
     "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. Default: `random`.",
 };
 
-/** A selector from a parameter: one of the words, a node's name, or a list of names. */
-export function drawSelector(value: Json | undefined, fallback: Selector, rng: Rng): Selector {
-  const entry = drawEntry(value, rng);
-  if (entry === undefined || entry === null) return fallback;
-  if (Array.isArray(entry)) return entry.map(String);
-  if (leaderNames.includes(String(entry))) return "leader";
-  return selectors.find((word) => word === entry) ?? [String(entry)];
+/** Parses one of the words, a node's name, or a list of names. */
+export function parseSelector(choice: Json): Selector {
+  if (Array.isArray(choice)) return { kind: "names", names: choice.map(String) };
+  if (leaderNames.includes(String(choice))) return { kind: "leader" };
+  const kind = selectors.find((word) => word === choice);
+  return kind === undefined ? { kind: "names", names: [String(choice)] } : { kind };
+}
+
+export function drawSelector(value: Json | undefined, fallback: Word, rng: Rng): Selector {
+  return parseSelector(drawEntry(value, rng) ?? fallback);
 }
 
 /**
@@ -50,13 +57,13 @@ export function selectNodes(
   const candidates = view.nodes.filter((node) => excluded(node) === null);
   const voters = membersOf(view.topology);
   const draw = (size: number, of = view.nodes): readonly NodeName[] | string => {
-    if (size === 0) return `a cluster of ${of.length} has no ${String(selector)}`;
+    if (size === 0) return `a cluster of ${of.length} has no ${selector.kind}`;
     const able = candidates.filter((node) => of.includes(node));
     if (able.length === 0) return whyNone(of, excluded);
     const drawn = new Set(rng.shuffle(able).slice(0, size));
     return view.nodes.filter((node) => drawn.has(node));
   };
-  switch (selector) {
+  switch (selector.kind) {
     case "leader":
       if (view.leader === null) return "no leader known";
       return candidates.includes(view.leader) ? [view.leader] : whyNone([view.leader], excluded);
@@ -73,10 +80,10 @@ export function selectNodes(
       return draw(1);
     case "all":
       return draw(view.nodes.length);
-    default: {
-      const known = view.nodes.filter((node) => selector.includes(node));
-      const unknown = selector.filter((node) => !known.includes(node));
-      if (known.length < selector.length) return `unknown node ${unknown.join(", ")}`;
+    case "names": {
+      const known = view.nodes.filter((node) => selector.names.includes(node));
+      const unknown = selector.names.filter((node) => !known.includes(node));
+      if (known.length < selector.names.length) return `unknown node ${unknown.join(", ")}`;
       const left = known.filter((node) => candidates.includes(node));
       return left.length === 0 ? whyNone(known, excluded) : left;
     }
@@ -117,7 +124,7 @@ export function drawNodes(
   view: ClusterView,
   rng: Rng,
   excluded: (node: NodeName) => string | null = whyAsleep(view),
-  fallback: Selector = "random",
+  fallback: Word = "random",
 ): readonly NodeName[] | string {
   return selectNodes(drawSelector(value, fallback, rng), view, rng, excluded);
 }

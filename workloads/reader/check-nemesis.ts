@@ -1,8 +1,8 @@
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import { traitsOf } from "../../nemesis/known-faults.ts";
-import { namesLeader } from "../../nemesis/plan/sequence.ts";
-import { nodeParameters, roles } from "../../nemesis/targets/roles.ts";
+import { leaderUseOf } from "../../nemesis/plan/leader-use.ts";
+import { nodeKeysOf, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
@@ -103,7 +103,9 @@ function* checkSequential(written: Mapping): Generator<Diagnostic> {
       yield wrong("when", "cannot be combined with sequential; use a script with until");
     if (fault["until"] === undefined) continue;
     if (!isSequential) yield wrong("until", "needs sequential: true");
-    else if (!namesLeader({ parameters: fault as Observation })) {
+    else if (
+      leaderUseOf({ fault: String(fault["fault"]), parameters: fault as Observation }) !== "target"
+    ) {
       const message = "only a fault on the leader, such as nodes: leader, can cause a failover";
       yield wrong("until", message);
     }
@@ -143,7 +145,7 @@ function* checkFault(
   }
   if (nodes === undefined) return;
   const known = [...new Set([...selectors, ...others, ...nodes])];
-  for (const key of nodeParameters) {
+  for (const key of nodeKeysOf(fault["fault"])) {
     if (named[key] === "each" || named[key] === "event-node") continue;
     // A list is a random choice, so `each` in it would not visit every node. Groups are not a choice.
     const extra = key === "groups" ? ["event-node", "each"] : ["event-node"];

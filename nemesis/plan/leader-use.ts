@@ -1,0 +1,17 @@
+import type { LeaderUse } from "../fault.ts";
+import { traitsOf } from "../known-faults.ts";
+import { nodeKeysOf, roles } from "../targets/roles.ts";
+import { parseSelector } from "../targets/select-nodes.ts";
+import type { FaultCall } from "./nemesis-spec.ts";
+
+/** How an entry or a step depends on the leader, according to its selectors and to what its fault declares. */
+export function leaderUseOf({ fault, parameters }: FaultCall): LeaderUse {
+  const values = nodeKeysOf(fault).map((key) => parameters[key] ?? []);
+  if (values.some((value) => parseSelector(value).kind === "leader")) return "target";
+  const isRelative = values.flat().some((choice) => {
+    const selector = parseSelector(choice);
+    if (selector.kind === "names") return roles.some((role) => selector.names.includes(role));
+    return selector.kind === "leader" || selector.kind === "follower";
+  });
+  return traitsOf(fault).leaderUse?.(parameters) ?? (isRelative ? "lookup" : null);
+}
