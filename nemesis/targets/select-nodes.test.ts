@@ -111,3 +111,14 @@ t.test("minority and majority count voters only", async (t) => {
   }
   t.same(select("all", view), fiveNodes, "all is all");
 });
+
+t.test("minority and majority apply to each group", async (t) => {
+  const drawn = (word: "minority" | "majority", ...groups: string[][]): string[] => {
+    const view = { ...healthyView, topology: groups.flatMap(oneGroup) };
+    return [...new Set(selectOften(word, view).map(String))].sort();
+  };
+  const three = ["n1", "n2", "n3"];
+  t.same(drawn("minority", three, ["n4", "n5"]), three);
+  t.same(drawn("majority", three, ["n4"]), ["n1,n2,n4", "n1,n3,n4", "n2,n3,n4"]);
+  t.same(drawn("minority", three, ["n2", "n3", "n4"]), ["n1,n4", "n2", "n3"], "shared nodes");
+});

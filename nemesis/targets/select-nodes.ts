@@ -1,6 +1,11 @@
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import { majoritySize, membersOf } from "../../cluster/interfaces/topology.ts";
+import {
+  type Group,
+  majoritySize,
+  membersOf,
+  oneGroup,
+} from "../../cluster/interfaces/topology.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
@@ -45,7 +50,7 @@ export function drawSelector(value: Json | undefined, fallback: Word, rng: Rng):
  * Returns the nodes that a selector chooses, in cluster order, or a short reason why there are none.
  *
  * `excluded` returns why a node cannot be a target (`already down`), or null if it can. The sizes of `minority` and `majority`
- * are based on all voters, and that of `all` on all nodes, but excluded nodes are never chosen. A selector for a specific node
+ * apply to each group, and that of `all` to all nodes, but excluded nodes are never chosen. A selector for a specific node
  * (`leader` or a name) never falls back to another node.
  */
 export function selectNodes(
@@ -55,12 +60,17 @@ export function selectNodes(
   excluded: (node: NodeName) => string | null,
 ): readonly NodeName[] | string {
   const candidates = view.nodes.filter((node) => excluded(node) === null);
-  const voters = membersOf(view.topology);
-  const draw = (size: number, of = view.nodes): readonly NodeName[] | string => {
-    if (size === 0) return `a cluster of ${of.length} has no ${selector.kind}`;
-    const able = candidates.filter((node) => of.includes(node));
-    if (able.length === 0) return whyNone(of, excluded);
-    const drawn = new Set(rng.shuffle(able).slice(0, size));
+  const draw = (sizeOf: (count: number) => number, groups = oneGroup(view.nodes)) => {
+    const of = membersOf(groups);
+    const drawn = new Set<NodeName>();
+    const isFull = ({ nodes }: Group): boolean =>
+      nodes.filter((node) => drawn.has(node)).length >= sizeOf(nodes.length);
+    const fits = (node: NodeName): boolean =>
+      !groups.some((group) => group.nodes.includes(node) && isFull(group));
+    if (!of.some(fits)) return `a cluster of ${of.length} has no ${selector.kind}`;
+    const able = candidates.filter((node) => of.includes(node) && fits(node));
+    if (able.length === 0) return whyNone(of.filter(fits), excluded);
+    for (const node of rng.shuffle(able)) if (fits(node)) drawn.add(node);
     return view.nodes.filter((node) => drawn.has(node));
   };
   switch (selector.kind) {
@@ -73,13 +83,13 @@ export function selectNodes(
       return followers.length === 0 ? "no follower is available" : [rng.pick(followers)];
     }
     case "minority":
-      return draw(voters.length - majoritySize(voters.length), voters);
+      return draw((count) => count - majoritySize(count), view.topology);
     case "majority":
-      return draw(majoritySize(voters.length), voters);
+      return draw(majoritySize, view.topology);
     case "random":
-      return draw(1);
+      return draw(() => 1);
     case "all":
-      return draw(view.nodes.length);
+      return draw((count) => count);
     case "names": {
       const known = view.nodes.filter((node) => selector.names.includes(node));
       const unknown = selector.names.filter((node) => !known.includes(node));
