@@ -1,5 +1,5 @@
 import type { CustomFields, CustomOperations } from "./custom-operations.ts";
-import type { Deployment } from "./deployment.ts";
+import type { Deployment, Program } from "./deployment.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
@@ -189,11 +189,11 @@ type Source = {
 };
 
 /** A system under test: what runs on its nodes, what it guarantees, and how a client talks to it. */
-export type Subject<Deployed extends Deployment = Deployment> = {
+export type Subject = {
   /** In kebab-case. */
   readonly name: string;
   readonly summary: string;
-  readonly deployment: Deployed;
+  readonly deployment: Deployment;
   readonly guarantees: Guarantees;
   /** Divides the nodes of a run into groups. */
   readonly topology: (nodes: readonly NodeName[], options: NodeOptions) => Topology;
@@ -264,6 +264,9 @@ export type Subject<Deployed extends Deployment = Deployment> = {
   /** Sends an admin command to a node, or is null if the subject has none. Calls `done` as `status` does. */
   readonly order: GiveOrder | null;
 };
+
+/** A subject that the simulator can run. */
+export type ProgramSubject = Subject & { readonly deployment: Program };
 
 export type GiveOrder = (
   env: ClientEnv,

@@ -3,15 +3,14 @@ import { type Checker, checkers, type Model, models } from "porcupine-ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { models as workloadModels } from "../../workloads/models.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
-import type { Program } from "../interfaces/deployment.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import type { Subject } from "../interfaces/subject.ts";
+import type { ProgramSubject } from "../interfaces/subject.ts";
 import { loadFaults } from "./faults.ts";
 import { loadSubjects } from "./subjects.ts";
 
 /** All registries, with their complete entries. Workloads need only a subset (`workloads/reader/registries.ts`). */
 export type FullRegistries = {
-  readonly subjects: ReadonlyMap<string, Subject<Program>>;
+  readonly subjects: ReadonlyMap<string, ProgramSubject>;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly checkers: ReadonlyMap<string, Checker>;
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;

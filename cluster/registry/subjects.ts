@@ -1,5 +1,4 @@
-import type { Program } from "../interfaces/deployment.ts";
-import type { Subject } from "../interfaces/subject.ts";
+import type { ProgramSubject } from "../interfaces/subject.ts";
 import { subject as gfs } from "../subjects/gfs/subject.ts";
 import { subject as kvsrv } from "../subjects/kvsrv/subject.ts";
 import { subject as primaryBackup } from "../subjects/primary-backup/subject.ts";
@@ -8,7 +7,7 @@ import { subject as twoPhaseCommit } from "../subjects/two-phase-commit/subject.
 import { subject as znodes } from "../subjects/znodes/subject.ts";
 import { loadOwn } from "./load-own.ts";
 
-const builtIn: readonly Subject<Program>[] = [
+const builtIn: readonly ProgramSubject[] = [
   kvsrv,
   raftKv,
   primaryBackup,
@@ -18,9 +17,9 @@ const builtIn: readonly Subject<Program>[] = [
 ];
 
 /** Every system that can be tested, in the order of `whitewater list subjects`. */
-export async function loadSubjects(): Promise<readonly Subject<Program>[]> {
+export async function loadSubjects(): Promise<readonly ProgramSubject[]> {
   const folder = new URL("../subjects/", import.meta.url);
-  const own = await loadOwn<{ subject: Subject<Program> }>(
+  const own = await loadOwn<{ subject: ProgramSubject }>(
     folder,
     (name) => `${name}/subject`,
     builtIn,

@@ -1,7 +1,7 @@
 import type { Program } from "../interfaces/deployment.ts";
 import type { Bug, BugFamily, ClientBug } from "../interfaces/program.ts";
 import { siblingModule } from "../interfaces/project.ts";
-import type { BugInfo, Subject } from "../interfaces/subject.ts";
+import type { BugInfo, ProgramSubject, Subject } from "../interfaces/subject.ts";
 import { oneGroup } from "../interfaces/topology.ts";
 import { type ClientRules, clientRules } from "./clients/client-rules.ts";
 import { openKvClient } from "./clients/kv-client.ts";
@@ -26,10 +26,7 @@ type Definition = Omit<Subject, Optional | Derived> &
   Pick<Program, "program"> & { readonly bugs: Families };
 
 /** Completes the subject that the module at `url` defines. `program.ts` and `bugs/FAMILY.ts` are next to that module. */
-export function defineSubject(
-  url: string,
-  { program, ...definition }: Definition,
-): Subject<Program> {
+export function defineSubject(url: string, { program, ...definition }: Definition): ProgramSubject {
   return {
     guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },
     topology: oneGroup,

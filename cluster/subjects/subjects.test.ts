@@ -3,19 +3,18 @@ import { basename } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import t from "tap";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
-import type { Program } from "../interfaces/deployment.ts";
 import type { Outcome } from "../interfaces/node-env.ts";
 import type { Bug, ClientBug, NodeProgram } from "../interfaces/program.ts";
-import type { Client, Completion, Invocation, Subject } from "../interfaces/subject.ts";
+import type { Client, Completion, Invocation, ProgramSubject } from "../interfaces/subject.ts";
 import { clientRules } from "./clients/client-rules.ts";
 
 // Tests the contract of a subject for every folder that has a subject.ts.
 
 const folder = fileURLToPath(new URL(".", import.meta.url));
-const subjects: Subject<Program>[] = [];
+const subjects: ProgramSubject[] = [];
 for (const name of readdirSync(folder)) {
   if (!existsSync(`${folder}/${name}/subject.ts`)) continue;
-  const module: { subject: Subject<Program> } = await import(`./${name}/subject.ts`);
+  const module: { subject: ProgramSubject } = await import(`./${name}/subject.ts`);
   t.equal(module.subject.name, name, "a subject has its folder's name");
   subjects.push(module.subject);
 }
@@ -30,7 +29,7 @@ function leavesOf(rules: unknown, path = ""): Map<string, unknown> {
   return new Map(parts.flatMap((part) => [...part]));
 }
 
-function open(subject: Subject<Program>, model: string, outcome: Outcome | null) {
+function open(subject: ProgramSubject, model: string, outcome: Outcome | null) {
   const clock = createVirtualClock();
   const requester = {
     request: (

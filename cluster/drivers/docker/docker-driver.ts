@@ -260,15 +260,9 @@ async function softwareOf(
   if (deployment.kind === "external")
     throw new RangeError(`${boot.subject} is an existing cluster`);
   if (deployment.kind === "program")
-    return {
-      software: await programSoftware(engine, { ...boot, ...deployment }),
-      images: new Map(),
-    };
+    return { software: await programSoftware(engine, { ...boot, deployment }), images: new Map() };
   const images = await ensureSystemImages(engine, deployment, { ...boot, base });
-  return {
-    software: thirdPartySoftware(engine, { ...boot, containers: deployment }, images),
-    images,
-  };
+  return { software: thirdPartySoftware(engine, { ...boot, deployment }, images), images };
 }
 
 type Wants = "wantsFirewall" | "wantsShaping" | "wantsClock" | "turnsClocks";

@@ -2,10 +2,9 @@ import { checkers } from "porcupine-ts";
 import { checksFor, type ModelName } from "../../../workloads/models.ts";
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { BugRepro, FindingKind } from "../../interfaces/bug-repro.ts";
-import type { Program } from "../../interfaces/deployment.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { plantBug } from "../../interfaces/program.ts";
-import type { BugInfo, Subject } from "../../interfaces/subject.ts";
+import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { nodeNames } from "../../run/planning/node-names.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
@@ -23,7 +22,7 @@ export type ReproRun = {
 
 type ReproRequest = {
   readonly repro: BugRepro;
-  readonly subject: Subject<Program>;
+  readonly subject: ProgramSubject;
   /** Null for the correct build. */
   readonly bug: BugInfo | null;
   readonly seed: number;

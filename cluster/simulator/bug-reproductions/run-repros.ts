@@ -1,6 +1,5 @@
 import type { BugRepro } from "../../interfaces/bug-repro.ts";
-import type { Program } from "../../interfaces/deployment.ts";
-import type { BugInfo, Subject } from "../../interfaces/subject.ts";
+import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import { repros as gfs } from "../../subjects/gfs/repros.ts";
 import * as kvsrv from "../../subjects/kvsrv/repros.ts";
 import * as primaryBackup from "../../subjects/primary-backup/repros.ts";
@@ -24,7 +23,7 @@ export const reprosOf: Readonly<Record<string, Readonly<Record<string, BugRepro>
 
 /** Runs the subjects' repros. The result for a bug is whether one of a few seeds exposes it, or null if it has no repro. */
 export function runRepros(
-  subjects: ReadonlyMap<string, Subject<Program>>,
+  subjects: ReadonlyMap<string, ProgramSubject>,
 ): (bug: BugInfo) => boolean | null {
   return (bug) => {
     const subject = [...subjects.values()].find(({ bugs }) => bugs.includes(bug));

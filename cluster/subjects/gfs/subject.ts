@@ -1,5 +1,4 @@
-import type { Program } from "../../interfaces/deployment.ts";
-import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
+import type { OptionSchema, ProgramSubject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
@@ -14,7 +13,7 @@ import { program } from "./program.ts";
 import { ChunkWatch } from "./watch-chunks.ts";
 
 /** A file system modelled on the GFS paper. */
-export const subject: Subject<Program> = defineSubject(import.meta.url, {
+export const subject: ProgramSubject = defineSubject(import.meta.url, {
   name: "gfs",
   summary:
     "GFS-style file system with a master, three replicas per chunk, leases and record append",

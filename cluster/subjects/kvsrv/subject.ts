@@ -1,5 +1,4 @@
-import type { Program } from "../../interfaces/deployment.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { ProgramSubject } from "../../interfaces/subject.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
 import * as clients from "./bugs/clients.ts";
@@ -8,7 +7,7 @@ import * as server from "./bugs/server.ts";
 import { program } from "./program.ts";
 
 /** A single in-memory, versioned key-value server. It is linearizable as long as it is never killed. */
-export const subject: Subject<Program> = defineSubject(import.meta.url, {
+export const subject: ProgramSubject = defineSubject(import.meta.url, {
   name: "kvsrv",
   summary: "single in-memory key-value server with versioned conditional puts",
   nodeCounts: [1],

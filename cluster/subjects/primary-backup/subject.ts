@@ -1,5 +1,4 @@
-import type { Program } from "../../interfaces/deployment.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { ProgramSubject } from "../../interfaces/subject.ts";
 import { openKvClient } from "../clients/kv-client.ts";
 import { defineSubject } from "../define-subject.ts";
 import { sent } from "../raft-events.ts";
@@ -13,7 +12,7 @@ import { steps } from "./view.ts";
 import { TakeOverWatch } from "./watch-failovers.ts";
 
 /** The store of raft-kv, replicated by a primary and its backup. */
-export const subject: Subject<Program> = defineSubject(import.meta.url, {
+export const subject: ProgramSubject = defineSubject(import.meta.url, {
   name: "primary-backup",
   summary: "versioned key-value store with a primary, a hot standby and an arbiter",
   nodeCounts: [3],

@@ -1,5 +1,4 @@
-import type { Program } from "../../interfaces/deployment.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { ProgramSubject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
 import { giveKvOrder } from "../clients/admin-client.ts";
 import { openKvClient } from "../clients/kv-client.ts";
@@ -18,7 +17,7 @@ import { program } from "./program.ts";
 import { search } from "./search-space.ts";
 
 /** The versioned store of kvsrv, and exactly-once appends, replicated by Raft. */
-export const subject: Subject<Program> = defineSubject(import.meta.url, {
+export const subject: ProgramSubject = defineSubject(import.meta.url, {
   name: "raft-kv",
   summary: "versioned key-value store replicated by Raft, reads through ReadIndex",
   nodeCounts: [1, 2, 3, 4, 5, 6, 7],

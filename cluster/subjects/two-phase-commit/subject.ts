@@ -1,6 +1,5 @@
 import { mapValues } from "../../interfaces/callbacks.ts";
-import type { Program } from "../../interfaces/deployment.ts";
-import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
+import type { OptionSchema, ProgramSubject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
@@ -16,7 +15,7 @@ import { findMapProblem, mapOptions } from "./site-map.ts";
 import { watchCommits } from "./watch-commits.ts";
 
 /** Strictly serializable transactions over three sites. */
-export const subject: Subject<Program> = defineSubject(import.meta.url, {
+export const subject: ProgramSubject = defineSubject(import.meta.url, {
   name: "two-phase-commit",
   summary: "two-phase commit across three sites, each a Raft group",
   nodeCounts: [3, 5],

@@ -1,5 +1,4 @@
-import type { Program } from "../../interfaces/deployment.ts";
-import type { OptionSchema, Subject } from "../../interfaces/subject.ts";
+import type { OptionSchema, ProgramSubject } from "../../interfaces/subject.ts";
 import { defineSubject } from "../define-subject.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
@@ -13,7 +12,7 @@ import { SessionClient } from "./client.ts";
 import { program } from "./program.ts";
 
 /** A built-in coordination service. Like a third-party service, it is checked only by what its clients observe. */
-export const subject: Subject<Program> = defineSubject(import.meta.url, {
+export const subject: ProgramSubject = defineSubject(import.meta.url, {
   name: "znodes",
   summary:
     "ZooKeeper-style service on Raft with sessions, watches, ephemeral znodes and follower reads",

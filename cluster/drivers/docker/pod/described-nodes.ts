@@ -16,7 +16,7 @@ import { filesLabel, versionLabel } from "./node-versions.ts";
 import type { Holder, PodPlan } from "./pod.ts";
 import type { Container, PodSoftware } from "./pod-software.ts";
 
-type Boot = BootOptions & { readonly containers: ContainerPlan };
+type Boot = BootOptions & { readonly deployment: ContainerPlan };
 
 /** What all containers of one node have in common. */
 type Lineage = {
@@ -101,7 +101,7 @@ export function imageOf(
 /** Describes every version before anything starts, so that a mistake in one does not end the run halfway. */
 async function describeVersions(
   engine: Engine,
-  { nodes, containers, needs }: Boot,
+  { nodes, deployment: containers, needs }: Boot,
   images: SystemImages,
   { node, address: ip }: Holder,
   hasOwnDisk: boolean,

@@ -12,10 +12,10 @@ const ports = { client: 7000, peer: 7001 } as const;
 /** Nodes that run a built-in program, without privileges and on a read-only file system. */
 export async function programSoftware(
   engine: Engine,
-  boot: BootOptions & { readonly programFile: string },
+  boot: BootOptions & { readonly deployment: { readonly kind: "program" } },
 ): Promise<PodSoftware> {
   const { nodes, options, originNs } = boot;
-  const { code, hash } = await bundleProgram(boot);
+  const { code, hash } = await bundleProgram({ ...boot, ...boot.deployment });
   const peerAddress = ({ node, address }: Holder) => [node, { host: address, port: ports.peer }];
   return {
     port: ports.client,

@@ -13,10 +13,10 @@ import { runSetup } from "./run-setup.ts";
 /** Unmodified third-party nodes, with their own image, user and file system, which survive kills. */
 export function thirdPartySoftware(
   engine: Engine,
-  boot: BootOptions & { readonly containers: ContainerPlan },
+  boot: BootOptions & { readonly deployment: ContainerPlan },
   images: SystemImages,
 ): PodSoftware {
-  const { nodes, containers } = boot;
+  const { nodes, deployment: containers } = boot;
   const { port, version, topology } = containers;
   const described = nodes
     .map((node) => imageOf(images, node))
