@@ -5,6 +5,13 @@ import { fileURLToPath } from "node:url";
 const cache = fileURLToPath(new URL("../node_modules/.cache/typescript/", import.meta.url));
 mkdirSync(cache, { recursive: true });
 
+/** Node calls this for each import. Sources name each other in full, so they need no look-up on disk. */
+export function resolve(specifier, context, next) {
+  const isSource = /^\.\.?\/.*\.tsx?$/.test(specifier) && context.parentURL?.endsWith(".ts");
+  if (!isSource) return next(specifier, context);
+  return { url: new URL(specifier, context.parentURL).href, shortCircuit: true };
+}
+
 /** Node calls this for each imported module. */
 export async function load(url, context, next) {
   if (!/^file:.*\.tsx?$/.test(url)) return await next(url, context);
@@ -22,14 +29,15 @@ function read(file) {
   }
 }
 
+export function stripOptions(sourcefile) {
+  const loader = sourcefile.endsWith("x") ? "tsx" : "ts";
+  return { loader, target: "node20", jsx: "automatic", jsxImportSource: "preact", sourcefile };
+}
+
 async function strip(url, text, file) {
   const { transform } = await import("esbuild");
   const { code } = await transform(text, {
-    loader: url.endsWith("x") ? "tsx" : "ts",
-    target: "node20",
-    jsx: "automatic",
-    jsxImportSource: "preact",
-    sourcefile: fileURLToPath(url),
+    ...stripOptions(fileURLToPath(url)),
     sourcemap: "inline",
   });
   // Tests run in parallel, so write the file atomically.

@@ -4,8 +4,8 @@ import { pathToFileURL } from "node:url";
 
 // tap puts the arguments into the names of test folders, so remove them before it loads.
 const files = process.argv.splice(2);
-const { runFile } = await import("./file-test.mjs");
 register("./file-test-hooks.mjs", import.meta.url);
+const { runFile } = await import("./file-test.mjs");
 
 const env = { ...process.env };
 const cwd = process.cwd();

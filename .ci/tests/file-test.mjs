@@ -14,3 +14,11 @@ export async function runFile(name, load) {
     await load();
   });
 }
+
+// Node also reports unhandled rejections here.
+process.on("uncaughtException", (error) => {
+  let running = root;
+  while (running.activeSubtests.size > 0) [running] = running.activeSubtests;
+  process.exitCode = 1;
+  running.threw(error instanceof Error ? error : new Error(String(error)));
+});

@@ -3,6 +3,7 @@
 //
 // tap's own reporters throw on some errors (those of esbuild), and then do not even name the failed tests.
 import { Parser } from "tap-parser";
+import { withSourceLines } from "./source-lines.mjs";
 
 /** How much of each failure is repeated at the end. */
 const repeatedLinesMax = 15;
@@ -73,13 +74,15 @@ export class Reporter {
     batch.failed += 1;
     const title = [...path, name].join(" > ");
     const { at, diff, source, stack, ...others } = diag ?? {};
-    const where = at?.fileName === undefined ? [] : [`at ${at.fileName}:${at.lineNumber}`];
+    const where =
+      at?.fileName === undefined ? [] : [`at ${at.fileName}:${at.lineNumber}:${at.columnNumber}`];
     const details = Object.keys(others).length === 0 ? [] : [JSON.stringify(others, null, 2)];
     const text = [
       ...where,
       ...(diff === undefined ? details : [diff]),
       ...(stack === undefined ? [] : [stack]),
     ]
+      .map((part) => (part === diff ? part : withSourceLines(String(part))))
       .join("\n")
       .trimEnd()
       .replace(/^(?=.)/gm, "  ");

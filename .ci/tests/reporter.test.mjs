@@ -10,6 +10,7 @@ const tap = `TAP version 14
           at:
             fileName: a.test.ts
             lineNumber: 7
+            columnNumber: 3
           diff: |
             -1
             +2
@@ -45,12 +46,12 @@ t.test("prints each failure when it happens and again at the end", async (t) => 
   t.match(text, /^FAIL a\.test\.ts 1\.2 s$/m);
   t.match(
     text,
-    /^not ok: a\.test\.ts > elects > one vote\n {2}at a\.test\.ts:7\n {2}-1\n {2}\+2$/m,
+    /^not ok: a\.test\.ts > elects > one vote\n {2}at a\.test\.ts:7:3\n {2}-1\n {2}\+2$/m,
   );
   t.match(text, /^skipped: b\.test\.ts > containers \(no engine\)$/m);
   t.match(
     text,
-    "Failures:\n  a.test.ts > elects > one vote\n    at a.test.ts:7\n    -1\n    +2\n  c.test.ts\n",
+    "Failures:\n  a.test.ts > elects > one vote\n    at a.test.ts:7:3\n    -1\n    +2\n  c.test.ts\n",
   );
   t.equal(text.split("\n").at(-1), "1 passed, 2 failed, 1 skipped");
 });

@@ -15,6 +15,15 @@ const silenceMaxMs = 15 * 60_000;
 /** A file that has this comment gets its own process. */
 const isolatedMark = "// Runs in its own process";
 
+/** Tests run most code only briefly, and all cores are busy, so V8's background threads cost more than they save. */
+const v8Flags = [
+  "--min-semi-space-size=32",
+  "--max-semi-space-size=32",
+  "--no-parallel-scavenge",
+  // Delays the optimizer. Later versions lack this flag.
+  ...(process.version.startsWith("v20.") ? ["--interrupt-budget=700000"] : []),
+];
+
 function findTests(folder) {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = `${folder}/${entry.name}`;
@@ -47,7 +56,7 @@ function batchesOf(files) {
 
 async function runBatch(files, reporter) {
   const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
-  const args = [...flags, "--enable-source-maps", ".ci/tests/batch.mjs", ...files];
+  const args = [...flags, ...v8Flags, ".ci/tests/batch.mjs", ...files];
   const child = spawn(process.execPath, args, {
     stdio: ["ignore", "pipe", "inherit"],
     // Each file has its own timeout, and `removeFixtures` replaces tap's removal.
@@ -82,6 +91,9 @@ if (files.length === 0) {
   process.stderr.write(`error: no ${suite} tests in ${paths.join(", ") || "the project"}\n`);
   process.exit(64);
 }
+
+// Every Node process would parse these certificates as it starts, and unit tests connect only to their own servers.
+if (suite === "unit") delete process.env.NODE_EXTRA_CA_CERTS;
 
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
 const queue = batchesOf(files);

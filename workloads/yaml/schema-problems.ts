@@ -1,23 +1,11 @@
-import { Ajv, type ErrorObject } from "ajv";
+import type { ErrorObject } from "ajv";
 import { type Diagnostic, didYouMean, expectedGot, type Path, unexpected } from "./diagnostic.ts";
-import { onlyWhatOccurs } from "./only-what-occurs.ts";
 import type { Schema } from "./schema.ts";
+import { schemaErrors } from "./schema-errors.ts";
 
 /** Lists every schema violation of a value as a readable message. */
 export function findSchemaProblems(value: unknown, schema: Schema): Diagnostic[] {
-  const ajv = new Ajv({
-    allErrors: true,
-    verbose: true,
-    discriminator: true,
-    strict: false,
-    // Our schemas are tested. Validating and optimizing them would take longer than their single use.
-    meta: false,
-    validateSchema: false,
-    code: { optimize: false },
-  });
-  ajv.validate(onlyWhatOccurs(schema, value), value);
-  const errors = ajv.errors ?? [];
-  return withoutBranches(errors)
+  return withoutBranches(schemaErrors(value, schema))
     .filter(({ keyword, params }) => keyword !== "if" && !isMissingTag(keyword, params))
     .map((error) => describeError(error, parsePointer(error.instancePath)));
 }
