@@ -261,7 +261,7 @@ t.test("mistakes are refused at their position", async (t) => {
     ],
     [phase('script: [{ until: { log: "[" } }]'), /10:60: log: Invalid/],
     [phase(`faults: [{ ${kill}, nodes: n9 }]`), /10:84: nodes: expected/],
-    [phase("faults: [{ fault: kill }]"), /10:44: missing key restartAfter/],
+    [phase("faults: [{ fault: kill }]"), /10:44: missing key for/],
     [phase("faults: partition"), /10:43: .*partitions/],
     [`nemesis: { faults: [{ ${kill}, when: { event: [vote, leadr] } }] }`, /10:76: .*mean leader/],
     ["nemesis: { script: [{ until: { event: preVote } }] }", /10:39: .*mean send preVote\?/],

@@ -11,10 +11,6 @@ export class ActiveFaults {
   readonly #runs = new Set<FaultRun>();
   readonly #lastingById = new Map<string, Effect>();
 
-  get isEmpty(): boolean {
-    return this.#runs.size === 0;
-  }
-
   get size(): number {
     return this.#runs.size;
   }

@@ -1,8 +1,10 @@
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { type Effect, marked } from "../effect.ts";
-import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
+import type { ClusterView, Fault, Instance } from "../fault.ts";
 import { hasLimits } from "../plan/fault-limits.ts";
-import type { Known } from "../probes/view-cluster.ts";
+import type { FaultCall } from "../plan/nemesis-spec.ts";
+import { type Known, wholeView } from "../probes/view-cluster.ts";
 import { hasQuorums } from "../verdict/quorums.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import type { ActiveFaults } from "./active-faults.ts";
@@ -13,7 +15,8 @@ const slowRestartMs = 10_000;
 
 export const anotherActive = "another fault was active";
 
-export type Draw = { readonly parameters: Observation; readonly rng: Rng };
+export type Draw = FaultCall & { readonly rng: Rng };
+export type Target = { readonly fault: Fault; readonly instance: Instance };
 
 /** Decides whether an instance may start, given the active faults of its schedule, the fault limits and the driver. */
 export class Admission {
@@ -28,34 +31,35 @@ export class Admission {
   }
 
   /** Returns a random instance, or a short reason why none is possible right now. */
-  resolve(fault: Fault, view: ClusterView, draw: Draw): Instance | string {
+  resolve(draw: Draw, view: ClusterView): Target | string {
     const { overlap } = this.#options.spec;
     const slow = overlap ? [] : this.#slowRestarts();
     if (!overlap && this.#active.size > slow.length) return anotherActive;
-    return this.resolveAtOnce(fault, view, draw, slow);
+    return this.resolveAtOnce(draw, view, slow);
   }
 
   /** As `resolve`, for a fault that does not wait for others. It must leave every quorum next to the `slow` restarts. */
-  resolveAtOnce(
-    fault: Fault,
-    view: ClusterView,
-    { parameters, rng }: Draw,
-    slow: readonly Effect[] = [],
-  ): Instance | string {
-    const drawn = fault.resolve(view, parameters, rng);
-    const instance = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
+  resolveAtOnce(draw: Draw, view: ClusterView, slow: readonly Effect[] = []): Target | string {
+    const fault = this.faultCalled(draw.fault);
+    const drawn = fault.resolve(view, draw.parameters, draw.rng);
+    const target = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
+    if (typeof target === "string") return target;
+    const { effect } = target.instance;
     // A schedule without overlap did not ask for two faults that together take a quorum away.
-    if (typeof instance !== "string" && slow.length > 0) {
-      if (!hasQuorums(this.#known.topology, [...slow, instance.effect])) {
-        return `${marked(slow, "down").join(", ")} had not finished restarting`;
-      }
-    }
-    if (typeof instance === "string" || this.#known.atlas === "beyond") return instance;
-    return this.#whyNot(instance.effect) ?? instance;
+    if (slow.length > 0 && !hasQuorums(this.#known.topology, [...slow, effect]))
+      return `${marked(slow, "down").join(", ")} had not finished restarting`;
+    return this.#known.atlas === "beyond" ? target : (this.#whyNot(effect) ?? target);
+  }
+
+  /** As `resolve`, for a script or a sequential schedule, which chooses its targets as if no other fault were active. */
+  resolveAlone({ fault, parameters, rng }: Draw, leader: NodeName | null): Target | string {
+    const drawn = this.faultCalled(fault).resolve(wholeView(this.#known, leader), parameters, rng);
+    return typeof drawn === "string" ? drawn : this.complete(fault, drawn);
   }
 
   /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
-  complete(fault: Fault, instance: Instance): Instance | string {
+  complete(name: string, instance: Instance): Target | string {
+    const fault = this.faultCalled(name);
     const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
     if (typeof effect === "string") return effect;
     const whyNot = hasLimits(this.#options.spec, this.#known.hasRealDisks)
@@ -64,8 +68,15 @@ export class Admission {
     return whyNot ?? this.#fit(fault, { ...instance, effect });
   }
 
-  #fit(fault: Fault, instance: Instance): Instance | string {
-    return fault.fit?.(instance, this.#options.control.capabilities) ?? instance;
+  faultCalled(name: string): Fault {
+    const fault = this.#options.faults.get(name);
+    if (fault === undefined) throw new Error(`unknown fault ${name}`);
+    return fault;
+  }
+
+  #fit(fault: Fault, given: Instance): Target | string {
+    const instance = fault.fit?.(given, this.#options.control.capabilities) ?? given;
+    return typeof instance === "string" ? instance : { fault, instance };
   }
 
   #slowRestarts(): Effect[] {

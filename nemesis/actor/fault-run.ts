@@ -1,5 +1,5 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
-import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { type Cause, triggered } from "../plan/triggers.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
@@ -7,6 +7,7 @@ import { hasStateProof } from "../probes/state-probe.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
+import { atMoment, type Routine, resultOf } from "./interpreter.ts";
 
 /** The interval between probes, and between all other retries. */
 export const againMs = 250;
@@ -21,19 +22,27 @@ const probesBeforeMax = 3;
 const hiddenMs = 1;
 
 /**
- * `looking`: the targets are reserved, but nothing is injected yet. `active`: from the start of the injection until the heal
+ * `reserved`: the targets are chosen, but nothing is injected yet. `active`: from the start of the injection until the heal
  * is complete. `verifying`: until a probe confirms that the effect is gone.
  */
-export type Phase = "looking" | "active" | "verifying" | "finished";
+export type Phase = "reserved" | "active" | "verifying" | "finished";
+
+/** When an instance is injected. */
+export type Timing =
+  /** At once. It brings its baseline, or is `direct`. */
+  | { readonly kind: "now" }
+  /** Right after its baseline probe. */
+  | { readonly kind: "probe" }
+  /** At a time of the clock. The replay of a `probe` timing is probed even while another fault hides its targets. */
+  | { readonly kind: "time"; readonly atNs: number; readonly replaysProbe: boolean }
+  /** When a script calls `step`. */
+  | { readonly kind: "step" };
 
 export type FaultRunOptions = ProofOptions & {
   readonly id: string;
-  /** When to inject, in clock nanoseconds. Null: right after the baseline probe. `told`: when `begin` is called. */
-  readonly atNs: number | null | "told";
-  /** Whether it is probed before its injection even while another fault hides its targets. */
-  readonly probesHidden?: boolean;
+  readonly timing: Timing;
   /** The leader when the targets were chosen, if it should be recorded. */
-  readonly leader?: NodeName | undefined;
+  readonly leader?: NodeName | null | undefined;
   readonly cause?: Cause | undefined;
   /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
   readonly before?: Observation | undefined;
@@ -41,7 +50,7 @@ export type FaultRunOptions = ProofOptions & {
   readonly direct?: boolean;
   /** Whether other faults ignore this one until it is injected. */
   readonly unreserved?: boolean;
-  /** When the heal begins. If infinite, only `end` or `heal` starts it. */
+  /** When the heal begins. If infinite, only `end` or `step` starts it. */
   readonly untilNs: number;
   /** The `timeouts.restart` of a system file; absent for a built-in subject. */
   readonly restartMs?: number | undefined;
@@ -49,21 +58,15 @@ export type FaultRunOptions = ProofOptions & {
   readonly isGivenUp: () => boolean;
   readonly emit: (f: NemesisFunction, value: Observation) => void;
   /** Called after every change of `phase`. */
-  readonly onPhase: (run: FaultRun) => void;
+  readonly onPhase: () => void;
 };
-
-/** Runs `call` at this clock time, or immediately if the time has passed. */
-export function atMoment(clock: Clock, ns: number, call: () => void): Timer {
-  // Subtract half a nanosecond: the delay in milliseconds is inexact, and an integer clock rounds up.
-  return clock.setTimer(Math.max(0, ns - clock.now() - 0.5) / 1e6, call);
-}
 
 /** The life cycle of one fault instance: probe, inject, heal and verify. */
 export class FaultRun {
   readonly id: string;
   readonly fault: string;
   readonly instance: Instance;
-  phase: Phase = "looking";
+  phase: Phase = "reserved";
   /** Whether a probe has observed the effect. */
   isEffective = false;
   /** When the injection and the heal were complete, in nanoseconds of the clock; null before that. */
@@ -82,9 +85,8 @@ export class FaultRun {
   #isDue = false;
   #isInjecting = false;
   #isHealing = false;
-  /** Whether `begin` was called. */
-  #isBegunByStep = false;
-  /** The callback of `begin` or `heal`, to run when that action completes. */
+  #onFinished: (() => void) | null = null;
+  /** Resumes the script when the action of its `step` is complete. */
   #onStepDone: (() => void) | null = null;
   /** Whether a probe finished while the fault was active. */
   #wasProbed = false;
@@ -117,42 +119,33 @@ export class FaultRun {
   }
 
   start(): void {
-    const { atNs, before, direct } = this.#options;
-    if (typeof atNs === "number") {
-      this.#dueTimer = atMoment(this.#options.context.clock, atNs, () => {
-        // Wait for a probe that is in flight.
-        if (!this.#isProbing) this.#inject();
-      });
-    }
+    const { timing, before, direct, context } = this.#options;
     if (before !== undefined) this.#proof.looks.before = before;
-    if (before !== undefined || direct === true) {
-      if (atNs === null) this.#inject();
-    } else if (atNs === null) this.#probeBefore(1);
-    else this.#probeAhead();
+    if (timing.kind === "time")
+      this.#dueTimer = atMoment(context.clock, timing.atNs, () => this.#injectAfterProbe());
+    if (timing.kind === "now") this.#inject();
+    else if (timing.kind === "probe") this.#probeBefore(1);
+    else if (before === undefined && !direct) this.#probeAhead();
   }
 
-  /** Injects now, or after the probe in flight. Calls `done` when the action completes, as `heal` does. */
-  begin(done: () => void): void {
-    if (this.phase !== "looking") {
-      done();
-      return;
-    }
-    this.#onStepDone = done;
-    this.#isBegunByStep = true;
-    if (!this.#isProbing) this.#inject();
+  /** Injects or heals now, and waits until that is done. A heal waits for no probe, and cancels a fault that is not yet injected. */
+  *step(action: "inject" | "heal"): Routine {
+    if (action === "inject" && this.phase !== "reserved") return;
+    if (action === "heal" && (this.phase !== "active" || this.#isHealing)) return this.end();
+    yield* resultOf((done) => {
+      this.#onStepDone = done;
+      if (action === "inject") return this.#injectAfterProbe();
+      this.isHealedByStep = true;
+      this.#isDue = true;
+      if (!this.#isInjecting) this.#heal();
+    });
   }
 
-  /** Heals now, whether or not a probe has observed the effect. A fault that is not yet injected is cancelled. */
-  heal(done: () => void): void {
-    if (this.phase !== "active" || this.#isHealing) {
-      this.end();
-      done();
-      return;
-    }
-    this.#onStepDone = done;
-    this.isHealedByStep = true;
-    this.#isDue = true;
-    if (!this.#isInjecting) this.#heal();
+  untilFinished(): Routine {
+    return resultOf((done) => {
+      if (this.phase === "finished") done();
+      else this.#onFinished = done;
+    });
   }
 
   /**
@@ -163,8 +156,7 @@ export class FaultRun {
     if (this.#isDue) return;
     this.#isDue = true;
     this.#dueNs = this.#options.context.clock.now();
-    if (this.phase === "looking" && this.#options.atNs !== null) {
-      this.#dueTimer?.cancel();
+    if (this.phase === "reserved" && this.#options.timing.kind !== "probe") {
       this.#abandon();
       return;
     }
@@ -184,24 +176,31 @@ export class FaultRun {
 
   /** For a scripted fault: probes until all targets are visible and clean, or until the injection is due. */
   #probeAhead(): void {
-    if (this.phase !== "looking") return;
+    if (this.phase !== "reserved") return;
     const { clock } = this.#options.context;
-    if (this.#options.probesHidden !== true && isHidden(this.instance, this.#options.others())) {
+    const { timing, others } = this.#options;
+    if (!(timing.kind === "time" && timing.replaysProbe) && isHidden(this.instance, others())) {
       clock.setTimer(hiddenMs, () => this.#probeAhead());
       return;
     }
     this.#isProbing = true;
     this.#proof.probeBefore((isClean) => {
       this.#isProbing = false;
-      if (this.phase !== "looking") return;
-      const { atNs } = this.#options;
-      if (atNs === "told" ? this.#isBegunByStep : clock.now() >= (atNs ?? 0)) this.#inject();
+      if (this.phase !== "reserved") return;
+      if (timing.kind === "time" ? clock.now() >= timing.atNs : this.#onStepDone !== null)
+        this.#inject();
       else if (!isClean) this.#again(() => this.#probeAhead());
     });
   }
 
+  /** A probe that is in flight injects when it ends. */
+  #injectAfterProbe(): void {
+    if (!this.#isProbing) this.#inject();
+  }
+
   #abandon(reason = tooLate): void {
     const { emit, fault } = this.#options;
+    this.#dueTimer?.cancel();
     emit("skip", { id: this.id, fault: fault.name, reason });
     this.#enter("finished");
   }
@@ -214,7 +213,6 @@ export class FaultRun {
       instance.effect,
     );
     if (overlap !== null) {
-      this.#dueTimer?.cancel();
       this.#abandon(overlap);
       this.#completeStep();
       return;
@@ -223,7 +221,7 @@ export class FaultRun {
     const { targets, detail } = instance;
     const effect = instance.effect as Observation;
     const circumstances = {
-      ...(leader !== undefined && { leader }),
+      ...(leader && { leader }),
       ...(cause !== undefined && { trigger: triggered(cause, context.clock.now()) }),
     };
     emit("inject", { id: this.id, fault: fault.name, targets, detail, effect, ...circumstances });
@@ -389,7 +387,8 @@ export class FaultRun {
 
   #enter(phase: Phase): void {
     this.phase = phase;
-    this.#options.onPhase(this);
+    this.#options.onPhase();
+    if (phase === "finished") this.#onFinished?.();
   }
 
   #outcome(error: Error | null): Observation {

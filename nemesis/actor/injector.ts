@@ -1,35 +1,34 @@
 import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
 import type { Effect } from "../effect.ts";
-import type { Fault, Instance, Observation } from "../fault.ts";
+import type { Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
 import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
-import { hasStateProof, provenByState } from "../probes/state-probe.ts";
+import { provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import { hasQuorums } from "../verdict/quorums.ts";
 import { ActiveFaults } from "./active-faults.ts";
-import { finished, type Recorded, type Requests, type Started } from "./exact-replay.ts";
-import { FaultRun, type FaultRunOptions } from "./fault-run.ts";
+import type { Target } from "./admission.ts";
+import type { Recorded, Requests, Started } from "./exact-replay.ts";
+import { FaultRun, type FaultRunOptions, type Timing } from "./fault-run.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
 import { progressText } from "./progress-text.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
 
-export type Target = { readonly fault: Fault; readonly instance: Instance };
-
 /** A clean baseline probe that ran before its fault was due. */
 export type Baseline = {
-  readonly look: Observation;
+  readonly before: Observation;
   readonly startedNs: number;
   /** In the simulator, the fault continues with the probe's requests, so that a replay can treat the probe as its own. */
   readonly requests: (Requests & Recorded) | undefined;
 };
 
 export type Injection = Target &
-  Pick<FaultRunOptions, "id" | "atNs" | "untilNs" | "leader" | "cause"> &
-  Pick<SimulatorTiming, "start" | "unreserved" | "direct"> & {
+  Pick<FaultRunOptions, "id" | "timing" | "leader" | "cause"> &
+  Pick<SimulatorTiming, "unreserved" | "direct"> & {
     readonly draws?: string | undefined;
     readonly baseline?: Baseline | undefined;
   };
@@ -37,7 +36,7 @@ export type Injection = Target &
 /** Runs the fault instances of all schedules of a run, and records them. */
 export class Injector {
   readonly active: ActiveFaults = new ActiveFaults();
-  readonly ids: FaultIds;
+  readonly ids: FaultIds = new FaultIds();
   readonly known: Known;
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
@@ -50,9 +49,8 @@ export class Injector {
   #hasMajority = true;
 
   constructor(options: NemesisOptions) {
-    const { control, spec } = options;
+    const { control } = options;
     this.#options = options;
-    this.ids = new FaultIds(spec.script?.map(({ id }) => id));
     this.known = {
       nodes: control.nodes,
       topology: options.topology ?? oneGroup(control.nodes),
@@ -71,21 +69,9 @@ export class Injector {
     return this.active.isUnproven("lose-messages");
   }
 
-  faultCalled(name: string): Fault {
-    const fault = this.#options.faults.get(name);
-    if (fault === undefined) throw new Error(`unknown fault ${name}`);
-    return fault;
-  }
-
-  /** Whether this fault needs no baseline when it follows a trigger. An admin command is proven by its result. */
-  isDirect(fault: Fault): boolean {
-    const isProvable = hasStateProof(fault) || fault.needs === "orders";
-    return isProvable && this.#options.simulated !== undefined;
-  }
-
   /** Creates an instance, which the caller starts. */
-  add(injection: Injection, onFinished: (run: FaultRun) => void): FaultRun {
-    const { start, draws: replayed, baseline, ...given } = injection;
+  add(injection: Injection, untilNs: number, onFinished: () => void): FaultRun {
+    const { draws: replayed, baseline, ...given } = injection;
     const { clock, simulated, restartMs } = this.#options;
     const unreserved = given.unreserved ?? baseline !== undefined;
     const world = given.direct === true ? simulated : undefined;
@@ -95,23 +81,28 @@ export class Injector {
       ...given,
       ...this.#proofOptions(given.id, { ...given, fault }, own),
       direct: world !== undefined,
-      before: baseline?.look,
+      before: baseline?.before,
       unreserved,
       restartMs,
-      probesHidden: start === "probe",
+      untilNs,
       isGivenUp: () => this.isGivenUp,
       emit: (f, value) => this.emit(f, value),
       onPhase: () => {
         if (run.phase !== "finished") return this.#onEffect(run);
         this.#onFinished(run);
-        onFinished(run);
+        onFinished();
       },
     });
     if (simulated !== undefined && own !== undefined) {
-      const startedNs = (baseline?.startedNs ?? clock.now()) - this.startedNs;
-      const { draws, isQueued } = own;
-      const timing = { seed: simulated.seed, start, unreserved, startedNs, draws, isQueued };
-      this.started.set(run.id, { run, ...timing, direct: given.direct });
+      this.started.set(run.id, {
+        seed: simulated.seed,
+        start: recordedStart(given.timing),
+        startedNs: (baseline?.startedNs ?? clock.now()) - this.startedNs,
+        ...(own.isQueued && { queued: true }),
+        ...(unreserved && { unreserved }),
+        ...(given.direct && { direct: true }),
+        draws: own.draws,
+      });
     }
     this.active.add(run);
     return run;
@@ -126,7 +117,7 @@ export class Injector {
     if (isHidden(target.instance, options.others())) done(null);
     else {
       proof.probeBefore((isClean) =>
-        done(isClean ? { look: proof.looks.before ?? {}, startedNs, requests } : null),
+        done(isClean ? { before: proof.looks.before ?? {}, startedNs, requests } : null),
       );
     }
   }
@@ -159,6 +150,8 @@ export class Injector {
   /** Called when the effect of an instance begins or has been healed. */
   #onEffect(run: FaultRun): void {
     if (run.phase === "active") this.active.keepLasting(run);
+    const started = run.isHealedByStep && this.started.get(run.id);
+    if (started) this.started.set(run.id, { ...started, heal: "step" });
     const restarting = this.#options.restartMs === undefined ? [] : this.active.restarting();
     const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
     const majority = hasQuorums(this.known.topology, effects);
@@ -168,9 +161,12 @@ export class Injector {
 
   #onFinished(run: FaultRun): void {
     this.active.remove(run);
-    const started = this.started.get(run.id);
-    if (started !== undefined) this.started.set(run.id, finished(started));
     this.healedNs = Math.max(this.healedNs, run.healedNs ?? 0);
     if (this.#options.restartMs !== undefined) this.#onEffect(run);
   }
+}
+
+function recordedStart(timing: Timing): SimulatorTiming["start"] {
+  if (timing.kind === "time" && timing.replaysProbe) return "probe";
+  return timing.kind === "now" ? "time" : timing.kind;
 }

@@ -6,49 +6,24 @@ import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import { watchedBy } from "../plan/triggers.ts";
 import { varySchedule } from "../plan/vary-schedule.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
+import { compileSchedule, hasQuietEnd } from "./compile-schedule.ts";
 import { recordedScript } from "./exact-replay.ts";
 import { Injector } from "./injector.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
-import { ScheduleRunner } from "./schedule-runner.ts";
 import { Scope } from "./scope.ts";
+import type { Task } from "./tasks.ts";
 
-export type Nemesis = {
-  /**
-   * Starts no more faults and heals the active ones. Calls `done` when every effect is confirmed gone or has outlived its heal
-   * (`healed: false` in its record). Idempotent: every caller is called back.
-   */
-  stop(done: () => void): void;
-  /** Starts the faults of a phase, if it has any. `durationMs` is its longest duration. */
-  enterPhase(name: string, durationMs: number): void;
-  /** Starts no more faults of the current phase and heals its active ones. Then calls `done`, possibly synchronously. */
-  leavePhase(done: () => void): void;
-  /** The load will end sooner than planned, in `leftMs`. The final quiet period of the top-level schedule moves with it. */
-  endEarly(leftMs: number): void;
-  /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
-  giveUpHealing(): void;
-  /** Whether a fault is waiting for client traffic as evidence. Whitewater's status requests would be mistaken for it. */
-  needsQuiet(): boolean;
-  /** When the last fault was healed, in nanoseconds of the clock. */
-  healedNs(): number;
-  /** The faults so far, with times in nanoseconds since the nemesis started. */
-  records(): FaultRecord[];
-  /** The faults so far, as the text of `schedule.yaml`. */
-  schedule(): string;
-};
+type Schedule = { readonly scope: Scope; readonly tree: Task };
 
-/** Starts the actor that runs a fault schedule against a booted cluster. */
-export function startNemesis(options: NemesisOptions): Nemesis {
-  return new Actor(options);
-}
-
-class Actor implements Nemesis {
+/** The actor that runs a fault schedule against a booted cluster. It starts when it is created. */
+export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #injector: Injector;
   /** The schedule that spans the whole load. */
-  readonly #whole: ScheduleRunner;
-  readonly #phases = new Map<string, ScheduleRunner>();
+  readonly #whole: Schedule;
+  readonly #phases = new Map<string, Schedule>();
   /** The callbacks to run when the faults of these schedules are healed. */
-  readonly #waiting = new Set<{ runners: readonly ScheduleRunner[]; done: () => void }>();
+  readonly #waiting = new Set<{ schedules: readonly Schedule[]; done: () => void }>();
   readonly #unwatch: (() => void) | undefined;
   /** When the schedule ended the load. */
   #endMs: number | undefined;
@@ -64,15 +39,20 @@ class Actor implements Nemesis {
     this.#whole = this.#run(options.spec, options.durationMs, options.rng);
   }
 
+  /**
+   * Starts no more faults and heals the active ones. Calls `done` when every effect is confirmed gone or has outlived its heal
+   * (`healed: false` in its record). Idempotent: every caller is called back.
+   */
   stop(done: () => void): void {
-    const runners = [this.#whole, ...this.#phases.values()];
-    if (!this.#isStopping) this.#waiting.add({ runners, done: () => this.#checkPhases() });
+    const schedules = [this.#whole, ...this.#phases.values()];
+    if (!this.#isStopping) this.#waiting.add({ schedules, done: () => this.#checkPhases() });
     this.#isStopping = true;
     this.#unwatch?.();
     this.#quietTimer?.cancel();
-    this.#stopAll(runners, done);
+    this.#stopAll(schedules, done);
   }
 
+  /** Starts the faults of a phase, if it has any. `durationMs` is its longest duration. */
   enterPhase(name: string, durationMs: number): void {
     const { spec, rng } = this.#options;
     const phase = spec.phases?.find((one) => one.name === name);
@@ -80,33 +60,40 @@ class Actor implements Nemesis {
     this.#phases.set(name, this.#run(phase.schedule, durationMs, rng.fork(`phase/${name}`)));
   }
 
+  /** Starts no more faults of the current phase and heals its active ones. Then calls `done`, possibly synchronously. */
   leavePhase(done: () => void): void {
     this.#stopAll([...this.#phases.values()], done);
   }
 
+  /** The load will end sooner than planned, in `leftMs`. The final quiet period of the top-level schedule moves with it. */
   endEarly(leftMs: number): void {
     const { clock, spec } = this.#options;
-    if (spec.quiet.lastMs === 0 || spec.script !== undefined) return;
+    if (!hasQuietEnd(spec)) return;
     const stop = (): void => this.#stopAll([this.#whole], () => undefined);
     this.#quietTimer = clock.setTimer(Math.max(0, leftMs - spec.quiet.lastMs), stop);
   }
 
+  /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
   giveUpHealing(): void {
     this.#injector.isGivenUp = true;
   }
 
+  /** Whether a fault is waiting for client traffic as evidence. Whitewater's status requests would be mistaken for it. */
   needsQuiet(): boolean {
     return this.#injector.needsQuiet();
   }
 
+  /** When the last fault was healed, in nanoseconds of the clock. */
   healedNs(): number {
     return this.#injector.healedNs;
   }
 
+  /** The faults so far, with times in nanoseconds since the nemesis started. */
   records(): FaultRecord[] {
     return faultRecords(this.#injector.lines);
   }
 
+  /** The faults so far, as the text of `schedule.yaml`. */
   schedule(): string {
     const { lines, started } = this.#injector;
     const ended = this.#endMs === undefined ? {} : { endMs: this.#endMs };
@@ -114,24 +101,27 @@ class Actor implements Nemesis {
     return formatSchedule(recordedScript(lines, started), { swarm, ...ended });
   }
 
-  #run({ phases: _, ...own }: NemesisSpec, durationMs: number, rng: Rng): ScheduleRunner {
+  #run({ phases: _, ...own }: NemesisSpec, durationMs: number, rng: Rng): Schedule {
     const spec = varySchedule(own, rng.fork("swarm"));
     const options = { ...this.#options, spec, durationMs, rng };
-    return new ScheduleRunner(new Scope(options, this.#injector, () => this.#notify()), () => {
+    const scope = new Scope(options, this.#injector, () => this.#notify());
+    const tree = compileSchedule(scope, () => {
       this.#endMs = (options.clock.now() - this.#injector.startedNs) / 1e6;
       options.sequence?.onEnd();
     });
+    scope.interpreter.spawn(tree.run());
+    return { scope, tree };
   }
 
-  #stopAll(runners: readonly ScheduleRunner[], done: () => void): void {
-    this.#waiting.add({ runners, done });
-    for (const runner of runners) runner.stop();
+  #stopAll(schedules: readonly Schedule[], done: () => void): void {
+    this.#waiting.add({ schedules, done });
+    for (const { scope, tree } of schedules) scope.stop(tree);
     this.#notify();
   }
 
   #notify(): void {
     for (const waiting of this.#waiting) {
-      if (!waiting.runners.every(({ isFinished }) => isFinished)) continue;
+      if (!waiting.schedules.every(({ scope }) => scope.isFinished)) continue;
       this.#waiting.delete(waiting);
       waiting.done();
     }

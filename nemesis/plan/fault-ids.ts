@@ -1,11 +1,11 @@
 /** Gives the faults of a run their ids, `NAME-N`, which are unique across all its schedules. */
 export class FaultIds {
   readonly #counts = new Map<string, number>();
-  readonly #taken: ReadonlySet<string>;
+  readonly #taken = new Set<string>();
 
-  /** `taken`: the ids that a timed script has chosen. */
-  constructor(taken: readonly string[] = []) {
-    this.#taken = new Set(taken);
+  /** A timed script chooses its own ids. */
+  reserve(id: string): void {
+    this.#taken.add(id);
   }
 
   next(name: string): string {

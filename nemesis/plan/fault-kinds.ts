@@ -1,5 +1,5 @@
 import type { Observation } from "../fault.ts";
-import type { NemesisSpec, ScriptStep, Step } from "./nemesis-spec.ts";
+import type { FaultCall, Inject, NemesisSpec, ScriptStep, Step } from "./nemesis-spec.ts";
 
 /** A place where a schedule asks for a fault. `given` holds its parameters, or the detail of a scripted instance. */
 export type Entry = {
@@ -21,9 +21,13 @@ export function entriesOf({ faults, script = [], steps = [], phases = [] }: Neme
   return [
     ...faults.map(entryOf),
     ...script.filter((step) => step.action === "inject").map(scriptedEntryOf),
-    ...steps.flatMap(({ act }) => (act?.kind === "inject" ? entryOf(act) : [])),
+    ...injectsIn(steps).map(entryOf),
     ...phases.flatMap(({ schedule }) => entriesOf(schedule).map((one) => ({ ...one, schedule }))),
   ];
+}
+
+export function injectsIn(steps: readonly Step[]): Inject[] {
+  return steps.flatMap(({ act }) => (act?.kind === "inject" ? act : []));
 }
 
 /** The distinct fault types in a schedule. */
@@ -72,23 +76,19 @@ function narrowOwnEntries(spec: NemesisSpec, narrow: Narrow): NemesisSpec {
 
 /** Keeps the waits of removed steps, so that the other steps run at the same times. */
 function narrowSteps(steps: readonly Step[], narrow: Narrow): Step[] {
-  const gone = new Set(
-    steps.flatMap(({ act }) => (act?.kind === "inject" && !narrow(entryOf(act)) ? act.id : [])),
-  );
+  const gone = new Set(injectsIn(steps).flatMap((act) => (narrow(entryOf(act)) ? [] : act.id)));
   return steps.map(({ act, ...waits }) => {
     if (act === undefined || gone.has(act.id)) return waits;
     return { ...waits, act: act.kind === "inject" ? (left(act, narrow)[0] ?? act) : act };
   });
 }
 
-type Drawn = { readonly fault: string; readonly parameters: Observation };
-
-function left<One extends Drawn>(one: One, narrow: Narrow): One[] {
+function left<One extends FaultCall>(one: One, narrow: Narrow): One[] {
   const parameters = narrow(entryOf(one));
   return parameters === null ? [] : [{ ...one, parameters }];
 }
 
-function entryOf({ fault, parameters }: Drawn): Entry {
+function entryOf({ fault, parameters }: FaultCall): Entry {
   return { fault, given: parameters };
 }
 

@@ -26,7 +26,7 @@ export type FaultSpec = FaultCall & {
 /** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */
 export type ScriptStep = Injection | Heal;
 
-type Injection = {
+export type Injection = {
   readonly atMs: number;
   readonly action: "inject";
   /** Unique among the injections of the script. */

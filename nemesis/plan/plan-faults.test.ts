@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
+import { FaultIds } from "./fault-ids.ts";
 import type { NemesisSpec, Range } from "./nemesis-spec.ts";
-import { planFaults } from "./plan-faults.ts";
-import type { PlannedFault } from "./planned-fault.ts";
+import { type PlannedFault, planFaults } from "./plan-faults.ts";
 
 const range = (max: number): fc.Arbitrary<Range> =>
   fc
@@ -28,7 +28,7 @@ const times = (windows: readonly PlannedFault[]) =>
   windows.map(({ id, fromMs, untilMs }) => ({ id, fromMs, untilMs }));
 
 const plan = (spec: NemesisSpec, seed: number, durationMs = 60_000) =>
-  planFaults({ spec, durationMs, rng: createRng(seed) });
+  planFaults(spec, durationMs, createRng(seed), new FaultIds());
 
 t.test("no window overlaps the quiet periods, and the windows are sorted", async () => {
   const property = fc.property(specs, fc.nat(), (spec, seed) => {
@@ -95,15 +95,6 @@ t.test("an instance longer than the run lasts from one quiet period to the other
   const quiet = { firstMs: 1000, lastMs: 2000 };
   t.match(plan({ quiet, overlap: false, faults }, 1, 20_000), [{ fromMs: 1000, untilMs: 18_000 }]);
   t.same(plan({ quiet, overlap: false, faults: [] }, 1, 20_000), []);
-});
-
-t.test("a script replaces all random planning, including the quiet periods", async (t) => {
-  const instance = { targets: ["n1"], detail: {}, effect: { down: ["n1"] } };
-  const step = { atMs: 2000, action: "inject", id: "k1", fault: "kill", instance } as const;
-  const faults = [{ fault: "pause", forMs: { from: 1, to: 1 }, parameters: {} }];
-  const quiet = { firstMs: 5000, lastMs: 5000 };
-  const planned = plan({ quiet, overlap: false, faults, script: [step] }, 1);
-  t.match(planned, [{ id: "k1", fromMs: 2000, untilMs: 60_000 }]);
 });
 
 t.test(

@@ -1,29 +1,23 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { namesRole } from "../targets/roles.ts";
-import { FaultIds } from "./fault-ids.ts";
-import type { FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";
-import type { PlannedFault } from "./planned-fault.ts";
-import { replaySchedule } from "./replay-schedule.ts";
+import type { FaultIds } from "./fault-ids.ts";
+import type { FaultCall, FaultSpec, NemesisSpec, Range } from "./nemesis-spec.ts";
 
-export type PlanOptions = {
-  readonly spec: NemesisSpec;
-  readonly durationMs: number;
-  readonly rng: Rng;
-  readonly ids?: FaultIds;
-};
+/** The times of an injection and its heal, in milliseconds since the schedule started. */
+export type Window = { readonly fromMs: number; readonly untilMs: number };
 
-/**
- * Plans all faults of a run, sorted by `fromMs`. The plan is a pure function of the specification, the run's length and a
- * seed. Targets are chosen when a fault is due, unless a script names them.
- */
-export function planFaults({
-  spec,
-  durationMs,
-  rng,
-  ids = new FaultIds(),
-}: PlanOptions): PlannedFault[] {
-  if (spec.script !== undefined) return replaySchedule(spec.script, durationMs);
-  if (spec.sequential === true) return [];
+/** An instance whose targets `rng` chooses when it is due. */
+export type PlannedFault = Window & FaultCall & { readonly id: string; readonly rng: Rng };
+
+type Draft = Window & { readonly entry: FaultSpec };
+
+/** Plans the timed entries, sorted by `fromMs`. The plan is a pure function of the schedule, the run's length and a seed. */
+export function planFaults(
+  spec: NemesisSpec,
+  durationMs: number,
+  rng: Rng,
+  ids: FaultIds,
+): PlannedFault[] {
   const endMs = durationMs - spec.quiet.lastMs;
   const drafts = spec.faults
     .flatMap((entry, at) => {
@@ -36,19 +30,16 @@ export function planFaults({
     })
     .sort((one, other) => one.fromMs - other.fromMs);
   const kept = spec.overlap ? drafts : oneAtATime(drafts, endMs);
-  return nameFaults(kept, rng, ids);
+  return kept.map(({ entry: { fault, parameters }, ...window }) => {
+    const id = ids.next(fault);
+    return { id, fault, parameters, ...window, rng: rng.fork(id) };
+  });
 }
 
 /** Whether the planner chooses the times of an entry. Other entries wait for `at`, for events, or for a node to recover. */
 export function isPlanned({ atMs, when, parameters }: FaultSpec): boolean {
   return (atMs ?? when) === undefined && !namesRole(parameters, "each");
 }
-
-type Draft = {
-  readonly entry: FaultSpec;
-  readonly fromMs: number;
-  readonly untilMs: number;
-};
 
 /**
  * Plans the instances of one entry, in sequence. The first starts at a random time in the first period, so that entries do not
@@ -90,14 +81,7 @@ function oneAtATime(drafts: readonly Draft[], endMs: number): Draft[] {
   return kept;
 }
 
-function nameFaults(drafts: readonly Draft[], rng: Rng, ids: FaultIds): PlannedFault[] {
-  return drafts.map(({ entry, fromMs, untilMs }) => {
-    const id = ids.next(entry.fault);
-    const what = { kind: "draw", parameters: entry.parameters, rng: rng.fork(id) } as const;
-    return { id, fault: entry.fault, fromMs, untilMs, what };
-  });
-}
-
-export function drawMs({ from, to }: Range, rng: Rng): number {
-  return rng.int(Math.round(from), Math.round(to));
+/** An absent range is 0, and uses no random number. */
+export function drawMs(range: Range | undefined, rng: Rng): number {
+  return range === undefined ? 0 : rng.int(Math.round(range.from), Math.round(range.to));
 }

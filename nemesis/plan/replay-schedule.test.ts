@@ -13,8 +13,8 @@ t.test(
       { atMs: 9000, action: "heal", id: "p1" },
     ];
     t.same(replaySchedule(script, 60_000), [
-      { id: "k1", fault: "kill", fromMs: 2000, untilMs: 60_000, what: { kind: "play", instance } },
-      { id: "p1", fault: "pause", fromMs: 4000, untilMs: 9000, what: { kind: "play", instance } },
+      { ...script[1], fromMs: 2000, untilMs: 60_000, instance },
+      { ...script[0], fromMs: 4000, untilMs: 9000, instance },
     ]);
   },
 );

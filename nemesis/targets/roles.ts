@@ -1,8 +1,8 @@
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { Observation } from "../fault.ts";
 import { traitsOf } from "../known-faults.ts";
+import type { FaultCall } from "../plan/nemesis-spec.ts";
 
 /**
  * The roles that script steps can name. `follower` and `other-follower` are two nodes that are neither the current nor the old
@@ -14,7 +14,7 @@ export const roles = ["leader", "old-leader", "new-leader", "follower", "other-f
 type Role = (typeof roles)[number] | "event-node" | "each";
 
 /** The node in each role. In a small cluster, some roles stay empty. */
-export type Cast = Readonly<Partial<Record<Role, NodeName>>>;
+export type Cast = Readonly<Partial<Record<Role, NodeName | null | undefined>>>;
 
 const nodeParameters = ["nodes", "from", "to", "groups"];
 
@@ -33,12 +33,8 @@ export function castRoles(
   if (leader === null) return {};
   const others = nodes.filter((node) => node !== leader && node !== oldLeader);
   const [follower, otherFollower] = rng.shuffle(others);
-  return {
-    leader,
-    ...(oldLeader !== null && { "old-leader": oldLeader, "new-leader": leader }),
-    ...(follower !== undefined && { follower }),
-    ...(otherFollower !== undefined && { "other-follower": otherFollower }),
-  };
+  const changed = oldLeader !== null && { "old-leader": oldLeader, "new-leader": leader };
+  return { leader, ...changed, follower, "other-follower": otherFollower };
 }
 
 export function namesRole(parameters: Readonly<Record<string, unknown>>, role: Role): boolean {
@@ -46,12 +42,12 @@ export function namesRole(parameters: Readonly<Record<string, unknown>>, role: R
 }
 
 /** Replaces the roles in parameters with node names. An empty role is left as it is, and matches no node. */
-export function withCast(parameters: Observation, cast: Cast): Observation {
+export function withCast({ fault, parameters }: FaultCall, cast: Cast): FaultCall {
   const put = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(put);
     return Object.entries(cast).find(([role]) => role === value)?.[1] ?? value;
   };
-  return mapValues(parameters, (value, name) =>
-    nodeParameters.some((known) => known === name) ? put(value) : value,
-  );
+  const putIn = (value: Json, key: string) =>
+    nodeKeysOf(fault).includes(key) ? put(value) : value;
+  return { fault, parameters: mapValues(parameters, putIn) };
 }

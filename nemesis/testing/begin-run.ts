@@ -1,6 +1,6 @@
 import { allCapabilities, type Capability } from "../../cluster/interfaces/control.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
-import { type Nemesis, startNemesis } from "../actor/nemesis.ts";
+import { Nemesis } from "../actor/nemesis.ts";
 import type { NemesisOptions } from "../actor/nemesis-options.ts";
 import type { Fault, Observation } from "../fault.ts";
 import type { FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
@@ -58,7 +58,7 @@ export function beginRun(
   const cluster = createFakeCluster(`${seed}/cluster`);
   const { clock } = cluster;
   const lines: Line[] = [];
-  const nemesis = startNemesis({
+  const nemesis = new Nemesis({
     spec: { quiet: { firstMs: 1000, lastMs: 2000 }, overlap: true, faults: [], ...spec },
     durationMs,
     rng: createRng(seed),

@@ -1,7 +1,6 @@
 import type { FaultSpec, NemesisSpec, ScriptStep } from "../../nemesis/plan/nemesis-spec.ts";
 import { isPlanned } from "../../nemesis/plan/plan-faults.ts";
-import type { PlannedFault } from "../../nemesis/plan/planned-fault.ts";
-import { replaySchedule } from "../../nemesis/plan/replay-schedule.ts";
+import { replaySchedule, type ScriptedFault } from "../../nemesis/plan/replay-schedule.ts";
 import { type Diagnostic, didYouMean, type Path } from "../yaml/diagnostic.ts";
 import { formatDuration, formatDurationRange } from "../yaml/units.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
@@ -50,7 +49,7 @@ function* warnScript(
   { faults, nodes = [], durationMs = Number.POSITIVE_INFINITY }: NemesisContext,
 ): Generator<Diagnostic> {
   const planned = replaySchedule(script, durationMs);
-  const pathOf = ({ id }: PlannedFault, key: string): Path => {
+  const pathOf = ({ id }: ScriptedFault, key: string): Path => {
     const at = script.findIndex((step) => step.action === "inject" && step.id === id);
     return ["script", at, key];
   };
@@ -66,11 +65,10 @@ function* warnScript(
     const message = `${which} after the end of the run (${formatDuration(durationMs)}) and will not be injected`;
     yield { path: pathOf(late[0], "at"), message };
   }
-  const last = new Map<string, PlannedFault>();
+  const last = new Map<string, ScriptedFault>();
   for (const one of planned) {
-    const { id, fault, what } = one;
-    if (what.kind !== "play") continue;
-    const effect = faults.get(fault)?.effectOf?.(what.instance, { nodes, atlas: "within" });
+    const { id, fault, instance } = one;
+    const effect = faults.get(fault)?.effectOf?.(instance, { nodes, atlas: "within" });
     if (typeof effect === "string") {
       yield { path: pathOf(one, "instance"), message: `${id} has no effect: ${effect}` };
     }

@@ -1,5 +1,5 @@
 import type { Recorded, Requests, Simulated } from "../../../nemesis/actor/exact-replay.ts";
-import { type Nemesis, startNemesis } from "../../../nemesis/actor/nemesis.ts";
+import { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
@@ -120,7 +120,7 @@ export function createClientsAndNemesis(options: {
     record: recorder.record,
   });
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
-  const nemesis = startNemesis({
+  const nemesis = new Nemesis({
     events,
     spec: workload.nemesis,
     durationMs: loadLimitMs(workload),

@@ -1,7 +1,9 @@
-import { forEach } from "../../cluster/interfaces/callbacks.ts";
-import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
-import { againMs } from "./fault-run.ts";
-import type { Baseline, Injector, Target } from "./injector.ts";
+import { forEach } from "../../../cluster/interfaces/callbacks.ts";
+import type { NodeName, Timer } from "../../../cluster/interfaces/node-env.ts";
+import type { Target } from "../admission.ts";
+import { againMs } from "../fault-run.ts";
+import type { Baseline } from "../injector.ts";
+import type { Scope } from "../scope.ts";
 
 const refreshMs = 1000;
 
@@ -10,8 +12,7 @@ export type Candidate = Target & { readonly id?: string };
 
 /** While a fault waits for an event, probes each instance that it may become, so that the injection need not wait for a probe. */
 export class Baselines {
-  readonly #injector: Injector;
-  readonly #clock: Clock;
+  readonly #scope: Scope;
   readonly #candidates: () => readonly Candidate[];
   /** The last clean probe of each candidate. It is not current if a later one was not clean, or a fault has run since. */
   readonly #kept = new Map<string, { readonly baseline: Baseline; isCurrent: boolean }>();
@@ -19,21 +20,21 @@ export class Baselines {
   /** A probe that started before the latest `stop` is outdated. */
   #stops = 0;
 
-  constructor(injector: Injector, clock: Clock, candidates: () => readonly Candidate[]) {
-    this.#injector = injector;
-    this.#clock = clock;
+  constructor(scope: Scope, candidates: () => readonly Candidate[]) {
+    this.#scope = scope;
     this.#candidates = candidates;
   }
 
   /** Probes now, and then repeatedly until `stop`. */
   start(): void {
+    const { injector, options } = this.#scope;
     const stops = this.#stops;
     const targets = new Map(this.#candidates().map((target) => [keyOf(target), target]));
     for (const key of this.#kept.keys()) if (!targets.has(key)) this.#kept.delete(key);
     forEach(
-      this.#injector.needsQuiet() ? [] : [...targets],
+      injector.needsQuiet() ? [] : [...targets],
       ([key, target], next) =>
-        this.#injector.probeAhead(target, (baseline) => {
+        injector.probeAhead(target, (baseline) => {
           if (stops !== this.#stops) return;
           const last = baseline ?? this.#kept.get(key)?.baseline;
           if (last) this.#kept.set(key, { baseline: last, isCurrent: baseline !== null });
@@ -41,7 +42,7 @@ export class Baselines {
         }),
       () => {
         const isComplete = [...targets.keys()].every((key) => this.#kept.get(key)?.isCurrent);
-        this.#timer = this.#clock.setTimer(isComplete ? refreshMs : againMs, () => this.start());
+        this.#timer = options.clock.setTimer(isComplete ? refreshMs : againMs, () => this.start());
       },
     );
   }

@@ -1,7 +1,6 @@
 import t from "tap";
-import type { Fault } from "../fault.ts";
-import type { Act, Step } from "../plan/nemesis-spec.ts";
-import { beginRun, entry, faults } from "../testing/begin-run.ts";
+import type { Act, Step } from "../../plan/nemesis-spec.ts";
+import { beginRun } from "../../testing/begin-run.ts";
 
 // The leader of the fake cluster is n1, or n2 while n1 is paused.
 
@@ -83,20 +82,4 @@ t.test("nothing begins once the run is over, and everything is healed", async (t
     { id: "late-1", injectedAt: null },
   ]);
   t.ok(run.cluster.isWhole());
-});
-
-t.test("each goes no further when a node does not come back", async (t) => {
-  const kill = faults.get("kill") as Fault;
-  const known = new Map([["kill", { ...kill, heal: (_, __, done) => done(null) } satisfies Fault]]);
-  const parameters = { nodes: "each" };
-  const steps: Step[] = [
-    { afterMs: now, act: { kind: "inject", id: "kill", fault: "kill", parameters } },
-    { ...after(500), ...heal("kill") },
-  ];
-  for (const spec of [{ steps }, { faults: [entry("kill", parameters, [1000, 500])] }]) {
-    const run = beginRun(spec, { known, durationMs: 100_000 });
-    const skipped = "`each` never reached n2, n3, n4, n5: n1 did not recover";
-    t.match(run.finish(), [{ healed: false }, { skipped, unmet: "turns" }]);
-    t.same(run.cluster.calls, ["kill n1"]);
-  }
 });

@@ -1,0 +1,96 @@
+import { forEach } from "../../cluster/interfaces/callbacks.ts";
+import type { Done } from "../../cluster/interfaces/control.ts";
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { FaultRun } from "./fault-run.ts";
+import { type Routine, resultOf, sleep } from "./interpreter.ts";
+import type { Scope } from "./scope.ts";
+
+/** A node of a schedule's tree. Its result says whether it may run again. */
+export type Task = {
+  run(turn?: Turn): Routine<boolean>;
+  /** Records what never happened, when the schedule has stopped. */
+  stop?(): void;
+  /** Why the task did not get further, for `forEachNode`. Null if `stop` has recorded that. */
+  obstacle?: string | null | undefined;
+};
+
+/** What `forEachNode` passes to its body. */
+export type Turn = {
+  readonly node: NodeName;
+  /** How many nodes come after this one. */
+  readonly leftCount: number;
+  /** The body adds the instances that it begins on the node. */
+  readonly runs: FaultRun[];
+};
+
+export function wait(ms: number): Task {
+  return {
+    *run() {
+      yield* sleep(ms);
+      return true;
+    },
+  };
+}
+
+/** Runs all tasks in order. The last decides whether the sequence may run again. */
+export function sequence(...tasks: Task[]): Task {
+  return parentOf(tasks, function* () {
+    let mayRepeat = false;
+    for (const task of tasks) mayRepeat = yield* task.run();
+    return mayRepeat;
+  });
+}
+
+/** Starts the tasks in order. Ends when all have ended. */
+export function parallel(scope: Scope, tasks: readonly Task[]): Task {
+  return parentOf(tasks, function* () {
+    const spawn = (task: Task, done: Done): void => scope.interpreter.spawn(task.run(), done);
+    yield* resultOf((done) => forEach(tasks, spawn, () => done()));
+    return false;
+  });
+}
+
+export function repeat(body: Task): Task {
+  return parentOf([body], function* () {
+    while (yield* body.run());
+    return false;
+  });
+}
+
+/** Implements `each`. The nodes that it never reached are recorded under the name of `fault`. */
+export function forEachNode(scope: Scope, fault: string, body: Task): Task {
+  const { nodes } = scope.known;
+  const missed = new Set(nodes);
+  let turn: Turn | undefined;
+  let stuck: string | undefined;
+  const endTurn = ({ node, runs }: Turn): boolean => {
+    if (runs.some(({ isInjected }) => isInjected)) missed.delete(node);
+    const isStuck = runs.some((run) => run.isStuck);
+    if (isStuck) stuck ??= `${node} did not recover`;
+    return !isStuck;
+  };
+  return {
+    *run() {
+      for (const [at, node] of nodes.entries()) {
+        turn = { node, leftCount: nodes.length - at - 1, runs: [] };
+        // Continuing after a node that is stuck would take down one node after the other.
+        if (!(yield* body.run(turn)) || !endTurn(turn)) return false;
+      }
+      return true;
+    },
+    stop() {
+      body.stop?.();
+      if (turn !== undefined) endTurn(turn);
+      if (missed.size === 0 || body.obstacle === null) return;
+      const why = stuck ?? body.obstacle ?? "the time ran out";
+      scope.unmet(fault, "turns", `\`each\` never reached ${[...missed].join(", ")}: ${why}`);
+    },
+  };
+}
+
+function parentOf(children: readonly Task[], run: Task["run"]): Task {
+  const stop = (): void => {
+    for (const child of children) child.stop?.();
+  };
+  return { run, stop };
+}
