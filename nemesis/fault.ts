@@ -17,7 +17,7 @@ export type ClusterView = {
   readonly down: ReadonlySet<NodeName>;
   /** The effects of the other instances. Query them with `marked`. */
   readonly effects: readonly Effect[];
-  readonly atlas: AtlasMode;
+  readonly faultLimits: FaultLimits;
   /** Whether the nodes store their data on real file systems that the driver can break. */
   readonly hasRealDisks?: boolean;
 };
@@ -26,7 +26,7 @@ export type ClusterView = {
  * `within`: faults stay within what Raft must survive. `beyond`: faults may exceed those limits, and the cluster is checked
  * only for the guarantees that still apply (`verdict/survivable.ts`).
  */
-export type AtlasMode = "within" | "beyond";
+export type FaultLimits = "within" | "beyond";
 
 /** One injection of a fault, with all random choices already made. Plain JSON. */
 export type Instance = {
@@ -175,7 +175,7 @@ export type Fault = FaultTraits & {
    */
   effectOf?(
     instance: Instance,
-    view: Pick<ClusterView, "nodes" | "atlas" | "hasRealDisks">,
+    view: Pick<ClusterView, "nodes" | "faultLimits" | "hasRealDisks">,
   ): Effect | string;
   /**
    * Creates one instance, taking all randomness from `rng`. Returns a short reason if there is no target, such as `no leader

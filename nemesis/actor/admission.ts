@@ -48,7 +48,7 @@ export class Admission {
     // A schedule without overlap did not ask for two faults that together take a quorum away.
     if (slow.length > 0 && !hasQuorums(this.#known.topology, [...slow, effect]))
       return `${marked(slow, "down").join(", ")} had not finished restarting`;
-    return this.#known.atlas === "beyond" ? target : (this.#whyNot(effect) ?? target);
+    return this.#known.faultLimits === "beyond" ? target : (this.#whyNot(effect) ?? target);
   }
 
   /** As `resolve`, for a script or a sequential schedule, which chooses its targets as if no other fault were active. */

@@ -54,7 +54,7 @@ export class Injector {
     this.known = {
       nodes: control.nodes,
       topology: options.topology ?? oneGroup(control.nodes),
-      atlas: "within",
+      faultLimits: "within",
       hasRealDisks: control.probeDisk !== undefined,
       effects: () => this.active.effects(),
     };

@@ -9,7 +9,7 @@ import { fiveNodes } from "../testing/fake-cluster.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
 import { Leadership } from "../verdict/leadership.ts";
 
-/** Raft does not survive these faults, so `atlas: within` skips them. */
+/** Raft does not survive these faults, so `faultLimits: within` skips them. */
 const beyond = new Set(["wipe"]);
 
 t.test("every type of fault takes effect and is fully healed at the end", async (t) => {

@@ -36,10 +36,10 @@ export class Scope {
   readonly #onFinished: () => void;
 
   constructor(options: NemesisOptions, injector: Injector, onFinished: () => void) {
-    const { quiet, atlas = "within" } = options.spec;
+    const { quiet, atlas: faultLimits = "within" } = options.spec;
     this.options = options;
     this.injector = injector;
-    this.known = { ...injector.known, atlas };
+    this.known = { ...injector.known, faultLimits };
     this.interpreter = new Interpreter(options.clock);
     this.admission = new Admission(options, this.known, this.active);
     this.startedNs = options.clock.now();

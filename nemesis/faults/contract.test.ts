@@ -9,7 +9,7 @@ import { loadFaults } from "../testing/load-faults.ts";
 // The contract that every fault in this folder must satisfy (nemesis/README.md).
 
 /** A view in which every fault can create an instance. */
-const view: ClusterView = { ...healthyView, atlas: "beyond" };
+const view: ClusterView = { ...healthyView, faultLimits: "beyond" };
 /** Parameters that give an effect to the faults that have no defaults. */
 const parameters: Observation = {
   order: "promote",

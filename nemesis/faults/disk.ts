@@ -91,7 +91,7 @@ export const fault: Fault = {
       ...(kind.damage !== undefined && { files: drawEntry(parameters["files"], rng) ?? "*" }),
       ...(kind.damage !== undefined && name !== "rollback" && { seed: rng.int(0, 999_999) }),
     };
-    return { targets, detail, effect: diskEffect(kind, targets, view.atlas) };
+    return { targets, detail, effect: diskEffect(kind, targets, view.faultLimits) };
   },
 
   detail: () => ({
@@ -103,9 +103,9 @@ export const fault: Fault = {
     seed: { type: "integer", minimum: 0 },
   }),
 
-  effectOf({ targets, detail, effect }, { atlas, hasRealDisks }) {
+  effectOf({ targets, detail, effect }, { faultLimits, hasRealDisks }) {
     // A run's schedule does not record `faultLimits`, but its effect shows what happened to the node.
-    const isBeyond = effect.forgets !== undefined || (atlas === "beyond" && !effect.retired);
+    const isBeyond = effect.forgets !== undefined || (faultLimits === "beyond" && !effect.retired);
     return diskEffect(
       diskKind(detail["kind"], hasRealDisks),
       targets,

@@ -58,7 +58,7 @@ function possibleEffects(
   { given, targets }: Omit<Entry, "fault">,
   cluster: LimitedCluster,
 ): Effect[] {
-  const known = { ...cluster, atlas: "within", effects: () => [] } as const;
+  const known = { ...cluster, faultLimits: "within", effects: () => [] } as const;
   const view = wholeView(known, membersOf(cluster.topology)[0] ?? null);
   if (targets !== undefined) {
     const effect = fault.effectOf?.({ targets, detail: given, effect: {} }, view);

@@ -1,5 +1,5 @@
 import type { Trigger } from "../../cluster/interfaces/run-events.ts";
-import type { AtlasMode, Instance, Observation } from "../fault.ts";
+import type { FaultLimits, Instance, Observation } from "../fault.ts";
 
 /** A closed range from which a duration or number is chosen at random. The field's name gives the unit. */
 export type Range = { readonly from: number; readonly to: number };
@@ -80,8 +80,8 @@ export type NemesisSpec = {
   readonly faults: readonly FaultSpec[];
   /** Whether `faults` run in order, each when the system has recovered from the previous one. */
   readonly sequential?: boolean;
-  /** `faultLimits` in YAML: whether faults stay within what the subject must survive. Default: `within`. */
-  readonly atlas?: AtlasMode;
+  /** `faultLimits` in YAML. Default: `within`. The fingerprints of stored campaign shards include the name of this field. */
+  readonly atlas?: FaultLimits;
   /** Whether each run uses a random variation of this schedule (`nemesis/plan/vary-schedule.ts`). */
   readonly swarm?: boolean;
   /** A timed script that replaces `faults`, such as the recording of a run. */

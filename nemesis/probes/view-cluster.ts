@@ -3,13 +3,13 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { type Effect, marked } from "../effect.ts";
-import type { AtlasMode, ClusterView, FaultContext, Lead } from "../fault.ts";
+import type { ClusterView, FaultContext, FaultLimits, Lead } from "../fault.ts";
 import { queryStatus } from "./status-probe.ts";
 
 /** What the nemesis knows without contacting the nodes. */
 export type Known = {
   readonly nodes: readonly NodeName[];
-  readonly atlas: AtlasMode;
+  readonly faultLimits: FaultLimits;
   readonly hasRealDisks?: boolean;
   /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
@@ -78,7 +78,7 @@ export function wholeView(known: Known, leader: NodeName | null): ClusterView {
 
 /** A node that refuses connections is down, whatever stopped it. */
 export function viewOf(known: Known, probes: Probes): ClusterView {
-  const { nodes, atlas } = known;
+  const { nodes, faultLimits } = known;
   const effects = known.effects();
   const lead = leaderAmong(probes);
   const refusing = nodes.filter((node) => probes[node]?.kind === "refused");
@@ -91,7 +91,7 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
     voters: lead?.members?.voters ?? null,
     down: new Set([...refusing, ...broken, ...marked(effects, "down")]),
     effects,
-    atlas,
+    faultLimits,
     ...(known.hasRealDisks === true && { hasRealDisks: true }),
   };
 }

@@ -10,5 +10,5 @@ export const healthyView: ClusterView = {
   topology: oneGroup(fiveNodes),
   down: new Set(),
   effects: [],
-  atlas: "within",
+  faultLimits: "within",
 };

@@ -68,7 +68,7 @@ function* warnScript(
   const last = new Map<string, ScriptedFault>();
   for (const one of planned) {
     const { id, fault, instance } = one;
-    const effect = faults.get(fault)?.effectOf?.(instance, { nodes, atlas: "within" });
+    const effect = faults.get(fault)?.effectOf?.(instance, { nodes, faultLimits: "within" });
     if (typeof effect === "string") {
       yield { path: pathOf(one, "instance"), message: `${id} has no effect: ${effect}` };
     }

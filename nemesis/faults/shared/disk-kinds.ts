@@ -2,7 +2,7 @@ import type { Capability } from "../../../cluster/interfaces/control.ts";
 import type { DamagedFile, DiskShape, DiskState } from "../../../cluster/interfaces/disks.ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Effect } from "../../effect.ts";
-import type { AtlasMode } from "../../fault.ts";
+import type { FaultLimits } from "../../fault.ts";
 import type { Counted } from "../../probes/counter-probe.ts";
 
 /** One kind of disk fault. It either shapes the disk until the heal, or damages files. */
@@ -119,14 +119,14 @@ export function diskKind(name: unknown, hasRealDisks = false): DiskKind {
 export function diskEffect(
   { node, damage }: DiskKind,
   targets: readonly NodeName[],
-  atlas: AtlasMode,
+  faultLimits: FaultLimits,
 ): Effect {
   const stopped = { disks: targets, down: targets };
   if (node === "stalls") return { ...stopped, stalled: targets };
   if (damage !== undefined) {
     return { ...stopped, damaged: targets, ...(node === "deceived" && { forgets: targets }) };
   }
-  const isGone = node === "corrupt" || (node === "deceived" && atlas === "within");
+  const isGone = node === "corrupt" || (node === "deceived" && faultLimits === "within");
   return {
     disks: targets,
     ...((node === "ends" || node === "corrupt") && { down: targets }),

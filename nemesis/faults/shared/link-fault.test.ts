@@ -12,7 +12,7 @@ function linksOf(parameters: Observation): readonly string[] {
   const instance = clog.resolve(view, parameters, createRng(1));
   if (typeof instance === "string") throw new Error(instance);
   const { cut = [] } = instance.effect;
-  const replayed = clog.effectOf?.({ ...instance, effect: {} }, { ...view, atlas: "within" });
+  const replayed = clog.effectOf?.({ ...instance, effect: {} }, { ...view, faultLimits: "within" });
   t.same(replayed, { cut }, "follows from what schedule.yaml says of it");
   return cut.map(linkKey);
 }
