@@ -1,3 +1,0 @@
-import { defineChecker } from "whitewater";
-
-export default defineChecker(() => ({ verdict: "valid" }));
