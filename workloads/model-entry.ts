@@ -37,6 +37,14 @@ export function loadOf(
   return { keys: { count, choose: "uniform", ...rotation }, operations };
 }
 
+/** The `promises` of a model that has no weaker levels, for this reason. */
+export function onlyLinearizable(
+  checks: readonly CheckSpec[],
+  why: string,
+): ModelEntry["promises"] {
+  return { linearizable: checks, causal: why, session: why, eventual: why };
+}
+
 /** A data model: the operations that clients run, and the checks that apply to the responses. */
 export type ModelEntry = {
   /** A short description for `whitewater list models`. Default: that of the checker's model with the same name. */

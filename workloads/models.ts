@@ -10,6 +10,7 @@ import {
   loadOf,
   type ModelEntry,
   ok,
+  onlyLinearizable,
   returns,
 } from "./model-entry.ts";
 import { type ServiceModelName, serviceModels } from "./service-models.ts";
@@ -56,6 +57,10 @@ function everyLevel(model: ModelName, ...others: readonly CheckSpec[]): ModelEnt
     session,
     eventual,
   };
+}
+
+function addTwice(f: string): ModelEntry["preflight"] {
+  return (v) => [returns("read", []), ok(f, v(1)), ok(f, v(2)), returns("read", [v(1), v(2)])];
 }
 
 const noKey = { ErrNoKey: "the key does not exist" };
@@ -170,12 +175,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     read: "read",
     absent: [],
     load: loadOf({ append: 6, read: 4 }, { keys: 4, rotateAfterOps: 100 }),
-    preflight: (v) => [
-      returns("read", []),
-      ok("append", v(1)),
-      ok("append", v(2)),
-      returns("read", [v(1), v(2)]),
-    ],
+    preflight: addTwice("append"),
     promises: everyLevel("append-list"),
   },
   set: {
@@ -187,12 +187,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     read: "read",
     absent: [],
     load: loadOf({ add: 9, read: 1 }, { keys: 4, rotateAfterOps: 200 }),
-    preflight: (v) => [
-      returns("read", []),
-      ok("add", v(1)),
-      ok("add", v(2)),
-      returns("read", [v(1), v(2)]),
-    ],
+    preflight: addTwice("add"),
     matches: (got, expected) => Array.isArray(got) && isDeepStrictEqual([...got].sort(), expected),
     promises: everyLevel("set"),
   },
@@ -251,12 +246,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     load: { ...loadOf({ acquire: 1 }, { keys: 8, rotateAfterOps: 10 }), ratePerSecond: 300 },
     generator: createMutex,
     preflight: () => [ok("acquire"), ok("release"), ok("acquire"), ok("release")],
-    promises: {
-      linearizable: linearizable("mutex"),
-      causal: onlyOneHolder,
-      session: onlyOneHolder,
-      eventual: onlyOneHolder,
-    },
+    promises: onlyLinearizable(linearizable("mutex"), onlyOneHolder),
   },
   "fenced-lock": {
     chooseWhen: "a lock has a lease, and the protected resource rejects outdated fencing tokens",
@@ -280,12 +270,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     load: loadOf({ acquire: 3, read: 1 }, { keys: 5, rotateAfterOps: 60 }),
     generator: createFencedLock,
     preflight: () => [ok("acquire"), ok("release")],
-    promises: {
-      linearizable: linearizable("fenced-lock"),
-      causal: onlyOneHolder,
-      session: onlyOneHolder,
-      eventual: onlyOneHolder,
-    },
+    promises: onlyLinearizable(linearizable("fenced-lock"), onlyOneHolder),
   },
   ...transactionModels,
   ...serviceModels,

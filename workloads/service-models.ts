@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { createRecords } from "./clients/generators/records.ts";
 import { createZnodes } from "./clients/generators/znodes.ts";
-import { fails, loadOf, type ModelEntry, ok, returns } from "./model-entry.ts";
+import { fails, loadOf, type ModelEntry, ok, onlyLinearizable, returns } from "./model-entry.ts";
 
 export type ServiceModelName = "znodes" | "records";
 
@@ -92,11 +92,6 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       ok("append", v(2)),
       ok("read"),
     ],
-    promises: {
-      linearizable: [{ checker: "records", options: {} }],
-      causal: everywhere,
-      session: everywhere,
-      eventual: everywhere,
-    },
+    promises: onlyLinearizable([{ checker: "records", options: {} }], everywhere),
   },
 };

@@ -2,7 +2,15 @@ import { isDeepStrictEqual } from "node:util";
 import type { MicroOperation } from "porcupine-ts";
 import { createBank } from "./clients/generators/bank.ts";
 import { createTransactions } from "./clients/generators/transactions.ts";
-import { fails, loadOf, type ModelEntry, ok, type PreflightStep, returns } from "./model-entry.ts";
+import {
+  fails,
+  loadOf,
+  type ModelEntry,
+  ok,
+  onlyLinearizable,
+  type PreflightStep,
+  returns,
+} from "./model-entry.ts";
 import type { CheckSpec } from "./workload.ts";
 
 export type TransactionModelName = "list-append" | "rw-register" | "bank" | "predicate";
@@ -11,12 +19,7 @@ const byLevel =
   "transactions are checked against an isolation level, which you set in `consistency`";
 
 function checkedBy(checker: string, options: CheckSpec["options"] = {}): ModelEntry["promises"] {
-  return {
-    linearizable: [{ checker, options }],
-    causal: byLevel,
-    session: byLevel,
-    eventual: byLevel,
-  };
+  return onlyLinearizable([{ checker, options }], byLevel);
 }
 
 function transactionOf(write: string): ModelEntry["operations"] {

@@ -16,7 +16,7 @@ const builtIn: readonly ProgramSubject[] = [
   gfs,
 ];
 
-/** Every system that can be tested, in the order of `whitewater list subjects`. */
+/** Every system that can be tested, in the order of `whitewater list systems`. */
 export async function loadSubjects(): Promise<readonly ProgramSubject[]> {
   const folder = new URL("../subjects/", import.meta.url);
   const own = await loadOwn<{ subject: ProgramSubject }>(

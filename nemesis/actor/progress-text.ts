@@ -1,3 +1,4 @@
+import { currentName } from "../../cluster/interfaces/aliases.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
 import type { NemesisLine, Triggered } from "../verdict/fault-records.ts";
@@ -7,25 +8,27 @@ export function progressText(
   { f, value }: NemesisLine,
   lines: readonly NemesisLine[],
 ): string | null {
-  if (f === "skip") return oneLine(`skip ${value["fault"]}: ${value["reason"]}`);
+  if (f === "skip")
+    return oneLine(`skip ${currentName("faults", value["fault"])}: ${value["reason"]}`);
   const injected = lines.findLast(
     (line) => line.f === "inject" && line.value["id"] === value["id"],
   );
   const { fault, targets = [], detail = {}, effect = {} } = injected?.value ?? {};
+  const name = currentName("faults", fault);
   const nodes = [targets].flat().join(", ");
   if (f === "inject") {
     const cause = causeText(value["trigger"] as Triggered | undefined);
-    return [fault, nodes, ...settings(detail), cause].filter(Boolean).join(" ");
+    return [name, nodes, ...settings(detail), cause].filter(Boolean).join(" ");
   }
   if (f === "judge" && value["healed"] === false) {
     if (traitsOf(fault).cutsPower)
       return `not all of ${nodes} came back after the power loss: ${value["evidence"]}`;
-    return `${fault} ${nodes} is still in effect after it was healed: ${value["evidence"]}`;
+    return `${name} ${nodes} is still in effect after it was healed: ${value["evidence"]}`;
   }
   if (f !== "healed") return null;
-  if (value["error"] !== undefined) return `cannot heal ${fault} ${nodes}: ${value["error"]}`;
+  if (value["error"] !== undefined) return `cannot heal ${name} ${nodes}: ${value["error"]}`;
   if ((effect as Effect).damaged !== undefined) return `restart ${nodes}`;
-  return `${traitsOf(fault).healVerb ?? `heal ${fault}`} ${nodes}`;
+  return `${traitsOf(fault).healVerb ?? `heal ${name}`} ${nodes}`;
 }
 
 function causeText(trigger: Triggered | undefined): string {

@@ -9,10 +9,11 @@ import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { writtenOption } from "./check-entries.ts";
 import { checkLogPatterns } from "./check-log-patterns.ts";
 import { findModel, isCustom } from "./clients-model.ts";
+import { checkClientsMax } from "./load/check.ts";
+import { loadKeys } from "./load/schema.ts";
 import { operationsIn, type WrittenOperation } from "./operation-lists.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
 import { checkEventKinds } from "./trigger.ts";
-import { loadKeys } from "./workload-schema.ts";
 
 /**
  * Checks the workload rules that a schema cannot express: keys that must be consistent with each other.
@@ -22,7 +23,7 @@ import { loadKeys } from "./workload-schema.ts";
  */
 export function* checkWorkload(written: unknown, registries: Registries): Generator<Diagnostic> {
   const load = withDefaults<Mapping>(mappingIn(written), loadKeys);
-  const { system: name, duration, timeout, clients, clientsMax } = load;
+  const { system: name, duration, timeout } = load;
   const subject = registries.subjects.get(name as string);
   yield* checkModel(load, subject, registries);
   yield* checkService(load, registries);
@@ -37,9 +38,7 @@ export function* checkWorkload(written: unknown, registries: Registries): Genera
     yield unexpected(["duration"], "more than 0s, at most 24h", duration);
   }
   if (durationIn(timeout) === 0) yield unexpected(["timeout"], "more than 0s", timeout);
-  if (typeof clients === "number" && typeof clientsMax === "number" && clientsMax < clients) {
-    yield unexpected(["clientsMax"], `at least clients (${clients})`, clientsMax);
-  }
+  yield* checkClientsMax(load, []);
 }
 
 /** A check cannot require a higher rate than the clients send. */
@@ -138,19 +137,14 @@ function* checkTransactions(
   const written = operationsIn(workload);
   for (const operation of written) yield* checkOperation(operation, keysMax);
   const hasTransactions = written.some(({ operation }) => operation["f"] === "txn");
-  for (const [at, { checker, total = 0, model: checked }] of listIn(check)
-    .map(mappingIn)
-    .entries()) {
-    const isOfSingle =
-      (checkers.get(String(checker))?.linearizes && !isPath(checked)) ||
-      checkers.get(String(checker))?.functions?.includes("txn") === false;
+  const checks = listIn(check).map(mappingIn);
+  for (const [at, { checker, total = 0, model: checked }] of checks.entries()) {
+    const { linearizes, functions } = checkers.get(String(checker)) ?? {};
+    const isOfSingle = (linearizes && !isPath(checked)) || functions?.includes("txn") === false;
     const path = ["check", at, "checker"];
     if (hasTransactions && isOfSingle) {
       yield unexpected(path, "transactions, the checker for txn operations", checker);
-    } else if (
-      !hasTransactions &&
-      checkers.get(String(checker))?.functions?.every((f) => f === "txn")
-    ) {
+    } else if (!hasTransactions && functions?.every((f) => f === "txn")) {
       const fitting = checkers.has(String(model)) ? String(model) : "linearizable";
       yield unexpected(path, `${fitting}, because the workload has no txn operation`, checker);
     } else if (checker === "bank" && total !== 0) {

@@ -13,10 +13,11 @@ import {
   phasesDurationMs,
   type WrittenGroupsAndPhases,
 } from "./load/convert.ts";
+import { loadKeys } from "./load/schema.ts";
 import { storeKeys } from "./operation-schema.ts";
 import { formatPhaseFaults } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";
-import { afterKeys, loadKeys } from "./workload-schema.ts";
+import { afterKeys } from "./workload-schema.ts";
 
 /** A workload file's value after the schema accepted it. */
 export type WorkloadConfig = Pick<Workload, "name"> &

@@ -73,7 +73,7 @@ export function* checkEventKinds(
     const near = kinds.includes(`send ${kind}`) ? `send ${kind}` : kind;
     const { message } = unexpected(
       place,
-      kinds.length > 0 ? `one of ${kinds.join(", ")}` : "a subject that has protocol events",
+      kinds.length > 0 ? `one of ${kinds.join(", ")}` : "a system that has protocol events",
       kind,
     );
     yield {

@@ -23,9 +23,6 @@ import { keysSchema, operationSchema } from "./operation-schema.ts";
 import { phaseFaultKeys } from "./phase-faults.ts";
 import { nodesMax, type RegisteredSubject, type Registries } from "./registries.ts";
 
-export { writtenOption } from "./check-entries.ts";
-export { loadKeys };
-
 /** The entries of `after`. */
 export const afterKeys: KeySchemas = {
   heal: {

@@ -71,7 +71,7 @@ Example:
   whitewater doctor`,
     )
     .action(async ({ json = false }: { readonly json?: boolean }) => {
-      process.exitCode = await doctorCommand(createOutput({ json, ...process }));
+      process.exitCode = await doctorCommand(createOutput({ json }));
     });
 }
 

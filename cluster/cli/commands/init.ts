@@ -130,7 +130,7 @@ Examples:
   whitewater init checker --from python`,
     )
     .action(async (what: string, file: string | undefined, flags: { readonly from?: string }) => {
-      const output = createOutput({ json: false, ...process });
+      const output = createOutput({});
       for (const line of await writeTemplate(what, file, flags.from)) output.say(line);
     });
 }

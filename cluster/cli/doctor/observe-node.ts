@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
 import type { Capability, Cluster, Done } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
@@ -10,9 +11,13 @@ export const showsWithinMs = 20_000;
 const silentForMs = 300;
 
 export function call(work: (done: Done) => void): Promise<void> {
-  return new Promise((resolve, reject) => {
-    work((error) => (error === null ? resolve() : reject(error)));
-  });
+  return query(work);
+}
+
+export function query<T>(
+  work: (done: (error: Error | null, value?: T) => void) => void,
+): Promise<T> {
+  return promisify(work)() as Promise<T>;
 }
 
 /** The clock of a node, or null if it does not respond. */

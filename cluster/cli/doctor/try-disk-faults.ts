@@ -2,15 +2,15 @@ import { promisify } from "node:util";
 import type { Cluster } from "../../interfaces/control.ts";
 import { type DiskShape, type DiskState, plainDisk } from "../../interfaces/disks.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { call, type NodeTrial, restart, showsWithinMs } from "./observe-node.ts";
+import { call, type NodeTrial, query, restart, showsWithinMs } from "./observe-node.ts";
 
 const slowMs = 300;
 /** A `sync` elsewhere on the machine can save an unsynced write at the last moment. */
 const powerLossAttempts = 3;
 
 export const diskTrials: readonly NodeTrial[] = [
-  ["power-loss", tryPowerLoss],
-  ["torn-writes", tryTornWrites],
+  ["power-loss", (cluster, node) => tryPowerLoss(cluster, node, "none")],
+  ["torn-writes", (cluster, node) => tryPowerLoss(cluster, node, "torn")],
   ["disk", tryFullDisk],
   ["file-system", (cluster, node) => tryStall(cluster, node).then(() => tryDamage(cluster, node))],
   ["wipe", tryWipe],
@@ -21,22 +21,18 @@ export const diskTrials: readonly NodeTrial[] = [
   ["block-device", (cluster, node) => tryErrors(cluster, node, "flush")],
 ];
 
-async function tryPowerLoss(cluster: Cluster, node: NodeName): Promise<void> {
+async function tryPowerLoss(
+  cluster: Cluster,
+  node: NodeName,
+  survives: "none" | "torn",
+): Promise<void> {
+  const isTorn = survives === "torn";
   for (let attempts = 0; attempts < powerLossAttempts; attempts++) {
-    await call((done) => cluster.control.losePower(node, "none", done));
-    const { powerLosses } = await probe(cluster, node);
-    if (powerLosses.at(-1)?.isUnsyncedLost === true) return expectRecovery(cluster, node);
+    await call((done) => cluster.control.losePower(node, survives, done));
+    const loss = (await probe(cluster, node)).powerLosses.at(-1);
+    if (isTorn ? loss?.sectors?.lost : loss?.isUnsyncedLost) return expectRecovery(cluster, node);
   }
-  throw new Error("an unsynced write survived a power loss");
-}
-
-async function tryTornWrites(cluster: Cluster, node: NodeName): Promise<void> {
-  for (let attempts = 0; attempts < powerLossAttempts; attempts++) {
-    await call((done) => cluster.control.losePower(node, "torn", done));
-    const { powerLosses } = await probe(cluster, node);
-    if ((powerLosses.at(-1)?.sectors?.lost ?? 0) > 0) return expectRecovery(cluster, node);
-  }
-  throw new Error("a power loss discarded no unflushed sector");
+  throw new Error(`a power loss discarded no ${isTorn ? "unflushed sector" : "unsynced write"}`);
 }
 
 function tryFullDisk(cluster: Cluster, node: NodeName): Promise<void> {
@@ -122,10 +118,6 @@ function canWrite({ requester }: Cluster, node: NodeName): Promise<boolean> {
 }
 
 function probe({ control }: Cluster, node: NodeName): Promise<DiskState> {
-  return new Promise((resolve, reject) => {
-    if (control.probeDisk === undefined) throw new Error("the driver cannot observe its disks");
-    control.probeDisk(node, (error, state) =>
-      state === undefined ? reject(error) : resolve(state),
-    );
-  });
+  if (control.probeDisk === undefined) throw new Error("the driver cannot observe its disks");
+  return query((done) => control.probeDisk?.(node, done));
 }

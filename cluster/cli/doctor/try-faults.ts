@@ -1,7 +1,7 @@
 import { messageOf } from "porcupine-ts";
 import type { Capability, Cluster, Control, Link, LinkState } from "../../interfaces/control.ts";
 import { plainLink } from "../../interfaces/link-shape.ts";
-import { call, expectSilence, restart, untilWall } from "./observe-node.ts";
+import { call, expectSilence, query, restart, untilWall } from "./observe-node.ts";
 import { diskTrials } from "./try-disk-faults.ts";
 import { resourceTrials } from "./try-resource-faults.ts";
 
@@ -104,8 +104,6 @@ async function expectLink(
   expected: LinkState,
   otherwise: string,
 ): Promise<void> {
-  const state = await new Promise<LinkState | undefined>((resolve, reject) => {
-    control.probeLinks([link], (error, [found]) => (error ? reject(error) : resolve(found)));
-  });
+  const [state] = await query<readonly LinkState[]>((done) => control.probeLinks([link], done));
   if (state !== expected) throw new Error(otherwise);
 }

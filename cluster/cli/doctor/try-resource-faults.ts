@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { ResourceControl, ResourceState } from "../../interfaces/resources.ts";
-import { call, type NodeTrial, restart, showsWithinMs } from "./observe-node.ts";
+import { call, type NodeTrial, query, restart, showsWithinMs } from "./observe-node.ts";
 
 const cpus = 0.05;
 const spareBytes = 16 * 2 ** 20;
@@ -72,9 +72,5 @@ function resourcesOf({ control }: Cluster): ResourceControl {
 }
 
 function probe(cluster: Cluster, node: NodeName): Promise<ResourceState> {
-  return new Promise((resolve, reject) => {
-    resourcesOf(cluster).probe(node, (error, state) =>
-      state === undefined ? reject(error) : resolve(state),
-    );
-  });
+  return query((done) => resourcesOf(cluster).probe(node, done));
 }

@@ -36,7 +36,9 @@ export function* checkGroupsAndPhases(
       phases.filter((phase) => listIn(phase["groups"] ?? [group["name"]]).includes(group["name"])),
     );
   }
-  yield* checkPhaseOptions(workload, phases);
+  for (const [at, { phase }] of listIn(workload["check"]).map(mappingIn).entries())
+    if (typeof phase === "string")
+      yield* checkReference(phase, ["check", at, "phase"], workload, "phases");
 }
 
 function namesOf(entries: readonly Mapping[]): string[] {
@@ -61,15 +63,19 @@ function* replacedBy(
   }
 }
 
+export function* checkClientsMax(owner: Mapping, path: Path): Generator<Diagnostic> {
+  const { clients = 1, clientsMax } = owner;
+  if (typeof clients === "number" && typeof clientsMax === "number" && clientsMax < clients)
+    yield unexpected([...path, "clientsMax"], `at least clients (${clients})`, clientsMax);
+}
+
 function* checkGroup(
   group: Mapping,
   path: Path,
   nodes: readonly string[] | undefined,
 ): Generator<Diagnostic> {
-  const { node, clients = 1, clientsMax } = group;
-  if (typeof clients === "number" && typeof clientsMax === "number" && clientsMax < clients) {
-    yield unexpected([...path, "clientsMax"], `at least clients (${clients})`, clientsMax);
-  }
+  const { node } = group;
+  yield* checkClientsMax(group, path);
   if (typeof node !== "string") return;
   if ("route" in group) {
     yield {
@@ -105,8 +111,12 @@ function* checkGroupOperations(
     yield { path, message: `${label} runs in no phase; add it to the groups of a phase` };
   } else if (!("operations" in group || "operations" in workload)) {
     if (own.length > 0 && own.every((phase) => "operations" in phase)) return;
-    yield { path, message: `${label} has no operations; add operations to it or to the workload` };
+    yield noOperations(label, path);
   }
+}
+
+function noOperations(label: string, path: Path): Diagnostic {
+  return { path, message: `${label} has no operations; add operations to it or to the workload` };
 }
 
 function* checkUnused(
@@ -137,26 +147,14 @@ function* checkPhase(
     yield { path: [...path, "rate"], message: "rate: a ramp needs a duration" };
   }
   yield* checkTrigger(until, [...path, "until"]);
-  const names = namesOf(groups);
-  for (const [at, name] of listIn(phase["groups"]).entries()) {
-    if (names.includes(String(name))) continue;
-    const expected =
-      names.length > 0
-        ? `one of ${names.join(", ")}`
-        : "nothing, because the workload has no groups";
-    yield unexpected([...path, "groups", at], expected, name, names);
-  }
+  for (const [at, name] of listIn(phase["groups"]).entries())
+    yield* checkReference(name, [...path, "groups", at], workload, "groups");
   const lists = (groups.length > 0 ? groups : [workload])
     .filter((group) => runsIn(phase, group))
     .map((group) => phase["operations"] ?? group["operations"] ?? workload["operations"]);
   if (lists.includes(undefined)) {
     // A group without operations is reported at the group.
-    if (groups.length === 0) {
-      yield {
-        path,
-        message: `${label} has no operations; add operations to it or to the workload`,
-      };
-    }
+    if (groups.length === 0) yield noOperations(label, path);
   } else if ("writes" in mappingIn(until) && lists.flatMap(listIn).every(isRead)) {
     yield {
       path: [...path, "until"],
@@ -170,15 +168,10 @@ function isRead(operation: unknown): boolean {
   return f === "txn" ? shape === "read" : isReadOnly({ f: String(f) });
 }
 
-/** A check can be limited to a phase. */
-function* checkPhaseOptions({ check }: Mapping, phases: readonly Mapping[]): Generator<Diagnostic> {
-  const names = namesOf(phases);
-  for (const [at, { phase }] of listIn(check).map(mappingIn).entries()) {
-    if (typeof phase !== "string" || names.includes(phase)) continue;
-    const expected =
-      names.length > 0
-        ? `one of ${names.join(", ")}`
-        : "nothing, because the workload has no phases";
-    yield unexpected(["check", at, "phase"], expected, phase, names);
-  }
+/** Checks a value that must name an entry of the workload's `list`. */
+function checkReference(name: unknown, path: Path, workload: Mapping, list: string): Diagnostic[] {
+  const names = namesOf(listIn(workload[list]).map(mappingIn));
+  if (names.includes(String(name))) return [];
+  const none = `nothing, because the workload has no ${list}`;
+  return [unexpected(path, names.length > 0 ? `one of ${names.join(", ")}` : none, name, names)];
 }

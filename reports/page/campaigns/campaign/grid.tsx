@@ -13,7 +13,7 @@ export function GridSection(props: {
 }): VNode {
   const { grid, chosen, onChoose } = props;
   return (
-    <Section id="grid" title="Workloads, subjects and schedules">
+    <Section id="grid" title="Workloads, systems and schedules">
       <Table class="matrix" head={["Workload", ...grid.schedules.map(scheduleName)]}>
         {grid.rows.map((row) => (
           <tr key={`${row.workload} ${row.subject} ${row.bug}`}>
