@@ -145,7 +145,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     name: "options that are not a mapping",
     from: "duration",
     to: "options: fast\nduration",
-    says: 'w.yaml:3:10: options: expected a mapping of the subject.s options, got "fast"',
+    says: 'w.yaml:3:10: options: expected a mapping of the system.s options, got "fast"',
   },
   {
     name: "duplicate key",
