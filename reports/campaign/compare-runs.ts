@@ -40,7 +40,7 @@ export function compareRuns(left: CampaignRun, right: CampaignRun): Comparison {
           row("finding", (run) => findingsIn(run)[0]),
           row("workload", ({ workload }) => workload),
           row("schedule", ({ schedule }) => scheduleName(schedule)),
-          row("subject", (run) => subjectName(cellName(run))),
+          row("system", (run) => subjectName(cellName(run))),
           row("driver", ({ driver }) => driver),
           row("nodes", ({ digest }) => digest?.nodes.join(" ")),
           row("seed", ({ seed }) => String(seed)),

@@ -47,7 +47,7 @@ function header(result: RunResult, { evidence }: ViewModel): string {
   const { ok, fail, info } = result.operations;
   const facts = [
     `workload ${result.workload}`,
-    `subject ${withVariantName(result.subject, result.variant)}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
+    `system ${withVariantName(result.subject, result.variant)}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
     `${plural(result.nodes.length, "node")}, ${result.driver}`,
     `seed ${result.seed}`,
     `${formatCount(ok + fail + info)} operations in ${(result.durationMs / 1000).toFixed(1)} s`,

@@ -47,9 +47,9 @@ t.test("a pipe gets one line for each run, and one for all runs beyond the budge
   for (const run of runs.slice(1).reverse()) onRun(run);
 
   t.same(seen.lines, [
-    "  ! [  1/300] puts  subject=raft-kv  schedule=own  seed=1    environment failure: no disk",
+    "  ! [  1/300] puts  system=raft-kv  schedule=own  seed=1    environment failure: no disk",
     "  – skipping the remaining runs: the budget was spent",
-    "  ✓ [  2/300] puts  subject=raft-kv  schedule=own  seed=2    1,005 ops",
+    "  ✓ [  2/300] puts  system=raft-kv  schedule=own  seed=2    1,005 ops",
   ]);
   t.same(seen.bars, []);
 });

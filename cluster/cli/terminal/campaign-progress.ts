@@ -84,7 +84,7 @@ export function campaignProgress(
   };
 }
 
-/** `✗ [2/12] kv  subject=raft-kv  schedule=own  seed=1  bug=M28  stale read on k1`. */
+/** `✗ [2/12] kv  system=raft-kv  schedule=own  seed=1  bug=M28  stale read on k1`. */
 export function runLine(run: CampaignRun, place = "", width = 0): string {
   const mark = { ...marks, environment: "!", skipped: "–" }[outcomeOf(run)];
   const [result] = resultOf(run).split("\n", 1);

@@ -65,14 +65,14 @@ export function pairKey(cell: Cell): string {
   return JSON.stringify([workload, schedule, subject, cell.seed]);
 }
 
-/** Identifies a run in the terminal: `kv  subject=raft-kv  schedule=own  seed=1  bug=M28`. */
+/** Identifies a run in the terminal: `kv  system=raft-kv  schedule=own  seed=1  bug=M28`. */
 export function runLabel(
   { workload, subject, schedule, bug, image }: CellName,
   seed: number,
   variant: Cell["variant"] = {},
 ): string {
   const fields = [
-    ...Object.entries({ subject, schedule, seed, bug, image }),
+    ...Object.entries({ system: subject, schedule, seed, bug, image }),
     ...Object.entries(variant),
   ];
   return [

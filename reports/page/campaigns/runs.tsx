@@ -211,7 +211,7 @@ function columnsOf(options: {
       by: ({ run }) => run.workload,
       show: ({ run }) => runLink(run),
     },
-    { id: "subject", title: "Subject", by: ({ run }) => subjectOf(run) },
+    { id: "subject", title: "System", by: ({ run }) => subjectOf(run) },
     { id: "schedule", title: "Schedule", by: ({ run }) => scheduleName(run.schedule) },
     { id: "seed", title: "Seed", isNumber: true, by: ({ run }) => run.seed },
     {

@@ -69,7 +69,7 @@ function CellHistory({ nights }: { nights: readonly CampaignSummary[] }): VNode 
   return (
     <details>
       <summary>History of each cell</summary>
-      <Table class="history" head={["Workload", "Schedule", "Subject", ...days]}>
+      <Table class="history" head={["Workload", "Schedule", "System", ...days]}>
         {[...cellsOverCampaigns(nights).values()].map(({ name, key }) => (
           <tr key={key}>
             <th scope="row">{name.workload}</th>

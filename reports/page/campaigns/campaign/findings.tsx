@@ -31,7 +31,7 @@ export function FindingsSection(props: {
       <Table
         head={[
           "Finding",
-          "Subject",
+          "System",
           numeric("Runs", "in this campaign"),
           numeric("Rate", "where it occurs"),
           numeric("Campaigns"),

@@ -193,7 +193,7 @@ function runColumns(
       by: ({ workload }) => workload,
       show: ({ workload, href }) => <a href={href}>{workload}</a>,
     },
-    { id: "subject", title: "Subject", by: subjectName },
+    { id: "subject", title: "System", by: subjectName },
     { id: "driver", title: "Driver", by: ({ driver }) => driver },
     { id: "seed", title: "Seed", isNumber: true, by: ({ seed }) => seed },
     { id: "sentence", title: "What happened", show: Summary },
