@@ -1,19 +1,23 @@
-import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import t from "tap";
+import { pathToFileURL } from "node:url";
+import { format } from "node:util";
+import t, { type Test } from "tap";
 
 const readme = readFileSync(new URL("./README.md", import.meta.url), "utf8");
 const examples = [...readme.matchAll(/^```ts\n(.+?)^```/gms)].map(([, code = ""]) => code);
 
 /** Runs a program as a user of the package would, and returns what it prints. */
-function run(folder: string): string {
-  const options = ["--import=tsx", "--conditions=porcupine-source", join(folder, "example.ts")];
-  return execFileSync(process.execPath, options, { encoding: "utf8" });
+async function run(t: Test, code: string): Promise<string> {
+  const calls = t.capture(console, "log");
+  await import(pathToFileURL(join(t.testdir({ "example.ts": code }), "example.ts")).href);
+  return calls()
+    .map(({ args }) => `${format(...args)}\n`)
+    .join("");
 }
 
 t.test("the first example of the README finds the stale read that it shows", async (t) => {
-  const printed = run(t.testdir({ "example.ts": examples[0] ?? "" }));
+  const printed = await run(t, examples[0] ?? "");
   t.match(printed, /^invalid\n/);
   t.match(printed, /index: 0[\s\S]*index: 2/, "both operations of the core");
 });
@@ -26,5 +30,5 @@ const line = (index, type, f, value) => ({ index, time: index, process: 0, type,
 const ops = [line(0, "invoke", "offer", 3), line(1, "ok", "offer"), line(2, "invoke", "read"), line(3, "ok", "read", 2)];
 const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false };
 console.log(checkLinearizable(maximum, operationsOf(ops), budget).verdict);`;
-  t.equal(run(t.testdir({ "example.ts": model + use })), "invalid\n");
+  t.equal(await run(t, model + use), "invalid\n");
 });

@@ -7,6 +7,19 @@ const files = process.argv.splice(2);
 register("./file-test-hooks.mjs", import.meta.url);
 const { runFile } = await import("./file-test.mjs");
 
+// Passed assertions wait for the next other line, because a write for each would wake the reporter 30,000 times.
+const write = process.stdout.write.bind(process.stdout);
+let passed = "";
+process.stdout.write = (chunk, ...rest) => {
+  if (/^ {8,}ok .*\n$/.test(chunk)) {
+    passed += chunk;
+    return true;
+  }
+  const text = passed + chunk;
+  passed = "";
+  return write(text, ...rest);
+};
+
 const env = { ...process.env };
 const cwd = process.cwd();
 for (const file of files) {

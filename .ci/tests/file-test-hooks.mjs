@@ -1,7 +1,11 @@
+import { readFileSync } from "node:fs";
+
+const taprc = readFileSync(new URL("../../.taprc", import.meta.url), "utf8");
+const unused = ["async-hook-domain", ...taprc.match(/(?<=!)@tapjs\/[\w-]+/g)];
 const fileTest = new URL("./file-test.mjs", import.meta.url).href;
 const replacements = new Map([
   ["tap", fileTest],
-  ["async-hook-domain", new URL("./uncaught-errors.mjs", import.meta.url).href],
+  ...unused.map((name) => [name, new URL("./unused-packages.mjs", import.meta.url).href]),
 ]);
 
 /** Node calls this for each import. */

@@ -1,6 +1,6 @@
 // Runs the tests: `node .ci/tests/run.mjs unit|integration|slow [PATH...]`. A path selects the files that contain it.
 //
-// Loading tap and the sources takes longer than most test files do, so unit tests of one folder share a process.
+// Loading tap and the sources takes longer than most test files do, so unit tests of related folders share a process.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -15,6 +15,19 @@ const silenceMaxMs = 15 * 60_000;
 /** A file that has this comment gets its own process. */
 const isolatedMark = "// Runs in its own process";
 
+/** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
+const sharedProcesses = [
+  /^checker\/(?!node|mutation)/,
+  /^cluster\/cli\/commands\//,
+  /^cluster\/(simulator|raft|subjects|bench)\//,
+  /^cluster\/cli\//,
+  /^cluster\/(systems|checks)\//,
+  /^cluster\/run\//,
+  /^(nemesis|workloads)\//,
+  /^cluster\//,
+  /^reports\//,
+  /./,
+];
 /** Tests run most code only briefly, and all cores are busy, so V8's background threads cost more than they save. */
 const v8Flags = [
   "--min-semi-space-size=32",
@@ -40,18 +53,19 @@ function suiteOf(file) {
 /** Files with the same key share a process. The key depends only on the file, so a failure can be reproduced. */
 function batchKey(file) {
   if (suiteOf(file) !== "unit" || readFileSync(file, "utf8").includes(isolatedMark)) return file;
-  return /^(cluster\/cli\/commands|cluster\/[^/]+|[^/]+)/.exec(file)[0];
+  return sharedProcesses.find((pattern) => pattern.test(file));
 }
 
-/** The slowest batches come first, so that the jobs finish at about the same time. Tests that start the command line are slow. */
 function batchesOf(files) {
-  const batches = new Map();
+  // Tests of the command line that run alone are slow, so they must not start last.
+  const slow = files.filter((file) => file.startsWith("cluster/cli/"));
+  const keys = [...sharedProcesses.slice(0, 3), ...slow, ...sharedProcesses];
+  const batches = new Map(keys.map((key) => [key, []]));
   for (const file of files) {
     const key = batchKey(file);
     batches.set(key, [...(batches.get(key) ?? []), file]);
   }
-  const weightOf = (batch) => batch.length * (batch[0].startsWith("cluster/cli/") ? 10 : 1);
-  return [...batches.values()].sort((a, b) => weightOf(b) - weightOf(a));
+  return [...batches.values()].filter((batch) => batch.length > 0);
 }
 
 async function runBatch(files, reporter) {
@@ -97,8 +111,8 @@ if (suite === "unit") delete process.env.NODE_EXTRA_CA_CERTS;
 
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
 const queue = batchesOf(files);
-// Many tests start threads or processes, so a job needs about two cores.
-const jobs = suite === "unit" ? Math.max(2, availableParallelism() >> 1) : 2;
+// Many tests start threads or processes, so a job can use two cores. Others wait, so even two cores need a third job.
+const jobs = suite === "unit" ? Math.max(3, availableParallelism() >> 1) : 2;
 await Promise.all(
   Array.from({ length: jobs }, async () => {
     while (queue.length > 0) await runBatch(queue.shift(), reporter);

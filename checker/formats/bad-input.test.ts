@@ -163,7 +163,10 @@ t.test("readers terminate on mutated files, with operations or a HistoryError", 
         // Syntax characters are more likely to break a reader.
         else if (kind === 1) bytes[at] = '"\\{}[]()#:;,-0 \n\t'.charCodeAt(random.below(18));
         else if (kind === 2) bytes = bytes.slice(0, Math.max(1, at));
-        else bytes = Uint8Array.of(...bytes.slice(0, at), ...bytes.slice(Math.max(0, at - 9)));
+        else
+          bytes = new Uint8Array(
+            Buffer.concat([bytes.slice(0, at), bytes.slice(Math.max(0, at - 9))]),
+          );
       }
       try {
         read(name, bytes, round);

@@ -11,13 +11,14 @@ const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 /** Assigns ids 0 to `count` - 1 to strings in order of appearance. Uses open addressing over their UTF-8 bytes. */
 export class TextTable {
   count = 0;
-  #bytes = new Uint8Array(256);
+  // V8 allocates arrays of up to 64 bytes far faster than larger ones, and many tables stay empty.
+  #bytes = new Uint8Array(64);
   /** Text i is `#bytes[#ends[i]]` to `#bytes[#ends[i + 1]]`. */
-  #ends = new Int32Array(17);
-  #hashes = new Int32Array(16);
+  #ends = new Int32Array(9);
+  #hashes = new Int32Array(8);
   /** Each slot holds an id plus one; 0 marks an empty slot. */
-  #slots = new Int32Array(32);
-  #scratch = new Uint8Array(256);
+  #slots = new Int32Array(16);
+  #scratch = new Uint8Array(64);
 
   /** Returns the id of a string. A lone surrogate becomes U+FFFD, so do not pass strings that may contain one. */
   intern(text: string): number {

@@ -13,7 +13,8 @@ import { streamHistory } from "./stream-history.ts";
 
 const header: HistoryHeader = { whitewater: 1, run: "r", seed: 1, subject: "s", model: "register" };
 const limits = { timeoutMs: 60_000, memoryBytes: 2 ** 29 };
-const input = { ...limits, format: "auto", checker: "linearizable", options: {} };
+const inNewThread = { ...limits, format: "auto", checker: "linearizable", options: {} };
+const input = { ...inNewThread, reuseThread: true };
 
 type Line = Omit<Op, "index" | "time">;
 
@@ -48,7 +49,6 @@ t.test("a reused thread carries nothing over from one file to the next", async (
       ...input,
       options: { model: "register" },
       file: join(dir, name),
-      reuseThread: true,
     });
 
   t.same((await check("named")).facts?.clientNames, { 1000001: "ann" });
@@ -68,7 +68,7 @@ t.test("a file is read and checked in one thread, with figures", async (t) => {
     zero: "",
   });
 
-  const invalid = await checkFile({ ...input, file: join(dir, "bad") });
+  const invalid = await checkFile({ ...inNewThread, file: join(dir, "bad") });
   t.equal(invalid.result.verdict, "invalid");
   t.match(invalid.facts, { format: "jsonl", model: "register", operationCount: 2, lines: 5 });
   t.match(invalid.core, [
@@ -196,7 +196,9 @@ t.test("a large file that times out while being read is unknown, with its progre
   writeFileSync(file, ['#{"format":"hist1","model":"reg"}', ...rows, ""].join("\n"));
   // Everything after the first chunk is a sparse hole that is never read.
   truncateSync(file, largeBytes + 1);
-  const { result, facts } = await checkFile({ ...input, file, timeoutMs: 0 });
+  // On a busy machine, the supervisor's timer would end the thread before it reports.
+  t.capture(globalThis, "setTimeout");
+  const { result, facts } = await checkFile({ ...inNewThread, file, timeoutMs: 0 });
   t.match(result, {
     verdict: "unknown",
     summary: /^time ran out after [\d,]+ operations \(0% of/,
@@ -225,7 +227,11 @@ t.test("memory and time limits hold, including during reading", async (t) => {
   ];
   const dir = t.testdir({ big, hard: textOf(hard, "append-list") });
 
-  const small = await checkFile({ ...input, file: join(dir, "big"), memoryBytes: 4 * 2 ** 20 });
+  const small = await checkFile({
+    ...inNewThread,
+    file: join(dir, "big"),
+    memoryBytes: 4 * 2 ** 20,
+  });
   t.match(small, { result: { verdict: "unknown", summary: /limit of 4 MB is too small to read/ } });
 
   const timeoutMs = 200;
@@ -304,14 +310,14 @@ t.test("a certain invalid verdict survives a timeout during the explanation", as
   const file = join(t.testdir({ long: text }), "long");
 
   // Longer than Node's maximum timer.
-  const whole = await checkFile({ ...input, file, timeoutMs: 800 * 3_600_000 });
+  const whole = await checkFile({ ...inNewThread, file, timeoutMs: 800 * 3_600_000 });
   t.match(whole.result.anomalies, [{ operation: count, isMinimal: true }]);
 
   // Both durations depend on the machine, which may stall, so bisect for a limit between the two.
   let [tooShort, tooLong] = [0, whole.checkMs];
   for (let attempt = 0; attempt < 20; attempt += 1) {
     const timeoutMs = Math.round((tooShort + tooLong) / 2);
-    const { result } = await checkFile({ ...input, file, timeoutMs });
+    const { result } = await checkFile({ ...inNewThread, file, timeoutMs });
     const reason = result.anomalies[0]?.reason ?? "";
     if (result.verdict === "unknown") tooShort = timeoutMs;
     else if (result.anomalies[0]?.isMinimal === true) tooLong = timeoutMs;

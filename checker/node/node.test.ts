@@ -79,7 +79,7 @@ t.test("third-party lines are exported and counted the same way as they are chec
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join("");
   const dir = t.testdir({ others: text, cut: `${text}{"process":1,"ty`, jepsen: "" });
   const at = (name: string): string => join(dir, name);
-  const auto = { ...limits, format: "auto" };
+  const auto = { ...limits, format: "auto", reuseThread: true };
 
   const out = createWriteStream(at("jepsen"));
   t.equal(await exportEdn(at("cut"), out, { transactions: false }), lines.length);

@@ -87,7 +87,8 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   const cutLinks = new Set<string>();
   const shapes = new Map<string, LinkShape>();
   const tally = createFakeCounters(clock, (name) => ({
-    ...nodeOf(name),
+    disk: nodeOf(name).disk,
+    delaysRequests: nodeOf(name).delaysRequests,
     shapes: names
       .map((to) => shapes.get(linkKey({ from: name, to })))
       .filter((shape) => shape !== undefined),

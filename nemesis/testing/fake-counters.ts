@@ -39,6 +39,7 @@ export function createFakeCounters(
 
   function settle(): void {
     const met = Math.floor((clock.now() - settledNs) / 1e5);
+    if (met === 0) return;
     settledNs += met * 1e5;
     for (const [node, count] of counts) {
       const { disk, shapes, delaysRequests } = shapesOf(node);

@@ -105,7 +105,7 @@ function parseLine(text: string): Line | null {
   const { mono, kind, peer, id, ...fields } = parseJsonLine<Partial<Line>>(text) ?? {};
   const isWhole = typeof mono === "number" && typeof peer === "string" && typeof id === "string";
   if (!isWhole || (kind !== "send" && kind !== "recv")) return null;
-  return { ...fields, mono, kind, peer, id };
+  return { mono, kind, peer, id, ...fields };
 }
 
 function rowsOf(nodes: ReadonlyMap<string, NodeLines>, windows: readonly TimeWindow[]): Row[] {

@@ -4,7 +4,12 @@ import type { Schema } from "./result-schema.ts";
 
 /** Generates the schema of `result.json` from its type and doc comments. Needs the development dependencies. */
 export function generateResultSchema(): Schema {
-  const source = ["--tsconfig=tsconfig.json", "--path=reports/result.ts", "--type=RunResult"];
+  // This configuration omits the types of Node and the DOM, which take seconds to parse.
+  const source = [
+    "--tsconfig=reports/schema/tsconfig.schema.json",
+    "--path=reports/result.ts",
+    "--type=RunResult",
+  ];
   // Version 1 of the format may gain fields, so objects are open.
   const options = ["--additional-properties", "--no-top-ref", "--no-type-check", "--unstable"];
   const { stdout } = execaSync("ts-json-schema-generator", [...source, ...options], {

@@ -5,7 +5,12 @@ import { syntheticRun } from "../testing/synthetic-run.ts";
 import { generateResultSchema } from "./generate-result-schema.ts";
 import { resultSchema } from "./result-schema.ts";
 
-const ajv = new Ajv({ strict: true, allowUnionTypes: true });
+const ajv = new Ajv({
+  strict: true,
+  allowUnionTypes: true,
+  inlineRefs: false,
+  code: { optimize: false },
+});
 const validate = ajv.compile(resultSchema);
 const { result } = syntheticRun({ verdict: "invalid", operations: 400 });
 

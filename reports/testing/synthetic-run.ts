@@ -68,21 +68,21 @@ function history(
     );
     const common = { process: client.process, key, node };
     const gaveUpAt = Math.max(end, client.at + 3e8);
-    const timeout = { ...common, time: gaveUpAt, type: "info", error: "timeout" } as const;
+    const timeout = { time: gaveUpAt, ...common, type: "info", error: "timeout" } as const;
     if (rng.chance(4, 10)) {
-      lines.push({ ...common, time: call, type: "invoke", f: "get" });
-      if (isCut && rng.chance(3, 4)) lines.push({ ...timeout, f: "get" });
-      else lines.push({ ...common, time: end, type: "ok", f: "get", value: known });
+      lines.push({ time: call, ...common, type: "invoke", f: "get" });
+      if (isCut && rng.chance(3, 4)) lines.push({ f: "get", ...timeout });
+      else lines.push({ time: end, ...common, type: "ok", f: "get", value: known });
     } else {
       const isLate = rng.chance(1, 5);
       const version = isLate ? Math.max(0, known.version - 1) : known.version;
       const value = { value: `v${count}`, version };
-      lines.push({ ...common, time: call, type: "invoke", f: "put", value });
-      if (isCut) lines.push({ ...timeout, f: "put" });
+      lines.push({ time: call, ...common, type: "invoke", f: "put", value });
+      if (isCut) lines.push({ f: "put", ...timeout });
       else if (version === known.version) {
         store.set(key, { value: value.value, version: version + 1 });
-        lines.push({ ...common, time: end, type: "ok", f: "put" });
-      } else lines.push({ ...common, time: end, type: "fail", f: "put", error: "ErrVersion" });
+        lines.push({ time: end, ...common, type: "ok", f: "put" });
+      } else lines.push({ time: end, ...common, type: "fail", f: "put", error: "ErrVersion" });
     }
     if (lines.at(-1)?.type === "info") client.process = nextProcess++;
     client.at += Math.floor(stepNs * 0.75) + rng.int(0, Math.floor(stepNs / 2));
@@ -91,7 +91,7 @@ function history(
   }
   const ops = lines
     .sort((a, b) => a.time - b.time)
-    .map((line, index) => ({ ...line, index, time: Math.max(0, line.time) }));
+    .map((line, index) => ({ index, ...line, time: Math.max(0, line.time) }));
   return { ops, endNs: ops.at(-1)?.time ?? 0 };
 }
 

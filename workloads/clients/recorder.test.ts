@@ -2,6 +2,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
 import { type Op, parseHeader, parseOp } from "porcupine-ts";
 import t from "tap";
 import { openJournalFile } from "../../cluster/run/lifecycle/journal-file.ts";
@@ -96,18 +97,19 @@ t.test(
   "a disk that fills up in the middle of a line leaves whole lines and a clear error",
   async (t) => {
     const file = join(t.testdir(), "history.jsonl");
-    const writer = fileURLToPath(new URL("../testing/write-until-full.ts", import.meta.url));
+    // A loader could not write its cache under the limit, so bundle the program.
+    const { outputFiles } = await build({
+      entryPoints: [fileURLToPath(new URL("../testing/write-until-full.ts", import.meta.url))],
+      bundle: true,
+      platform: "node",
+      conditions: ["porcupine-source"],
+      write: false,
+    });
     // The kernel writes only part of the line that crosses this limit, as it does on a full disk.
     const { stdout, stderr } = spawnSync(
       "sh",
-      [
-        "-c",
-        `ulimit -f 8; exec "$0" --import=tsx --conditions=porcupine-source "$1" "$2"`,
-        process.execPath,
-        writer,
-        file,
-      ],
-      { encoding: "utf8", env: { ...process.env, TSX_DISABLE_CACHE: "1", NODE_OPTIONS: "" } },
+      ["-c", `ulimit -f 8; exec "$0" - "$1"`, process.execPath, file],
+      { encoding: "utf8", input: outputFiles[0]?.text },
     );
     t.ok(existsSync(file), stderr);
     const text = readFileSync(file, "utf8");

@@ -29,7 +29,14 @@ t.test(
     for (const [file, schema] of Object.entries(published)) {
       const text = readFileSync(join(folder, file), "utf8");
       t.same(JSON.parse(text), JSON.parse(formatSchema(schema)), file);
-      t.ok(new Ajv({ strict: false, discriminator: true }).compile(schema), "is a valid schema");
+      const ajv = new Ajv({
+        strict: false,
+        discriminator: true,
+        allErrors: true,
+        inlineRefs: false,
+        code: { optimize: false },
+      });
+      t.ok(ajv.compile(schema), "is a valid schema");
     }
   },
 );

@@ -24,8 +24,15 @@ export function callsOf(ops: readonly Op[]): Call[] {
     const last = ops.find((op) => op.process === process && op.index > start);
     const hasEnded = last !== undefined && (last.type !== "info" || last.error === "ErrMaybe");
     return {
-      ...{ process, f, key, input, start, startMs: time / 1e6 },
-      ...{ output: last?.value, error: last?.error, node: last?.node },
+      process,
+      f,
+      key,
+      input,
+      start,
+      startMs: time / 1e6,
+      output: last?.value,
+      error: last?.error,
+      node: last?.node,
       type: (last?.type ?? "info") as Call["type"],
       end: hasEnded ? last.index : Infinity,
       endMs: hasEnded ? last.time / 1e6 : Infinity,
@@ -50,16 +57,23 @@ export function interleave(
   for (let started = 0; started < count || pending.size > 0; ) {
     const client = random.below(clients);
     const process = processes[client] ?? 0;
-    const place = { index: ops.length, time: ops.length * 1e6, process };
+    const [index, time] = [ops.length, ops.length * 1e6];
     const planned = pending.get(client) ?? (started < count ? plan(started++, process) : null);
     if (planned === null) continue;
     const { complete, value, ...named } = planned;
     if (pending.delete(client)) {
-      ops.push({ ...place, ...named, ...complete() });
+      ops.push({ index, time, process, ...named, ...complete() });
       if (ops.at(-1)?.type === "info") processes[client] = process + clients;
     } else {
       pending.set(client, planned);
-      ops.push({ ...place, ...named, type: "invoke", ...(value !== undefined && { value }) });
+      ops.push({
+        index,
+        time,
+        process,
+        ...named,
+        type: "invoke",
+        ...(value !== undefined && { value }),
+      });
     }
   }
   return ops;

@@ -102,7 +102,7 @@ export function collectionHistory(
   return interleave(random, { count, clients: 1 + random.below(3) }, (number) => {
     const key = random.pick(keys);
     if (number === 0 || random.chance(number < count * 0.6 ? 0.7 : 0.05)) {
-      const add = { ...newAdd(), key, visible: 0.6 };
+      const add = { key, visible: 0.6, ...newAdd() };
       adds.push(add);
       const complete: Planned["complete"] = () => {
         const ending = random.chance(unknown) ? mishap(random) : { type: "ok" as const };

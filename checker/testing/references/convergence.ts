@@ -44,7 +44,7 @@ function generate(random: Random): Case {
     return { f, value, complete: () => (type === "info" ? { type, error: "timeout" } : { type }) };
   });
   const add = (line: Omit<Op, "index" | "time">, laterMs: number): void => {
-    ops.push({ ...line, index: ops.length, time: (ops.length + laterMs) * 1e6 });
+    ops.push({ index: ops.length, time: (ops.length + laterMs) * 1e6, ...line });
   };
   const down = random.chance(0.1) ? "n2" : null;
   for (const laterMs of random.chance(0.5) ? [0, pauseMs] : [pauseMs]) {
@@ -53,8 +53,8 @@ function generate(random: Random): Case {
       const read = { process: Number(number), f: "read" };
       const isDown = node === down;
       const value = random.chance(0.8) ? shared : seen(0.7);
-      add({ ...read, type: "invoke" }, laterMs);
-      add(isDown ? { ...read, type: "fail" } : { ...read, type: "ok", node, value }, laterMs);
+      add({ type: "invoke", ...read }, laterMs);
+      add(isDown ? { type: "fail", ...read } : { type: "ok", ...read, node, value }, laterMs);
     }
     add({ process: "nemesis", type: "info", f: "round", value: { readers } }, laterMs);
   }

@@ -29,7 +29,7 @@ const skip = isLinux ? false : "only Linux tells how long a process waited for a
 
 t.test("processes that share cores wait for CPU", { skip }, async (t) => {
   const count = 4 * availableParallelism();
-  const busy = Array.from({ length: count }, () => spawn(process.execPath, ["-e", "for (;;);"]));
+  const busy = Array.from({ length: count }, () => spawn("sh", ["-c", "while :; do :; done"]));
   t.teardown(async () => {
     for (const child of busy) {
       child.kill("SIGKILL");

@@ -1,29 +1,13 @@
-import { execFile } from "node:child_process";
+import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import t from "tap";
-
-const main = fileURLToPath(new URL("./main.ts", import.meta.url));
-const runtime = ["--import", "tsx", "--conditions=porcupine-source"];
-
-function runScenarios(...args: string[]): Promise<{ code: unknown; stderr: string }> {
-  return new Promise((resolve) => {
-    execFile(process.execPath, [...runtime, main, ...args], (error, _, stderr) =>
-      resolve({ code: error?.code ?? 0, stderr }),
-    );
-  });
-}
+import { parseFlags } from "./flags.ts";
 
 t.test("arguments that would run no scenario are bad input, not a pass", async (t) => {
-  const cases = [
-    { args: ["--seeds", "many"], says: /--seeds must be an integer .* got many/ },
-    { args: ["--only", "9Z"], says: /--only must be part of a scenario's name, got 9Z/ },
-    { args: ["--sedes", "3"], says: /sedes/ },
-  ];
-  await Promise.all(
-    cases.map(async ({ args, says }) => {
-      const { code, stderr } = await runScenarios(...args);
-      t.equal(code, 64, args.join(" "));
-      t.match(stderr, says);
-    }),
-  );
+  t.throws(() => parseFlags(["--seeds", "many"]), /--seeds must be an integer .* got many/);
+  t.throws(() => parseFlags(["--only", "9Z"]), /--only must be part of a scenario's name, got 9Z/);
+
+  const main = fileURLToPath(new URL("./main.ts", import.meta.url));
+  const args = [...process.execArgv, main, "--sedes", "3"];
+  t.match(spawnSync(process.execPath, args, { encoding: "utf8" }), { status: 64, stderr: /sedes/ });
 });

@@ -18,7 +18,10 @@ const folder = t.testdir({
 });
 
 // The samples must not see the variables of whoever runs the tests.
-t.intercept(process, "env", { value: {} });
+// `t.intercept` would record a stack for each token, because the YAML parser reads a variable that often.
+const { env } = process;
+process.env = {};
+t.teardown(() => Object.assign(process, { env }));
 
 function read(text: string, ignored: readonly string[] = []): Compose {
   const nodes = [...text.matchAll(/^ {2}(db\d+):/gm)].map(([, name = ""]) => name);

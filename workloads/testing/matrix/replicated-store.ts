@@ -86,7 +86,7 @@ export class ReplicatedStore {
       show: (stored) => (defect === "garbles" && this.#strikesOnce() ? garbled(stored) : stored),
     });
     this.#sessions.set(session, position + Number(change !== undefined));
-    if (change === undefined) return { ...response, node };
+    if (change === undefined) return { node, ...response };
 
     const isAdded = ["add", "append", "enqueue", "transfer", "txn"].includes(f);
     const fate = oneWrite !== undefined && isAdded && this.#strikesOnce() ? oneWrite : null;
@@ -97,7 +97,7 @@ export class ReplicatedStore {
     if (!isLost) this.#append(request, change, fate === "unreplicated");
     if (fate === "duplicated") this.#append(request, change, false);
     const isDenied = fate === "denied" || defect === "denies-all";
-    return isDenied ? { type: "fail", error: "unavailable", node } : { ...response, node };
+    return isDenied ? { type: "fail", error: "unavailable", node } : { node, ...response };
   }
 
   #strikesOnce(): boolean {

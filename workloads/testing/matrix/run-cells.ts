@@ -99,7 +99,7 @@ function historyOf(
     openClient: (process, thread, _, { home }) => {
       const node = home ?? nodes[thread % nodes.length] ?? "";
       return clientOf(network, (invocation) =>
-        store.serve({ ...invocation, process, node, nowMs: clock.now() / 1e6 }),
+        store.serve({ process, node, nowMs: clock.now() / 1e6, ...invocation }),
       );
     },
   });

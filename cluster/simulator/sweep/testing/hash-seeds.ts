@@ -22,10 +22,9 @@ export function hashSeeds(count: number): string[] {
 /** Like `hashSeeds`, in a new process with an unusual time zone and locale. */
 export function hashSeedsInChild(count: number): string[] {
   const script = `import(${JSON.stringify(import.meta.url)}).then((own) => console.log(...own.hashSeeds(${count})))`;
-  const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
   const env = { ...process.env, NODE_OPTIONS: "", TZ: "Asia/Kathmandu", LANG: "tr_TR.UTF-8" };
   const options = { cwd: projectRoot, env, encoding: "utf8" } as const;
-  return execFileSync(process.execPath, [...flags, "--eval", script], options)
+  return execFileSync(process.execPath, [...process.execArgv, "--eval", script], options)
     .trim()
     .split(" ");
 }
