@@ -26,17 +26,14 @@ const layers = [
   [/^cluster\/drivers\//, "node checker interfaces registry"],
   [/^cluster\/systems\//, "node checker interfaces workloads"],
   [/^cluster\/checks\//, "node checker interfaces workloads systems"],
-  [/^cluster\/run\//, `${testbed} node traces checks`],
+  [/^cluster\/run\//, `${testbed} node traces checks systems`],
   // A simulation touches no file, clock or process.
   [
     /^cluster\/simulator\/(world\/|[^/]+$)/,
     `${testbed} registry run subjects raft node-runtime checks`,
   ],
   [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime checks`],
-  [
-    /^cluster\/cli\/(choose-driver|shrink-run|commands\/sim|(commands\/)?scorecard)\b/,
-    `${cli} simulator`,
-  ],
+  [/^cluster\/cli\/(choose-driver|commands\/(sim|scorecard))\b/, `${cli} simulator`],
   [/^cluster\/(cli|build)\//, `${cli} cli`],
 ];
 

@@ -4,8 +4,9 @@ import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { loadRegistries } from "../registry/registry.ts";
+import type { SimSummary } from "../run/execute/sim-summary.ts";
 import { createPlan } from "../simulator/sim-plan.ts";
-import { runSeed, type SeedOutcome } from "../simulator/sweep/run-seed.ts";
+import { runSeed } from "../simulator/sweep/run-seed.ts";
 import { summarize } from "../simulator/sweep/summary.ts";
 
 // Measures a sweep of the default workload on one core, with Raft's invariants checked at every record, and whether its
@@ -47,7 +48,7 @@ async function measureMemory(): Promise<void> {
   const megabytes: number[] = [];
   for (let step = 0; step < steps; step++) {
     const from = step * Math.ceil(memoryRuns / steps);
-    for (let at = 0; at < memoryRuns / steps; at++) runSeed(plan, from + at, "none");
+    for (let at = 0; at < memoryRuns / steps; at++) runSeed(plan, from + at);
     globalThis.gc?.();
     megabytes.push(Math.round(process.memoryUsage().heapUsed / 2 ** 20));
   }
@@ -56,11 +57,11 @@ async function measureMemory(): Promise<void> {
 
 async function measure(executed: Workload, count: number) {
   const plan = createPlan({ workload: executed, bug: null }, registries);
-  for (let seed = 1; seed <= warmUpRuns; seed++) runSeed(plan, seed, "none");
+  for (let seed = 1; seed <= warmUpRuns; seed++) runSeed(plan, seed);
   const cpuBefore = process.cpuUsage();
   const startMs = performance.now();
-  const outcomes: SeedOutcome[] = [];
-  for (let seed = 1; seed <= count; seed++) outcomes.push(runSeed(plan, seed, "none"));
+  const outcomes: SimSummary[] = [];
+  for (let seed = 1; seed <= count; seed++) outcomes.push(runSeed(plan, seed));
   const wallSeconds = (performance.now() - startMs) / 1000;
   const { user, system } = process.cpuUsage(cpuBefore);
   const repeat = (seed: number): string => String(seed);

@@ -3,9 +3,11 @@ import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import type { Driver, DriverName, MachineNeed } from "../interfaces/control.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
+import { loadRegistries } from "../registry/registry.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
-import type { AnyDriver } from "../run/run-request.ts";
+import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
+import type { AnyDriver, Simulator } from "../run/run-request.ts";
 import { simDriver } from "../simulator/driver/driver.ts";
 
 export const driverNames = ["auto", "docker", "process", "sim"] as const;
@@ -43,6 +45,28 @@ export async function chooseDriver(
     `using the process driver: ${reason}. Nodes run as local processes, and proxies inject the network faults.`,
   );
   return driver;
+}
+
+/** What `cluster/run` needs to prepare runs on this machine. All simulated runs get the same driver, and can share its threads. */
+export async function openTestbed(
+  watcher: RunWatcher,
+): Promise<Testbed & { readonly simulator: Simulator }> {
+  const simulator = simDriver();
+  const { drainSignal: signal, onProgress, onNote } = watcher;
+  const driverFor: Testbed["driverFor"] = async (workload, registries, settings) => {
+    const deployment = registries.subjects.get(workload.subject)?.deployment;
+    if (deployment?.kind === "external")
+      return driverOfRunning(workload.subject, deployment, settings);
+    const name =
+      settings.driver === "auto" && workload.search !== undefined ? "sim" : settings.driver;
+    // For a system file, `--image` names the system's image, in which built-in nodes could not run.
+    const { image: _, ...others } = settings;
+    const images = deployment?.kind === "containers" ? others : settings;
+    const driver = await chooseDriver(name, images, onNote);
+    if (driver.isSimulated) return simulator;
+    return onThisMachine(driver, [workload], { ...registries, signal, onProgress });
+  };
+  return { ...watcher, registries: await loadRegistries(), driverFor, simulator };
 }
 
 function hasImage({ image, base }: ImageChoice): boolean {

@@ -6,6 +6,7 @@ import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Driver, DriverName } from "../interfaces/control.ts";
 import { projectVersion } from "../interfaces/project.ts";
 import { typedCommand } from "../run/planning/repeat-command.ts";
+import type { WithSystems } from "../run/prepare/with-system.ts";
 import { findPeers, rejectOtherVersions } from "../run/queue/find-peers.ts";
 import { openRedis, type Redis } from "../run/queue/open-redis.ts";
 import type { QueuedRun } from "../run/queue/queued-run.ts";
@@ -13,7 +14,6 @@ import { openRemoteExecutor, type RemoteExecutor } from "../run/queue/remote-exe
 import { whyNoWorker } from "../run/queue/watch-queue.ts";
 import { checkDriverName, remoteDriver } from "./choose-driver.ts";
 import { sendSystems } from "./send-system.ts";
-import type { WithSystems } from "./with-system.ts";
 
 /** The workers of a queue, for one campaign. */
 export type CampaignQueue = {

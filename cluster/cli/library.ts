@@ -1,8 +1,7 @@
 import { InputError } from "../interfaces/errors.ts";
-import { executeRun } from "./execute-run.ts";
-import { prepareRun } from "./prepare-run.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
+import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { visible } from "./terminal/output.ts";
 
 /** The public API of `import ... from "whitewater"`. */
@@ -58,20 +57,14 @@ export type RunOptions = {
  * and a remedy. The error's name is `InputError` or `WorkloadError` for bad input, and `ClusterError` for a problem with the machine.
  */
 export async function run(workload: string, options: RunOptions = {}): Promise<RunOutcome> {
-  const { system, nodes, seed, signal, trust, onProgress = () => undefined, ...named } = options;
+  const { system, signal, trust, onProgress = () => undefined, ...named } = options;
   if (typeof workload !== "string") {
     throw new InputError(`run takes the path or name of a workload, got ${typeof workload}`);
   }
   if (system !== undefined && named.subject !== undefined) {
     throw new InputError("subject is the old name of system, and both are set; remove subject");
   }
-  const flags = {
-    driver: "auto",
-    ...named,
-    subject: system ?? named.subject,
-    ...(nodes === undefined ? {} : { nodes: String(nodes) }),
-    ...(seed === undefined ? {} : { seed: String(seed) }),
-  };
+  const flags = { driver: "auto", ...named, subject: system ?? named.subject };
   if (trust !== true)
     await reviewRun(workload, { warn: (text) => process.emitWarning(visible(text)) });
   const never = new AbortController().signal;
@@ -81,6 +74,6 @@ export async function run(workload: string, options: RunOptions = {}): Promise<R
     onProgress,
     onNote: onProgress,
   };
-  const request = await prepareRun(workload, flags, watcher);
-  return (await executeRun(request, flags)).outcome;
+  const request = await prepareSingleRun(workload, flags, watcher);
+  return (await executeSingleRun(request, flags)).outcome;
 }

@@ -5,12 +5,12 @@ import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
+import type { NamedFile } from "../run/prepare/named-file.ts";
+import { addSystem, type WithSystems, withSystem } from "../run/prepare/with-system.ts";
 import { defaultWorkload } from "../systems/default-workload.ts";
 import { readAllVariants } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
-import type { NamedFile } from "./terminal/inputs.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
-import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
 
 export type ReadCampaign = {
   readonly campaign: Campaign;

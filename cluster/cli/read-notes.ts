@@ -5,7 +5,7 @@ import { runsFolder } from "../../reports/store/runs-folder.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
-import { readNamed } from "./terminal/inputs.ts";
+import { readNamed } from "../run/prepare/named-file.ts";
 
 /** This file is next to the campaigns' folder, because that folder is rarely committed to Git. */
 export const notesFile = "whitewater-findings.yaml";

@@ -8,11 +8,13 @@ import { projectVersion } from "../interfaces/project.ts";
 import { type Failure, openFailure } from "../run/diagnose/failure.ts";
 import type { Tally } from "../run/diagnose/rate.ts";
 import { historyDifference } from "../run/diagnose/repro-exact.ts";
+import { pathOf, storedTrial } from "../run/diagnose/run-candidate.ts";
 import { withFaults } from "../run/diagnose/shrink/failing-run.ts";
 import type { Candidate, TrialResult } from "../run/diagnose/trial.ts";
+import { withThreads } from "../run/execute/executor.ts";
 import { trustRun } from "../systems/archive/trusted-runs.ts";
+import { openTestbed } from "./choose-driver.ts";
 import { reviewOnTerminal, trustFlag } from "./review-run.ts";
-import { pathOf, storedTrial } from "./stored-trial.ts";
 import { type Interrupt, type InterruptWords, watchInterrupts } from "./terminal/interrupt.ts";
 import { verbatimRow } from "./terminal/layout.ts";
 import { addOutputFlags, createOutput, type Output, type OutputFlags } from "./terminal/output.ts";
@@ -85,7 +87,7 @@ export async function withSession(
     throw new InputError(`--confidence takes a percentage in 50..99.99, got ${flags.confidence}`);
   }
   const failure = await openFailure(runDir);
-  return withFailure(failure, flags, (output, interrupt) => {
+  return withFailure(failure, flags, async (output, interrupt) => {
     const signal = interrupt.drainSignal;
     const workload = flags.replay
       ? withFaults(failure.workload, failure.schedule)
@@ -93,7 +95,8 @@ export async function withSession(
     // Without a terminal, each step of each run would be a line of its own.
     const onProgress = process.stderr.isTTY || flags.verbose ? output.progress : () => undefined;
     const kept: Session["kept"] = [];
-    const trial = storedTrial(failure, { ...interrupt, onProgress, onNote: output.note });
+    const testbed = await openTestbed({ ...interrupt, onProgress, onNote: output.note });
+    const trial = storedTrial(failure, testbed);
     const counts = new Map<string, number>();
     const run: Session["run"] = async (version, change) => {
       let difference: string | null = null;
@@ -113,7 +116,8 @@ export async function withSession(
       return { ...result, difference };
     };
     output.note(`looking for: ${failure.kind}`);
-    return use({ failure, output, signal, confidence: percent / 100, run, kept });
+    const session = { failure, output, signal, confidence: percent / 100, run, kept };
+    return withThreads(testbed.simulator, () => use(session));
   });
 }
 

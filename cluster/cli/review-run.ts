@@ -3,11 +3,11 @@ import { createInterface } from "node:readline";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import { findArchivedSystem } from "../systems/archive/archived-system.ts";
 import { describeCode, executesCode, storedChecks } from "../systems/archive/stored-checks.ts";
 import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
 import { readExtended } from "../systems/read-system.ts";
-import { isStoredRun } from "./read-stored-run.ts";
 
 /** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
 const inertKeys: ReadonlySet<string> = new Set(

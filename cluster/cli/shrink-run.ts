@@ -1,18 +1,16 @@
 import { join } from "node:path";
 import { readRate, readShrunk } from "../../reports/store/diagnosis.ts";
 import { writeReport } from "../../reports/store/run-folder.ts";
-import { loadWorkload } from "../../workloads/reader/load-workload.ts";
-import { loadRegistries } from "../registry/registry.ts";
 import { type Failure, openFailure } from "../run/diagnose/failure.ts";
+import { memoryTrial, storedTrial } from "../run/diagnose/run-candidate.ts";
 import { dockerPolicy } from "../run/diagnose/shrink/docker-policy.ts";
 import { simulatorPolicy } from "../run/diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../run/diagnose/shrink/shrink.ts";
 import { type ShrinkRecord, shrinkAndStore } from "../run/diagnose/shrink/store-shrunk.ts";
-import { memoryTrial } from "../simulator/driver/memory-trial.ts";
-import { openThread } from "../simulator/worker/open-thread.ts";
-import type { RunWatcher } from "./prepare-run.ts";
-import { storedTrial } from "./stored-trial.ts";
-import { readNamed } from "./terminal/inputs.ts";
+import { withThreads } from "../run/execute/executor.ts";
+
+import type { RunWatcher } from "../run/prepare/prepare-run.ts";
+import { openTestbed } from "./choose-driver.ts";
 import { visiblePath } from "./terminal/output.ts";
 
 export const budgetsMs = { simulated: 50_000, real: 900_000 } as const;
@@ -28,24 +26,22 @@ export async function shrinkRun(
   const summary = await readShrunk(failure.runDir);
   const earlier = summary && { ...summary, run: await openFailure(folder) };
   if (earlier) watcher.onNote(`continuing from ${visiblePath(folder)}. To start again, delete it`);
-  const registries = await loadRegistries();
-  // An error in an edited file should have its own line number, not that of a candidate.
-  const written = await readNamed(join(failure.runDir, "workload.yaml"), "workloads");
-  if (failure.driver === "sim")
-    loadWorkload({ ...written, registries, onWarning: () => undefined });
-  const thread = failure.driver === "sim" ? openThread(abortSignal) : null;
+  const testbed = await openTestbed(watcher);
+  const isSimulated = failure.driver === "sim";
   // Only a second Ctrl-C stops the last simulated run, which writes the report of the best result.
-  const stored = thread
-    ? storedTrial(failure, { ...watcher, drainSignal: abortSignal }, thread.drive)
-    : storedTrial(failure, watcher);
+  const stored = storedTrial(failure, {
+    ...testbed,
+    drainSignal: isSimulated ? abortSignal : signal,
+  });
   const rate = await readRate((earlier?.run ?? failure).runDir);
-  const record = await shrinkAndStore({
+  const search = {
     ...{ failure, earlier, signal, storedTrial: stored },
-    trial: thread ? memoryTrial(failure, registries, thread, signal) : stored,
-    policy: thread ? simulatorPolicy : dockerPolicy(rate),
-    budgetMs: thread ? budgetsMs.simulated : budgetsMs.real,
+    trial: isSimulated ? await memoryTrial(failure, testbed) : stored,
+    policy: isSimulated ? simulatorPolicy : dockerPolicy(rate),
+    budgetMs: isSimulated ? budgetsMs.simulated : budgetsMs.real,
     ...options,
-  }).finally(thread?.close);
+  };
+  const record = await withThreads(testbed.simulator, () => shrinkAndStore(search));
   // Both reports show the result and the remaining steps.
   if (record.verified) for (const runDir of [failure.runDir, folder]) await writeReport(runDir);
   return record;

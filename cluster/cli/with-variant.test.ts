@@ -10,12 +10,12 @@ import { withFreshSeeds } from "../run/campaign/fresh-seeds.ts";
 import { planCell } from "../run/campaign/plan-campaign.ts";
 import { whyDifferent } from "../run/campaign/resume-state.ts";
 import { shardOf } from "../run/campaign/shards.ts";
+import { withSystem } from "../run/prepare/with-system.ts";
+import { withVariant } from "../run/prepare/with-variant.ts";
 import { keepSystem, readArchivedSystem } from "../systems/archive/archived-system.ts";
 import { readAllVariants, readSystem } from "../systems/read-system.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { withSentSystem } from "./send-system.ts";
-import { withSystem } from "./with-system.ts";
-import { withVariant } from "./with-variant.ts";
 
 const registries = await loadRegistries();
 const { models } = registries;

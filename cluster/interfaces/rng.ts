@@ -118,3 +118,6 @@ function wordsOf(text: string): () => number {
     return hash;
   };
 }
+
+/** Seeds are 0..seedMax, in campaign files too. */
+export const seedMax = 0xffff_ffff;

@@ -1,16 +1,13 @@
 import type { HistoryHeader, Op } from "porcupine-ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
-import type { RoleTurns } from "../../reports/campaign/coverage.ts";
-import type { EventCoverage } from "../../reports/campaign/event-coverage.ts";
-import type { HistoryFigures } from "../../reports/campaign/history-figures.ts";
-import type { CheckerResult, RunResult } from "../../reports/result.ts";
+import type { CheckerResult } from "../../reports/result.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Capability, Driver, KeptNode } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
-import type { Judged } from "./verdict/judged.ts";
+import type { SimOptions, SimSummary } from "./execute/sim-summary.ts";
 
 /** A fully resolved run. */
 export type RunRequest = {
@@ -74,32 +71,14 @@ export type DriverResult = {
 export type Simulator = Omit<Driver, "onThisMachine" | "unavailable" | "getImages" | "boot"> & {
   /** Writes `history.jsonl`, `trace/` and `logs/` into the run's folder. */
   drive(request: RunRequest): Promise<DriverResult>;
-  /** Starts a thread that executes runs one at a time. Aborting `abortSignal` abandons the current run. */
-  openThread(abortSignal: AbortSignal): SimulatorThread;
+  /** Writes no files, and also takes a search. Rejects with `E_INTERRUPTED` soon after a signal is aborted. */
+  simulate(run: SimRun, options: SimOptions): Promise<SimSummary>;
+  /** See `withThreads`. */
+  keepThreads?<Result>(use: () => Promise<Result>): Promise<Result>;
 };
 
-export type SimulatorThread = Pick<Simulator, "drive"> & {
-  /**
-   * Executes a run without writing files, one at a time. Rejects with the thread's error, or with `E_INTERRUPTED` soon after
-   * `drainSignal` is aborted.
-   */
-  execute(
-    run: Pick<RunRequest, "workload" | "bug" | "seed"> & { readonly drainSignal?: AbortSignal },
-  ): Promise<InMemoryResult>;
-  close(): void;
-};
-
-/** The result of a run that wrote no files, as plain JSON. */
-export type InMemoryResult = Pick<RunResult, "nodes" | "durationMs" | "provenance"> & {
-  readonly judged: Judged;
-  readonly figures: HistoryFigures;
-  readonly turns: RoleTurns;
-  readonly events?: EventCoverage;
-  /** The time of the first operation. A simulated run's clock starts earlier, at the boot. */
-  readonly loadStartNs?: number;
-  /** For each of `judged.checks`: when its first anomaly showed, in nanoseconds, or null. */
-  readonly anomalyTimes?: readonly (number | null)[];
-};
+export type Signals = Pick<RunRequest, "drainSignal" | "abortSignal">;
+export type SimRun = Pick<RunRequest, "workload" | "subject" | "bug" | "seed"> & Signals;
 
 export type AnyDriver = Driver | Simulator;
 

@@ -159,6 +159,14 @@ export function outcomeOf(run: CampaignRun): Outcome {
 
 export const defaultMaxVacuousPercent = 20;
 
+/** Whether so many runs of a campaign or a sweep proved nothing that it has not tested enough. */
+export function isOverVacuousShare(
+  runs: Record<"vacuous" | "total", number>,
+  maxPercent: number,
+): boolean {
+  return runs.vacuous * 100 > maxPercent * runs.total;
+}
+
 /** The runs that proved nothing, and whether the campaign can pass with them. */
 export type VacuousRuns = {
   readonly runs: readonly CampaignRun[];
@@ -181,7 +189,7 @@ export function vacuousRuns(
     JSON.stringify([workload, schedule, subject, bug, image]);
   const seen = new Set(done.filter((run) => outcomeOf(run) !== "vacuous").map(keyOf));
   const cells = runs.filter((run) => !seen.has(keyOf(run)) && seen.add(keyOf(run)));
-  const isOverShare = runs.length * 100 > maxPercent * done.length;
+  const isOverShare = isOverVacuousShare({ vacuous: runs.length, total: done.length }, maxPercent);
   const isTolerated = cells.length === 0 && !isOverShare;
   return { runs, cells, total: done.length, maxPercent, isOverShare, isTolerated };
 }

@@ -5,7 +5,13 @@ import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
-import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import {
+  type Mapping,
+  mappingIn,
+  parseYamlSource,
+  sourceOfValue,
+  type YamlSource,
+} from "../yaml/yaml-source.ts";
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
@@ -29,7 +35,7 @@ import { workloadSchema } from "./workload-schema.ts";
 export type Overrides = {
   /** The subject's name, or the path of a system file. */
   readonly subject?: string | undefined;
-  readonly nodes?: number;
+  readonly nodes?: number | undefined;
   /** A schedule in the registries: a name from `nemesis/schedules`, or the path of a file. */
   readonly nemesis?: string | undefined;
   /** With its unit: `60s`. */
@@ -40,6 +46,8 @@ export type LoadOptions = {
   /** The file name to show in errors. */
   readonly file: string;
   readonly text: string;
+  /** Replaces the contents of `text`, for a workload that Whitewater derived from the file. */
+  readonly value?: Mapping | undefined;
   readonly registries: Registries;
   readonly overrides?: Overrides;
   /** Whether the workload will run in the simulator, which serves any rate and so reaches the size limit sooner. */
@@ -55,7 +63,7 @@ export type LoadOptions = {
 /** Loads and strictly validates a workload file. Throws a `WorkloadError` with every problem in the file. */
 export function loadWorkload(options: LoadOptions): Workload {
   const { file, text, registries, overrides = {}, isSimulated = false, onWarning } = options;
-  const written = parseYamlSource(file, text);
+  const written = options.value ? sourceOfValue(file, options.value) : parseYamlSource(file, text);
   throwIfAny(written.problems);
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
   const schema = workloadSchema(registries);

@@ -91,6 +91,18 @@ export function parseYamlSource(
   };
 }
 
+/** A value that was never text, so its problems have no position. As in a file, no key is undefined. */
+export function sourceOfValue(file: string, value: Mapping): YamlSource {
+  const locate = ({ message }: Diagnostic): Problem => ({ file, line: 0, column: 0, message });
+  return { value: withoutUndefined(value), problems: [], locate };
+}
+
+function withoutUndefined(value: unknown): unknown {
+  if (!isMapping(value)) return Array.isArray(value) ? value.map(withoutUndefined) : value;
+  const entries = Object.entries(value).filter(([, one]) => one !== undefined);
+  return Object.fromEntries(entries.map(([key, one]) => [key, withoutUndefined(one)]));
+}
+
 function firstAlias(document: Document): number {
   let offset = 0;
   visit(document, {

@@ -3,7 +3,11 @@ import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } 
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
-import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
+import type { FullRegistries } from "../../registry/registry.ts";
+import { executeSeed, withThreads } from "../../run/execute/executor.ts";
+import { range, runMany } from "../../run/execute/run-many.ts";
+import type { SeedResult } from "../../run/execute/sim-summary.ts";
+import { findBug, findByName } from "../../run/planning/find-by-name.ts";
 import { type UnseenBug, withBug } from "./unseen-bugs.ts";
 
 /** An unseen bug, or a bug of the catalogue, which every build already contains. */
@@ -28,40 +32,35 @@ export async function openSearch(checkout: string, copy: string): Promise<Search
   const { chooseEntrants }: typeof import("../../cli/scorecard/entrants.ts") = await load(
     "dist/cluster/cli/scorecard/entrants.js",
   );
-  const { trialsBy }: typeof import("../../cli/scorecard/simulated-trials.ts") = await load(
-    "dist/cluster/cli/scorecard/simulated-trials.js",
-  );
-  const { simulateInWorkers }: typeof import("../../simulator/sweep/simulate-in-workers.ts") =
-    await load("dist/cluster/simulator/sweep/simulate-in-workers.js");
-  const { entrants } = await chooseEntrants(await loadRegistries(), null, true);
+  const { simDriver } = await load("dist/cluster/simulator/driver/driver.js");
+  const registries: FullRegistries = await loadRegistries();
+  const { entrants } = await chooseEntrants(registries, null, true);
   const { signal } = new AbortController();
-  const limits = { budgetSeconds: Infinity, drainSignal: signal, abortSignal: signal };
+  const signals = { drainSignal: signal, abortSignal: signal };
 
   return async ({ subject, bug, first, runsMax }, onResult) => {
-    const entrant = entrants.find((one) => one.subject === subject);
-    if (entrant === undefined) throw new Error(`${checkout} has no search for ${subject}`);
+    const workload = entrants.find((one) => one.subject === subject)?.workloads[0];
+    if (workload === undefined) throw new Error(`${checkout} has no search for ${subject}`);
     const proof = join(copy, "loaded");
     rmSync(proof, { force: true });
     const undo = bug !== null && "file" in bug ? plant(copy, bug, proof) : null;
     await bundleThreads(join(copy, "dist"));
+    const driver = simDriver();
+    const system = findByName("subject", subject, registries.subjects);
+    const planted = bug === null || undo !== null ? null : findBug(system, bug.id);
+    const run = { ...signals, workload, subject: system, bug: planted };
     const before = process.cpuUsage();
-    const report = (result: SeedResult): void => {
+    let isCaught = false;
+    const runSeed = async (seed: number): Promise<void> => {
+      const result = await executeSeed(driver, { ...run, seed });
+      if (result === null) return;
       if (undo !== null && !existsSync(proof)) throw new Error(`${bug?.id} was not loaded`);
-      const { user, system } = process.cpuUsage(before);
-      onResult(result, (user + system) / 1e6);
+      isCaught = "verdict" in result && result.verdict === "invalid";
+      const cpu = process.cpuUsage(before);
+      onResult(result, (cpu.user + cpu.system) / 1e6);
     };
-    const runTrials = trialsBy(({ isStepwise: _, onResult: count, ...options }) => {
-      const both = (result: SeedResult): void => {
-        count(result);
-        report(result);
-      };
-      return simulateInWorkers({ ...options, jobs: 1, seedsAtATime: 1, onResult: both });
-    });
-    await runTrials(
-      { ...entrant, bug: undo === null ? (bug?.id ?? null) : null },
-      { first, step: 1 },
-      { ...limits, runsMax, stopsWhenCaught: true, onError: () => undefined },
-    );
+    const seeds = range(first, first + runsMax - 1);
+    await withThreads(driver, () => runMany(seeds, { until: () => isCaught }, runSeed));
     undo?.();
   };
 }

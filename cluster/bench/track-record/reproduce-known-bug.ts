@@ -1,5 +1,6 @@
 import { wilsonInterval } from "../../../reports/campaign/scorecard.ts";
 import { exitCodes, worstExitCode } from "../../cli/terminal/exit-code.ts";
+import { range, runMany } from "../../run/execute/run-many.ts";
 import type { KnownBug } from "./known-bugs.ts";
 
 /** How one run ended: its exit code, and the line that gives the reason. */
@@ -42,16 +43,16 @@ async function executeRuns(
   execute: (seed: number) => Promise<RunEnd>,
   runs: number | null,
 ): Promise<RunCounts> {
-  const counts = { valid: 0, invalid: 0, undecided: 0, problem: null };
-  for (let seed = 1; seed <= (runs ?? triesMax); seed += 1) {
+  const counts = { valid: 0, invalid: 0, undecided: 0, problem: null as string | null };
+  const until = () => counts.problem !== null || (runs === null && counts[expected] > 0);
+  await runMany(range(1, runs ?? triesMax), { until }, async (seed) => {
     const { code, line } = await execute(seed);
     // After the first seed the store is known to run, so a failure is transient.
-    if (code > exitCodes.vacuous && seed === 1) return { ...counts, problem: line };
-    if (code === exitCodes.valid) counts.valid += 1;
+    if (code > exitCodes.vacuous && seed === 1) counts.problem = line;
+    else if (code === exitCodes.valid) counts.valid += 1;
     else if (code === exitCodes.invalid) counts.invalid += 1;
     else counts.undecided += 1;
-    if (runs === null && counts[expected] > 0) break;
-  }
+  });
   return counts;
 }
 

@@ -28,6 +28,8 @@ import { shardOf } from "../../run/campaign/shards.ts";
 import type { ShrinkRun } from "../../run/campaign/shrink-findings.ts";
 import { fillAddresses } from "../../run/notify/fill-addresses.ts";
 import { sendNotifications } from "../../run/notify/send-notifications.ts";
+import { readNamed } from "../../run/prepare/named-file.ts";
+import type { WithSystems } from "../../run/prepare/with-system.ts";
 import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
 import { driverFlag, onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
@@ -37,11 +39,10 @@ import { announceCampaign } from "../terminal/announce-campaign.ts";
 import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { parseInteger, parseTime, readNamed } from "../terminal/inputs.ts";
+import { parseInteger, parseTime } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt.ts";
 import type { OutputFlags } from "../terminal/output.ts";
 import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
-import type { WithSystems } from "../with-system.ts";
 
 type CampaignFlags = OutputFlags & {
   readonly driver: string;
@@ -320,7 +321,6 @@ function problemsOf(folder: string, { result, errors }: CampaignEnd): string[] {
 }
 
 /** Errors after an interruption are treated as its consequence. */
-function errorCodesOf({ ends, errors }: CampaignEnd, isInterrupted: boolean): number[] {
-  const thrown = [...errors, ...ends.flatMap((end) => ("error" in end ? [end.error] : []))];
-  return isInterrupted ? [exitCodes.interrupted] : thrown.map(errorExitCode);
+function errorCodesOf({ runErrors, errors }: CampaignEnd, isInterrupted: boolean): number[] {
+  return isInterrupted ? [exitCodes.interrupted] : [...errors, ...runErrors].map(errorExitCode);
 }

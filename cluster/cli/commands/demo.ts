@@ -4,15 +4,15 @@ import type { Command } from "commander";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { runLifecycle } from "../../run/lifecycle/run-lifecycle.ts";
+import { executeRun, withFolder } from "../../run/execute/executor.ts";
 import { findBug } from "../../run/planning/find-by-name.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
+import { readNamed } from "../../run/prepare/named-file.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
-import { readNamed } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { openInBrowser } from "../terminal/open-browser.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -56,18 +56,11 @@ async function demoCommand(options: DemoFlags): Promise<number> {
   output.say("");
   output.progress("simulating 5 nodes and 8 clients under faults");
 
-  const { drainSignal, abortSignal, dispose } = watchInterrupts(output.warn);
-  const silent = (): void => undefined;
-  const request = {
-    ...plan,
-    runDir,
-    drainSignal,
-    abortSignal,
-    onProgress: silent,
-    onViolation: silent,
-  };
-  const result = await runLifecycle(request).finally(dispose);
-  if (drainSignal.aborted) return exitCodes.interrupted;
+  const interrupt = watchInterrupts(output.warn);
+  const result = await withFolder(plan, interrupt, runDir)
+    .then(executeRun)
+    .finally(interrupt.dispose);
+  if (interrupt.drainSignal.aborted) return exitCodes.interrupted;
   assert.equal(result.verdict, "invalid", "the planted bug is found");
 
   const page = join(runDir, "report.html");

@@ -13,7 +13,7 @@ import { maskedHistoryName } from "../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../reports/view-model.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { codeOf } from "../terminal/errors.ts";
+import { codeOf } from "../../run/execute/error-kind.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
 type ExportFlags = {

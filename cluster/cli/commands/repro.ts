@@ -5,6 +5,7 @@ import { writeReport } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
+import { seedMax } from "../../interfaces/rng.ts";
 import {
   addTallies,
   addToRate,
@@ -38,7 +39,7 @@ import {
   withSession,
 } from "../repeat-session.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
-import { parseInteger, seedMax } from "../terminal/inputs.ts";
+import { parseInteger } from "../terminal/inputs.ts";
 
 type ReproFlags = SessionFlags & {
   readonly runs?: string;

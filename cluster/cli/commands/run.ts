@@ -7,18 +7,17 @@ import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
-import { executeRun, removalOf } from "../execute-run.ts";
-import { prepareRun, type RunFlags } from "../prepare-run.ts";
 import { reviewOnTerminal, trustFlag } from "../review-run.ts";
+import { executeSingleRun, prepareSingleRun, type RunFlags, removalOf } from "../single-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { formatError } from "../terminal/errors.ts";
 import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
 import { writeGitHubAnnotations } from "../terminal/github.ts";
+import { variantFlag } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { verdictRow } from "../terminal/layout.ts";
 import type { OutputFlags } from "../terminal/output.ts";
 import { addOutputFlags, createOutput, type Output, visiblePath } from "../terminal/output.ts";
-import { variantFlag } from "../with-variant.ts";
 
 type CommandFlags = RunFlags & OutputFlags & { readonly trust?: boolean };
 
@@ -99,10 +98,10 @@ export async function runCommand(
   try {
     if (flags.trust !== true) await reviewOnTerminal(name, output.warn, interrupt.drainSignal);
     const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
-    const prepared = await prepareRun(name, flags, watcher);
+    const prepared = await prepareSingleRun(name, flags, watcher);
     const request = withDetails(amend(prepared), output);
     output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
-    const { result, outcome } = await executeRun(request, flags, (nodes) =>
+    const { result, outcome } = await executeSingleRun(request, flags, (nodes) =>
       printKept(output, request.run, nodes),
     );
     const exitCode = runExitCode(result);

@@ -4,13 +4,13 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
+import { withThreads } from "../../run/execute/executor.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { runRepros } from "../../simulator/bug-reproductions/run-repros.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { chooseEntrants } from "../scorecard/entrants.ts";
-import { runRealTrials } from "../scorecard/real-trials.ts";
 import { runScorecard } from "../scorecard/run-scorecard.ts";
-import { runSimulatedTrials } from "../scorecard/simulated-trials.ts";
+import { trialRunner } from "../scorecard/run-trials.ts";
 import { parseInteger, parseTime } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -77,17 +77,12 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
 
   const interrupt = watchInterrupts(output.note, ...(isSimulated ? [wordsOfSweep] : []));
   try {
-    const { drainSignal, abortSignal } = interrupt;
-    const driver = isSimulated ? null : await chooseDriver(flags.driver, {}, output.note);
-    const onProgress = output.progress;
-    const runTrials =
-      driver === null
-        ? runSimulatedTrials
-        : runRealTrials({ registries, driver, folder, onProgress });
-    return await runScorecard(
-      { entrants, runTrials, budgetSeconds, ...runsMax, jobs, witness, drainSignal, abortSignal },
-      { driver: flags.driver, totalBugs, hasAblation: flags.ablation === true, folder, output },
-    );
+    const driver = await chooseDriver(flags.driver, {}, output.note);
+    const runTrials = trialRunner({ registries, driver, folder, onProgress: output.progress });
+    const measure = { entrants, runTrials, budgetSeconds, ...runsMax, jobs, witness, ...interrupt };
+    const hasAblation = flags.ablation === true;
+    const plan = { driver: flags.driver, totalBugs, hasAblation, folder, output };
+    return await withThreads(driver, () => runScorecard(measure, plan));
   } finally {
     interrupt.dispose();
   }

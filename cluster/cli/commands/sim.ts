@@ -2,7 +2,10 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
-import { defaultMaxVacuousPercent } from "../../../reports/campaign/campaign.ts";
+import {
+  defaultMaxVacuousPercent,
+  isOverVacuousShare,
+} from "../../../reports/campaign/campaign.ts";
 import { firstFew, unreachedInWords } from "../../../reports/campaign/unreached-events.ts";
 import { launcher, runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
@@ -11,13 +14,16 @@ import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { seedMax } from "../../interfaces/rng.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
+import { executeSeed, withThreads } from "../../run/execute/executor.ts";
+import { range, runMany } from "../../run/execute/run-many.ts";
+import type { SeedResult } from "../../run/execute/sim-summary.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
 import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
+import { readNamed } from "../../run/prepare/named-file.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
-import type { SeedResult } from "../../simulator/sweep/run-seed.ts";
-import { type SweepSpec, simulateInWorkers } from "../../simulator/sweep/simulate-in-workers.ts";
 import {
   failureOf,
   type SweepFailure,
@@ -26,7 +32,7 @@ import {
 } from "../../simulator/sweep/summary.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { parseInteger, readNamed, seedMax } from "../terminal/inputs.ts";
+import { parseInteger } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { verbatimRow, verdictRow } from "../terminal/layout.ts";
 import { printNextSteps } from "../terminal/next-steps.ts";
@@ -95,30 +101,27 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
   await loadCustomChecks(workload.check);
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });
-  const spec = {
-    workloads: [workload.search === undefined ? plan.workload : workload],
-    bug: plan.bug?.id ?? null,
-    repeats: flags.verify === true ? "all" : "failures",
-  } satisfies SweepSpec;
+  // The thread draws a search's workload for each seed.
+  const run = workload.search === undefined ? plan : { ...plan, workload };
+  const repeats = flags.verify === true ? "all" : "failures";
   const repeat = (seed: number): string => repeatCommand({ source: name, flags, driver, seed });
 
   const interrupt = watchInterrupts(output.warn, wordsOfSweep);
   const results: SeedResult[] = [];
-  let seed = from;
-  const next = (): number | undefined =>
-    seed > to || interrupt.drainSignal.aborted ? undefined : seed++;
-  const onResult = (result: SeedResult): void => {
+  const runSeed = async (seed: number): Promise<void> => {
+    const result = await executeSeed(driver, { ...run, ...interrupt, seed }, { repeats });
+    if (result === null) return;
     results.push(result);
     for (const failure of failureOf(result, repeat)) printFailure(output, failure);
     const isDue = results.length % (process.stderr.isTTY === true ? 10 : 1000) === 0;
     if (isDue) output.progress(`${formatCount(results.length)} of ${plural(count, "run")}`);
   };
-  const system = `${workload.subject}${spec.bug === null ? "" : ` with planted bug ${spec.bug}`}`;
+  const system = `${workload.subject}${plan.bug === null ? "" : ` with planted bug ${plan.bug.id}`}`;
   output.paragraph(`${workload.name} · ${system} · seeds ${from}..${to}\n`);
   const codes: number[] = [];
   try {
-    // Always use workers, because a run blocks its thread, which could then not handle signals.
-    await simulateInWorkers({ spec, jobs, next, onResult, ...interrupt });
+    const limits = { jobs, signal: interrupt.drainSignal };
+    await withThreads(driver, () => runMany(range(from, to), limits, runSeed));
   } catch (error) {
     // An error such as lack of memory must not hide what earlier seeds have found.
     if (results.length === 0) throw error;
@@ -166,7 +169,7 @@ function codesOf({ runs, verdicts, failures }: SweepSummary, isSearch: boolean):
     verdict === "error" ? exitCodes.ourBug : exitCodes[verdict],
   );
   const percentMax = isSearch ? searchVacuousPercentMax : vacuousPercentMax;
-  const isIdle = verdicts.vacuous * 100 > runs * percentMax;
+  const isIdle = isOverVacuousShare({ vacuous: verdicts.vacuous, total: runs }, percentMax);
   return [...codes, isIdle ? exitCodes.vacuous : exitCodes.valid];
 }
 

@@ -23,10 +23,10 @@ import { parseVariant } from "../../systems/variants.ts";
 import { driverOfRunning } from "../choose-driver.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
+import { variantFlag } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
-import { variantFlag } from "../with-variant.ts";
 
 type TryFlags = {
   readonly driver?: string;

@@ -6,13 +6,13 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { type OnWarning, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
+import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
+import { withSystem } from "../../run/prepare/with-system.ts";
 import { readAllVariants } from "../../systems/read-system.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { type NamedFile, readNamed } from "../terminal/inputs.ts";
 import { createOutput, type OutputFlags } from "../terminal/output.ts";
-import { withSystem } from "../with-system.ts";
 
 /** A file's short description, and its value with defaults applied. */
 type Content = { readonly description: string; readonly value: unknown };

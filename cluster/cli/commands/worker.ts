@@ -3,9 +3,10 @@ import type { Command } from "commander";
 import { plural } from "../../../reports/wording/describe.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import type { CampaignRunOptions } from "../../run/campaign/plan-campaign.ts";
+import { withThreads } from "../../run/execute/executor.ts";
 import { findPeers, rejectOtherVersions } from "../../run/queue/find-peers.ts";
 import { openRedis } from "../../run/queue/open-redis.ts";
-import { takeRuns } from "../../run/queue/queue-worker.ts";
+import { takeRuns, type WorkerRequest } from "../../run/queue/queue-worker.ts";
 import type { QueuedRun } from "../../run/queue/queued-run.ts";
 import { parseJobs } from "../campaign-drivers.ts";
 import { chooseDriver, driverFlag, onThisMachine } from "../choose-driver.ts";
@@ -79,7 +80,9 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const { drainSignal, abortSignal } = interrupt;
   const meansOf = async (run: QueuedRun, folder: string): Promise<CampaignRunOptions> => {
     const known = withSentSystem(registries, run, folder);
-    const chosen = await chooseDriver(driver.name, run.flags, output.note);
+    const chosen = driver.isSimulated
+      ? driver
+      : await chooseDriver(driver.name, run.flags, output.note);
     const options = { ...known, signal: drainSignal, onProgress: output.progress };
     const supported = await onThisMachine(chosen, [run.cell.workload], options);
     return { driver: supported, registries: known, flags: run.flags, jobs, budgetMs: Infinity };
@@ -89,7 +92,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     output.note(
       `waiting for runs from ${redis.address.shown} (${driver.name} driver, ${plural(jobs, "job")})`,
     );
-    const played = await takeRuns(redis, {
+    const request: WorkerRequest = {
       driver: driver.name,
       jobs,
       goneAfterMs,
@@ -100,7 +103,8 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
       onNote: output.note,
       onRun: (run) => output.note(runLine(run)),
       onError: (error) => output.warn(formatError(error)),
-    });
+    };
+    const played = await withThreads(driver, () => takeRuns(redis, request));
     output.say(`${plural(played, "run")} completed`);
     output.json({ driver: driver.name, played });
     return signal === "SIGTERM" ? 0 : exitCodes.interrupted;

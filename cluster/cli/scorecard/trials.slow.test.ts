@@ -1,9 +1,8 @@
 import t from "tap";
 import { loadRegistries } from "../../registry/registry.ts";
-import { createPlans } from "../../simulator/sim-plan.ts";
-import { simulateSeed } from "../../simulator/sweep/run-seed.ts";
+import { simulatorOnThisThread } from "../../simulator/testing/on-this-thread.ts";
 import { chooseEntrants } from "./entrants.ts";
-import { trialsBy } from "./simulated-trials.ts";
+import { trialRunner } from "./run-trials.ts";
 import { type MeasureOptions, measureBugs, measureCorrect } from "./trials.ts";
 
 // A small scorecard. Generic schedules must catch each catalogued bug within this many seeds, except the few that document why
@@ -24,12 +23,11 @@ const entrants = catalogue.map((entrant) => ({
     ({ id, guided }) => guided === null && !rare.has(id) && !beyondSample.test(id),
   ),
 }));
-// Run on this warm thread, because a worker per bug would have to compile all the code again.
-const runTrials = trialsBy(async ({ spec, next, onResult }) => {
-  const planOf = createPlans(spec, registries);
-  for (let seed = next(); seed !== undefined; seed = next()) {
-    onResult(simulateSeed(planOf(seed), seed, spec.repeats));
-  }
+const runTrials = trialRunner({
+  registries,
+  driver: simulatorOnThisThread,
+  folder: "",
+  onProgress: () => undefined,
 });
 const options: MeasureOptions = {
   entrants,

@@ -8,6 +8,7 @@ import type {
 import { compareAblated, scoreBug, scoreCorrect } from "../../../reports/campaign/scorecard.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { BugInfo } from "../../interfaces/subject.ts";
+import { range, runMany } from "../../run/execute/run-many.ts";
 
 /** A subject with the bugs that are to be measured, and the generic workloads that measure them. */
 export type Entrant = {
@@ -63,8 +64,8 @@ export async function measureBugs(options: MeasureOptions): Promise<BugScore[]> 
   );
   const scores: BugScore[] = [];
   let done = 0;
-  await inLanes(options.jobs, tasks, async ({ subject, bug, workloads }, at) => {
-    if (options.drainSignal.aborted) return;
+  const { jobs, drainSignal: signal } = options;
+  await runMany(tasks.entries(), { jobs, signal }, async ([at, { subject, bug, workloads }]) => {
     const { id, family, breaks, guided } = bug;
     const trials = await options.runTrials({ workloads, bug: id }, { first: 1, step: 1 }, options);
     if (trials.length === 0 && options.drainSignal.aborted) return;
@@ -81,16 +82,14 @@ export async function measureCorrect(
   options: MeasureOptions,
   scores: readonly BugScore[],
 ): Promise<CorrectScore> {
-  const { entrants, jobs } = options;
+  const { entrants, jobs, drainSignal: signal } = options;
   const share = correctSecondsMax / Math.max(1, entrants.length) / jobs;
   const trials: Trial[] = [];
   for (const { subject, workloads } of entrants) {
     const runs = scores
       .filter((score) => score.subject === subject)
       .reduce((sum, score) => sum + score.runs, 0);
-    const lanes = Array.from({ length: jobs }, (_, lane) => lane);
-    await inLanes(jobs, lanes, async (lane) => {
-      if (options.drainSignal.aborted) return;
+    await runMany(range(0, jobs - 1), { jobs, signal }, async (lane) => {
       const mine = Math.floor((runs + jobs - 1 - lane) / jobs);
       const limits = { ...options, budgetSeconds: share, runsMax: mine };
       const seeds = { first: 1 + lane, step: jobs };
@@ -139,17 +138,4 @@ function leaveOut(workload: Workload, without: string): Workload {
   const { search } = workload;
   if (search !== undefined) return { ...workload, search: { ...search, without: [without] } };
   return { ...workload, nemesis: withoutKinds(workload.nemesis, new Set([without])) };
-}
-
-/** Processes the items in order with limited concurrency, and passes each its index. */
-async function inLanes<T>(
-  lanes: number,
-  items: readonly T[],
-  work: (item: T, at: number) => Promise<void>,
-): Promise<void> {
-  const queue = items.entries();
-  const lane = async (): Promise<void> => {
-    for (const [at, item] of queue) await work(item, at);
-  };
-  await Promise.all(Array.from({ length: Math.min(lanes, items.length) }, lane));
 }

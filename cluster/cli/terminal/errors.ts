@@ -1,43 +1,10 @@
 import { messageOf } from "porcupine-ts";
+import { codeOf, errorKind, systemErrorAdvice } from "../../run/execute/error-kind.ts";
 import { exitCodes } from "./exit-code.ts";
 import { visible, visiblePath } from "./output.ts";
 
-/** Keyed by name, because an error from another thread has lost its class. */
-const exitCodeOfName: ReadonlyMap<string, number> = new Map([
-  ["InputError", exitCodes.badInput],
-  ["WorkloadError", exitCodes.badInput],
-  ["ReportError", exitCodes.badInput],
-  ["HistoryError", exitCodes.badInput],
-  ["ClusterError", exitCodes.environment],
-]);
-
-/** Operating system errors that no change to Whitewater can fix. */
-const systemErrorAdvice: ReadonlyMap<string, string> = new Map([
-  ["ENOSPC", "Free some disk space, or use --out with a folder on another disk."],
-  [
-    "EDQUOT",
-    "Your disk quota is used up. Free some space, or use --out with a folder on another disk.",
-  ],
-  ["EROFS", "The disk is read-only. Use --out with a folder on another disk."],
-  ["EACCES", "Permission was denied. Change the permissions, or use --out with another folder."],
-  ["EIO", "The disk reported an I/O error, and may be failing."],
-  ["EMFILE", "This process has too many open files. Raise the limit with `ulimit -n`."],
-  ["ENFILE", "This machine has too many open files."],
-  ["ENOMEM", "This machine is out of memory."],
-  [
-    "ERR_WORKER_OUT_OF_MEMORY",
-    "Use a shorter run, or raise Node's heap limit with NODE_OPTIONS=--max-old-space-size=8192",
-  ],
-]);
-
-/** The exit code for an error. With several errors, the first counts, because it caused the others. */
 export function errorExitCode(error: unknown): number {
-  if (error instanceof AggregateError) return errorExitCode(error.errors[0]);
-  if (!(error instanceof Error)) return exitCodes.ourBug;
-  const code = codeOf(error);
-  if (code === "E_INTERRUPTED") return exitCodes.interrupted;
-  if (systemErrorAdvice.has(code)) return exitCodes.environment;
-  return exitCodeOfName.get(error.name) ?? exitCodes.ourBug;
+  return exitCodes[errorKind(error)];
 }
 
 /** Formats an error for the user: one line, or with the stack for an internal error. */
@@ -82,8 +49,4 @@ function remedy(error: unknown): string[] {
   const refusal = codeOf(error) === "E_DISK" ? (error as Error).cause : error;
   const known = systemErrorAdvice.get(codeOf(refusal));
   return known === undefined ? [] : [known];
-}
-
-export function codeOf(error: unknown): string {
-  return error instanceof Error && "code" in error ? String(error.code) : "";
 }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import t from "tap";
-import { readNamed } from "./inputs.ts";
+import { readNamed } from "../../run/prepare/named-file.ts";
 
 t.test("a user's file is read as it was saved, or one sentence says why not", async (t) => {
   const folder = t.testdir({

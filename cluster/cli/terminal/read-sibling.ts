@@ -2,8 +2,8 @@ import { statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import type { CampaignContext } from "../../../workloads/reader/load-campaign.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
-import { isSystemFile } from "../with-system.ts";
-import { type NamedFile, readNamed } from "./inputs.ts";
+import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
+import { isSystemFile } from "../../run/prepare/with-system.ts";
 
 /**
  * The files that a campaign can refer to: the workloads and schedules of `builtIn`, and files relative to the campaign's

@@ -19,8 +19,9 @@ import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
+import type { SimSummary } from "../execute/sim-summary.ts";
 import { openJournalFile } from "../lifecycle/journal-file.ts";
-import type { InMemoryResult, Simulator, SimulatorThread } from "../run-request.ts";
+import type { Simulator } from "../run-request.ts";
 import { openFolder } from "./open-folder.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
@@ -46,16 +47,20 @@ const campaignOf = (more: string) =>
   });
 const operations = { ok: 5, fail: 0, info: 0 };
 
-const valid: InMemoryResult = {
-  judged: {
-    ...{ verdict: "valid", sentence: "All is well.", operations, droppedArrivals: 0 },
-    ...{ faults: [], vacuous: [], checks: [], environment: [] },
-  },
-  ...{ nodes: ["n1"], durationMs: 10_000, provenance: {}, turns: {} },
-  figures: { latencyMs: null, okPerSecond: null },
-};
+/** Only the parts that a campaign reads. */
+function summaryOf(verdict: SimSummary["verdict"]): SimSummary {
+  const details: SimSummary["details"] = {
+    judged: {
+      ...{ verdict, sentence: "All is well.", operations, droppedArrivals: 0 },
+      ...{ faults: [], vacuous: [], checks: [], environment: [] },
+    },
+    ...{ nodes: ["n1"], durationMs: 10_000, provenance: {}, turns: {} },
+    ...{ figures: { latencyMs: null, okPerSecond: null }, loadStartNs: 0, anomalyTimes: [] },
+  };
+  return { details } as SimSummary;
+}
 
-const unknown: InMemoryResult = { ...valid, judged: { ...valid.judged, verdict: "unknown" } };
+const [valid, unknown, found] = [summaryOf("valid"), summaryOf("unknown"), summaryOf("invalid")];
 
 t.test("a run is retried once after an environment failure, which is not a finding", async (t) => {
   const gone = (): Promise<never> => Promise.reject(new ClusterError("E_DISK", "no room is left"));
@@ -68,16 +73,12 @@ t.test("a run is retried once after an environment failure, which is not a findi
   const driver: Simulator = {
     ...fake,
     drive,
-    openThread: () => ({
-      drive,
-      // The first seed always fails, after it has written logs.
-      execute: ({ seed }) => {
-        executed.push(seed);
-        if (seed === 1) return Promise.resolve(unknown);
-        return executed.join() === "1,1,2,2" ? Promise.resolve(valid) : gone();
-      },
-      close: () => undefined,
-    }),
+    // The first seed always fails, after it has written logs.
+    simulate: ({ seed }) => {
+      executed.push(seed);
+      if (seed === 1) return Promise.resolve(unknown);
+      return executed.join() === "1,1,2,2" ? Promise.resolve(valid) : gone();
+    },
   };
   const folder = t.testdir({ runs: {} });
   const signal = new AbortController().signal;
@@ -122,8 +123,7 @@ t.test("a finding is reported even if the disk is too full for its files", async
     writeFileSync(join(runDir, "history.jsonl"), "half of it");
     return Promise.reject(full);
   };
-  const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
-  const thread = { drive, execute: () => Promise.resolve(found), close: () => undefined };
+  const simulate = () => Promise.resolve(found);
   const folder = t.testdir({ runs: {} });
   const signal = new AbortController().signal;
   const ignore = (): void => undefined;
@@ -131,7 +131,7 @@ t.test("a finding is reported even if the disk is too full for its files", async
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
-    driver: { ...fake, drive, openThread: () => thread },
+    driver: { ...fake, drive, simulate },
     ...{
       flags: {},
       jobs: 1,
@@ -172,14 +172,14 @@ t.test("a run that had no verdict because of parallel runs is rerun alone", asyn
       ],
     };
   };
-  const thread = { drive, execute: () => Promise.resolve(unknown), close: () => undefined };
+  const simulate = () => Promise.resolve(unknown);
   const folder = t.testdir({ runs: {} });
   const signal = new AbortController().signal;
   const ignore = (): void => undefined;
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
-    driver: { ...fake, drive, openThread: () => thread },
+    driver: { ...fake, drive, simulate },
     ...{
       flags: {},
       jobs: 2,
@@ -248,18 +248,14 @@ t.test(
 async function resumeIn(
   out: string,
   more: string,
-  execute: (seed: number) => InMemoryResult,
+  execute: (seed: number) => SimSummary,
   drive: Simulator["drive"] = () => Promise.reject(new Error("ENOSPC")),
 ) {
-  const thread = {
-    drive,
-    execute: async ({ seed }: { seed: number }) => execute(seed),
-    close: () => undefined,
-  };
+  const simulate: Simulator["simulate"] = async ({ seed }) => execute(seed);
   const driver: Simulator = {
     ...fake,
     drive,
-    openThread: () => thread,
+    simulate,
   };
   const { signal } = new AbortController();
   const ignore = (): void => undefined;
@@ -310,7 +306,6 @@ t.test("an unwritable run log loses no run, and fresh seeds survive a resume", a
 
 t.test("--resume simulates a finding again to restore its folder", async (t) => {
   const out = join(t.testdir({}), "out");
-  const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
   await resumeIn(out, "seeds: [1]", () => found);
   // Earlier versions wrote no header.
   rmSync(join(out, "header.json"));
@@ -380,19 +375,18 @@ t.test("a violation that was recorded before the disk filled up is a finding", a
 t.test("an interruption keeps a known verdict, and fails no run", async (t) => {
   const stopped = (): Promise<never> =>
     Promise.reject(new ClusterError("E_INTERRUPTED", "stopped"));
-  const found = { ...valid, judged: { ...valid.judged, verdict: "invalid" as const } };
   const controller = new AbortController();
-  const execute: SimulatorThread["execute"] = async ({ seed, drainSignal }) => {
+  const simulate: Simulator["simulate"] = async ({ seed, drainSignal }) => {
     if (seed === 1) return found;
     controller.abort();
     return drainSignal?.aborted ? stopped() : valid;
   };
-  const thread = { drive: stopped, execute, close: () => undefined };
+
   const ignore = (): void => undefined;
 
   const { result } = await runCampaign({
     ...{ campaign: campaignOf("seeds: 1..2"), before: null, notes: {}, registries, flags: {} },
-    driver: { ...fake, drive: stopped, openThread: () => thread },
+    driver: { ...fake, drive: stopped, simulate },
     ...{ folder: t.testdir({ runs: {} }), jobs: 1, budgetMs: Number.POSITIVE_INFINITY },
     ...{ drainSignal: controller.signal, abortSignal: new AbortController().signal },
     ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },

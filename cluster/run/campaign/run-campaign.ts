@@ -10,8 +10,9 @@ import {
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
+import { withThreads } from "../execute/executor.ts";
+import { runMany, stopReason } from "../execute/run-many.ts";
 import type { RemoteExecutor } from "../queue/remote-executor.ts";
-import type { SimulatorThread } from "../run-request.ts";
 import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
@@ -21,7 +22,7 @@ import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
-import { type CellEnd, type JobRequest, type JobResult, runJob } from "./run-job.ts";
+import { type JobRequest, type JobResult, runJob } from "./run-job.ts";
 import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkingDue } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
@@ -49,8 +50,8 @@ const sampledOf = 100;
 
 export type CampaignEnd = {
   readonly result: CampaignResult;
-  /** How the runs of this start ended, excluding canaries. */
-  readonly ends: readonly CellEnd[];
+  /** The errors that ended runs of this start, excluding canaries. */
+  readonly runErrors: readonly unknown[];
   /** The runs of this start, including canaries, that were not skipped. */
   readonly ranNow: readonly CampaignRun[];
   /** Errors that stopped the campaign or kept it from writing its files. Already passed to `onError`. */
@@ -73,27 +74,26 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
   await makeRoom(request);
   const runner = jobRunner(request, record);
   const ranNow: CampaignRun[] = [];
-  const execute: RunJob = async (cell, how) => {
-    const executed = await runner(cell, how);
+  const execute: RunJob = async (cell, isSample) => {
+    const executed = await runner(cell, isSample);
     if (executed.run.skipped === undefined) ranNow.push(executed.run);
     return executed;
   };
-  const tryCanaries = async (thread: SimulatorThread | null): Promise<void> => {
-    const attempt = async (cell: Cell) => (await execute(cell, { thread, isSample: false })).run;
-    await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
-  };
-  const ends: CellEnd[] = [];
+  const runErrors: unknown[] = [];
   const errors: unknown[] = [];
   const fail = (error: unknown): void => {
     errors.push(error);
     onError(error);
   };
   try {
-    await rebuildRuns(request, record, fail);
-    if (canaries.length > 0 && !areTried(request.before?.canaries)) {
-      await withThread(request, tryCanaries);
-    }
-    await runJobs(request, record, execute, ends);
+    await withThreads(request.driver, async () => {
+      await rebuildRuns(request, record, fail);
+      if (canaries.length > 0 && !areTried(request.before?.canaries)) {
+        const attempt = async (cell: Cell) => (await execute(cell, false)).run;
+        await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
+      }
+      await runJobs(request, record, execute, runErrors);
+    });
     const waiting = await shrinkFindings(request, record);
     if (waiting > 0) request.onNote(noTimeInWords(waiting));
   } catch (error) {
@@ -101,7 +101,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
     record.stop(messageOf(error));
   }
   await record.close().catch(fail);
-  return { result: record.result(), ends, ranNow, errors, earlier: record.earlierCampaigns };
+  return { result: record.result(), runErrors, ranNow, errors, earlier: record.earlierCampaigns };
 }
 
 /** Restores the reports that earlier starts could not write. A replay for that purpose is not a new run. */
@@ -115,22 +115,20 @@ async function rebuildRuns(
   if (lacking.length === 0) return;
   const folders = foldersOf(request);
   const cells = new Map(campaign.runs.map((cell) => [runKey(cell), cell]));
-  await withThread(request, async (thread) => {
-    for (const run of lacking) {
-      const cell = cells.get(runKey(run));
-      if (cell === undefined || drainSignal.aborted) continue;
-      const listeners = labelled(cell, request);
-      listeners.onNote("rebuilding its report");
-      const replay = async (): Promise<CampaignRun | null> => {
-        const runDir = folders.get(cell);
-        if (!("openThread" in driver) || runDir === undefined) return null;
-        const how = { thread, isSample: true, runDir, now: record.now };
-        return (await runJob({ ...request, ...listeners, ...how }, cell)).run;
-      };
-      await rebuildReports(folder, run, replay, listeners.onNote)
-        .then((rebuilt) => record.replace(run, rebuilt))
-        .catch(onError);
-    }
+  await runMany(lacking, { signal: drainSignal }, async (run) => {
+    const cell = cells.get(runKey(run));
+    if (cell === undefined) return;
+    const listeners = labelled(cell, request);
+    listeners.onNote("rebuilding its report");
+    const replay = async (): Promise<CampaignRun | null> => {
+      const runDir = folders.get(cell);
+      if (!("simulate" in driver) || runDir === undefined) return null;
+      const how = { isSample: true, runDir, now: record.now };
+      return (await runJob({ ...request, ...listeners, ...how }, cell)).run;
+    };
+    await rebuildReports(folder, run, replay, listeners.onNote)
+      .then((rebuilt) => record.replace(run, rebuilt))
+      .catch(onError);
   });
 }
 
@@ -142,54 +140,33 @@ async function runJobs(
   request: CampaignRequest,
   record: CampaignRecord,
   execute: RunJob,
-  ends: CellEnd[],
+  runErrors: unknown[],
 ): Promise<void> {
   const { jobs, elsewhere } = request;
-  const left = cellsLeft(request, record.earlierCampaigns);
-  const runOne = ({ cell, at }: CellLeft, thread: SimulatorThread | null): Promise<JobResult> =>
-    execute(cell, { thread, isSample: at % sampledOf === 0 });
-  const keep = async ({ run, end }: JobResult): Promise<void> => {
-    if (end !== null) ends.push(end);
+  const left = cellsLeft(request, record.earlierCampaigns).values();
+  const keep = async ({ run, error }: JobResult): Promise<void> => {
+    if (error !== undefined) runErrors.push(error);
     await record.add(run);
     request.onRun?.(run);
   };
-  const disturbed: { readonly one: CellLeft; readonly first: JobResult }[] = [];
+  const disturbed: (CellLeft & { readonly first: JobResult })[] = [];
   const hasNeighbours = jobs > 1 && elsewhere === undefined;
-  const next = left.values();
-  const runUntil = async (isPaused: () => boolean): Promise<void> => {
-    // Rethrow an error only after all jobs have ended, because each has a cluster to remove.
-    const outcomes = await Promise.allSettled(
-      Array.from({ length: jobs }, () =>
-        withThread(request, async (thread) => {
-          for (const one of next) {
-            const executed = await runOne(one, thread);
-            if (hasNeighbours && isDisturbed(executed.run))
-              disturbed.push({ one, first: executed });
-            else await keep(executed);
-            if (isPaused()) break;
-          }
-        }),
-      ),
-    );
-    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
+  const runCell = async ({ cell, isSample }: CellLeft): Promise<void> => {
+    const first = await execute(cell, isSample);
+    if (hasNeighbours && isDisturbed(first.run)) disturbed.push({ cell, isSample, first });
+    else await keep(first);
   };
+  // Every cell needs a record, so `execute` applies the budget and the signal by skipping it.
   const isShrinkingDue = shrinkingDue(request, record);
-  await runUntil(isShrinkingDue);
-  if (isShrinkingDue()) {
-    await shrinkFindings(request, record);
-    // The runs get the time that shrinking did not need.
-    await runUntil(() => false);
-  }
-  if (disturbed.length > 0) {
-    await withThread(request, async (thread) => {
-      for (const { one, first } of disturbed) {
-        const { run, end } = await runOne(one, thread);
-        const wasExecuted = run.skipped === undefined;
-        const disturbedBefore = first.run.sentence;
-        await keep(wasExecuted ? { run: { ...run, disturbedBefore }, end } : first);
-      }
-    });
-  }
+  await runMany(left, { jobs, until: isShrinkingDue }, runCell);
+  if (isShrinkingDue()) await shrinkFindings(request, record);
+  // The runs get the time that shrinking did not need.
+  await runMany(left, { jobs }, runCell);
+  await runMany(disturbed, { jobs: 1 }, async ({ cell, isSample, first }) => {
+    const { run, error } = await execute(cell, isSample);
+    const disturbedBefore = first.run.sentence;
+    await keep(run.skipped === undefined ? { run: { ...run, disturbedBefore }, error } : first);
+  });
 }
 
 function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun): boolean {
@@ -197,45 +174,29 @@ function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun)
   return verdict === "unknown" && isOver && digest?.hasStalled === true;
 }
 
-/** The simulator has one thread per parallel job. */
-async function withThread(
-  { driver, abortSignal }: CampaignRequest,
-  execute: (thread: SimulatorThread | null) => Promise<void>,
-): Promise<void> {
-  const thread = "openThread" in driver ? driver.openThread(abortSignal) : null;
-  await execute(thread).finally(() => thread?.close());
-}
-
-type How = Pick<JobRequest, "thread" | "isSample">;
-type RunJob = (cell: Cell, how: How) => Promise<JobResult>;
+type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;
 
 /** Returns a function that runs a cell, or skips it if the campaign is stopping. */
 function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
   const { folder, budgetMs, drainSignal, elsewhere } = request;
   const folders = foldersOf(request);
   let broken: string | null = null;
+  const budget = { limitMs: budgetMs, spentMs: record.spentMs };
   const whyNot = (): string | null => {
-    if (drainSignal.aborted) return skipReasons.interrupted;
-    return record.spentMs() > budgetMs ? skipReasons.budget : broken;
+    const reason = stopReason({ signal: drainSignal, budget });
+    return reason === null ? broken : skipReasons[reason];
   };
-  return async (cell, how) => {
+  return async (cell, isSample) => {
     const reason = whyNot();
     const listeners = labelled(cell, request);
     const runDir = folders.get(cell) ?? folder;
     const driver = driverOf(cell, request);
-    const cellRequest = {
-      ...request,
-      ...listeners,
-      ...how,
-      driver,
-      runDir,
-      now: record.now,
-      whyNot,
-    };
+    const how = { isSample, driver, runDir, now: record.now, whyNot };
+    const cellRequest = { ...request, ...listeners, ...how };
     const executed =
       reason === null
         ? await (elsewhere?.execute(cellRequest, cell) ?? runJob(cellRequest, cell))
-        : { run: skippedRun(cell, driver.name, reason), end: null };
+        : { run: skippedRun(cell, driver.name, reason) };
     const { skipped, environment } = executed.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();
     const isCutShort =
@@ -252,8 +213,7 @@ function foldersOf({ campaign, folder }: CampaignRequest): Map<Cell, string> {
   return new Map(all.map((cell, at) => [cell, join(folder, "runs", names[at] ?? "")]));
 }
 
-/** A cell and its position in the matrix. */
-type CellLeft = { readonly cell: Cell; readonly at: number };
+type CellLeft = { readonly cell: Cell; readonly isSample: boolean };
 
 /** Under a budget, the most valuable runs go first. */
 function cellsLeft(
@@ -261,7 +221,7 @@ function cellsLeft(
   earlierCampaigns: readonly CampaignSummary[],
 ): CellLeft[] {
   const executed = new Set(before?.runs.map(runKey));
-  const cells = campaign.runs.map((cell, at) => ({ cell, at }));
+  const cells = campaign.runs.map((cell, at) => ({ cell, isSample: at % sampledOf === 0 }));
   const ordered = Number.isFinite(budgetMs) ? prioritizeRuns(cells, earlierCampaigns) : cells;
   return ordered.filter(({ cell }) => !executed.has(runKey(cell)));
 }

@@ -5,11 +5,15 @@ import {
 } from "../../../reports/campaign/campaign.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { type Canary, triesMax } from "../../../workloads/reader/take-canaries.ts";
+import { runMany } from "../execute/run-many.ts";
 
 /** Whether the canaries are finished, so that a resumed campaign can skip them. False if they were interrupted. */
 export function areTried(canaries: readonly CanaryResult[] | undefined): boolean {
-  if (canaries === undefined) return false;
-  return canaries.every((canary) => isCaught(canary) || canary.runs.length === triesMax);
+  return canaries?.every(isFinished) ?? false;
+}
+
+function isFinished(canary: CanaryResult): boolean {
+  return isCaught(canary) || canary.runs.length === triesMax;
 }
 
 /**
@@ -24,14 +28,13 @@ export async function runCanaries(
   const results: CanaryResult[] = [];
   for (const { name, runs: cells } of canaries) {
     const runs: CampaignRun[] = [];
-    let skipped: CampaignRun | null = null;
-    for (const cell of cells) {
+    let skipped: CampaignRun[] = [];
+    await runMany(cells, { until: () => isFinished({ name, runs }) }, async (cell) => {
       const run = await execute(cell);
       if (run.skipped === undefined) runs.push(run);
-      else skipped = run;
-      if (isCaught({ name, runs }) || runs.length === triesMax) break;
-    }
-    const result = { name, runs: runs.length === 0 && skipped !== null ? [skipped] : runs };
+      else skipped = [run];
+    });
+    const result = { name, runs: runs.length === 0 ? skipped : runs };
     results.push(result);
     onCanary?.(result);
   }

@@ -6,25 +6,21 @@ import { type CampaignRun, outcomeOf, skipReasons } from "../../../reports/campa
 import { digestOf } from "../../../reports/campaign/files/digest.ts";
 import { readDigest } from "../../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../../reports/campaign/files/status-file.ts";
-import type { RunResult } from "../../../reports/result.ts";
-import { createRunDir } from "../../../reports/store/run-folder.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import { ClusterError, InputError } from "../../interfaces/errors.ts";
-import { resultOf } from "../lifecycle/result-of.ts";
-import { runWatched } from "../lifecycle/run-watched.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { codeOf, isDiskFull } from "../execute/error-kind.ts";
+import { executeInMemory, executeRun, withFolder } from "../execute/executor.ts";
+import { keepResult } from "../execute/salvage-finding.ts";
 import type { RunPlan } from "../planning/plan-run.ts";
-import type { AnyDriver, RunRequest, SimulatorThread } from "../run-request.ts";
+import type { RunRequest } from "../run-request.ts";
 import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
 import { type CampaignRunOptions, planCell } from "./plan-campaign.ts";
-import { isDiskFull, keepResult } from "./salvage-finding.ts";
 
 export type JobRequest = CampaignRunOptions &
   Pick<RunRequest, "runDir" | "drainSignal" | "abortSignal" | "onProgress"> & {
     /** The campaign's folder. */
     readonly folder: string;
     readonly now: StatusFileWriter;
-    /** The simulator thread; null on other drivers. */
-    readonly thread: SimulatorThread | null;
     /** Whether the run gets a folder and a report even if it finds nothing. */
     readonly isSample: boolean;
     readonly onNote: (line: string) => void;
@@ -32,11 +28,8 @@ export type JobRequest = CampaignRunOptions &
     readonly onError: (error: unknown) => void;
   };
 
-/** How a started run ended: with a result or with an error. */
-export type CellEnd = { readonly result: RunResult } | { readonly error: unknown };
-
-/** The campaign's record of a run. `end` is null if the run never started. */
-export type JobResult = { readonly run: CampaignRun; readonly end: CellEnd | null };
+/** The campaign's record of a run, and the error that ended the run without a result. */
+export type JobResult = { readonly run: CampaignRun; readonly error?: unknown };
 
 const availableWithinMs = 600_000;
 const pollMs = 2000;
@@ -52,19 +45,15 @@ export async function runJob(request: JobRequest, cell: Cell): Promise<JobResult
   // Only the first attempt's logs show why it failed. Either attempt may have ended without a folder.
   const aside = `${request.runDir}.logs`;
   await rename(join(request.runDir, "logs"), aside).catch(() => undefined);
-  const { run, end } = await attempt(request, cell);
+  const { run, error } = await attempt(request, cell);
   await rename(aside, join(request.runDir, "first-attempt-logs")).catch(() =>
     rm(aside, { recursive: true, force: true }),
   );
-  return { run: { ...run, failedBefore: environment }, end };
+  return { run: { ...run, failedBefore: environment }, error };
 }
 
 /** A restarted Docker engine takes a while to become available. */
-async function untilAvailable(request: {
-  driver: AnyDriver;
-  drainSignal: AbortSignal;
-}): Promise<void> {
-  const { driver, drainSignal } = request;
+async function untilAvailable({ driver, drainSignal }: JobRequest): Promise<void> {
   const untilMs = performance.now() + availableWithinMs;
   while (!drainSignal.aborted && performance.now() < untilMs) {
     if (!("boot" in driver) || (await driver.unavailable()) === null) return;
@@ -77,107 +66,74 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
   const startMs = performance.now();
   try {
     const plan = planCell(cell, request);
-    const unwritten = await simulateInMemory(request, cell, plan);
-    const isShort = unwritten !== null && !needsFolder(unwritten.run);
-    if (isShort && !request.isSample) return unwritten;
-    if (unwritten === null)
-      return await runWithFiles(request, cell, plan).catch(async (error: unknown) => {
-        await dropIfFull(request, error);
-        throw error;
-      });
-    // The verdict still holds without the files, and the seed reproduces it.
-    const withoutFiles = (environment: string): JobResult =>
-      isShort ? unwritten : { ...unwritten, run: { ...unwritten.run, environment } };
-    try {
-      const written = await runWithFiles(request, cell, plan);
-      if (written.run.interrupted !== true || written.run.verdict === "invalid") {
-        return withEventsOf(unwritten.run, written);
-      }
-    } catch (error) {
-      await dropIfFull(request, error);
-      if (!isInterruption(error)) {
-        onError(error);
-        return withoutFiles(messageOf(error));
-      }
-    }
-    await rm(request.runDir, { recursive: true, force: true });
-    return withoutFiles("interrupted before its files were written");
+    return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };
   } catch (error) {
     if (error instanceof InputError) {
-      return { run: skippedRun(cell, driver.name, error.message), end: null };
+      return { run: skippedRun(cell, driver.name, error.message) };
     }
     if (isInterruption(error)) {
-      return { run: skippedRun(cell, driver.name, skipReasons.interrupted), end: null };
+      return { run: skippedRun(cell, driver.name, skipReasons.interrupted) };
     }
     onError(error);
     const reason = messageOf(error);
     const durationMs = Math.round(performance.now() - startMs);
-    return { run: failedRun(cell, driver.name, { reason, durationMs }), end: { error } };
+    return { run: failedRun(cell, driver.name, { reason, durationMs }), error };
   }
 }
 
-/** A run's files do not record its protocol events. */
-function withEventsOf({ digest }: CampaignRun, { run, end }: JobResult): JobResult {
-  if (digest?.events === undefined || run.digest === undefined) return { run, end };
-  return { run: { ...run, digest: { ...run.digest, events: digest.events } }, end };
-}
-
-/** On a full disk, a run's partial files would leave no space for the campaign's files. */
-async function dropIfFull({ runDir }: JobRequest, error: unknown): Promise<void> {
-  if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
-}
-
+/** A failed cleanup after an interruption is an `AggregateError`, which must be reported. */
 function isInterruption(error: unknown): boolean {
-  return error instanceof ClusterError && error.code === "E_INTERRUPTED";
+  return codeOf(error) === "E_INTERRUPTED";
 }
 
-/** A simulated run that found nothing needs only its line in the run log. */
-function needsFolder({ verdict }: CampaignRun): boolean {
-  return verdict === "invalid" || verdict === "unknown";
+/** A simulated run that found nothing needs only its line in the run log. Any other is simulated again for its files. */
+async function runSimulated(request: JobRequest, cell: Cell, plan: RunPlan): Promise<CampaignRun> {
+  const { result, figures, turns, events } = await executeInMemory(plan, request);
+  const digest = { ...digestOf({ result, figures, turns }), events };
+  const unwritten = { ...finishedRun(cell, plan.driver.name, result), digest };
+  const needsFolder = result.verdict === "invalid" || result.verdict === "unknown";
+  if (!needsFolder && !request.isSample) return unwritten;
+  // The verdict still holds without the files, and the seed reproduces it.
+  const withoutFiles = (environment: string): CampaignRun =>
+    needsFolder ? { ...unwritten, environment } : unwritten;
+  try {
+    const run = await runWithFiles(request, cell, plan);
+    // A run's files do not record its protocol events.
+    if (!run.interrupted || run.verdict === "invalid")
+      return { ...run, digest: { ...run.digest, events } };
+  } catch (error) {
+    if (!isInterruption(error)) {
+      request.onError(error);
+      return withoutFiles(messageOf(error));
+    }
+  }
+  await rm(request.runDir, { recursive: true, force: true });
+  return withoutFiles("interrupted before its files were written");
 }
 
-/** Executes a run without writing files. Null if the driver cannot do that. */
-async function simulateInMemory(
-  { thread, driver, drainSignal }: JobRequest,
-  cell: Cell,
-  plan: RunPlan,
-): Promise<JobResult | null> {
-  if (thread === null) return null;
-  const startedAt = new Date();
-  const { figures, turns, events, ...outcome } = await thread.execute({ ...plan, drainSignal });
-  const result = await resultOf(plan, {
-    ...outcome,
-    startedAt,
-    interrupted: false,
-    clockErrorNs: 0,
-  });
-  const digest = { ...digestOf({ result, figures, turns }), ...(events && { events }) };
-  return { run: { ...finishedRun(cell, driver.name, result), digest }, end: { result } };
-}
-
-async function runWithFiles(request: JobRequest, cell: Cell, plan: RunPlan): Promise<JobResult> {
-  const { folder, runDir, now, drainSignal, abortSignal, onProgress } = request;
-  // Reuse the warm thread, because code runs slowly on a new one.
-  const driver = { ...request.driver, ...(request.thread && { drive: request.thread.drive }) };
+async function runWithFiles(request: JobRequest, cell: Cell, plan: RunPlan) {
+  const { folder, runDir, now, onProgress, onError } = request;
   // Remove the leftovers of a killed run or an environment failure.
   await rm(runDir, { recursive: true, force: true });
-  await createRunDir({ run: plan.run, out: runDir });
   let isCutShort = false;
   const onSalvaged = (error: Error): void => {
-    request.onError(error);
+    // The complete verdict of a simulated run is already known.
+    if (plan.driver.isSimulated) throw error;
+    onError(error);
     isCutShort = true;
   };
-  const result = await runWatched(
-    { ...plan, driver, runDir, drainSignal, abortSignal, onProgress, onViolation: onProgress },
-    // The verdict of a simulated run is already known.
-    { now, name: cellNameOf(cell), ...(request.thread === null && { onSalvaged }) },
-  );
+  const status = { file: now, name: cellNameOf(cell) };
+  const run = await withFolder(plan, { ...request, onViolation: onProgress }, runDir);
+  const result = await executeRun(run, { status, onSalvaged }).catch(async (error: unknown) => {
+    // On a full disk, a run's partial files would leave no space for the campaign's files.
+    if (isDiskFull(error)) await rm(runDir, { recursive: true, force: true });
+    throw error;
+  });
   if (result.verdict === "invalid") {
     // A complete run without result.json lists the failed write last. That no longer holds once the file is kept.
     const environment = isCutShort ? result.environment : result.environment.slice(0, -1);
-    await keepResult(folder, runDir, { ...result, environment }).catch(request.onError);
+    await keepResult(folder, runDir, { ...result, environment }).catch(onError);
   }
-  const digest = await readDigest(runDir, result);
-  const run = { ...finishedRun(cell, driver.name, result), runDir: relative(folder, runDir) };
-  return { run: { ...run, digest }, end: { result } };
+  const files = { runDir: relative(folder, runDir), digest: await readDigest(runDir, result) };
+  return { ...finishedRun(cell, plan.driver.name, result), ...files };
 }

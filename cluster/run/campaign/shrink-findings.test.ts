@@ -32,7 +32,7 @@ const driver = {
   name: "sim",
   isSimulated: true,
   capabilities: new Set(),
-  openThread: () => ({ close: ignore }),
+  simulate: () => Promise.reject(new Error("a fake run cannot be replayed")),
 };
 
 type Options = Partial<CampaignRequest> & { readonly shard?: string };
@@ -55,7 +55,7 @@ function campaigns(t: Test) {
     const run = { ...sample, ...cellNameOf(cell), seed: cell.seed, driver: "sim" };
     const verdict = found ? "invalid" : "valid";
     const digest = { ...sample.digest, symptoms };
-    return { run: { ...run, verdict, digest, runDir: relative(folder, runDir) }, end: null };
+    return { run: { ...run, verdict, digest, runDir: relative(folder, runDir) } };
   };
   const shrinkRun: ShrinkRun = async (runDir, { budgetMs }) => {
     t.equal(running, 0, "no run is in progress");

@@ -1,4 +1,5 @@
 import { ClusterError } from "../../interfaces/errors.ts";
+import { range, runMany } from "../execute/run-many.ts";
 import { decidedRuns, noRuns, type Tally, withOutcome } from "./rate.ts";
 import type { TrialResult } from "./trial.ts";
 
@@ -25,19 +26,18 @@ export async function repeatUntil(
   from: Tally = noRuns,
 ): Promise<Repeats> {
   let repeats: Omit<Repeats, "isCutShort"> = { tally: from };
-  while (!isEnough(repeats.tally)) {
-    const { undecided } = repeats.tally;
-    const isHopeless =
-      undecided >= inconclusiveMax + decidedRuns(repeats.tally) ||
-      lacksImage(repeats.obstacle?.error);
-    if (isHopeless || signal.aborted) return { ...repeats, isCutShort: true };
+  const until = (): boolean =>
+    isEnough(repeats.tally) ||
+    repeats.tally.undecided >= inconclusiveMax + decidedRuns(repeats.tally) ||
+    lacksImage(repeats.obstacle?.error);
+  await runMany(range(1), { until, signal }, async () => {
     const run = await attempt();
-    if (signal.aborted && run.outcome === "undecided") continue;
+    if (signal.aborted && run.outcome === "undecided") return;
     const isObstacle = run.outcome === "other" || run.outcome === "undecided";
     const tally = withOutcome(repeats.tally, run.outcome);
     repeats = { ...repeats, tally, ...(isObstacle && { obstacle: run }) };
-  }
-  return { ...repeats, isCutShort: false };
+  });
+  return { ...repeats, isCutShort: !isEnough(repeats.tally) };
 }
 
 /** Other errors can be intermittent, even those of the preflight check. */

@@ -4,7 +4,7 @@ import { shellCommand } from "../../../reports/wording/pasteable.ts";
 /** Flags that define a run, and therefore appear in its reproduce command. */
 export type PlanFlags = {
   readonly subject?: string | undefined;
-  readonly nodes?: string;
+  readonly nodes?: number;
   readonly variant?: string;
   readonly nemesis?: string | undefined;
   readonly duration?: string | undefined;
@@ -32,7 +32,7 @@ export function repeatCommand(options: {
   if (flags.subject !== undefined) words.push("--system", flags.subject);
   for (const flag of valueFlags) {
     const value = flags[flag];
-    if (value !== undefined) words.push(`--${flag}`, value);
+    if (value !== undefined) words.push(`--${flag}`, String(value));
   }
   if (flags.skipUnsupported === true) words.push("--skip-unsupported");
   return typedCommand(...words, "--seed", String(options.seed));

@@ -10,7 +10,6 @@ import { hideSecrets } from "../../interfaces/secrets.ts";
 import { cellNameOf, runLabel } from "../campaign/campaign-records.ts";
 import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
 import { type JobResult, runJob } from "../campaign/run-job.ts";
-import type { SimulatorThread } from "../run-request.ts";
 import { folderMiBMax, keptSeconds, receiveFolder, sendFolder } from "./folders-in-redis.ts";
 import { queueError, type Redis } from "./open-redis.ts";
 import {
@@ -54,7 +53,7 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
   const { drainSignal, abortSignal, goneAfterMs } = request;
   const unable = new AbortController();
   const stop = AbortSignal.any([abortSignal, lost, unable.signal]);
-  const state: WorkerState = { client, unable, idle: [], count: 0 };
+  const state: WorkerState = { client, unable, count: 0 };
   const active = new Set<Promise<unknown>>();
   const execute = async (job: QueuedJob, signal: AbortSignal): Promise<string | null> => {
     const place = await mkdtemp(join(tmpdir(), "whitewater-worker-"));
@@ -103,7 +102,6 @@ export async function takeRuns(redis: Redis, request: WorkerRequest): Promise<nu
   // Runs in progress must remove their containers, even if their results cannot be sent.
   await worker.close(lost.aborted);
   await Promise.allSettled(active);
-  for (const thread of state.idle) thread.close();
   if (unable.signal.aborted || lost.aborted) throw unable.signal.reason ?? lost.reason;
   return state.count;
 }
@@ -112,7 +110,6 @@ type WorkerState = {
   readonly client: Redis["client"];
   /** Aborted with an error that keeps this machine from executing any run. */
   readonly unable: AbortController;
-  readonly idle: SimulatorThread[];
   count: number;
 };
 
@@ -124,8 +121,8 @@ async function processJob(
   request: WorkerRequest,
   state: WorkerState,
 ): Promise<string | null> {
-  const { meansOf, abortSignal, onRun, onProgress, onNote, onError } = request;
-  const { client, unable, idle } = state;
+  const { meansOf, onRun, onProgress, onNote, onError } = request;
+  const { client, unable } = state;
   const { cell, isSample, system } = job.data;
   const files = join(place, "system");
   if (system !== undefined && !(await receiveFolder(client, system.key, files))) {
@@ -135,11 +132,9 @@ async function processJob(
   if (means === undefined) return null;
   onNote(`    ${runLabel(cellNameOf(cell), cell.seed)}: started`);
   const { driver } = means;
-  const thread = "openThread" in driver ? (idle.pop() ?? driver.openThread(abortSignal)) : null;
   const executed = await runJob(
     {
       ...means,
-      thread,
       isSample,
       onProgress,
       onNote,
@@ -152,7 +147,6 @@ async function processJob(
     },
     cell,
   );
-  if (thread !== null) idle.push(thread);
   const { run } = executed;
   onRun(run);
   if (stop.aborted && run.verdict !== "invalid") return null;
@@ -171,14 +165,14 @@ async function processJob(
 async function sendBack(
   client: Redis["client"],
   place: string,
-  { run, end }: JobResult,
+  { run, error }: JobResult,
 ): Promise<string> {
   const send = async (returned: Returned, ...entries: string[]): Promise<string | null> => {
     await writeFile(join(place, "played.json"), hideSecrets(JSON.stringify(returned)));
     const what = { folder: place, entries: ["played.json", ...entries] };
     return sendFolder(client, { ...what, mebibytesMax: folderMiBMax });
   };
-  const returned = { run, end: writeEnd(end) };
+  const returned = { run, end: writeEnd(error) };
   const key = await send(returned, ...(run.runDir === null ? [] : ["run"]));
   if (key !== null) return key;
   const kept = `${place}-run`;

@@ -1,9 +1,7 @@
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
-import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";
-import type { CellEnd, JobResult } from "../campaign/run-job.ts";
 import type { PlanFlags } from "../planning/repeat-command.ts";
 
 /** The prefix of all Whitewater keys in Redis. */
@@ -47,23 +45,20 @@ export type ProgressMessage =
 /** The outcome of a run, as JSON. It is sent together with the run's folder, which is named `run`. */
 export type Returned = {
   readonly run: CampaignRun;
-  readonly end: { readonly result: RunResult } | { readonly error: WrittenError } | null;
+  readonly end: { readonly error?: WrittenError } | null;
   /** Where the run's folder remains if it was too large to send. */
   readonly leftAt?: string;
 };
 
 type WrittenError = { readonly name: string; readonly message: string; readonly code?: unknown };
 
-export function writeEnd(end: JobResult["end"]): Returned["end"] {
-  if (end === null || "result" in end) return end;
-  const { error } = end;
+export function writeEnd(error: unknown): Returned["end"] {
+  if (error === undefined) return null;
   if (!(error instanceof Error)) return { error: { name: "Error", message: String(error) } };
   const { name, message } = error;
   return { error: { name, message, ...("code" in error && { code: error.code }) } };
 }
 
-export function readEnd(end: Returned["end"]): CellEnd | null {
-  if (end === null || "result" in end) return end;
-  const { message, ...kind } = end.error;
-  return { error: Object.assign(new Error(message), kind) };
+export function readError(end: Returned["end"]): Error | undefined {
+  return end?.error && Object.assign(new Error(end.error.message), end.error);
 }

@@ -7,7 +7,7 @@ import { failedRun, skippedRun, titleOf } from "../campaign/campaign-records.ts"
 import type { JobRequest, JobResult } from "../campaign/run-job.ts";
 import { receiveFolder } from "./folders-in-redis.ts";
 import { queueError, type Redis } from "./open-redis.ts";
-import { prefix, type QueuedRun, queueName, type Returned, readEnd } from "./queued-run.ts";
+import { prefix, type QueuedRun, queueName, type Returned, readError } from "./queued-run.ts";
 import { type WatchedRun, type WatchOptions, watchQueue } from "./watch-queue.ts";
 
 /** The campaign's side of the queue. */
@@ -57,7 +57,7 @@ export async function openRemoteExecutor(
         // BullMQ does not add a job if its id already exists.
         const job = await queue.add(titleOf(cell), data, { jobId });
         const reason = await untilOver(job, request, watched);
-        if (reason !== null) return { run: skippedRun(cell, driver, reason), end: null };
+        if (reason !== null) return { run: skippedRun(cell, driver, reason) };
         const over = await queue.getJob(jobId);
         const executed =
           over === undefined ? null : await takeResult(redis, over, { ...request, driver });
@@ -121,7 +121,7 @@ async function takeResult(
     const error = queueError(whyFailed(job.failedReason));
     onError(error);
     const run = failedRun(cell, driver, { reason: error.message, durationMs: 0 });
-    return { run, end: { error } };
+    return { run, error };
   }
   const key = job.returnvalue;
   const arriving = join(folder, "runs", `.${basename(runDir)}`);
@@ -134,10 +134,10 @@ async function takeResult(
   await client.del(key);
   if (leftAt !== undefined)
     onNote(`the run's folder is too large to transfer, and remains on ${leftAt}`);
-  const read = readEnd(end);
-  if (read !== null && "error" in read) onError(read.error);
+  const error = readError(end);
+  if (error !== undefined) onError(error);
   const own = run.runDir === null ? null : relative(folder, runDir);
-  return { run: { ...run, runDir: own }, end: read };
+  return { run: { ...run, runDir: own }, error };
 }
 
 function whyFailed(reason: string): string {

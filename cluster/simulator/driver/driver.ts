@@ -1,18 +1,38 @@
+import { join } from "node:path";
+import { readHistory } from "porcupine-ts/node";
+import { describeAnomaly } from "../../run/lifecycle/live-check.ts";
 import type { Simulator } from "../../run/run-request.ts";
-import { openThread } from "../worker/open-thread.ts";
+import { type DriverResult, headerOf, type RunRequest } from "../../run/run-request.ts";
+import { ThreadPool } from "../worker/thread-pool.ts";
 import { capabilities } from "../world/control.ts";
 
 /** Runs a simulation in virtual time. It uses a worker thread, because a run blocks its thread and its signal handlers. */
 export function simDriver(): Simulator {
+  const threads = new ThreadPool();
   return {
     name: "sim",
     isSimulated: true,
     supports: ({ kind }) => kind === "program",
     capabilities,
-    drive: async (request) => {
-      const thread = openThread(request.abortSignal);
-      return thread.drive(request).finally(thread.close);
-    },
-    openThread,
+    keepThreads: (use) => threads.keep(use),
+    drive: (request) => drive(threads, request),
+    simulate: (run, options) => threads.run(run, { kind: "memory", seed: run.seed, ...options }),
   };
+}
+
+async function drive(threads: ThreadPool, request: RunRequest): Promise<DriverResult> {
+  const { seed, runDir, drainSignal, onProgress, onViolation } = request;
+  const interrupted = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
+  const interrupt = (): void => void Atomics.store(new Int32Array(interrupted), 0, 1);
+  if (drainSignal.aborted) interrupt();
+  drainSignal.addEventListener("abort", interrupt, { once: true });
+  const job = { kind: "files", seed, runDir, header: headerOf(request), interrupted } as const;
+  const driverResult = await threads
+    .run(request, job, (event) => {
+      if ("progress" in event) onProgress(event.progress);
+      else onViolation(describeAnomaly(event.anomaly));
+    })
+    .finally(() => drainSignal.removeEventListener("abort", interrupt));
+  const { ops } = await readHistory(join(runDir, "history.jsonl"));
+  return { ...driverResult, load: { ...driverResult.load, ops } };
 }

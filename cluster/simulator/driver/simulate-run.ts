@@ -1,16 +1,15 @@
 import { type Anomaly, formatHeader, formatOp, type HistoryHeader, type Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
-import { eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
-import { createFigureReader } from "../../../reports/campaign/history-figures.ts";
 import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts";
-import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
+import type { DriverResult } from "../../run/run-request.ts";
 import { checkedRange } from "../../run/verdict/run-evidence.ts";
 import { subjectTermsOf } from "../../run/verdict/run-terms.ts";
-import { evaluateSimulated, simulateAndCheck } from "../check-simulated.ts";
+import { evaluateSimulated } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
 import { type Simulated, simulate } from "../simulate.ts";
+import { figuresOf } from "../sweep/run-seed.ts";
 import { stoppedError } from "../worker/stopping.ts";
 import { RunFiles } from "./run-files.ts";
 
@@ -48,38 +47,6 @@ export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
     load: simulated.load,
     ...figuresOf(simulated),
     checks: evaluateSimulated(plan, simulated).checks,
-  };
-}
-
-/** Simulates and checks one run once, without writing any files. Its seed reproduces the run when needed. */
-export function simulateInMemory(plan: SimPlan, seed: number): InMemoryResult {
-  const { simulated, judged } = simulateAndCheck(plan, seed);
-  const { load, turns, bursts } = simulated;
-  const reader = createFigureReader();
-  for (const op of load.ops) reader.push(op);
-  const figures = reader.figures();
-  const events = eventCoverageOf(plan.subject.events ?? [], bursts, load.records);
-  const anomalyTimes = judged.checks.map(({ anomalies: [first] }) => timeOf(first, load.ops));
-  const times = { loadStartNs: load.ops[0]?.time ?? 0, anomalyTimes };
-  return { judged, nodes: load.nodes, ...figuresOf(simulated), figures, turns, events, ...times };
-}
-
-/** An anomaly in an operation shows when that operation returns. */
-function timeOf(anomaly: Anomaly | undefined, ops: readonly Op[]): number | null {
-  if (anomaly?.time !== undefined || anomaly?.operation === undefined) return anomaly?.time ?? null;
-  const call = ops.find(({ index }) => index === anomaly.operation);
-  const end = ops.find(({ index, process }) => process === call?.process && index > call.index);
-  return (end ?? call)?.time ?? null;
-}
-
-/** Returns the run's duration in virtual time, and its provenance. */
-function figuresOf({
-  stats,
-}: Simulated): Required<Pick<DriverResult, "durationMs" | "provenance">> {
-  const { virtualNs, events, elections } = stats;
-  return {
-    durationMs: Math.round(virtualNs / 1e6),
-    provenance: { time: "virtual", events: String(events), elections: String(elections) },
   };
 }
 

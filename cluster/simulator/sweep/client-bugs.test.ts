@@ -28,7 +28,7 @@ for (const [name, checkerOf] of Object.entries(bugs)) {
   const loaded = loadBuiltIn(name);
   const play = (bug: string | null) => {
     const plan = createPlan({ workload: { ...loaded, durationMs }, bug }, registries);
-    return (seed: number) => runSeed(plan, seed, "none").caughtBy;
+    return (seed: number) => runSeed(plan, seed).caughtBy;
   };
 
   t.test(`${name}: no false alarm`, async (t) => {

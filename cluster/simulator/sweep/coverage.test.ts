@@ -73,7 +73,7 @@ check: [{ checker: linearizable, model: versioned-kv }]
   const registries = await loadRegistries();
   const workload = loadWorkload({ file: "coverage.yaml", text, registries, isSimulated: true });
 
-  const { events } = runSeed(createPlan({ workload, bug: null }, registries), 1, "none");
+  const { events } = runSeed(createPlan({ workload, bug: null }, registries), 1);
 
   t.equal(events.met["kill"]?.[events.reached.indexOf("snapshot")], "1");
   t.ok(events.unreached.includes("send timeoutNow"), "the workload has no transfer");

@@ -25,7 +25,7 @@ for (const [subject, seed, name] of seeds) {
     const text = readFileSync(file, "utf8");
     const search = loadWorkload({ file, text, registries, isSimulated: true });
     const workload = workloadOfSeed(search, seed, registries);
-    const outcome = runSeed(createPlan({ workload, bug: null }, registries), seed, "none");
+    const outcome = runSeed(createPlan({ workload, bug: null }, registries), seed);
     t.equal(outcome.verdict, "valid", outcome.sentence);
   });
 }

@@ -34,7 +34,7 @@ t.test("a run checks only responses from before a data loss, and reports that", 
     `before ${(firstNs / 1e9).toFixed(3)} s`,
   );
 
-  const { opsChecked } = runSeed(plan, seed, "none");
+  const { opsChecked } = runSeed(plan, seed);
   const all = operations.ok + operations.fail + operations.info;
   t.ok(opsChecked > 0 && opsChecked < all, `${opsChecked} of ${all}`);
 });

@@ -1,55 +1,27 @@
-import { formatOp, type Verdict } from "porcupine-ts";
-import { type EventCoverage, eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
-import { InputError } from "../../interfaces/errors.ts";
+import { type Anomaly, formatOp, type Op } from "porcupine-ts";
+import { eventCoverageOf } from "../../../reports/campaign/event-coverage.ts";
+import { createFigureReader } from "../../../reports/campaign/history-figures.ts";
+import {
+  countFaults,
+  failedCheckers,
+  type SimDetails,
+  type SimOptions,
+  type SimSummary,
+} from "../../run/execute/sim-summary.ts";
+import type { DriverResult } from "../../run/run-request.ts";
 import { countOutcomes } from "../../run/verdict/explain-run.ts";
+import type { Judged } from "../../run/verdict/judged.ts";
 import { simulateAndCheck } from "../check-simulated.ts";
 import { Comparison, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";
-import type { Simulated, SimulatedStats } from "../simulate.ts";
-
-/** The result that a sweep keeps for one run, as plain JSON. */
-export type SeedOutcome = {
-  readonly seed: number;
-  readonly verdict: Verdict;
-  readonly sentence: string;
-  /** The checkers that reported `invalid`, in order. */
-  readonly caughtBy: readonly string[];
-  /** The reasons why the run proved nothing, each with a stable code. Empty if it is not vacuous. */
-  readonly vacuous: readonly { readonly code: string; readonly reason: string }[];
-  readonly stats: SimulatedStats;
-  /** The number of operations whose outcomes were checked. */
-  readonly opsChecked: number;
-  /** For each kind of fault, how many instances were injected and how many had an observed effect. */
-  readonly faults: Readonly<Record<string, FaultCount>>;
-  readonly events: EventCoverage;
-  /** Wall-clock milliseconds for the simulation with its invariant checks, and for the history checks. */
-  readonly simulationMs: number;
-  readonly checkMs: number;
-};
-
-/** A run that ended with an internal error, or that differed from its repetition. */
-export type SeedError = { readonly seed: number; readonly error: string };
-
-export type SeedResult = SeedOutcome | SeedError;
-
-export type FaultCount = { readonly injected: number; readonly effective: number };
-
-/** Which runs are repeated twice and compared. */
-export type Repeats = "none" | "failures" | "all";
-
-/** Runs and checks one seed. An internal error fails only that seed. */
-export function simulateSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedResult {
-  try {
-    return runSeed(plan, seed, repeats);
-  } catch (error) {
-    if (error instanceof InputError) throw error;
-    const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    return { seed, error: reason };
-  }
-}
+import type { Simulated } from "../simulate.ts";
 
 /** Runs and checks one seed. Throws a `DivergenceError` if its repetitions differ. */
-export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutcome {
+export function runSeed(
+  plan: SimPlan,
+  seed: number,
+  { repeats, hasDetails }: SimOptions = {},
+): SimSummary {
   const startMs = performance.now();
   let simulationMs = 0;
   const { simulated, judged } = simulateAndCheck(plan, seed, () => {
@@ -66,14 +38,49 @@ export function runSeed(plan: SimPlan, seed: number, repeats: Repeats): SeedOutc
     seed,
     verdict,
     sentence,
-    caughtBy: checks.filter((check) => check.verdict === "invalid").map(({ checker }) => checker),
+    caughtBy: failedCheckers(checks),
     vacuous: vacuous.map((reason, at) => ({ code: vacuousCodes[at] ?? reason, reason })),
     stats: simulated.stats,
     opsChecked: ok + fail + info,
-    faults: countFaults(simulated),
+    faults: countFaults(simulated.load.records),
     events: eventCoverageOf(kinds, simulated.bursts, simulated.load.records),
     simulationMs,
     checkMs,
+    ...(hasDetails && { details: detailsOf(simulated, judged) }),
+  };
+}
+
+function detailsOf(simulated: Simulated, judged: Judged): SimDetails {
+  const { ops, nodes } = simulated.load;
+  const reader = createFigureReader();
+  for (const op of ops) reader.push(op);
+  return {
+    ...figuresOf(simulated),
+    judged,
+    nodes,
+    figures: reader.figures(),
+    turns: simulated.turns,
+    loadStartNs: ops[0]?.time ?? 0,
+    anomalyTimes: judged.checks.map(({ anomalies: [first] }) => timeOf(first, ops)),
+  };
+}
+
+/** An anomaly in an operation shows when that operation returns. */
+function timeOf(anomaly: Anomaly | undefined, ops: readonly Op[]): number | null {
+  if (anomaly?.time !== undefined || anomaly?.operation === undefined) return anomaly?.time ?? null;
+  const call = ops.find(({ index }) => index === anomaly.operation);
+  const end = ops.find(({ index, process }) => process === call?.process && index > call.index);
+  return (end ?? call)?.time ?? null;
+}
+
+/** Returns the run's duration in virtual time, and its provenance. */
+export function figuresOf({
+  stats,
+}: Simulated): Required<Pick<DriverResult, "durationMs" | "provenance">> {
+  const { virtualNs, events, elections } = stats;
+  return {
+    durationMs: Math.round(virtualNs / 1e6),
+    provenance: { time: "virtual", events: String(events), elections: String(elections) },
   };
 }
 
@@ -84,16 +91,4 @@ function verify(plan: SimPlan, seed: number, judged: Simulated): void {
   for (const op of judged.load.ops) first.history(formatOp(op));
   repeat(plan, seed, comparison).assertSame();
   repeat(plan, seed, comparison).assertSame();
-}
-
-function countFaults({ load }: Simulated): Record<string, FaultCount> {
-  const counts: Record<string, FaultCount> = {};
-  for (const { fault, injectedAt, effective } of load.records) {
-    const { injected, effective: seen } = counts[fault] ?? { injected: 0, effective: 0 };
-    counts[fault] = {
-      injected: injected + (injectedAt === null ? 0 : 1),
-      effective: seen + (effective === true ? 1 : 0),
-    };
-  }
-  return counts;
 }

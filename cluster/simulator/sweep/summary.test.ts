@@ -1,8 +1,8 @@
 import t from "tap";
-import type { SeedOutcome } from "./run-seed.ts";
+import type { SimSummary } from "../../run/execute/sim-summary.ts";
 import { summarize } from "./summary.ts";
 
-function outcomeOf(seed: number, more: Partial<SeedOutcome>): SeedOutcome {
+function outcomeOf(seed: number, more: Partial<SimSummary>): SimSummary {
   return {
     seed,
     verdict: "valid",
@@ -19,7 +19,7 @@ function outcomeOf(seed: number, more: Partial<SeedOutcome>): SeedOutcome {
   };
 }
 
-const vacuousRun = (seed: number, ...codes: string[]): SeedOutcome =>
+const vacuousRun = (seed: number, ...codes: string[]): SimSummary =>
   outcomeOf(seed, {
     verdict: "vacuous",
     vacuous: codes.map((code, at) => ({ code, reason: `reason ${at} of seed ${seed}` })),

@@ -3,7 +3,7 @@ import {
   type UnreachedEvents,
   unreachedEvents,
 } from "../../../reports/campaign/unreached-events.ts";
-import type { FaultCount, SeedOutcome, SeedResult } from "./run-seed.ts";
+import type { FaultCount, SeedResult, SimSummary } from "../../run/execute/sim-summary.ts";
 
 export type SweepFailure = {
   readonly seed: number;
@@ -54,8 +54,8 @@ export function summarize(
   { jobs, repeat }: { readonly jobs: number; readonly repeat: (seed: number) => string },
 ): SweepSummary {
   const all = [...outcomes].sort((a, b) => a.seed - b.seed);
-  const finished = all.filter((outcome): outcome is SeedOutcome => !("error" in outcome));
-  const sum = (of: (outcome: SeedOutcome) => number): number =>
+  const finished = all.filter((outcome): outcome is SimSummary => !("error" in outcome));
+  const sum = (of: (outcome: SimSummary) => number): number =>
     finished.reduce((total, outcome) => total + of(outcome), 0);
   const virtualSeconds = sum(({ stats }) => stats.virtualNs) / 1e9;
   const wallSeconds = sum(({ simulationMs }) => simulationMs) / 1000;
@@ -93,7 +93,7 @@ export function failureOf(outcome: SeedResult, repeat: (seed: number) => string)
   return [{ seed, verdict, sentence, caughtBy, repeat: repeat(seed) }];
 }
 
-function sumFaults(outcomes: readonly SeedOutcome[]): SweepSummary["faults"] {
+function sumFaults(outcomes: readonly SimSummary[]): SweepSummary["faults"] {
   const sums = new Map<string, { injected: number; effective: number; runs: number }>();
   for (const { faults } of outcomes) {
     for (const [kind, { injected, effective }] of Object.entries(faults)) {
@@ -108,7 +108,7 @@ function sumFaults(outcomes: readonly SeedOutcome[]): SweepSummary["faults"] {
   return Object.fromEntries([...sums].sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-function sumVacuous(outcomes: readonly SeedOutcome[]): SweepVacuity[] {
+function sumVacuous(outcomes: readonly SimSummary[]): SweepVacuity[] {
   const groups = new Map<string, { reason: string; seeds: number[] }>();
   for (const { seed, verdict, vacuous } of outcomes) {
     if (verdict !== "vacuous") continue;

@@ -1,13 +1,12 @@
 import type { Anomaly } from "porcupine-ts";
-import type { DriverResult, InMemoryResult } from "../../run/run-request.ts";
+import type { SimOptions, SimSummary } from "../../run/execute/sim-summary.ts";
+import type { DriverResult } from "../../run/run-request.ts";
 import type { SimRequest } from "../driver/simulate-run.ts";
 import type { SimTask } from "../sim-plan.ts";
-import type { Repeats, SeedResult } from "../sweep/run-seed.ts";
 
-/** One run for a simulator thread: a seed of a sweep, a run that writes nothing, or a run that keeps its files. */
+/** One run for a simulator thread: a run that writes nothing, or a run that keeps its files. */
 export type Job = { readonly seed: number } & (
-  | { readonly kind: "sweep"; readonly repeats: Repeats }
-  | { readonly kind: "memory" }
+  | (SimOptions & { readonly kind: "memory" })
   | (Pick<SimRequest, "runDir" | "header"> & {
       readonly kind: "files";
       /** A 32-bit flag that both threads share. A nonzero value asks the run to end early. */
@@ -16,8 +15,7 @@ export type Job = { readonly seed: number } & (
 );
 
 export type ResultOf<Of extends Job> = {
-  sweep: SeedResult;
-  memory: InMemoryResult;
+  memory: SimSummary;
   files: DriverResult;
 }[Of["kind"]];
 

@@ -1,33 +1,28 @@
+import { setMaxListeners } from "node:events";
 import { join } from "node:path";
 import { ClusterError, type ClusterErrorCode, InputError } from "../../interfaces/errors.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
+import type { Signals } from "../../run/run-request.ts";
 
 /** How long a thread may continue after the first signal. The process has to exit within 2 s. */
 const graceMs = 1200;
 
 /** Calls `stop` at once when `abortSignal` is aborted, and shortly after `drainSignal` is. Returns a function that cancels this. */
-export function stopOnSignals(
-  {
-    drainSignal,
-    abortSignal,
-  }: {
-    readonly drainSignal?: AbortSignal | undefined;
-    readonly abortSignal?: AbortSignal | undefined;
-  },
-  stop: () => void,
-): () => void {
+export function stopOnSignals({ drainSignal, abortSignal }: Signals, stop: () => void): () => void {
+  // Each parallel run listens, and Node would warn about more than ten.
+  setMaxListeners(0, drainSignal, abortSignal);
   let timer: NodeJS.Timeout | undefined;
   const stopSoon = (): void => {
     timer = setTimeout(stop, graceMs);
   };
-  drainSignal?.addEventListener("abort", stopSoon, { once: true });
-  abortSignal?.addEventListener("abort", stop, { once: true });
-  if (drainSignal?.aborted === true) stopSoon();
-  if (abortSignal?.aborted === true) stop();
+  drainSignal.addEventListener("abort", stopSoon, { once: true });
+  abortSignal.addEventListener("abort", stop, { once: true });
+  if (drainSignal.aborted) stopSoon();
+  if (abortSignal.aborted) stop();
   return () => {
     clearTimeout(timer);
-    drainSignal?.removeEventListener("abort", stopSoon);
-    abortSignal?.removeEventListener("abort", stop);
+    drainSignal.removeEventListener("abort", stopSoon);
+    abortSignal.removeEventListener("abort", stop);
   };
 }
 

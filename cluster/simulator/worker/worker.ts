@@ -1,8 +1,8 @@
 import { parentPort } from "node:worker_threads";
 import { loadRegistries } from "../../registry/registry.ts";
-import { simulateInMemory, simulateRun } from "../driver/simulate-run.ts";
+import { simulateRun } from "../driver/simulate-run.ts";
 import { createPlans, type SimPlan } from "../sim-plan.ts";
-import { simulateSeed } from "../sweep/run-seed.ts";
+import { runSeed } from "../sweep/run-seed.ts";
 import type { FromWorker, Job, ResultOf, ToWorker } from "./jobs.ts";
 
 // The entry point of a simulator thread. It runs its jobs in order, and sends one result for each.
@@ -17,8 +17,7 @@ parentPort?.on("message", ({ job, task }: ToWorker) => {
 });
 
 function runJob(plan: SimPlan, job: Job): ResultOf<Job> {
-  if (job.kind === "sweep") return simulateSeed(plan, job.seed, job.repeats);
-  if (job.kind === "memory") return simulateInMemory(plan, job.seed);
+  if (job.kind === "memory") return runSeed(plan, job.seed, job);
   const flag = new Int32Array(job.interrupted);
   const driverResult = simulateRun(plan, {
     ...job,

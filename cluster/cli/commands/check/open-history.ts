@@ -19,7 +19,7 @@ import { createGunzip } from "node:zlib";
 import { InputError } from "../../../interfaces/errors.ts";
 import { notedSecrets } from "../../../interfaces/history-secrets.ts";
 import { addSecret } from "../../../interfaces/secrets.ts";
-import { codeOf } from "../../terminal/errors.ts";
+import { codeOf } from "../../../run/execute/error-kind.ts";
 import { exitCodes } from "../../terminal/exit-code.ts";
 
 /** A history named on the command line, and a path from which it can be read repeatedly. */

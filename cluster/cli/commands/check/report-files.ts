@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, statSync } from "node:fs";
 import { open, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve, sep } from "node:path";
 import { InputError } from "../../../interfaces/errors.ts";
-import { codeOf } from "../../terminal/errors.ts";
+import { codeOf } from "../../../run/execute/error-kind.ts";
 
 const htmlEnding = /\.html?$/i;
 const htmlStart = "<!doctype html";

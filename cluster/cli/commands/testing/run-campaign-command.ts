@@ -1,32 +1,12 @@
-import { loadRegistries } from "../../../registry/registry.ts";
-import { headerOf, type SimulatorThread } from "../../../run/run-request.ts";
-import { simulateInMemory, simulateRun } from "../../../simulator/driver/simulate-run.ts";
-import { createPlan } from "../../../simulator/sim-plan.ts";
+import { simulatorOnThisThread } from "../../../simulator/testing/on-this-thread.ts";
 import { campaignDrivers } from "../../campaign-drivers.ts";
 import { errorExitCode, formatError } from "../../terminal/errors.ts";
 import { createOutput } from "../../terminal/output.ts";
 import { campaignCommand } from "../campaign.ts";
 
-const registries = await loadRegistries();
-const ignore = (): void => undefined;
-const planOf = ({ workload, bug }: Parameters<SimulatorThread["execute"]>[0]) =>
-  createPlan({ workload, bug: bug?.id ?? null }, registries);
-
-const thisThread: SimulatorThread = {
-  execute: async (run) => simulateInMemory(planOf(run), run.seed),
-  drive: async (run) =>
-    simulateRun(planOf(run), {
-      ...run,
-      header: headerOf(run),
-      isInterrupted: () => false,
-      onAnomaly: ignore,
-    }),
-  close: ignore,
-};
-
 const onThisThread: typeof campaignDrivers = async (...args) => {
-  const { driver } = await campaignDrivers(...args);
-  return { driver: { ...driver, openThread: () => thisThread } };
+  await campaignDrivers(...args);
+  return { driver: simulatorOnThisThread };
 };
 
 /** Runs a simulated `campaign` in `folder` on this thread. A new process and its worker thread would take seconds to load. */

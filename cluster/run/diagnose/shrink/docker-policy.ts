@@ -1,3 +1,4 @@
+import { range, runMany } from "../../execute/run-many.ts";
 import {
   addTallies,
   cleanRunsNeeded,
@@ -6,6 +7,7 @@ import {
   type Tally,
   withOutcome,
 } from "../rate.ts";
+import type { TrialResult } from "../trial.ts";
 import type { Candidate, Policy } from "./policy.ts";
 
 /**
@@ -37,17 +39,20 @@ export function dockerPolicy(measured: Tally | null): Policy {
       const needed = pass === "faults" ? 1 : 2;
       let tally = noRuns;
       let misses = 0;
-      while (misses < repeats && tally.undecided < decidedRuns(tally) + undecidedLead) {
-        const trial = await run(seed);
-        tally = withOutcome(tally, trial.outcome);
-        if (tally.same === needed) {
-          known = addTallies(known, tally);
-          return trial;
-        }
-        if (trial.outcome === "same") misses = 0;
-        else if (trial.outcome !== "undecided") misses++;
-      }
-      return null;
+      let last: TrialResult | null = null;
+      const until = () =>
+        tally.same === needed ||
+        misses >= repeats ||
+        tally.undecided >= decidedRuns(tally) + undecidedLead;
+      await runMany(range(1), { until }, async () => {
+        last = await run(seed);
+        tally = withOutcome(tally, last.outcome);
+        if (last.outcome === "same") misses = 0;
+        else if (last.outcome !== "undecided") misses++;
+      });
+      if (tally.same < needed) return null;
+      known = addTallies(known, tally);
+      return last;
     },
   };
 }

@@ -1,5 +1,6 @@
 import type { Size } from "../../../../reports/store/diagnosis.ts";
 import { createRng } from "../../../interfaces/rng.ts";
+import { range, runMany } from "../../execute/run-many.ts";
 import type { TrialResult } from "../trial.ts";
 import type { Variation } from "./failing-run.ts";
 
@@ -36,11 +37,11 @@ export const simulatorPolicy: Policy = {
   finalRuns: 1,
   async stillFails({ seed, pass, round, change }, run) {
     const rng = createRng(seed).fork(change);
-    for (let attempt = 0; attempt < (round === 0 ? seedsByPass[pass] : 1); attempt++) {
-      const trial = await run(attempt === 0 ? seed : rng.int(1, 99_999));
-      if (trial.outcome === "same") return trial;
-      if (trial.error !== undefined) break;
-    }
-    return null;
+    let last: TrialResult | undefined;
+    const until = () => last?.outcome === "same" || last?.error !== undefined;
+    await runMany(range(1, round === 0 ? seedsByPass[pass] : 1), { until }, async (attempt) => {
+      last = await run(attempt === 1 ? seed : rng.int(1, 99_999));
+    });
+    return last?.outcome === "same" ? last : null;
   },
 };

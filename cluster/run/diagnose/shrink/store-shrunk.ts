@@ -8,6 +8,7 @@ import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
 import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
+import { range, runMany } from "../../execute/run-many.ts";
 import { repeatCommand } from "../../planning/repeat-command.ts";
 import { type Failure, readMapping } from "../failure.ts";
 import { addToRate, allRuns, describeRate, noRuns, type Tally, withOutcome } from "../rate.ts";
@@ -70,14 +71,15 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   let rate = noRuns;
   let error: unknown;
   // A simulated run is short enough to finish after Ctrl-C.
-  for (let run = 1; run <= policy.finalRuns && (driver === "sim" || !signal?.aborted); run++) {
+  const limits = driver === "sim" ? {} : { signal };
+  await runMany(range(1, policy.finalRuns), limits, async (run) => {
     const isStored = rate.same > 0 || (earlier && !isSmaller);
     const trial = await (isStored
       ? storedTrial(candidate)
       : replaceIfFailed(folder, () => storedTrial({ ...candidate, keepIn: folder })));
     [rate, error] = [withOutcome(rate, trial.outcome), trial.error];
     options.onProgress?.({ ...trial, runs: runs + run, change: "the finished file", best });
-  }
+  });
   const verified = rate.same > 0;
   if (!verified && tally.same === 0) {
     const others = `Neither did it recur in ${plural(runs, "other run")} of the search`;

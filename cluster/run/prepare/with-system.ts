@@ -1,21 +1,21 @@
 import { dirname, resolve } from "node:path";
 import { stringify } from "yaml";
-import { isSystemPath } from "../../workloads/reader/named-system.ts";
-import type { OnWarning } from "../../workloads/yaml/workload-error.ts";
-import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
-import { aliases } from "../interfaces/aliases.ts";
-import { InputError } from "../interfaces/errors.ts";
-import type { Variant } from "../interfaces/variants.ts";
-import type { FullRegistries } from "../registry/registry.ts";
-import type { CampaignRunOptions } from "../run/campaign/plan-campaign.ts";
-import type { Registries } from "../run/planning/plan-run.ts";
-import { defaultWorkload } from "../systems/default-workload.ts";
-import { readSystem } from "../systems/read-system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
-import type { NamedFile } from "./terminal/inputs.ts";
+import { isSystemPath } from "../../../workloads/reader/named-system.ts";
+import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
+import type { OnWarning } from "../../../workloads/yaml/workload-error.ts";
+import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { aliases } from "../../interfaces/aliases.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import type { Variant } from "../../interfaces/variants.ts";
+import { defaultWorkload } from "../../systems/default-workload.ts";
+import { readSystem } from "../../systems/read-system.ts";
+import { systemSubject } from "../../systems/system-subject.ts";
+import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
+import type { Registries } from "../planning/plan-run.ts";
+import type { NamedFile } from "./named-file.ts";
 
 /** The registries, including the stores that system files describe. */
-export type WithSystems = Omit<FullRegistries, "subjects"> &
+export type WithSystems = Omit<ReaderRegistries, "subjects"> &
   Pick<Registries, "subjects" | "systemFiles"> &
   Pick<CampaignRunOptions["registries"], "variants">;
 

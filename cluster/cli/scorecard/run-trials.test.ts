@@ -2,7 +2,9 @@ import t from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { runSimulatedTrials } from "./simulated-trials.ts";
+import { simDriver } from "../../simulator/driver/driver.ts";
+import { simulatorOnThisThread } from "../../simulator/testing/on-this-thread.ts";
+import { trialRunner } from "./run-trials.ts";
 import type { Limits } from "./trials.ts";
 
 const text = `name: short
@@ -17,6 +19,13 @@ check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLe
 `;
 
 const registries = await loadRegistries();
+const context = {
+  registries,
+  driver: simulatorOnThisThread,
+  folder: "",
+  onProgress: () => undefined,
+};
+const runSimulatedTrials = trialRunner(context);
 
 function workload(duration: string): Workload {
   return loadWorkload({ file: "w.yaml", text: text.replace("DURATION", duration), registries });
@@ -84,16 +93,19 @@ t.test("an internal error is reported with its seed, and does not count as a tri
   for (const [, error] of errors) t.match(error, /unknown checker no-such/);
 });
 
-t.test("a run in progress can be aborted", async (t) => {
-  const drainSignal = new AbortController();
-  const abortSignal = new AbortController();
-  // Hours of virtual time: it does not end within this test.
-  const play = runSimulatedTrials(
-    { workloads: [workload("10h")], bug: null },
-    seeds,
-    limits({ drainSignal: drainSignal.signal, abortSignal: abortSignal.signal }),
-  );
-  drainSignal.abort();
-  abortSignal.abort();
-  t.same(await play, []);
+t.test("runs stop once the budget is spent", async (t) => {
+  const what = { workloads: [workload("1s")], bug: null };
+  t.equal((await runSimulatedTrials(what, seeds, limits({ budgetSeconds: 1e-9 }))).length, 1);
 });
+
+for (const signal of ["drainSignal", "abortSignal"]) {
+  t.test(`a run in progress is dropped after the ${signal}`, async (t) => {
+    const stop = new AbortController();
+    // Hours of virtual time: it does not end within this test.
+    const what = { workloads: [workload("10h")], bug: null };
+    const runTrials = trialRunner({ ...context, driver: simDriver() });
+    const trials = runTrials(what, seeds, limits({ [signal]: stop.signal, runsMax: 1 }));
+    stop.abort();
+    t.same(await trials, []);
+  });
+}

@@ -16,10 +16,6 @@ import { termsOf } from "../verdict/run-terms.ts";
 
 // A run on a real cluster does not repeat, so what it found must survive a full disk.
 
-export function isDiskFull(error: unknown): error is Error {
-  return error instanceof Error && /\b(?:ENOSPC|EDQUOT)\b/.test(error.message);
-}
-
 /** Checks the part of the history that was written before the disk filled up. Null unless it shows a violation. */
 export async function findingInPrefix(
   plan: RunPlan,

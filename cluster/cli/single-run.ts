@@ -3,14 +3,53 @@ import { openStatusFile } from "../../reports/campaign/files/status-file.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
-import { runWatched } from "../run/lifecycle/run-watched.ts";
+import { seedMax } from "../interfaces/rng.ts";
+import { executeRun, withFolder } from "../run/execute/executor.ts";
+import type { PlanFlags } from "../run/planning/repeat-command.ts";
 import { shellWord } from "../run/planning/shell-word.ts";
+import { prepareRun, type RunWatcher } from "../run/prepare/prepare-run.ts";
 import type { RunRequest } from "../run/run-request.ts";
-import type { RunFlags } from "./prepare-run.ts";
+import { openTestbed } from "./choose-driver.ts";
 import type { RunOutcome } from "./run-outcome.ts";
+import { parseInteger } from "./terminal/inputs.ts";
+
+// What the `run` command and the library's `run` share.
+
+/** The numbers are not validated yet. */
+export type RunFlags = Omit<PlanFlags, "nodes"> & {
+  readonly driver: string;
+  readonly nodes?: string | number;
+  readonly seed?: string | number;
+  readonly out?: string;
+};
+
+/** Plans a run and creates its folder. Throws an `InputError` or a `ClusterError`. */
+export async function prepareSingleRun(
+  name: string,
+  { nodes, seed, out, ...flags }: RunFlags,
+  watcher: RunWatcher,
+): Promise<RunRequest> {
+  const settings = {
+    ...flags,
+    ...(nodes !== undefined && { nodes: parseInteger("--nodes", `${nodes}`, 1, 99) }),
+    ...(seed !== undefined && { seed: parseInteger("--seed", `${seed}`, 0, seedMax) }),
+  };
+  const plan = await prepareRun(name, settings, await openTestbed(watcher));
+  const live = !plan.driver.isSimulated && { onViolation: warnOnce(watcher.onNote) };
+  return withFolder(plan, { ...watcher, ...live }, out);
+}
+
+/** The summary explains the anomaly. Until then, the user only needs to know that waiting is optional. */
+function warnOnce(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
+  let isWarned = false;
+  return () => {
+    if (!isWarned) onNote("the live check found an anomaly; the run continues");
+    isWarned = true;
+  };
+}
 
 /** Executes a prepared run, and publishes its progress in its folder. */
-export async function executeRun(
+export async function executeSingleRun(
   request: RunRequest,
   { nemesis = "own" }: RunFlags,
   onKept: (nodes: readonly KeptNode[]) => void = () => undefined,
@@ -25,13 +64,9 @@ export async function executeRun(
     },
   };
   const cell = { workload: workload.name, schedule: nemesis, subject: workload.subject };
-  const now = openStatusFile(runDir, { kind: "run", name: run, total: 1 });
-  const result = await runWatched(watched, {
-    now,
-    name: { ...cell, bug: bug?.id ?? null },
-    // The result lists the error under `environment`.
-    onSalvaged: () => undefined,
-  }).finally(now.close);
+  const file = openStatusFile(runDir, { kind: "run", name: run, total: 1 });
+  const status = { file, name: { ...cell, bug: bug?.id ?? null } };
+  const result = await executeRun(watched, { status }).finally(file.close);
   return { result, outcome: outcomeOf(request, result, kept) };
 }
 

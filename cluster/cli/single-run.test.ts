@@ -5,8 +5,7 @@ import { newLine } from "../../workloads/clients/recorder.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { openJournalFile } from "../run/lifecycle/journal-file.ts";
-import { executeRun } from "./execute-run.ts";
-import { prepareRun } from "./prepare-run.ts";
+import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
 import { runExitCode } from "./terminal/exit-code.ts";
 
 /** A run whose disk fills up after one read with this outcome. */
@@ -28,7 +27,7 @@ async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
     onProgress: () => {},
     onNote: () => {},
   };
-  const request = await prepareRun("sim-default", flags, watcher);
+  const request = await prepareSingleRun("sim-default", flags, watcher);
   const driver: Driver = {
     supports: () => true,
     name: "process",
@@ -36,7 +35,7 @@ async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
     boot,
     unavailable: async () => null,
   };
-  return (await executeRun({ ...request, driver }, flags)).result;
+  return (await executeSingleRun({ ...request, driver }, flags)).result;
 }
 
 t.test("a violation that was recorded before the disk filled up exits with 1", async (t) => {

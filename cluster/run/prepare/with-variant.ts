@@ -1,15 +1,10 @@
 import { resolve } from "node:path";
-import { formatVariant } from "../../reports/wording/variant.ts";
-import { InputError } from "../interfaces/errors.ts";
-import type { PlanFlags } from "../run/planning/repeat-command.ts";
-import { parseVariant } from "../systems/variants.ts";
+import { formatVariant } from "../../../reports/wording/variant.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { parseVariant } from "../../systems/variants.ts";
+import type { PlanFlags } from "../planning/repeat-command.ts";
 import { isStoredRun } from "./read-stored-run.ts";
 import { addSystem, type WithSystems } from "./with-system.ts";
-
-export const variantFlag = [
-  "--variant <values>",
-  "values for the system file's `variants`, such as reads=serializable,nodes=5 (default: the first value of each dimension)",
-] as const;
 
 type ReadWorkload = {
   readonly text: string;

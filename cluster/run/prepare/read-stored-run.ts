@@ -1,21 +1,21 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve, sep } from "node:path";
-import { readResult } from "../../reports/store/run-folder.ts";
-import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
-import { containersOf } from "../interfaces/deployment.ts";
-import { InputError } from "../interfaces/errors.ts";
-import { withImagesOfRun } from "../interfaces/planned-images.ts";
-import { withImage } from "../run/planning/with-image.ts";
-import { findArchivedSystem, readArchivedSystem } from "../systems/archive/archived-system.ts";
-import { readSystem } from "../systems/read-system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
-import { findBuiltIn, type NamedFile, readNamed } from "./terminal/inputs.ts";
+import { readResult } from "../../../reports/store/run-folder.ts";
+import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { withImagesOfRun } from "../../interfaces/planned-images.ts";
+import { findArchivedSystem, readArchivedSystem } from "../../systems/archive/archived-system.ts";
+import { readSystem } from "../../systems/read-system.ts";
+import { systemSubject } from "../../systems/system-subject.ts";
+import { withImage } from "../planning/with-image.ts";
+import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";
 import type { WithSystems } from "./with-system.ts";
 
 /** The inputs of a stored run. */
 type StoredRun = NamedFile & {
   readonly registries: WithSystems;
-  readonly flags: { readonly driver: string; readonly seed: string; readonly bug?: string };
+  readonly flags: { readonly driver: string; readonly seed: number; readonly bug?: string };
 };
 
 /** The name of a built-in workload takes precedence over a local folder of that name. */
@@ -36,7 +36,7 @@ export async function readStoredRun(
   const { driver, seed, bug, provenance, variant, subject: name } = await readResult(runDir);
   const flags = {
     driver: driver === "running" ? "auto" : driver,
-    seed: String(seed),
+    seed,
     ...(bug === null ? {} : { bug }),
   };
   const { file, text } = await readNamed(join(runDir, "workload.yaml"), "workloads");

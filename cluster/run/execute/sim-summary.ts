@@ -1,0 +1,68 @@
+import type { Verdict } from "porcupine-ts";
+import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
+import type { EventCoverage } from "../../../reports/campaign/event-coverage.ts";
+import type { HistoryFigures } from "../../../reports/campaign/history-figures.ts";
+import type { FaultResult, RunResult } from "../../../reports/result.ts";
+import type { Judged } from "../verdict/judged.ts";
+
+/** The result of a simulation that wrote no files, as plain JSON. */
+export type SimSummary = {
+  readonly seed: number;
+  readonly verdict: Verdict;
+  readonly sentence: string;
+  /** The checkers that reported `invalid`, in order. */
+  readonly caughtBy: readonly string[];
+  /** The reasons why the run proved nothing, each with a stable code. Empty if it is not vacuous. */
+  readonly vacuous: readonly { readonly code: string; readonly reason: string }[];
+  readonly stats: Readonly<Record<"virtualNs" | "events" | "okOps" | "elections", number>>;
+  /** The number of operations whose outcomes were checked. */
+  readonly opsChecked: number;
+  /** For each kind of fault, how many instances were injected and how many had an observed effect. */
+  readonly faults: Readonly<Record<string, FaultCount>>;
+  readonly events: EventCoverage;
+  /** Wall-clock milliseconds for the simulation with its invariant checks, and for the history checks. */
+  readonly simulationMs: number;
+  readonly checkMs: number;
+  /** Present on request. A sweep keeps millions of summaries, and cannot afford these. */
+  readonly details?: SimDetails;
+};
+
+/** What a campaign and the shrinker need from a run in place of its files. */
+export type SimDetails = Pick<RunResult, "nodes" | "durationMs" | "provenance"> & {
+  readonly judged: Judged;
+  readonly figures: HistoryFigures;
+  readonly turns: RoleTurns;
+  /** The time of the first operation. A simulated run's clock starts earlier, at the boot. */
+  readonly loadStartNs: number;
+  /** For each of `judged.checks`: when its first anomaly showed, in nanoseconds, or null. */
+  readonly anomalyTimes: readonly (number | null)[];
+};
+
+/** `error`: the run ended with an internal error, or differed from its repetition. */
+export type SeedResult = SimSummary | { readonly seed: number; readonly error: string };
+
+export type FaultCount = { readonly injected: number; readonly effective: number };
+
+export type SimOptions = {
+  /** Which runs are repeated twice and compared. Default: none. */
+  readonly repeats?: "failures" | "all";
+  readonly hasDetails?: boolean;
+};
+
+export function failedCheckers(checks: RunResult["checks"]): string[] {
+  return checks.filter(({ verdict }) => verdict === "invalid").map(({ checker }) => checker);
+}
+
+export function countFaults(
+  records: readonly Pick<FaultResult, "fault" | "injectedAt" | "effective">[],
+): Record<string, FaultCount> {
+  const counts: Record<string, FaultCount> = {};
+  for (const { fault, injectedAt, effective } of records) {
+    const { injected, effective: seen } = counts[fault] ?? { injected: 0, effective: 0 };
+    counts[fault] = {
+      injected: injected + (injectedAt === null ? 0 : 1),
+      effective: seen + (effective === true ? 1 : 0),
+    };
+  }
+  return counts;
+}

@@ -1,0 +1,114 @@
+import { randomInt } from "node:crypto";
+import { join } from "node:path";
+import { entriesOf } from "../../../nemesis/plan/fault-kinds.ts";
+import { tooShortNote } from "../../../reports/wording/exercised.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { isSystemPath } from "../../../workloads/reader/named-system.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
+import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { seedMax } from "../../interfaces/rng.ts";
+import { planRun, type RunPlan } from "../planning/plan-run.ts";
+import { type PlanFlags, typedCommand } from "../planning/repeat-command.ts";
+import { whyBeyondLimits } from "../planning/supported-faults.ts";
+import type { AnyDriver, RunRequest } from "../run-request.ts";
+import { tooShortForFailover } from "../verdict/exercised.ts";
+import { readNamed } from "./named-file.ts";
+import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
+import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
+import { withVariant } from "./with-variant.ts";
+
+/** What a caller can choose about a run. */
+export type RunSettings = PlanFlags & {
+  /** A driver's name, or `auto`. */
+  readonly driver: string;
+  readonly seed?: number;
+  /** For a stored run: replaces the contents of its `workload.yaml`. */
+  readonly workload?: Mapping;
+  /** For a stored run: reads the user's system file instead of the run's copy. */
+  readonly isCurrent?: boolean;
+};
+
+/** The callbacks that observe a run, and the signals that end it early. */
+export type RunWatcher = Pick<RunRequest, "drainSignal" | "abortSignal" | "onProgress"> & {
+  /** Receives informational messages. */
+  readonly onNote: (line: string) => void;
+};
+
+/** The built-in systems and the drivers, which this layer must not import. */
+export type Testbed = RunWatcher & {
+  readonly registries: WithSystems;
+  driverFor(workload: Workload, registries: WithSystems, settings: RunSettings): Promise<AnyDriver>;
+};
+
+/** Reads a workload, a system file or a stored run, and plans the run. Throws an `InputError` or a `ClusterError`. */
+export async function prepareRun(
+  name: string,
+  settings: RunSettings,
+  testbed: Testbed,
+): Promise<RunPlan> {
+  const { drainSignal, onNote } = testbed;
+  const read = await readWorkload(name, settings, testbed);
+  const { file, text, registries, flags, isWritten } = withVariant(name, read);
+  const { subject, nemesis, duration, nodes, seed = randomInt(seedMax) } = flags;
+  const workload = loadWorkload({
+    file,
+    text,
+    value: settings.workload,
+    registries,
+    overrides: { subject, nemesis, duration, nodes },
+    isSimulated: flags.driver === "sim",
+    onWarning: isWritten ? onNote : () => undefined,
+    seed,
+  });
+  await loadCustomChecks(workload.check, drainSignal);
+  const driver = await testbed.driverFor(workload, registries, flags);
+  const plan = planRun({ workload, source: name, flags, registries, driver, seed });
+  if (driver.isSimulated && plan.keep !== "never") {
+    onNote("warning: --keep has no effect, because a simulated run has no real nodes");
+  }
+  for (const entry of entriesOf(plan.workload.nemesis)) {
+    const reason = whyBeyondLimits(entry, plan.workload, plan);
+    if (reason !== null) onNote(`warning: ${entry.fault} will always be skipped: ${reason}`);
+  }
+  const needsMs = tooShortForFailover(plan.workload);
+  if (needsMs !== null) onNote(tooShortNote(needsMs));
+  return plan;
+}
+
+/** Reads the workload of a file, a system file or an earlier run. `isWritten`: the user wrote it, and gets its warnings. */
+async function readWorkload(
+  name: string,
+  flags: RunSettings,
+  { registries: builtIn, onNote }: Testbed,
+) {
+  const loaded = await withScheduleFile(builtIn, flags.nemesis);
+  const { subject = "" } = flags;
+  const isFile = isSystemPath(subject, ".", loaded);
+  if (isStoredRun(name)) {
+    if (isFile) {
+      const other = typedCommand("run", join(name, "workload.yaml"), "--system", subject);
+      throw new InputError(
+        `${name} is a stored run, which includes its system. To run its workload on another system: ${other}`,
+      );
+    }
+    const stored = await readStoredRun(name, loaded, onNote, flags.isCurrent);
+    const driver = flags.driver === "auto" ? stored.flags.driver : flags.driver;
+    return { ...stored, flags: { ...stored.flags, ...flags, driver }, isWritten: false };
+  }
+  const named = await readNamed(name, "workloads");
+  const known = isFile ? addSystem(subject, loaded).registries : loaded;
+  const { text, registries } = withSystem(named, known, onNote);
+  return { file: named.file, text, registries, flags, isWritten: text === named.text };
+}
+
+/** If the flag names a schedule file, adds that schedule to the built-in ones. */
+async function withScheduleFile(
+  registries: WithSystems,
+  name: string | undefined,
+): Promise<WithSystems> {
+  if (name === undefined || !/[./]/.test(name)) return registries;
+  const { text } = await readNamed(name, "nemesis/schedules");
+  return { ...registries, schedules: new Map([...registries.schedules, [name, text]]) };
+}
