@@ -13,18 +13,21 @@ t.test(
     const client = new Redis(await startRedis(t));
     t.teardown(() => client.disconnect());
     const folder = t.testdir({ small: "text", arrived: { old: "" } });
-    const bytes = randomBytes(9 * 2 ** 20);
+    // The limit is reached only after the first chunk of 4 MiB was stored.
+    const bytes = randomBytes(4.5 * 2 ** 20);
     writeFileSync(join(folder, "large"), bytes);
     const what = { folder, entries: ["small", "large"] };
 
-    t.equal(await sendFolder(client, { ...what, mebibytesMax: 8 }), null);
+    t.equal(await sendFolder(client, { ...what, mebibytesMax: 4.25 }), null);
     t.same(await client.keys("*"), [], "nothing is left in Redis");
 
     const key = (await sendFolder(client, { ...what, mebibytesMax: 16 })) ?? "";
-    t.equal(
-      await sendFolder(client, { ...what, mebibytesMax: 16 }),
-      key,
-      "the same files have one key",
+    const small = { folder, entries: ["small"], mebibytesMax: 1 };
+    const keys = [key, await sendFolder(client, small), await sendFolder(client, small)];
+    t.same(
+      [keys[0] === keys[1], keys[1] === keys[2]],
+      [false, true],
+      "only the same files share a key",
     );
     t.ok(await receiveFolder(client, key, join(folder, "arrived")));
     t.ok(readFileSync(join(folder, "arrived/large")).equals(bytes));

@@ -12,6 +12,11 @@ export class ThreadPool {
   /** Null outside `keep`. A thread then ends with its job, because it would keep the process alive. */
   #idle: Thread[] | null = null;
   #task: SimTask | null = null;
+  readonly #start: typeof startThread;
+
+  constructor(start: typeof startThread = startThread) {
+    this.#start = start;
+  }
 
   /** Reuses the threads until `use` has ended, because code runs slowly on a new thread. */
   async keep<Result>(use: () => Promise<Result>): Promise<Result> {
@@ -34,7 +39,7 @@ export class ThreadPool {
     // A thread returns its memory only when it ends. In a sweep, the next seed needs that memory again.
     const isAlone = isLong(task) && (job.kind === "files" || job.hasDetails === true);
     if (isAlone) await this.#idle?.pop()?.close();
-    const thread = (isAlone ? null : this.#idle?.pop()) ?? startThread(isLong(task));
+    const thread = (isAlone ? null : this.#idle?.pop()) ?? this.#start(isLong(task));
     const running = thread.run(task, job, onEvent);
     let isStopped = false;
     const cancelStop = stopOnSignals(run, () => {

@@ -22,6 +22,8 @@ operations: [read, write]
 client: python3 client.py
 `;
 
+const { result, ops } = syntheticRun({ verdict: "invalid", operations: 100 });
+
 /** Stores an invalid run of the system in `home/project/test`. */
 async function storeRun(t: Test, project: object, log = ""): Promise<string> {
   const folder = t.testdir({ alice: { project: project as Record<string, string> }, run: {} });
@@ -29,7 +31,6 @@ async function storeRun(t: Test, project: object, log = ""): Promise<string> {
   const [file, run] = [join(folder, "alice/project/test/system.yaml"), join(folder, "run")];
   const read = readSystem(file, known);
   await keepSystem(read, run);
-  const { result, ops } = syntheticRun({ verdict: "invalid", operations: 100 });
   const header = formatHeader({
     whitewater: 1,
     run: "r",

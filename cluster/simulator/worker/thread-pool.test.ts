@@ -1,0 +1,42 @@
+import t from "tap";
+import type { SimRun } from "../../run/run-request.ts";
+import { ThreadPool } from "./thread-pool.ts";
+
+/** Seed 0 fails its thread. */
+function fakePool() {
+  const threads = { started: 0, closed: 0 };
+  const pool = new ThreadPool(() => {
+    threads.started++;
+    return {
+      run: async (_task, { seed }) =>
+        seed === 0 ? Promise.reject(new Error("broken")) : ({} as never),
+      close: async () => threads.closed++,
+    };
+  });
+  const { signal } = new AbortController();
+  const run = (seed: number, durationMs = 1000) => {
+    const what = { workload: { durationMs }, drainSignal: signal, abortSignal: signal };
+    return pool.run(what as SimRun, { kind: "memory", seed, hasDetails: true });
+  };
+  return { pool, threads, run };
+}
+
+t.test("threads start on demand, are reused, and end with the command", async (t) => {
+  const { pool, threads, run } = fakePool();
+  await pool.keep(async () => {
+    await Promise.all([run(1), run(2)]);
+    await run(3);
+    t.same(threads, { started: 2, closed: 0 });
+  });
+  await run(4);
+  t.same(threads, { started: 3, closed: 3 });
+});
+
+t.test("a thread is not reused after an error or a long run", async (t) => {
+  const { pool, threads, run } = fakePool();
+  await pool.keep(async () => {
+    await t.rejects(run(0), /broken/);
+    await run(1, 3_600_000);
+    t.same(threads, { started: 2, closed: 2 });
+  });
+});
