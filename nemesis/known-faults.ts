@@ -1,3 +1,4 @@
+import { customFault } from "./custom-fault.ts";
 import type { Fault, FaultTraits } from "./fault.ts";
 import { fault as clock } from "./faults/clock.ts";
 import { fault as clog } from "./faults/clog.ts";
@@ -54,5 +55,11 @@ export const knownFaults: Map<unknown, Fault> = new Map(builtIn.map((one) => [on
 
 /** What the fault of this name declares. An unknown name, as in unvalidated YAML or a stored run, declares nothing. */
 export function traitsOf(name: unknown): FaultTraits {
-  return knownFaults.get(name) ?? {};
+  return faultNamed(name, knownFaults) ?? {};
+}
+
+/** A registered fault, or the custom fault that a path or file name stands for. */
+export function faultNamed(name: unknown, faults: ReadonlyMap<unknown, Fault>): Fault | undefined {
+  const isFile = typeof name === "string" && name.includes(".");
+  return faults.get(name) ?? (isFile ? customFault(name) : undefined);
 }

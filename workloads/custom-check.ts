@@ -1,7 +1,7 @@
 import { basename, resolve } from "node:path";
 import { checkers } from "porcupine-ts";
 import { splitWords } from "../cluster/interfaces/split-words.ts";
-import type { CheckSpec, Workload } from "./workload.ts";
+import type { CheckSpec } from "./workload.ts";
 
 /** A check that executes the user's code. Its paths are absolute once the workload is loaded. */
 export type CustomCheck = {
@@ -46,12 +46,6 @@ export function mapPath(check: CheckSpec, to: (path: string) => string): CheckSp
   if (custom.kind === "checker") return { ...check, checker: to(custom.file) };
   const path = custom.kind === "model" ? { model: to(custom.file) } : { cwd: to(custom.cwd) };
   return { ...check, options: { ...check.options, ...path } };
-}
-
-/** The workload without the paths that differ between machines, for hashing. */
-export function withoutFolders(workload: Workload): Workload {
-  const check = workload.check.map((one) => mapPath(one, () => customCheckOf(one)?.name ?? ""));
-  return { ...workload, check };
 }
 
 /** The files that must exist. In a command, these are an executable with a path and a script that follows it. */

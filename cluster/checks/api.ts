@@ -6,7 +6,7 @@ import {
   type Verdict,
 } from "porcupine-ts";
 
-/** What custom models and checkers import from `whitewater`. */
+/** What custom models, checkers and faults import from `whitewater`. */
 
 export { defineNondeterministic, type Op, type Operation } from "porcupine-ts";
 
@@ -64,3 +64,22 @@ export type Rejections = {
 
 /** Defines a sequential model. Only `init` and `step` are required. */
 export const defineModel: <State>(spec: ModelSpec<State> & Rejections) => Model<State> = define;
+
+export type FaultInput<Options = Record<string, unknown>, State = unknown> = {
+  /** The selected nodes. */
+  readonly nodes: readonly string[];
+  readonly options: Options;
+  /** What `inject` returned, as JSON. Undefined before that, and if it failed. */
+  readonly state?: State;
+  /** Runs a program in a node. Resolves with its trimmed standard output and error. Rejects unless it exits with code 0. */
+  exec(node: string, argv: readonly (string | number)[]): Promise<string>;
+};
+
+/** The exports of a custom fault's module. Each call runs in a new process. */
+export type CustomFault<Options = Record<string, unknown>, State = unknown> = {
+  inject(input: FaultInput<Options, State>): State | Promise<State>;
+  /** Whether the fault is in effect. Called before, during and after it. */
+  verify(input: FaultInput<Options, State>): boolean | Promise<boolean>;
+  /** Undoes `inject`, even a failed one. May be called more than once. */
+  heal(input: FaultInput<Options, State>): unknown;
+};

@@ -111,7 +111,10 @@ t.test("a stored run repeats from its copies, but only if it is trusted", async 
     t.has(JSON.parse(stdout), { verdict: "invalid", checker: "marks.mjs" }, command);
     t.match(stderr, /noise/);
   }
-  t.match(await cli("run foreign"), { code: 1, stderr: /these custom checks:\n.*marks.mjs/ });
+  t.match(await cli("run foreign"), {
+    code: 1,
+    stderr: /these custom checks and faults:\n.*marks.mjs/,
+  });
 });
 
 t.test("a broken checker is unknown, and a broken model stops the run early", async (t) => {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
-import { dirname, join, relative, resolve } from "node:path";
-import { customCheckOf, isCustomCheck, mapPath } from "../../workloads/custom-check.ts";
+import { basename, dirname, join, parse, relative, resolve } from "node:path";
+import { customCheckOf, mapPath } from "../../workloads/custom-check.ts";
+import { faultFilesIn, hasCustomCode } from "../../workloads/fault-files.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { writeCopy } from "../systems/archive/archived-system.ts";
 import { copySystem } from "../systems/archive/copy-system.ts";
@@ -21,9 +22,24 @@ export async function keepChecks(workload: Workload, runDir: string): Promise<Wo
   return { ...workload, check: workload.check.map((one) => mapPath(one, copyOf)) };
 }
 
+/**
+ * Copies the modules of custom faults likewise, and returns the path of each copy by the fault's name. Each has its own
+ * folder, so that the path is the same in a shrunk run with fewer faults.
+ */
+export async function keepFaults(workload: Workload, runDir: string): Promise<Map<string, string>> {
+  const copies = new Map<string, string>();
+  for (const file of new Set(faultFilesIn(workload).map((use) => use.file))) {
+    const copy = copySystem({ programs: [], parts: withImports(file).map((path) => ({ path })) });
+    const folder = join(checksFolder, "faults", parse(file).name);
+    await writeCopy(copy, join(runDir, folder));
+    copies.set(basename(file), `./${join(folder, relative(copy.root, file))}`);
+  }
+  return copies;
+}
+
 /** Lets this machine execute the copies later. Call it after the run's workload is written. */
-export async function trustChecks({ check }: Workload, runDir: string): Promise<void> {
-  if (check.some(isCustomCheck)) await trustRun(runDir);
+export async function trustChecks(workload: Workload, runDir: string): Promise<void> {
+  if (hasCustomCode(workload)) await trustRun(runDir);
 }
 
 /** A module, and all files that it imports by a relative path. */

@@ -1,8 +1,5 @@
-import { writeFileSync } from "node:fs";
-import { register } from "node:module";
 import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
 import {
   beginWith,
   checkLinearizable,
@@ -14,21 +11,23 @@ import {
   toColumns,
 } from "porcupine-ts";
 import type { CustomCheck } from "../../workloads/custom-check.ts";
-import type { Rejections } from "./api.ts";
+import type { CustomChecker, Rejections } from "./api.ts";
 import { operationsByLine } from "./client-operations.ts";
+import { serveModule } from "./serve-module.ts";
 
-// The process that executes a custom model or checker. It replies on descriptor 3, so the user's code is free to print.
+// The process that executes a custom model or checker.
 
 export type ModuleJob = Exclude<CustomCheck, { kind: "program" }> & { readonly onlyLoad: boolean };
-export type ModuleReply = { readonly result?: unknown; readonly error?: string };
 
-async function run(job: ModuleJob): Promise<unknown> {
+async function run({
+  default: exported,
+}: {
+  default: Model & CustomChecker<unknown>;
+}): Promise<unknown> {
   const history = (await text(process.stdin)).split("\n").slice(0, -1);
   const lines: Op[] = history.map((line) => JSON.parse(line));
-  register("./resolve-hook.js", import.meta.url);
-  const { default: exported } = await import(pathToFileURL(job.file).href);
   if (job.kind === "model") {
-    if (["init", "step", "key"].some((name) => typeof exported?.[name] !== "function")) {
+    if ((["init", "step", "key"] as const).some((name) => typeof exported?.[name] !== "function")) {
       throw new TypeError("expected `export default defineModel({ init, step })`");
     }
     if (job.onlyLoad) return void exported.init();
@@ -108,21 +107,5 @@ function frozen(state: unknown): unknown {
   return state;
 }
 
-function reply(message: ModuleReply): void {
-  writeFileSync(3, JSON.stringify(message));
-}
-
-/** The error, and the first place in its stack that is outside Whitewater and Node. */
-function describe(error: unknown): string {
-  const own = [new URL("..", import.meta.url), new URL(".", import.meta.resolve("porcupine-ts"))];
-  const places = String((error as Error)?.stack).match(/(file:\/\/|(?<=[( ])\/)\S+:\d+(?=:\d)/g);
-  const place = places?.find((one) => !own.some(({ href }) => one.startsWith(href)));
-  return place === undefined ? String(error) : `${error} (at ${place.replace(/.*\//, "")})`;
-}
-
-const exit = process.exit;
-// Node prints the line of a syntax error only if nobody catches it.
-process.on("uncaughtExceptionMonitor", (error) => reply({ error: describe(error) }));
-reply({ result: await run(JSON.parse(process.argv[2] ?? "")) });
-// Timers and sockets that the user's code left open must not delay the result.
-process.stdout.write("", () => exit(0));
+const job: ModuleJob = JSON.parse(process.argv[2] ?? "");
+await serveModule(job.file, run);

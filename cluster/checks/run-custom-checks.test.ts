@@ -12,7 +12,7 @@ import { isTrustedRun } from "../systems/archive/trusted-runs.ts";
 import { keepChecks, trustChecks } from "./keep-checks.ts";
 import { readResult } from "./read-result.ts";
 import { runCustomCheckNow } from "./run-blocking.ts";
-import { loadCustomChecks, runCustomCheck } from "./run-custom-checks.ts";
+import { loadCustomCode, runCustomCheck } from "./run-custom-checks.ts";
 
 const folder = t.testdir({ lib: { "limit.mjs": "export const limit = 1;" }, tests: {} });
 process.env["XDG_STATE_HOME"] = join(folder, "state");
@@ -144,7 +144,7 @@ t.test("a malformed result is rejected", async (t) => {
 
 t.test("a module that cannot be loaded is bad input, with its line", async (t) => {
   const model = write("syntax.mjs", "\nconst = 1;");
-  await t.rejects(loadCustomChecks([{ checker: "linearizable", options: { model } }]), {
+  await t.rejects(loadCustomCode([{ check: [{ checker: "linearizable", options: { model } }] }]), {
     name: "InputError",
     message: /cannot load the model .*SyntaxError.*\(at syntax.mjs:2\)/,
   });

@@ -2,13 +2,15 @@ import { dirname, join } from "node:path";
 import { type CheckResult, formatOp, messageOf, type Op } from "porcupine-ts";
 import type { CheckedResult } from "porcupine-ts/node";
 import { type CustomCheck, customCheckOf } from "../../workloads/custom-check.ts";
-import type { CheckSpec } from "../../workloads/workload.ts";
+import { faultFilesIn } from "../../workloads/fault-files.ts";
+import type { Workload } from "../../workloads/workload.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { splitWords } from "../interfaces/split-words.ts";
-import type { ModuleJob, ModuleReply } from "./module-process.ts";
+import type { ModuleJob } from "./module-process.ts";
 import { malformed, readResult } from "./read-result.ts";
-import { type ProcessEnd, runProcess } from "./run-process.ts";
+import { type ProcessEnd, type ProcessJob, runProcess } from "./run-process.ts";
+import type { ModuleReply } from "./serve-module.ts";
 
 /** Other processes and threads always run the build, because they have no loader for TypeScript. */
 export function builtFile(name: string): string {
@@ -32,18 +34,31 @@ export async function runCustomCheck(
   return { ...result, stats, checker: check.name, tookMs: performance.now() - startMs };
 }
 
-/** Loads each custom model and checker once, so that a mistake in one does not cost a run. Throws an `InputError`. */
-export async function loadCustomChecks(
-  checks: readonly CheckSpec[],
+/** Loads each custom model, checker and fault once, so that a mistake in one does not cost a run. Throws an `InputError`. */
+export async function loadCustomCode(
+  workloads: readonly Pick<Workload, "check">[],
   signal?: AbortSignal,
 ): Promise<void> {
-  const modules = checks.map(customCheckOf).filter((one) => one !== null && one.kind !== "program");
-  for (const check of new Map(modules.map((one) => [one.file, one])).values()) {
+  const loaders = new Map<string, () => Promise<ProcessEnd>>();
+  for (const check of workloads.flatMap(({ check }) => check.map(customCheckOf))) {
+    if (check !== null && check.kind !== "program")
+      loaders.set(`${check.kind} ${check.file}`, () => execute(check, null, signal));
+  }
+  for (const { file } of faultFilesIn(workloads)) {
+    const job = {
+      ...moduleCommand("fault-process", { file }),
+      input: "",
+      timeoutMs: 60_000,
+      signal,
+    };
+    loaders.set(`fault ${file}`, () => runProcess(job));
+  }
+  for (const [what, load] of loaders) {
     try {
-      replyOf(await execute(check, null, signal));
+      replyOf(await load());
     } catch (error) {
       if (signal?.aborted === true) return;
-      throw new InputError(`cannot load the ${check.kind} ${check.file}: ${messageOf(error)}`);
+      throw new InputError(`cannot load the ${what}: ${messageOf(error)}`);
     }
   }
 }
@@ -55,9 +70,21 @@ function execute(check: CustomCheck, ops: readonly Op[] | null, signal?: AbortSi
   if (check.kind === "program") {
     return runProcess({ ...common, words: splitWords(check.command), cwd: check.cwd, replyOn: 1 });
   }
-  const job = JSON.stringify({ ...check, onlyLoad: ops === null } satisfies ModuleJob);
-  const words = [process.execPath, "--max-old-space-size=2048", builtFile("module-process"), job];
-  return runProcess({ ...common, words, cwd: dirname(check.file), replyOn: 3 });
+  const job: ModuleJob = { ...check, onlyLoad: ops === null };
+  return runProcess({ ...common, ...moduleCommand("module-process", job) });
+}
+
+export function moduleCommand(
+  entry: string,
+  job: { readonly file: string },
+): Pick<ProcessJob, "words" | "cwd" | "replyOn"> {
+  const words = [
+    process.execPath,
+    "--max-old-space-size=2048",
+    builtFile(entry),
+    JSON.stringify(job),
+  ];
+  return { words, cwd: dirname(job.file), replyOn: 3 };
 }
 
 function resultOf(check: CustomCheck, end: ProcessEnd, ops: readonly Op[]): CheckResult {
@@ -93,7 +120,7 @@ function printedBy({ reply, output, problem }: ProcessEnd): unknown {
   }
 }
 
-function replyOf({ reply, output, problem }: ProcessEnd): unknown {
+export function replyOf({ reply, output, problem }: ProcessEnd): unknown {
   let parsed: ModuleReply;
   try {
     parsed = JSON.parse(reply);

@@ -4,7 +4,8 @@ import type { Readable } from "node:stream";
 export type ProcessJob = {
   readonly words: readonly string[];
   readonly cwd: string;
-  readonly input: string;
+  /** A function responds to each complete line on `replyOn`. The reply is then the text after the last line. */
+  readonly input: string | ((line: string) => Promise<string>);
   readonly timeoutMs: number;
   /** The descriptor that carries the reply. */
   readonly replyOn: 1 | 3;
@@ -55,16 +56,9 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
     );
   }
   const end = { reply: "", output: "", problem: null as string | null };
-  const killGroup = (): void => {
-    try {
-      process.kill(-pid, "SIGKILL");
-    } catch {
-      // The group is already empty.
-    }
-  };
   const stop = (problem: string): void => {
     end.problem ??= problem;
-    killGroup();
+    killGroup(pid);
     // A child that left the group could keep the pipes open forever.
     for (const stream of child.stdio) stream?.destroy();
   };
@@ -84,16 +78,24 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
     });
   }
   // A program may exit without reading all of its input.
-  child.stdin?.on("error", () => undefined).end(input);
+  child.stdin?.on("error", () => undefined);
+  if (typeof input === "string") child.stdin?.end(input);
+  else {
+    child.stdio[replyOn]?.on("data", () => {
+      const lines = end.reply.split("\n");
+      end.reply = lines.pop() ?? "";
+      for (const line of lines) input(line).then((text) => child.stdin?.write(`${text}\n`), abort);
+    });
+  }
   let hasEnded = false;
   child.on("message", ({ problem }: Pick<ProcessEnd, "problem">) => {
     hasEnded = true;
     end.problem ??= problem;
-    killGroup();
+    killGroup(pid);
   });
   child.on("exit", () => {
     if (!hasEnded) end.problem ??= "was killed";
-    killGroup();
+    killGroup(pid);
   });
   return new Promise((resolve) =>
     child.on("close", () => {
@@ -102,4 +104,12 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
       resolve(end);
     }),
   );
+}
+
+function killGroup(pid: number): void {
+  try {
+    process.kill(-pid, "SIGKILL");
+  } catch {
+    // The group is already empty.
+  }
 }

@@ -5,7 +5,7 @@ import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import { findArchivedSystem } from "../systems/archive/archived-system.ts";
-import { describeCode, executesCode, storedChecks } from "../systems/archive/stored-checks.ts";
+import { describeCode, storedCode } from "../systems/archive/stored-checks.ts";
 import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
 import { readExtended } from "../systems/read-system.ts";
 
@@ -33,7 +33,7 @@ type Reviewer = {
 export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<void> {
   if (!isStoredRun(name)) return;
   const { file, otherImage } = findArchivedSystem(name);
-  const checks = storedChecks(name).filter(executesCode);
+  const checks = storedCode(name);
   const hasSystem = existsSync(file);
   if ((!hasSystem && checks.length === 0) || (await isTrustedRun(name))) return;
   warn(
@@ -45,7 +45,7 @@ export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<
             ...systemLines(file, otherImage),
           ]
         : []),
-      ...(checks.length > 0 ? ["Running it executes these custom checks:"] : []),
+      ...(checks.length > 0 ? ["Running it executes these custom checks and faults:"] : []),
       ...checks.map((check) => `  ${describeCode(check)}`),
       "They run with your permissions, and can use any file in that folder. Pass --trust to skip this warning.",
     ].join("\n"),

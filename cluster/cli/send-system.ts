@@ -1,6 +1,6 @@
 import { join, relative, resolve } from "node:path";
 import { runsFolder } from "../../reports/store/runs-folder.ts";
-import { isCustomCheck } from "../../workloads/custom-check.ts";
+import { hasCustomCode } from "../../workloads/fault-files.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { containersOf } from "../interfaces/deployment.ts";
@@ -31,10 +31,10 @@ export async function sendSystems(
       `images: ${built.name} is a local folder, which workers cannot access. Push the image to a registry and use its name`,
     );
   }
-  const custom = cells.find(({ workload }) => workload.check.some(isCustomCheck));
+  const custom = cells.find(({ workload }) => hasCustomCode(workload));
   if (custom !== undefined) {
     throw new InputError(
-      `${custom.source} has a custom check, whose files workers cannot access. Run the campaign without --queue, and use --shard to spread it over machines`,
+      `${custom.source} has a custom check or fault, whose files workers cannot access. Run the campaign without --queue, and use --shard to spread it over machines`,
     );
   }
   const executed = new Set(cells.map(({ workload }) => workload.subject));

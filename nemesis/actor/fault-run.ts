@@ -369,10 +369,13 @@ export class FaultRun {
     return this.#options.context.clock.now() + withinMs * 1e6;
   }
 
-  /** Restarts the time limit while other faults are active, since there may be no leader to run an admin command. */
+  /** Restarts the time limit while other faults may leave no leader for an admin command, or no node to run a command in. */
   #extended(deadlineNs: number): number {
     const { fault, others } = this.#options;
-    return fault.needs === "orders" && others().some(disturbs) ? this.#deadlineNs() : deadlineNs;
+    const isBlocked =
+      (fault.needs === "orders" && others().some(disturbs)) ||
+      (fault.needs === "exec" && isHidden(this.instance, others()));
+    return isBlocked ? this.#deadlineNs() : deadlineNs;
   }
 
   #again(call: () => void): void {

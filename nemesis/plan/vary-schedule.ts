@@ -37,9 +37,9 @@ function drawEntry(entry: FaultSpec, runPace: number, rng: Rng): FaultSpec {
     ...entry,
     ...(everyMs !== undefined && { everyMs: scaled(everyMs, pace, 16) }),
     forMs: scaled(entry.forMs, rng.pick(lengths), 4),
-    // Keep all groups: dropping one would give a different partition, or none.
+    // Keep all groups: dropping one would give a different partition, or none. `options` is the user's data.
     parameters: mapValues(entry.parameters, (value, name) =>
-      name === "groups" ? value : narrowed(value, rng.fork(name)),
+      name === "groups" || name === "options" ? value : narrowed(value, rng.fork(name)),
     ),
   };
 }

@@ -101,7 +101,7 @@ export type Expectations = {
  */
 export function expectationsOf(
   topology: Topology,
-  records: readonly Pick<FaultRecord, "injectedAt" | "effect">[],
+  records: readonly Injected[],
   survivesDataLoss = false,
 ): Expectations {
   const injected = records
@@ -116,7 +116,17 @@ export function expectationsOf(
       return { safeUntilNs: injectedAt ?? 0, liveness: false };
     }
   }
-  return { safeUntilNs: Number.POSITIVE_INFINITY, liveness: tolerates(topology, lost) };
+  return {
+    safeUntilNs: Number.POSITIVE_INFINITY,
+    liveness: tolerates(topology, lost) && !records.some(staysImpaired),
+  };
+}
+
+type Injected = Pick<FaultRecord, "injectedAt" | "effect"> & Partial<Pick<FaultRecord, "healedAt">>;
+
+/** Whether a failed heal left nodes in an unknown condition. The system then owes only safety. */
+export function staysImpaired({ effect, healedAt }: Injected): boolean {
+  return (effect.impaired ?? effect.degraded) !== undefined && healedAt === null;
 }
 
 /** Such as `2 of 5 nodes`: how many nodes the group can lose. It is named if there are several. */

@@ -24,7 +24,7 @@ import type { Registries } from "./registries.ts";
 /** An entry of `check` after the schema accepted it. A program has no `checker`. */
 export type WrittenCheck = { readonly checker?: string } & CheckSpec["options"];
 
-const anyPath: Schema = { type: "string", pattern: pathPattern.source };
+export const anyPath: Schema = { type: "string", pattern: pathPattern.source };
 const modulePath: Schema = {
   title: "a JavaScript module such as ./check.mjs (for other languages, use `program`)",
   type: "string",
@@ -151,7 +151,7 @@ export function* checkCustomFiles(written: unknown, folder: string): Generator<D
   }
 }
 
-function typeOf(path: string): "file" | "folder" | null {
+export function typeOf(path: string): "file" | "folder" | null {
   try {
     return statSync(path).isDirectory() ? "folder" : "file";
   } catch {

@@ -1,6 +1,7 @@
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import { marks } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
+import { faultNamed } from "../../nemesis/known-faults.ts";
 import { type Diagnostic, unexpected } from "../yaml/diagnostic.ts";
 import { type KeySchemas, mapping, oneOf, type Schema, whenTagIs } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
@@ -21,7 +22,7 @@ export function* checkScript(
 ): Generator<Diagnostic> {
   const steps = script.filter(isMapping);
   const kinds = new Set(steps.map(({ fault }) => fault));
-  const used = [...faults.values()].filter(({ name }) => kinds.has(name));
+  const used = [...kinds].flatMap((name) => faultNamed(name, faults) ?? []);
   yield* findSchemaProblems({ script }, scriptSchema(used, nodes));
   yield* checkIds(script);
   const injected = steps.filter(({ action }) => action === "inject");

@@ -2,6 +2,7 @@ import { Ajv } from "ajv";
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type { Json } from "../../cluster/interfaces/node-env.ts";
 import type { Observation } from "../../nemesis/fault.ts";
+import { faultNamed } from "../../nemesis/known-faults.ts";
 import type { FaultSpec, NemesisSpec, ScriptStep, Step } from "../../nemesis/plan/nemesis-spec.ts";
 import { rangeIn } from "../../nemesis/targets/draw-numbers.ts";
 import {
@@ -68,7 +69,7 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
 }
 
 function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepConfig): Step {
-  const parameters = parseParameter(written) as Observation;
+  const parameters = parseParameters(written);
   return {
     ...(until && { until: until === "new leader" ? until : parseTrigger(until) }),
     afterMs: parseDurationRange(after),
@@ -87,8 +88,15 @@ function parseFault({ fault, at, every, when, after, until, ...written }: Writte
     ...(after !== undefined && { afterMs: parseDurationRange(String(after)) }),
     ...(until === "failover" && { until }),
     forMs: parseDurationRange(String(lasting)),
-    parameters: parseParameter(parameters) as Observation,
+    parameters: parseParameters(parameters),
   };
+}
+
+/** A custom fault gets its `options` as they are written. */
+function parseParameters(written: Observation): Observation {
+  return mapValues(written, (value, name) =>
+    name === "options" ? value : parseParameter(value ?? null),
+  );
 }
 
 export function formatNemesis(
@@ -110,7 +118,9 @@ export function formatNemesis(
     ...(steps && { script: steps.map((step) => formatStep(step, faults)) }),
     ...(script === undefined &&
       steps === undefined && {
-        faults: entries.map((entry) => formatFault(entry, faults.get(entry.fault)?.parameters)),
+        faults: entries.map((entry) =>
+          formatFault(entry, faultNamed(entry.fault, faults)?.parameters),
+        ),
       }),
   };
 }
@@ -122,7 +132,7 @@ function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"])
     ...(act?.kind === "heal" && { heal: act.id }),
     ...(act?.kind === "inject" && {
       fault: act.fault,
-      ...formatParameters(act.parameters, faults.get(act.fault)?.parameters),
+      ...formatParameters(act.parameters, faultNamed(act.fault, faults)?.parameters),
       id: act.id,
     }),
   };

@@ -4,6 +4,7 @@ import type { Diagnostic } from "../yaml/diagnostic.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
 import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import { checkFaultFiles } from "./check-fault-files.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
 import { findOtherKind } from "./file-kind.ts";
@@ -51,7 +52,11 @@ export function loadSchedule(
 ): NemesisSpec {
   const { value, problems, locate } = readSchedule(named, registries);
   const context = nemesisContext({ nodes: nodesMax }, registries);
-  throwIfAny([...problems, ...[...checkNemesis(value, context)].map(locate)]);
+  throwIfAny([
+    ...problems,
+    ...checkFaultFiles([{ value, problems, locate }]),
+    ...[...checkNemesis(value, context)].map(locate),
+  ]);
   const spec = parseNemesis(value as NemesisConfig);
   printWarnings([...warnNemesis(spec, context)].map(locate), onWarning);
   return spec;

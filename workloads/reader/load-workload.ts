@@ -1,5 +1,6 @@
 import { dirname, resolve } from "node:path";
 import { withoutKinds } from "../../nemesis/plan/fault-kinds.ts";
+import { mapFaultFiles } from "../fault-files.ts";
 import { withDrawnKeys } from "../search/read-search.ts";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
@@ -13,6 +14,7 @@ import {
   type YamlSource,
 } from "../yaml/yaml-source.ts";
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
+import { besideSchedule, checkFaultFiles } from "./check-fault-files.ts";
 import { checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkValues } from "./check-values.ts";
@@ -93,12 +95,13 @@ export function loadWorkload(options: LoadOptions): Workload {
     ...[...checkGroupsAndPhases(source.value, context.nodes)].map(source.locate),
     ...phases.flatMap(({ problems }) => problems),
     ...nemesis.problems,
+    ...checkFaultFiles([nemesis, ...phases]),
     ...[...checkNemesis(nemesis.value, context)].map(nemesis.locate),
   ]);
   const parse = (of: YamlSource & { readonly context: typeof context }) => {
     const schedule = parseNemesis((of.value ?? {}) as NemesisConfig);
     printWarnings([...warnNemesis(schedule, of.context)].map(of.locate), onWarning);
-    return schedule;
+    return mapFaultFiles(schedule, (use) => besideSchedule(of, use.file));
   };
   const spec = {
     ...parse({ ...nemesis, context }),

@@ -1,4 +1,5 @@
 import { aliases, currentName } from "../../cluster/interfaces/aliases.ts";
+import { customFault } from "../../nemesis/custom-fault.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { withAlias } from "../yaml/aliases.ts";
 import {
@@ -15,6 +16,7 @@ import {
   taggedUnion,
   when,
 } from "../yaml/schema.ts";
+import { anyPath } from "./check-entries.ts";
 import type { Registries } from "./registries.ts";
 import { shortCrashLasts } from "./stored-form.ts";
 import { triggerSchema } from "./trigger.ts";
@@ -38,6 +40,8 @@ const timing = {
     "With `when`: the delay from the event to the injection. Default: `0s`.",
   ),
 };
+
+const custom = customFault("");
 
 /** The schema of a `nemesis:` mapping. A file in `nemesis/schedules` also has a name and a summary. */
 export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
@@ -74,7 +78,7 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
       items: orShortCrash(
         faults.get("crash"),
         { ...timing, for: key(durationRange, "How long the node stays down.", shortCrashLasts) },
-        taggedUnion("fault", [...faults.values()].map(faultSchema)),
+        orCustom(faultSchema(custom), taggedUnion("fault", [...faults.values()].map(faultSchema))),
       ),
     },
     every: key(
@@ -153,14 +157,35 @@ function stepSchema(faults: readonly Fault[]): Schema {
       return { additionalProperties: false, required, properties };
     }),
   };
+  // The default id of a custom fault is its path.
+  const customStep = mapping("a mapping with fault", {
+    ...waits,
+    ...custom.parameters,
+    id: sentence,
+  });
   const title = "a mapping with fault, heal or until";
   const heal = key(
     { title: "the id of a fault", type: "string" },
     "Heals the fault with this `id`.",
   );
-  const step = when({ required: ["fault"] }, injection, mapping(title, { ...waits, heal }));
+  const step = when(
+    { required: ["fault"] },
+    orCustom(customStep, injection),
+    mapping(title, { ...waits, heal }),
+  );
   const crash = faults.find(({ name }) => name === "crash");
   return orShortCrash(crash, { ...waits, id }, { title, type: "object", ...step });
+}
+
+/** Applies `own` to an entry whose `fault` is a path. */
+function orCustom(own: Schema, builtIn: Schema): Schema {
+  const fault = key(anyPath, "The path of a custom fault, relative to this file.");
+  const isCustom = { type: "object", required: ["fault"], properties: { fault } };
+  return when(
+    isCustom,
+    { ...own, properties: { ...(own["properties"] as KeySchemas), fault } },
+    builtIn,
+  );
 }
 
 /** Accepts the short form `crash: { node: coordinator, at: after-decision }` with these extra keys, or any other entry. */
@@ -216,7 +241,7 @@ function momentSchema(faults: Iterable<string>): Schema {
       { title: "an id such as partition-1", type: "string", minLength: 1 },
       "The name that pairs an injection with its heal.",
     ),
-    fault: key(oneOf(faults), "The fault to inject."),
+    fault: key(when(anyPath, anyPath, oneOf(faults)), "The fault to inject."),
     instance: {
       title: "a mapping with targets, detail and effect",
       description:

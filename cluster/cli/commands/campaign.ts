@@ -8,7 +8,7 @@ import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { triesMax } from "../../../workloads/reader/take-canaries.ts";
-import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
+import { loadCustomCode } from "../../checks/run-custom-checks.ts";
 import { machineCapacity } from "../../drivers/machine-capacity.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
@@ -177,7 +177,7 @@ async function executeCampaign(
     return exitCodes.valid;
   }
   rejectUnsupported(planCampaign(campaign, means));
-  await loadCustomChecks(campaign.runs.flatMap(({ workload }) => workload.check));
+  await loadCustomCode(campaign.runs.map(({ workload }) => workload));
   const known = await readNotes(flags);
   // Nothing exists yet that an interruption would leave behind.
   const { signal } = new AbortController();

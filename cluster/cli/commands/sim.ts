@@ -12,7 +12,7 @@ import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
+import { loadCustomCode } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { seedMax } from "../../interfaces/rng.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
@@ -98,7 +98,7 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
     isSimulated: true,
     onWarning: output.note,
   });
-  await loadCustomChecks(workload.check);
+  await loadCustomCode([workload]);
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });
   // The thread draws a search's workload for each seed.

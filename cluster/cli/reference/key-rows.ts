@@ -66,7 +66,7 @@ function typeNames(schema: Schema): string[] {
   if (maximum !== undefined) return [`${type} (${minimum} to ${maximum})`];
   if (pattern !== undefined) {
     // Strings with a unit differ only in their pattern, and the title names the unit.
-    const unit = /duration|rate|share|percentage|size/.exec(String(title))?.[0];
+    const unit = /duration|rate|share|percentage|size|bandwidth/.exec(String(title))?.[0];
     const names = unit === undefined ? [] : [unit.replace("share", "percentage")];
     if (String(pattern).includes("\\.\\.")) return [...names, "range"];
     if (unit !== undefined) return names;

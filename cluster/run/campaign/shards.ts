@@ -5,7 +5,7 @@ import {
   skipReasons,
 } from "../../../reports/campaign/campaign.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { withoutFolders } from "../../../workloads/custom-check.ts";
+import { withoutFolders } from "../../../workloads/fault-files.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { cellNameOf, pairKey } from "./campaign-records.ts";

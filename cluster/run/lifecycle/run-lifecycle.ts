@@ -10,7 +10,7 @@ import { plural } from "../../../reports/wording/describe.ts";
 import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
 import { type ModelName, models } from "../../../workloads/models.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
-import { keepChecks, trustChecks } from "../../checks/keep-checks.ts";
+import { keepChecks, keepFaults, trustChecks } from "../../checks/keep-checks.ts";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
@@ -24,6 +24,7 @@ import { explainRun } from "../verdict/explain-run.ts";
 import { startsAgain } from "../verdict/node-exits.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";
+import { type Copies, scheduleWithCopies, withCopies, withCustomFaults } from "./custom-faults.ts";
 import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { resultOf } from "./result-of.ts";
@@ -36,11 +37,12 @@ import { withSavedLogs } from "./saved-logs.ts";
  * The history is written to disk line by line during the run. On every exit path the logs are collected and then the cluster
  * is removed (unless `keep`). Throws a `ClusterError` if the environment failed before there was anything to check.
  */
-export async function runLifecycle(request: RunRequest): Promise<RunResult> {
+export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
+  const request = withCustomFaults(planned);
   const { runDir, onProgress } = request;
   const startedAt = new Date();
   const startedMs = performance.now();
-  await writeInputs(request).catch((cause: Error) => {
+  const copies = await writeInputs(planned).catch((cause: Error) => {
     throw new ClusterError("E_DISK", `cannot write to ${runDir}: ${cause.message}`, {}, { cause });
   });
 
@@ -74,13 +76,14 @@ export async function runLifecycle(request: RunRequest): Promise<RunResult> {
   });
   await keepMessages(runDir, result, driverResult.loadNs);
   onProgress("writing the report");
-  const unwritten = await writeAll(runDir, load.schedule, result);
+  const unwritten = await writeAll(runDir, scheduleWithCopies(load.schedule, copies), result);
   return { ...result, environment: [...result.environment, ...unwritten] };
 }
 
 /** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
-async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<void> {
-  let text = formatWorkload(await keepChecks(workload, runDir), { faults });
+async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<Copies> {
+  const copies = await keepFaults(workload, runDir);
+  let text = formatWorkload(withCopies(await keepChecks(workload, runDir), copies), { faults });
   const { source } = subject;
   if (source !== null) {
     text += `system: ${JSON.stringify(source.path)}\n`;
@@ -89,6 +92,7 @@ async function writeInputs({ runDir, workload, subject, faults }: RunRequest): P
   }
   await writeFile(join(runDir, "workload.yaml"), text);
   await trustChecks(workload, runDir);
+  return copies;
 }
 
 /** Releases a cluster that is waiting for the verdict, even if the checks throw. */

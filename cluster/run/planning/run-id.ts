@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { withoutFolders } from "../../../workloads/custom-check.ts";
+import { withoutFolders } from "../../../workloads/fault-files.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 import { projectVersion } from "../../interfaces/project.ts";

@@ -1,4 +1,6 @@
+import { basename } from "node:path";
 import type { Fault, Observation } from "../../../nemesis/fault.ts";
+import { faultNamed } from "../../../nemesis/known-faults.ts";
 import { type Entry, entriesOf, narrowEntries } from "../../../nemesis/plan/fault-kinds.ts";
 import { hasLimits, whyAlwaysBeyond } from "../../../nemesis/plan/fault-limits.ts";
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
@@ -41,6 +43,8 @@ export function whyNot(
     if (deployment.versions === undefined)
       return `${subject.name} has no \`versions\` in its system file`;
   }
+  if (need === "exec" && !driver.capabilities.has(need))
+    return "a custom fault needs nodes that Whitewater starts in Docker";
   if (deployment.kind === "external" && !driver.capabilities.has(need ?? "kill")) {
     return `${subject.name} is an existing cluster, and its \`commands\` do not cover this fault`;
   }
@@ -56,7 +60,7 @@ export function capabilitiesOf(
   { driver, faults }: Omit<Run, "subject">,
 ): Set<Capability> {
   const needs = entriesOf(spec).flatMap((entry) => {
-    const fault = faults.get(entry.fault);
+    const fault = faultNamed(entry.fault, faults);
     if (fault === undefined) return [];
     const variants = variantsOf(fault, entry, !driver.isSimulated);
     return [fault.needs, ...variants.map(({ needs }) => needs)];
@@ -80,8 +84,8 @@ export function splitFaults(
     !hasRealDisks || passes(name, whyBeyondLimits(entry, workload, run), "limits");
   const nemesis = narrowEntries(workload.nemesis, (entry): Observation | null => {
     const { fault: name, given } = entry;
-    const fault = run.faults.get(name);
-    if (!passes(name, whyNot(fault, run), fault?.needs)) return null;
+    const fault = faultNamed(name, run.faults);
+    if (!passes(basename(name), whyNot(fault, run), fault?.needs)) return null;
     if (fault?.variants === undefined) return isWithinLimits(name, entry) ? given : null;
     const { parameter } = fault.variants;
     const all = variantsOf(fault, entry, hasRealDisks);
@@ -103,7 +107,7 @@ export function whyBeyondLimits(
   { driver, subject, faults }: Run,
 ): string | null {
   const hasRealDisks = !driver.isSimulated;
-  const fault = faults.get(entry.fault);
+  const fault = faultNamed(entry.fault, faults);
   if (fault === undefined || !hasLimits(entry.schedule ?? workload.nemesis, hasRealDisks))
     return null;
   return whyAlwaysBeyond(fault, entry, {

@@ -6,7 +6,7 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { isSystemPath } from "../../../workloads/reader/named-system.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
-import { loadCustomChecks } from "../../checks/run-custom-checks.ts";
+import { loadCustomCode } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { seedMax } from "../../interfaces/rng.ts";
 import { planRun, type RunPlan } from "../planning/plan-run.ts";
@@ -62,7 +62,7 @@ export async function prepareRun(
     onWarning: isWritten ? onNote : () => undefined,
     seed,
   });
-  await loadCustomChecks(workload.check, drainSignal);
+  await loadCustomCode([workload], drainSignal);
   const driver = await testbed.driverFor(workload, registries, flags);
   const plan = planRun({ workload, source: name, flags, registries, driver, seed });
   if (driver.isSimulated && plan.keep !== "never") {

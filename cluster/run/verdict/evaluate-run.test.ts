@@ -50,3 +50,38 @@ t.test("after a loss of data, neither later lines, nor liveness, nor crashes cou
   );
   t.equal((await evaluateRun(evidence)).checks.at(-1)?.checker, "exits");
 });
+
+t.test(
+  "after a failed heal of a custom fault, only safety and earlier crashes count",
+  async (t) => {
+    const value = { id: "a.mjs-1", fault: "a.mjs", effect: { impaired: ["n1"] } };
+    const { records } = loadOf(
+      [{ index: 0, time: 4e6, process: "nemesis", type: "info", f: "inject", value }],
+      [],
+    );
+    const exit = {
+      node: "n1",
+      reason: "panic",
+      isFatal: true,
+      isEnvironment: false,
+      lastLines: [],
+    };
+    const withExitAt = (atNs: number) =>
+      evaluateRun({
+        workload,
+        topology,
+        checkHistory,
+        crashes: [],
+        load: { ...load, records, exits: [{ ...exit, atNs }] },
+      });
+
+    const { checks, vacuous } = await withExitAt(9e6);
+
+    t.same(
+      checks.map(({ checker }) => checker),
+      ["linearizable", "answers", "stats"],
+    );
+    t.equal(vacuous[0]?.code, "not-healed:a.mjs");
+    t.equal((await withExitAt(1e6)).checks.at(-1)?.checker, "exits");
+  },
+);

@@ -1,4 +1,5 @@
 import { checkers } from "porcupine-ts";
+import { staysImpaired } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { CheckSpec } from "../../../workloads/workload.ts";
 import { checkAvailability } from "./availability.ts";
@@ -42,11 +43,15 @@ const table: readonly Entry[] = [
   entry(["crashes", "isWhole"], ({ load, crashes }) => {
     const failed = failedRestarts(load);
     const own = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
-    const all = [...own.filter(isCrash), ...crashes];
+    // A fault that could not be healed may have stopped the node itself.
+    const untilNs = load.records.find(staysImpaired)?.injectedAt ?? Number.POSITIVE_INFINITY;
+    const all = [...own.filter((exit) => isCrash(exit) && exit.atNs < untilNs), ...crashes];
     return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
   }),
   entry(["logTails", "isWhole"], async ({ load, logTails }) =>
-    failedRestarts(load).length === 0 ? [] : checkRestarts(load, await logTails()),
+    failedRestarts(load).length === 0 || load.records.some(staysImpaired)
+      ? []
+      : checkRestarts(load, await logTails()),
   ),
   entry(["isWhole"], ({ workload, load }, earlier) =>
     besides(earlier, checkAvailability(workload, load)),

@@ -1,6 +1,7 @@
 import { checkers } from "porcupine-ts";
 import { kindsRequested } from "../../../nemesis/plan/fault-kinds.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
+import { staysImpaired } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
@@ -34,6 +35,7 @@ type Rule = {
 
 /** Every reason for `vacuous`. The first reason is printed with the verdict, so causes go before their consequences. */
 const rules: readonly Rule[] = [
+  { find: notHealed },
   { needs: "isWhole", find: ({ workload, load }) => incompleteLoad(workload, load) },
   { find: (run) => (failedWithoutFaults(run) ? tooFewOk(run) : []) },
   { find: ({ noFailover = [] }) => noFailover.map((text) => ({ code: "no-failover", text })) },
@@ -89,6 +91,13 @@ export function vacuityInput(run: RunEvidence & CheckedRange): Input {
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
   };
+}
+
+function notHealed({ records }: Facts): VacuousReason[] {
+  return records.filter(staysImpaired).map(({ id, fault, evidence }) => ({
+    code: `not-healed:${fault}`,
+    text: `${id} could not be healed, so only safety was checked: ${evidence}`,
+  }));
 }
 
 function nothingChecked({ isWhole, records }: Facts): VacuousReason[] {

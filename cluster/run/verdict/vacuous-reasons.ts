@@ -166,6 +166,8 @@ export function notSeen({ windows }: Run): VacuousReason[] {
     );
     if (isExplained) return [];
     if (record.failure !== undefined) return [notInjected(record)];
+    const advice = traitsOf(record.fault).adviceIfIneffective?.(record);
+    if (advice) return reason(`no-effect:${record.fault}`, `${record.id} had no effect: ${advice}`);
     const longer = `Set a longer \`for\` to give it more time`;
     return reason(
       `no-effect:${record.fault}`,

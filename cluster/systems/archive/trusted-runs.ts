@@ -12,7 +12,7 @@ import {
 import { homedir } from "node:os";
 import { isAbsolute, join } from "node:path";
 import { sha256, systemEntries } from "./archived-system.ts";
-import { checksFolder, executesCode, storedChecks } from "./stored-checks.ts";
+import { checksFolder, storedCode } from "./stored-checks.ts";
 
 // One record per run folder, outside the folder: its path and a hash of its system and custom checks. The path matters because a
 // client program also loads files that the hash does not cover, such as a node_modules folder further up.
@@ -51,7 +51,7 @@ function recordsFolder(): string {
 async function recordOf(runDir: string): Promise<{ readonly file: string; readonly text: string }> {
   const folder = await realpath(runDir);
   const system = await hashEntries(folder, [...systemEntries, checksFolder]);
-  const checks = storedChecks(folder).filter(executesCode);
+  const checks = storedCode(folder);
   const text = JSON.stringify({ folder, system, ...(checks.length > 0 && { checks }) });
   return { file: join(recordsFolder(), sha256(folder)), text };
 }

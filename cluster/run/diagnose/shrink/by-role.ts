@@ -1,3 +1,5 @@
+import { basename } from "node:path";
+import { faultFilesIn } from "../../../../workloads/fault-files.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../../interfaces/aliases.ts";
@@ -14,7 +16,7 @@ export function sourceOf({ workload }: FailingRun, injection: Injection): Mappin
   const entries = [workload["nemesis"], ...phases, ...phases.map(({ faults }) => faults)]
     .map(mappingIn)
     .flatMap(({ faults, script }) => [...listIn(faults), ...listIn(script)].map(mappingIn))
-    .filter((entry) => entry["fault"] === fault && entry["action"] === undefined);
+    .filter((entry) => basename(String(entry["fault"])) === fault && entry["action"] === undefined);
   const score = (entry: Mapping): number => {
     const words = [...Object.values(entry), mappingIn(entry["when"])["event"]].flat();
     const isTriggered = entry["when"] !== undefined;
@@ -48,6 +50,16 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
     ...Object.fromEntries(words.filter(([, value]) => /string|boolean/.test(typeof value))),
   };
   const role = roleOf(run, injection, naming, source);
+  const custom = faultFilesIn(run.workload).find(({ file }) => basename(file) === fault);
+  if (custom !== undefined) {
+    const { options = {}, timeoutMs } = detail;
+    return {
+      fault: custom.file,
+      nodes: role,
+      options,
+      ...(timeoutMs !== undefined && { timeout: `${timeoutMs}ms` }),
+    };
+  }
   if (fault === "transfer") return { ...entry, to: role };
   if (fault === "partition") {
     const { shape } = entry;

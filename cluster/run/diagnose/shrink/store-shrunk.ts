@@ -6,6 +6,7 @@ import { type ShrinkSummary, shrinkFile } from "../../../../reports/store/diagno
 import { plural } from "../../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
+import { faultFilesIn, mapFaultFiles } from "../../../../workloads/fault-files.ts";
 import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { range, runMany } from "../../execute/run-many.ts";
@@ -55,9 +56,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   const { runDir, kind, driver } = failure;
   const [folder, unconfirmedFile] = [join(runDir, "shrunk"), join(runDir, "shrunk.yaml")];
   const startedMs = now();
-  // The user has reviewed only the code that the original run names.
-  const { system, model, check } = failure.workload;
-  const reviewed = (one: Mapping) => withRelaxedChecks({ ...one, system, model, check });
+  const reviewed = (one: Mapping) => withRelaxedChecks(withReviewedCode(one, failure));
   const from = earlier?.run ?? failure;
   const start = { ...from, workload: reviewed(from.workload) };
   const unconfirmed = await readMapping(unconfirmedFile).then((one) => one && reviewed(one));
@@ -108,6 +107,17 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   if (verified || !earlier)
     await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
   return record;
+}
+
+/** The user has reviewed only the code that the original run names. */
+function withReviewedCode(shrunk: Mapping, { workload }: Failure): Mapping {
+  const { system, model, check } = workload;
+  return mapFaultFiles({ ...shrunk, system, model, check }, ({ file }) => {
+    if (faultFilesIn(workload).some((known) => known.file === file)) return file;
+    throw new InputError(
+      `the shrunk workload names the fault ${file}, which the run does not have`,
+    );
+  });
 }
 
 /** `run` writes to `folder`. The folder gets its contents back unless that run fails in the same way. */

@@ -1,0 +1,146 @@
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { type CallModule, customFault } from "../../../nemesis/custom-fault.ts";
+import { beginRun, entry, faults } from "../../../nemesis/testing/begin-run.ts";
+import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
+import { faultFilesIn } from "../../../workloads/fault-files.ts";
+import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { keepFaults, trustChecks } from "../../checks/keep-checks.ts";
+import { runCustomFault } from "../../checks/run-custom-fault.ts";
+import type { Exec } from "../../interfaces/control.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { simDriver } from "../../simulator/driver/driver.ts";
+import { isTrustedRun } from "../../systems/archive/trusted-runs.ts";
+import { planRun } from "../planning/plan-run.ts";
+import { scheduleWithCopies, withCopies, withCustomFaults } from "./custom-faults.ts";
+
+const code = `export const inject = ({ nodes, exec }) => Promise.all(nodes.map((node) => exec(node, ["echo", 1])));
+export function verify() { return "yes"; }
+function heal({ exec }) { exec("n1", ["sleep"]); }
+export { heal };`;
+const folder = t.testdir({
+  "own.mjs": code,
+  "half.mjs": code.replace("export { heal };", ""),
+  other: { "own.mjs": code },
+});
+process.env["XDG_STATE_HOME"] = join(folder, "state");
+// The test runner's loaders would slow down every child.
+process.env["NODE_OPTIONS"] = "";
+const registries = await loadRegistries();
+
+const head =
+  "name: own\nsystem: raft-kv\noperations: [{ f: get }]\ncheck: [{ checker: linearizable, model: versioned-kv }]\n";
+const load = (text: string, at = folder) =>
+  loadWorkload({ file: join(at, "workload.yaml"), text, registries });
+const withFaults = (...files: string[]) =>
+  load(
+    `${head}nemesis:\n  faults:${files.map((file) => `\n    - { fault: ${file}, for: 1s }`).join("")}`,
+  );
+
+/** Runs one instance in virtual time, with a module that is correct except for `flaw`. */
+function runWith(flaw: string, ...others: ReturnType<typeof entry>[]) {
+  let isActive = flaw === "always active";
+  const call: CallModule = (name, { state }, { clock, status }, done) =>
+    status("n1", ({ kind }) => {
+      if (flaw === name || kind !== "answers") return done(new Error(`${name}() failed`));
+      if (name === "inject") isActive = flaw !== "no effect";
+      if (name === "heal" && state === "saved") isActive = flaw === "stays";
+      clock.setTimer(50, () => done(null, name === "verify" ? isActive : "saved"));
+    });
+  const known = new Map([...faults, ["own.mjs", customFault("own.mjs", call)]]);
+  const own = { ...entry("own.mjs", { nodes: "n1" }, [1e6, 2000]), atMs: 1000 };
+  const run = beginRun({ faults: [own, ...others] }, { known, durationMs: 60_000 });
+  const records = run.finish();
+  const { liveness } = expectationsOf(oneGroup(run.cluster.control.nodes), records);
+  return { ...records[0], liveness, schedule: run.nemesis.schedule() };
+}
+
+t.test(
+  "only a verified fault counts, and service is owed only after a verified heal",
+  async (t) => {
+    const outcomes = {
+      none: { effective: true, liveness: true },
+      "no effect": { effective: false, liveness: true },
+      "always active": { effective: false, liveness: true },
+      inject: { effective: false, liveness: true, evidence: "inject() failed" },
+      verify: { effective: false, liveness: false, evidence: "verify() failed" },
+      heal: { healed: false, liveness: false, evidence: "heal() failed" },
+      stays: { healed: false, liveness: false, evidence: "own.mjs: verify() still returns true" },
+    };
+    for (const [flaw, outcome] of Object.entries(outcomes)) t.match(runWith(flaw), outcome, flaw);
+  },
+);
+
+t.test("a heal waits for a target that another fault has stopped", async (t) => {
+  const kill = { ...entry("kill", { nodes: "n1" }, [1e6, 40_000]), atMs: 2500 };
+  t.match(runWith("none", kill), { effective: true, healed: true, liveness: true });
+});
+
+t.test("a module runs commands, and none of them outlives its call", async (t) => {
+  let isStopped = false;
+  const exec: Exec = (node, argv, signal) =>
+    new Promise((resolve) => {
+      if (argv[0] === "echo") return resolve(`${node}\n${argv}`);
+      signal.onabort = () => {
+        isStopped = true;
+        resolve("");
+      };
+    });
+  const call = (name: string) =>
+    runCustomFault(
+      { file: join(folder, "own.mjs"), name, input: { nodes: ["n1", "n2"] } },
+      60_000,
+      exec,
+    );
+
+  t.same(await call("inject"), ["n1\necho,1", "n2\necho,1"]);
+  await t.rejects(call("verify"), /expected true or false, got "yes"/);
+  await t.rejects(call("heal"), /Await each exec/);
+  t.ok(isStopped);
+});
+
+t.test("mistakes and unsupported drivers are reported before the boot", async (t) => {
+  t.throws(() => withFaults("./gone.mjs", "./half.mjs", "./own.mjs", "other/own.mjs"), {
+    message: /:7:.*cannot find.*:8:.*does not export heal.*:10:.*same name/s,
+  });
+  const plan = { source: "own", flags: {}, registries, driver: simDriver(), seed: 1 };
+  t.throws(() => planRun({ ...plan, workload: withFaults("./own.mjs") }), / own.mjs: .* in Docker/);
+});
+
+t.test("a run's folder has the module, and is trusted only while it names no other", async (t) => {
+  const workload =
+    load(`${head}nemesis: { script: [{ fault: ./own.mjs }, { heal: ./own.mjs, after: 1s }] }
+phases: [{ name: a, duration: 9s, faults: [{ fault: own.mjs, for: 1s, timeout: 2s, options: { fault: a.b, wait: 5s } }] }]`);
+  const runDir = join(folder, "run");
+  mkdirSync(runDir);
+  const copies = await keepFaults(workload, runDir);
+  const text = formatWorkload(withCopies(workload, copies), registries);
+  writeFileSync(join(runDir, "workload.yaml"), text);
+  await trustChecks(workload, runDir);
+  const file = join(runDir, "schedule.yaml");
+  const schedule = scheduleWithCopies(runWith("none").schedule, copies);
+  writeFileSync(file, schedule);
+
+  const stored = load(text, runDir);
+  t.match(text, /fault: a.b,?\s+wait: 5s/);
+  t.same(
+    withCustomFaults({ workload: stored, faults }).workload,
+    withCustomFaults({ workload, faults }).workload,
+  );
+  const replay = loadWorkload({
+    file: "elsewhere.yaml",
+    text: head,
+    registries: { ...registries, schedules: new Map([[file, schedule]]) },
+    overrides: { nemesis: file },
+  });
+  t.same(
+    faultFilesIn([stored, replay]).map((use) => use.file),
+    Array(3).fill(join(runDir, "checks/faults/own/own.mjs")),
+  );
+  t.ok(await isTrustedRun(runDir));
+  writeFileSync(file, schedule.replace("./checks/faults/own", "../other"));
+  t.notOk(await isTrustedRun(runDir));
+});
