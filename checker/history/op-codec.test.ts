@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import t from "tap";
+import { codePoint } from "../testing/code-point.ts";
 import type { Op } from "./history.ts";
 import { formatHeader, formatOp, parseHeader, parseOp } from "./op-codec.ts";
 
@@ -12,7 +13,7 @@ t.test("every op survives a round trip, unknown fields included", async (t) => {
       type: fc.constantFrom("invoke", "ok", "fail", "info"),
       f: fc.string(),
       key: fc.string(),
-      value: fc.jsonValue({ noUnicodeString: false }).filter((value) => !Object.is(value, -0)),
+      value: fc.jsonValue({ stringUnit: codePoint }).filter((value) => !Object.is(value, -0)),
       error: fc.string(),
       node: fc.string(),
       latency: fc.nat(),

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import t from "tap";
 import { never, type Operations, outcomes } from "../history/operations.ts";
 import { decide } from "../linearizability/decide.ts";
@@ -40,7 +41,7 @@ t.test("large histories are well-formed and have the requested shape", async (t)
     t.equal(positions.size, history.count + ends.length, "no two events at one position");
     t.ok(history.call.every((call, row) => row === 0 || call > (history.call[row - 1] ?? 0)));
     t.ok(history.return.every((end, row) => end > (history.call[row] ?? 0)));
-    t.same(generateLarge(shape), history, "the same each time");
+    t.ok(isDeepStrictEqual(generateLarge(shape), history), "the same each time");
     const open = count(history.outcome, outcomes.open);
     const share = (open * 2) / history.count;
     t.equal(open > 0, shape.unknown !== undefined);

@@ -31,7 +31,7 @@ export function wildOperations(shape: WildShape, random: Random): Operation[] {
       const call = drawRequest(shape, values, random);
       const process = processes[client] ?? 0;
       const at = { index: position, call: position++, process, outcome: "ok", return: 0 } as const;
-      running[client] = { ...call, ...at };
+      running[client] = Object.assign({}, call, at);
       list.push(running[client]);
       continue;
     }

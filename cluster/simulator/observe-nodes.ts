@@ -121,8 +121,7 @@ export function observeNodes(
     const wall = world?.wallMs(node) ?? 0;
     const seq = record.kind === "start" ? 0 : (nextSeq.get(node) ?? 0);
     nextSeq.set(node, seq + 1);
-    const stamp = { mono: timeNs(), wall, node, inc, seq };
-    output?.trace(node, JSON.stringify({ ...stamp, ...record }));
+    output?.trace(node, JSON.stringify({ mono: timeNs(), wall, node, inc, seq, ...record }));
   }
 
   return {

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { forms, type Op } from "porcupine-ts";
 import t from "tap";
+import { codePoint } from "../../checker/testing/code-point.ts";
 import { rowsOf } from "../testing/rows-of.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
 import { packTable, unpackTable } from "./packed-table.ts";
@@ -68,11 +69,11 @@ t.test("arbitrary values, times and names survive packing", async (t) => {
   const time = fc.oneof(fc.nat(), fc.maxSafeNat());
   const value = fc.oneof(
     fc.constant(undefined),
-    fc.jsonValue({ noUnicodeString: false }),
+    fc.jsonValue({ stringUnit: codePoint }),
     fc.record({ value: fc.string(), version: fc.nat() }),
     fc.tuple(fc.nat(), fc.string()),
   );
-  const operation = fc.record({ time, value, key: fc.string({ unit: "grapheme" }), answer: value });
+  const operation = fc.record({ time, value, key: fc.string({ unit: codePoint }), answer: value });
   fc.assert(
     fc.property(fc.array(operation, { maxLength: 20 }), (list) => {
       const ops: Op[] = list.flatMap(({ time, value, key, answer }, place) => {

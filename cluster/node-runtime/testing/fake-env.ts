@@ -66,7 +66,7 @@ export function createFakeWorld<Rules>(
       }),
       reach: () => undefined,
       randomSeed: () => rng.uint32(),
-      trace: (record) => trace.push({ ...record, node, mono: schedule.now() }),
+      trace: (record) => trace.push(Object.assign({}, record, { node, mono: schedule.now() })),
       log: () => {},
       fatal: (message) => {
         fatals.set(node, message);

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import t from "tap";
+import { codePoint } from "../../../checker/testing/code-point.ts";
 import type { Json, Request } from "../../interfaces/node-env.ts";
 import { createBareKvsrv } from "../testing/bare-kvsrv.ts";
 
@@ -80,7 +81,7 @@ t.test("malformed requests are rejected and change nothing", async (t) => {
 t.test("every request gets a response", async (t) => {
   const { answer } = createBareKvsrv();
   const path = fc.oneof(
-    fc.string({ unit: "binary" }),
+    fc.string({ unit: codePoint }),
     fc.string().map((text) => `/kv/${text}`),
   );
   const method = fc.constantFrom("GET" as const, "PUT" as const, "POST" as const);

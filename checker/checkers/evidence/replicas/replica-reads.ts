@@ -84,7 +84,11 @@ export function sidesOf(
   return [...sides.values()].sort((a, b) => nodesOf(b.reads).length - nodesOf(a.reads).length);
 }
 
+/** `localeCompare` would create a collator for each comparison. */
+let collator: Intl.Collator | undefined;
+
 export function nodesOf(reads: readonly ReplicaRead[]): string[] {
   const nodes = [...new Set(reads.map(({ node }) => node))];
-  return nodes.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+  collator ??= new Intl.Collator("en", { numeric: true });
+  return nodes.sort(collator.compare);
 }
