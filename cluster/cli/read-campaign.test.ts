@@ -45,14 +45,14 @@ images: [store:2.3, { packages: [store=2.4] }, { build: ./next }]
     ]),
   );
   const [first, second, third] = runs.map((run) => planCell(run, means));
-  t.match(first, { subject: { containers: { images: [{ name: "store:2.3" }] } } });
+  t.match(first, { subject: { deployment: { images: [{ name: "store:2.3" }] } } });
   t.match(first, {
-    subject: { systemText: /^image: store:2\.3$/m },
+    subject: { source: { text: /^image: store:2\.3$/m } },
     repeat: / --image store:2\.3 /,
   });
-  t.match(second, { subject: { containers: { images: [{ packages: ["store=2.4"] }] } } });
+  t.match(second, { subject: { deployment: { images: [{ packages: ["store=2.4"] }] } } });
   t.match(second?.repeat, ` --image '{"packages":["store=2.4"]}' `);
-  t.match(third, { subject: { containers: { images: [{ build: join(t.testdirName, "next") }] } } });
+  t.match(third, { subject: { deployment: { images: [{ build: join(t.testdirName, "next") }] } } });
 });
 
 t.test(

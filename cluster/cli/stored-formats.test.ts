@@ -1,6 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
+import { inflateRawSync } from "node:zlib";
 import t from "tap";
 import { readCampaignLog } from "../../reports/campaign/files/campaign-log.ts";
 import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
@@ -80,7 +81,9 @@ t.test("serve lists the campaign of each release", async (t) => {
       onError: t.error,
     });
     t.teardown(() => server.close());
-    t.match(await (await fetch(server.url)).text(), basename(campaignRun), release);
+    const home = await (await fetch(server.url)).text();
+    const [, packed = ""] = /"packed":"(.*?)"/.exec(home) ?? [];
+    t.match(inflateRawSync(Buffer.from(packed, "base64")).toString(), /"bug":"M20"/);
   }
 });
 

@@ -94,6 +94,7 @@ function namesIn(schema: Schema): readonly unknown[] | undefined {
 }
 
 function acceptFormerFaults(schema: Schema): Schema {
+  if (isMapping(schema["else"])) return { ...schema, else: acceptFormerFaults(schema["else"]) };
   const { const: _, ...others } = schema;
   const names = namesIn(schema) ?? [];
   const all = new Set([...names, ...names.map(storedFaultName)]);

@@ -47,7 +47,7 @@ t.test(
         "kvsrv",
         `${transfer}, ${membership}, ${kill}`,
         simDriver(),
-        /Use another subject, or --skip-.*\n {2}transfer, membership: kvsrv does not support admin/,
+        /Use another system, or --skip-.*\n {2}transfer, membership: kvsrv does not support admin/,
       ],
       [
         "kvsrv",

@@ -6,6 +6,7 @@ import { hasLimits, whyAlwaysBeyond } from "../../../nemesis/plan/fault-limits.t
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/workload.ts";
+import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import type { RunRequest } from "../run-request.ts";
 import { nodeNames, topologyOf } from "./node-names.ts";
@@ -125,10 +126,10 @@ export function whyUnsupported(
   const namesByReason = new Map<string, string[]>();
   const instead = new Set<string>();
   for (const [name, { reason, need }] of unsupported) {
-    namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), name]);
-    if (["orders", "written-orders", "crash-step"].includes(need)) instead.add("another subject");
+    namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
+    if (["orders", "written-orders", "crash-step"].includes(need)) instead.add("another system");
     else if (need !== "limits" && subject.source === null)
-      instead.add(need === "upgrade" ? "another subject" : "another driver");
+      instead.add(need === "upgrade" ? "another system" : "another driver");
   }
   const lines = [...namesByReason].map(([reason, names]) => `${names.join(", ")}: ${reason}`);
   const ways = [...instead, "--skip-unsupported to run without these faults"];
