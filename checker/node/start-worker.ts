@@ -12,10 +12,9 @@ export function startWorker(module: string, workerData: unknown, heapBytes: numb
   const maxOldGenerationSizeMb = Math.ceil(Math.max(heapBytesMin, heapBytes) / 2 ** 20);
   const resourceLimits = { maxOldGenerationSizeMb };
   const isSource = import.meta.url.endsWith(".ts");
-  const options = { workerData, resourceLimits };
-  // The bundled thread does not need this process's flags for loading TypeScript.
-  if (isSource) return new Worker(packSource(module), { ...options, execArgv: [] });
-  return new Worker(new URL(`./${module}.js`, import.meta.url), options);
+  const code = isSource ? packSource(module) : new URL(`./${module}.js`, import.meta.url);
+  // The thread does not need this process's flags for loading TypeScript.
+  return new Worker(code, { workerData, resourceLimits, execArgv: [] });
 }
 
 /** In a checkout, bundles the module into one file, because a TypeScript loader per thread takes ten times as long. */

@@ -4,6 +4,16 @@ import { relative, sep } from "node:path";
 /** These packages have native parts, or are optional. */
 const external = ["bullmq", "dockerode", "esbuild", "ioredis"];
 
+/** A bundled `import()` of a CommonJS package would lose its named exports. */
+const lazyPackagesPlugin = {
+  name: "lazy-packages",
+  setup({ onResolve }) {
+    onResolve({ filter: /^[^.]/ }, ({ kind }) =>
+      kind === "dynamic-import" ? { external: true } : undefined,
+    );
+  },
+};
+
 /** esbuild's options for a bundle in `outdir` of the compiled modules in `dist`, with the packages that they import. */
 export function bundleOptions(dist, outdir, plugins = []) {
   return {
@@ -17,7 +27,7 @@ export function bundleOptions(dist, outdir, plugins = []) {
     banner: {
       js: 'import { createRequire as requireAt } from "node:module"; const require = requireAt(import.meta.url);',
     },
-    plugins: [...plugins, placePlugin(dist, outdir)],
+    plugins: [...plugins, lazyPackagesPlugin, placePlugin(dist, outdir)],
     logLevel: "silent",
   };
 }

@@ -3,9 +3,9 @@ import { dirname, join } from "node:path";
 import { Command } from "commander";
 import t from "tap";
 import { projectRoot } from "../interfaces/project.ts";
-import { startCli } from "../testing/cli.ts";
 import { blocksOf, fence, runExamples, writeExamples } from "../testing/manual.ts";
 import { commands } from "./command-table.ts";
+import { callCliIn } from "./testing/call-cli.ts";
 
 const generated = /^(node_modules|dist|runs|\..*)$/;
 
@@ -104,7 +104,7 @@ t.test("every example with a file name is valid", async (t) => {
   );
   t.ok(files.length > 0);
 
-  const { stdout } = await startCli(["validate", ...files, "--json"], folder).ended;
+  const { stdout } = await callCliIn(folder, "validate", ...files, "--json");
 
   const results: { problem?: string }[] = [JSON.parse(stdout)].flat();
   t.same(

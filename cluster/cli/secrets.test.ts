@@ -1,4 +1,4 @@
-// Runs in its own process, because it clears the secrets that the process knows.
+// Runs in its own process, because it adds secrets to those that the process knows.
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
@@ -6,9 +6,9 @@ import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { maskResult } from "../interfaces/mask-data.ts";
-import { addSecret, secretForms } from "../interfaces/secrets.ts";
+import { addSecret } from "../interfaces/secrets.ts";
 import { rebuildReports } from "../run/campaign/rebuild-reports.ts";
-import { callCli } from "./testing/call-cli.ts";
+import { runCli } from "../testing/cli.ts";
 
 /** No escaping changes the marker, and messages abridge a value of this length. */
 const marker = "Zq7LEAK";
@@ -67,10 +67,9 @@ function leaks(path: string): boolean {
   return [text, ...packed].some((one) => signs.some((sign) => one.includes(sign)));
 }
 
-/** Each command starts without knowing a secret, as a new process does. */
+/** Each command gets a new process, so that it starts without knowing a secret. */
 async function command(code: number, ...args: string[]): Promise<string> {
-  (secretForms as Set<string>).clear();
-  const end = await callCli(...args);
+  const end = await runCli(...args);
   const printed = end.stdout + end.stderr;
   assert.equal(end.code, code, printed);
   for (const sign of signs) assert(!printed.includes(sign), printed);

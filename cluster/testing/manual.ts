@@ -1,7 +1,7 @@
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { callCliIn } from "../cli/testing/call-cli.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { startCli } from "./cli.ts";
 
 /** A code block. One with a title is a complete file. */
 type Block = { readonly language: string; readonly title?: string; readonly text: string };
@@ -54,6 +54,6 @@ export async function* runExamples(
       .replace(/1\.\.\d\d+/, "1..3")
       .split(" ")
       .map((word) => word.replace(/RUN_DIR|whitewater-runs\/RUN/, runFolder));
-    yield { command, ...(await startCli(args, folder).ended) };
+    yield { command, ...(await callCliIn(folder, ...args)) };
   }
 }

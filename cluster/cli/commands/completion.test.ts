@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import t from "tap";
-import { runCli } from "../../testing/cli.ts";
+import { callCli } from "../testing/call-cli.ts";
 
 /** The completions that bash offers for the last of these words. */
 async function offered(script: string, ...words: string[]): Promise<string[]> {
@@ -14,7 +14,7 @@ printf '%s\\n' "\${COMPREPLY[@]}"`;
 }
 
 t.test("commands, options and the names from list are completed", async (t) => {
-  const { code, stdout } = await runCli("completion", "bash");
+  const { code, stdout } = await callCli("completion", "bash");
   t.equal(code, 0);
   const cases: readonly (readonly [string, readonly string[]])[] = [
     ["whitewater va", ["validate"]],
@@ -33,5 +33,5 @@ t.test("commands, options and the names from list are completed", async (t) => {
 });
 
 t.test("an unsupported shell is rejected by name", async (t) => {
-  t.match(await runCli("completion", "fish"), { code: 64, stderr: /bash, zsh.*got fish/ });
+  t.match(await callCli("completion", "fish"), { code: 64, stderr: /bash, zsh.*got fish/ });
 });

@@ -2,13 +2,13 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import t from "tap";
-import { startCli } from "../../testing/cli.ts";
+import { callCliIn } from "../testing/call-cli.ts";
 
 t.test("demo finds its planted bug, and writes a report in the user's folder", async (t) => {
   const folder = mkdtempSync(join(tmpdir(), "whitewater-demo-"));
   t.teardown(() => rmSync(folder, { recursive: true }));
 
-  const { code, stdout, stderr } = await startCli(["demo"], folder).ended;
+  const { code, stdout, stderr } = await callCliIn(folder, "demo");
 
   t.equal(code, 0, stderr);
   t.match(stdout, /^Planted bug M28: /);

@@ -19,13 +19,13 @@ import { parse } from "yaml";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { readSystem } from "../../systems/read-system.ts";
-import { startCli } from "../../testing/cli.ts";
+import { callCliIn } from "../testing/call-cli.ts";
 import { writeTemplate } from "./init.ts";
 
 /** Run outside the checkout, as users do. */
 const folder = mkdtempSync(join(tmpdir(), "whitewater-init-"));
 t.teardown(() => rmSync(folder, { recursive: true }));
-const cli = (...args: string[]) => startCli(args, folder).ended;
+const cli = (...args: string[]) => callCliIn(folder, ...args);
 
 /** Runs `init` in this process, and returns its output. */
 async function init(args: Parameters<typeof writeTemplate>, cwd = folder): Promise<string> {
@@ -140,7 +140,8 @@ t.test(
         const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
         symlinkSync(launcher, join(cwd, "node_modules/.bin/whitewater"));
       }
-      const campaign = "{ name: long, summary: s, workloads: [quickstart], seeds: 1..50 }";
+      const campaign =
+        "{ name: long, workloads: [kvsrv-unreliable], duration: 1s, seeds: 1..2000 }";
       writeFileSync(join(cwd, "campaign.yaml"), campaign);
       await init([what, "template"], cwd);
       const command = commandIn(readFileSync(join(cwd, "template"), "utf8")).replace(/ -q$/, "");

@@ -183,12 +183,12 @@ t.test("a killed orchestrator leaves a readable history, and no node", async (t)
 
 t.test("a campaign writes an index and JUnit, and exits by its worst verdict", async (t) => {
   // Too short for the acknowledged writes that the workload requires, so the run is vacuous and never passes.
-  const campaign = "name: tiny\nworkloads: [kvsrv-unreliable]\nseeds: [1]\nduration: 3s\n";
+  const campaign = "name: tiny\nworkloads: [kvsrv-unreliable]\nseeds: [1]\nduration: 1s\n";
   const folder = t.testdir({ "tiny.yaml": campaign });
   const out = join(folder, "out");
 
   const args = ["campaign", join(folder, "tiny.yaml"), "--driver", "process", "--out", out];
-  const { code, stdout, stderr } = await runCli(...args, "--json");
+  const { code, stdout, stderr } = await callCli(...args, "--json");
 
   t.equal(code, 3, stderr);
   const result = JSON.parse(stdout);
@@ -215,7 +215,7 @@ t.test("--keep leaves nodes running until `clean` is given the name of their run
   const folder = t.testdir({ "tiny.yaml": calm });
   const args = ["--json", "--keep", "failed"];
 
-  const without = await runCli(...runArgs(folder), ...args, "--out", join(folder, "without"));
+  const without = await callCli(...runArgs(folder), ...args, "--out", join(folder, "without"));
   t.notMatch(JSON.parse(without.stdout), { kept: {} }, "nothing was found");
 
   // The option precedes the workload, which released versions accept.
@@ -248,7 +248,7 @@ t.test(
     t.match(wrong.stderr, '--keep takes "failed" or nothing, got sometimes');
     t.equal((await callCli("run", "--keep")).code, 64, "a workload is missing");
 
-    const simulated = await runCli(...runArgs(folder), "--driver", "sim", "--keep");
+    const simulated = await callCli(...runArgs(folder), "--driver", "sim", "--keep");
     t.match(simulated.stderr, "--keep has no effect");
   },
 );

@@ -6,8 +6,8 @@ import type { Readable } from "node:stream";
 import { execa } from "execa";
 import t from "tap";
 import { readResult } from "../../../reports/store/run-folder.ts";
-import { startCli } from "../../testing/cli.ts";
 import { run } from "../library.ts";
+import { callCliIn } from "../testing/call-cli.ts";
 
 /** An existing store, with one register per path. */
 const store = `
@@ -111,7 +111,7 @@ t.test(
       ),
     });
     const args = ["run", "promote.yaml", "--duration", "1s", "--json"];
-    const { code, stdout, stderr } = await startCli(args, folder).ended;
+    const { code, stdout, stderr } = await callCliIn(folder, ...args);
     t.equal(code, 69, stderr);
     t.match(stderr, /staging\.yaml:7:13: promote on n1 exited with code 1: no standby/);
     t.match(JSON.parse(stdout).verdict, /vacuous|unknown/);
@@ -153,8 +153,7 @@ t.test("a campaign targets an existing cluster, one run at a time", async (t) =>
     "calm.yaml": workload("none"),
     "night.yaml": "{ name: night, workloads: [calm.yaml], seeds: 1..2, duration: 500ms }",
   });
-  const campaign = (...args: string[]) =>
-    startCli(["campaign", "night.yaml", ...args], folder).ended;
+  const campaign = (...args: string[]) => callCliIn(folder, "campaign", "night.yaml", ...args);
 
   const { stdout } = await campaign("--out", "out", "--json");
 

@@ -1,7 +1,8 @@
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import t from "tap";
-import { runCli, startCli } from "../../testing/cli.ts";
+import { startCli } from "../../testing/cli.ts";
+import { callCli } from "../testing/call-cli.ts";
 
 t.test("serve prints one JSON value, responds, warns, and exits on Ctrl-C", async (t) => {
   const store = t.testdir({});
@@ -33,7 +34,7 @@ t.test("serve reports why it cannot start, with the matching exit code", async (
     { args: ["--store", "no/such/folder"], code: 64, says: /--store must be a folder/ },
   ];
   for (const { args, code, says } of cases) {
-    const end = await runCli("serve", ...args);
+    const end = await callCli("serve", ...args);
     t.equal(end.code, code, args.join(" "));
     t.match(end.stderr, says);
     t.equal(end.stdout, "");

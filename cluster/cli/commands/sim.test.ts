@@ -5,8 +5,8 @@ import { Command } from "commander";
 import t, { type Test } from "tap";
 import { projectRoot } from "../../interfaces/project.ts";
 import type { SweepSummary } from "../../simulator/sweep/summary.ts";
-import { runCli } from "../../testing/cli.ts";
 import { errorExitCode } from "../terminal/errors.ts";
+import { callCli } from "../testing/call-cli.ts";
 import { declareScorecard } from "./scorecard.ts";
 import { declareSim } from "./sim.ts";
 
@@ -36,7 +36,7 @@ function wordsOf(command: string): string[] {
 
 t.test("a sweep's totals do not depend on the number of workers", async (t) => {
   const file = join(t.testdir({ "short.yaml": workload }), "short.yaml");
-  const sweep = (...flags: string[]) => runCli("sim", file, "--seeds", "3..4", "--json", ...flags);
+  const sweep = (...flags: string[]) => callCli("sim", file, "--seeds", "3..4", "--json", ...flags);
 
   const one = await sweep("--jobs", "1", "--verify");
   const two = await sweep("--jobs", "2");
@@ -64,7 +64,7 @@ t.test("a failure is printed once, by name, with a command that reproduces it", 
   const folder = t.testdir({ "it's short.yaml": workload });
   const file = join(folder, "it's short.yaml");
 
-  const { code, stdout, stderr } = await runCli("sim", file, "--seeds", "2..2", "--bug", "m28");
+  const { code, stdout, stderr } = await callCli("sim", file, "--seeds", "2..2", "--bug", "m28");
 
   t.equal(code, 1);
   t.equal(stderr, "");
@@ -75,7 +75,7 @@ t.test("a failure is printed once, by name, with a command that reproduces it", 
   const [, claim = "no failure", command = ""] =
     /✗ seed 2 +(Stale read[^;]+).*\n +(.*)/.exec(stdout) ?? [];
   const [, , ...words] = wordsOf(command);
-  const again = await runCli(...words, "--out", join(folder, "run"), "--json");
+  const again = await callCli(...words, "--out", join(folder, "run"), "--json");
   t.equal(again.code, 1, again.stderr);
   t.ok(JSON.parse(again.stdout).sentence.startsWith(claim), again.stdout);
 });
@@ -86,7 +86,7 @@ t.test("replaying a run's schedule from its file gives clients the same response
   const clientLines = async (name: string, ...flags: string[]): Promise<string> => {
     const out = join(folder, name);
     const args = ["run", `${out}.yaml`, "--driver", "sim", "--seed", "4", "--out", out, ...flags];
-    const { code, stdout, stderr } = await runCli(...args, "--json");
+    const { code, stdout, stderr } = await callCli(...args, "--json");
     t.equal(code, 0, stderr);
     t.match(JSON.parse(stdout).faults, [{ fault: "partition", effective: true }]);
     const lines = readFileSync(join(out, "history.jsonl"), "utf8").split("\n").slice(1);

@@ -6,6 +6,7 @@ import { processDriver } from "../../drivers/process/process-driver.ts";
 import { gatedStore, gatedSystem } from "../../systems/testing/gated-store.ts";
 import { startCli } from "../../testing/cli.ts";
 import { readyContract } from "../../testing/ready-contract.ts";
+import { callCliIn } from "../testing/call-cli.ts";
 
 // How a system starts, and fails to start, with local processes as nodes.
 
@@ -42,7 +43,7 @@ t.test("try waits for the probe, prints the output with --verbose, and saves it"
 
 t.test("a probe that never passes names timeouts.start and the logs", async (t) => {
   const folder = writeSystem(t, "ready: { log: is ready }\ntimeouts: { start: 1ms }");
-  const { code, stderr } = await startCli(["run", ...runFlags], folder).ended;
+  const { code, stderr } = await callCliIn(folder, "run", ...runFlags);
   t.equal(code, 69);
   t.match(
     stderr,

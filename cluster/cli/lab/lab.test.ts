@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { type CliEnd, startCli } from "../../testing/cli.ts";
+import type { CliEnd } from "../../testing/cli.ts";
 import { runUntilVerified } from "../../testing/run-until-verified.ts";
-import { callCli } from "../testing/call-cli.ts";
+import { callCli, callCliIn } from "../testing/call-cli.ts";
 import { buildLab, describeLab } from "./build-lab.ts";
 import { findLabs } from "./find-labs.ts";
 import { findSnapshots } from "./find-snapshots.ts";
@@ -26,7 +26,7 @@ function everLonger(): () => string[] {
   return () => shortly.with(-1, `${4 ** calls++}s`);
 }
 const lab = (cwd: string, ...args: readonly string[]): Promise<CliEnd> =>
-  startCli(["lab", ...args], cwd).ended;
+  callCliIn(cwd, "lab", ...args);
 
 t.test(
   "an unfinished lab is reported, the next lab is built, and the folder is unchanged",
@@ -84,9 +84,7 @@ t.test("a lab that prints endlessly is reported, before or after the run", requi
   const printing = (when: string) => {
     const prints = `for at := 0; os.Args[1] == "${when}" && at < 1e4; at++ { fmt.Println(strings.Repeat("x", 1e5)) }`;
     writeFileSync(server, code.replace(/^func StartKVServer.*$/m, `$&\n${prints}`));
-    const args = [join(folder, "src"), "--lab", "kvsrv1", ...shortly];
-    // Without a run, the command is cheaper in this process.
-    return when === "try" ? callCli("lab", ...args) : lab(folder, ...args);
+    return lab(folder, "src", "--lab", "kvsrv1", ...shortly);
   };
   t.match(await printing("try"), { code: 64, stderr: /kvsrv1 printed more than 50 MB.*Debug/ });
   t.match(await printing("serve"), {

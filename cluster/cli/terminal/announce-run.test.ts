@@ -4,7 +4,6 @@ import { stripVTControlCharacters } from "node:util";
 import t from "tap";
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
-import { runCli } from "../../testing/cli.ts";
 import { callCli } from "../testing/call-cli.ts";
 import { announceRun } from "./announce-run.ts";
 import { verdictRow } from "./layout.ts";
@@ -31,8 +30,8 @@ check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLe
 
 const puts = join(folder, "puts.yaml");
 
-function simulate(out: string, ...args: string[]): ReturnType<typeof runCli> {
-  return runCli("run", "--driver", "sim", "--seed", "1", "--out", join(folder, out), ...args);
+function simulate(out: string, ...args: string[]): ReturnType<typeof callCli> {
+  return callCli("run", "--driver", "sim", "--seed", "1", "--out", join(folder, out), ...args);
 }
 
 /** The summary of a stored run on a terminal of 60 columns, without colours. */

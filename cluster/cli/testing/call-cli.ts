@@ -1,11 +1,28 @@
+import { join } from "node:path";
 import { Writable } from "node:stream";
+import { pathToFileURL } from "node:url";
+// esbuild remembers the working directory of its first import, which must not be a folder that a test deletes.
+import "esbuild";
+import { projectRoot } from "../../interfaces/project.ts";
 import type { CliEnd } from "../../testing/cli.ts";
-import { runArguments } from "../main.ts";
+
+const load = (path: string) => import(pathToFileURL(join(projectRoot, path)).href);
+
+// The build is what users run, and its threads start several times as fast as those of the sources.
+const { build, isStale } = await load("cluster/build/build.mjs");
+if (isStale()) await build();
+const { runArguments }: typeof import("../main.ts") = await load("dist/command/main.js");
 
 /** Like `runCli`, but in this process, which saves the start-up. Calls must not overlap, because they replace its streams. */
-export async function callCli(...args: readonly string[]): Promise<CliEnd> {
+export function callCli(...args: readonly string[]): Promise<CliEnd> {
+  return callCliIn(process.cwd(), ...args);
+}
+
+/** `callCli` with `folder` as the working directory. */
+export async function callCliIn(folder: string, ...args: readonly string[]): Promise<CliEnd> {
   const { stdout, stderr } = Object.getOwnPropertyDescriptors(process);
-  const before = process.exitCode;
+  const { argv, exitCode } = process;
+  const cwd = process.cwd();
   const written = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const) {
     const value = new Writable({
@@ -17,11 +34,14 @@ export async function callCli(...args: readonly string[]): Promise<CliEnd> {
     Object.defineProperty(process, name, { value });
   }
   try {
+    process.chdir(folder);
+    process.argv = [process.execPath, join(projectRoot, "cluster/cli/whitewater.mjs"), ...args];
     process.exitCode = 0;
     await runArguments(args);
     return { code: Number(process.exitCode), ...written };
   } finally {
     Object.defineProperties(process, { stdout, stderr });
-    process.exitCode = before;
+    Object.assign(process, { argv, exitCode });
+    process.chdir(cwd);
   }
 }

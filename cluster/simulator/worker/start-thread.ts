@@ -1,6 +1,7 @@
 import { setFlagsFromString } from "node:v8";
-import { Worker } from "node:worker_threads";
+import { SHARE_ENV, Worker, type WorkerOptions } from "node:worker_threads";
 import type { SimTask } from "../sim-plan.ts";
+import { keepIdle, takeIdleWorker } from "./idle-workers.ts";
 import type { FromWorker, Job, JobEvent, ResultOf, ToWorker } from "./jobs.ts";
 import { threadError } from "./stopping.ts";
 
@@ -38,10 +39,11 @@ export function isLong({ workloads }: SimTask): boolean {
 }
 
 export function startThread(isForLongRun: boolean): Thread {
-  const worker = startWorker(isForLongRun);
+  const worker = (isForLongRun ? undefined : takeIdleWorker()) ?? startWorker(isForLongRun);
   const pending: Pending[] = [];
   let lastTask: SimTask | null = null;
   let failure: unknown = null;
+  let isClosed = false;
   const fail = (error: unknown): void => {
     failure ??= error;
     for (const { reject } of pending.splice(0)) reject(failure);
@@ -64,7 +66,13 @@ export function startThread(isForLongRun: boolean): Thread {
         lastTask = task;
         pending.push({ onEvent, resolve: resolve as Pending["resolve"], reject });
       }),
-    close: () => worker.terminate(),
+    close: async () => {
+      if (isClosed) return;
+      isClosed = true;
+      if (isForLongRun || failure !== null || pending.length > 0) return worker.terminate();
+      fail(new Error("a simulator thread was closed"));
+      return keepIdle(worker);
+    },
   };
 }
 
@@ -79,12 +87,16 @@ function startWorker(isForLongRun: boolean): Worker {
   // Compile to baseline machine code at the first call. The optimizer needs tens of runs to warm up, and the interpreter
   // simulates an eighth fewer virtual seconds in the first sixty.
   setFlagsFromString("--always-sparkplug");
+  // The optimizer of Node 20 starts so early that it takes half of a short run's CPU time. Later versions lack this flag.
+  if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=700000");
   if (!import.meta.url.endsWith(".ts")) {
-    return new Worker(new URL("./worker.bundle.js", import.meta.url));
+    // The bundle does not need the loaders of the program that calls `run()`.
+    const options = { env: SHARE_ENV, execArgv: [] } satisfies WorkerOptions;
+    return new Worker(new URL("./worker.bundle.js", import.meta.url), options);
   }
   // A worker does not always inherit its parent's loader (under tap, for example), so it imports the loader itself.
   const loader = JSON.stringify(import.meta.resolve("tsx/esm/api"));
   const entry = JSON.stringify(new URL("./worker.ts", import.meta.url).href);
   const script = `import(${loader}).then(({ tsImport }) => tsImport(${entry}, ${entry}))`;
-  return new Worker(script, { eval: true });
+  return new Worker(script, { eval: true, env: SHARE_ENV });
 }
