@@ -207,7 +207,9 @@ t.test("a large file that times out while being read is unknown, with its progre
 });
 
 t.test("memory and time limits hold, including during reading", async (t) => {
-  const rows = Array.from({ length: 400_000 }, (_, row) => `${row * 2}\t${row * 2 + 1}\t0\t1\t${row % 9}\t${row + 1}\t0\t0\t0\t0`,
+  const rows = Array.from(
+    { length: 400_000 },
+    (_, row) => `${row * 2}\t${row * 2 + 1}\t0\t1\t${row % 9}\t${row + 1}\t0\t0\t0\t0`,
   );
   const big = ['#{"format":"hist1","model":"reg"}', ...rows, ""].join("\n");
   // Forty concurrent appends of two elements, and a read that ends with a third element.

@@ -13,7 +13,7 @@ import {
   expectationsOf,
 } from "../../workloads/testing/matrix/behaviors.ts";
 import { ReplicatedStore, type Request } from "../../workloads/testing/matrix/replicated-store.ts";
-import { startCli } from "../testing/cli.ts";
+import { callCli } from "../cli/testing/call-cli.ts";
 
 // A few cells of workloads/matrix.test.ts as system files. The store runs in this process, and each node forwards to it.
 
@@ -70,9 +70,9 @@ async function run(t: Test, behavior: Behavior, model: ModelName, consistency: C
     "forwarder.mjs": forwarder,
     "system.yaml": systemFile(model, consistency, (server.address() as AddressInfo).port),
   });
-  const command =
-    "run system.yaml --driver process --nemesis none --duration 4s --seed 1 --out out";
-  return { ...(await startCli(command.split(" "), folder).ended), folder };
+  const flags = "--driver process --nemesis none --duration 4s --seed 1".split(" ");
+  const end = await callCli("run", `${folder}/system.yaml`, ...flags, "--out", `${folder}/out`);
+  return { ...end, folder };
 }
 
 for (const [name, model, consistency, failing] of cells) {

@@ -1,6 +1,7 @@
 // Runs in its own process, because it adds an entry to the list of checkers before that list is loaded.
 
-import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { register } from "node:module";
 import { join } from "node:path";
 import t from "tap";
@@ -58,7 +59,11 @@ t.test("the reports show a new checker's class and story", async (t) => {
   ];
   const folder = t.testdir();
   const read = (name: string): string => readFileSync(join(folder, name), "utf8");
-  cpSync(new URL("../../cli/testdata/custom", import.meta.url), folder, { recursive: true });
+  const input = readFileSync(new URL("../../cli/testdata/024f3794.tar.gz", import.meta.url));
+  execFileSync("tar", ["-xzf-", "--strip-components=2", "024f3794/custom-run"], {
+    cwd: folder,
+    input,
+  });
   const lines = [read("history.jsonl").split("\n")[0], ...sequentialHistory(steps).map(formatOp)];
   writeFileSync(join(folder, "history.jsonl"), `${lines.join("\n")}\n`);
 
