@@ -23,14 +23,15 @@ export function createPlan(
   const subject = subjects.get(workload.subject);
   if (subject === undefined) throw new RangeError(`no subject ${workload.subject}`);
   const bug = subject.bugs.find((one) => one.id === id) ?? null;
-  const program = bug?.bug
-    ? plantBug(subject.deployment.program, bug.bug)
-    : subject.deployment.program;
+  const { program: correct } = subject.deployment;
+  const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
   return { workload, model: modelOf(workload), subject, bug, faults, program };
 }
 
 /** The workloads to simulate, as plain JSON. If there are several, consecutive seeds cycle through them. */
 export type SimTask = {
+  /** The URL of the module that exports the workloads' `subject`. */
+  readonly module: string;
   readonly workloads: readonly Workload[];
   /** The ID of a planted bug. */
   readonly bug: string | null;
@@ -38,7 +39,7 @@ export type SimTask = {
 
 /** Returns a function that gives the plan for each seed. */
 export function createPlans(
-  { workloads, bug }: SimTask,
+  { workloads, bug }: Omit<SimTask, "module">,
   registries: FullRegistries,
 ): (seed: number) => SimPlan {
   const plans = workloads.map((workload) => createPlan({ workload, bug }, registries));

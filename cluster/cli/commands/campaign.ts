@@ -209,7 +209,7 @@ async function executeCampaign(
       onError,
       ...(elsewhere !== undefined && { elsewhere }),
       // With a queue, this machine must not start a cluster.
-      ...((queue === null || means.driver.name === "sim") && { shrinkRun }),
+      ...((queue === null || means.driver.isSimulated) && { shrinkRun }),
       driver: await onThisMachine(means.driver, workloads, {
         ...registries,
         signal: drainSignal,
@@ -271,14 +271,14 @@ function budgetOf(text: string | undefined): number | undefined {
 }
 
 async function defaultJobs(
-  { driver: { name }, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
+  { driver, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
   { runs }: Campaign,
 ): Promise<number> {
   if (existing?.size) return 1;
-  const machine = await machineCapacity(name);
-  if (name === "sim") return machine.cores;
+  const machine = await machineCapacity(driver.name);
+  if (driver.isSimulated) return machine.cores;
   const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
-  return name === "docker" ? jobsByMachine(nodes, machine) : 1;
+  return driver.hasContainers ? jobsByMachine(nodes, machine) : 1;
 }
 
 function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOptions): void {

@@ -67,7 +67,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const output = createOutput(flags);
   const driver = await chooseDriver(flags.driver, {}, output.note);
   const jobs =
-    parseJobs(flags.jobs, driver.name) ?? (driver.name === "sim" ? availableParallelism() : 1);
+    parseJobs(flags.jobs, driver.name) ?? (driver.isSimulated ? availableParallelism() : 1);
   // With a lower limit, a brief stall on a busy machine would look like a dead worker.
   const goneAfterMs = Math.max(1000, parseTime("--gone-after", flags.goneAfter, "30s"));
   const registries = await loadRegistries();

@@ -118,10 +118,10 @@ export function canRunAny(cells: readonly Cell[], means: CampaignRunOptions): bo
 }
 
 function estimateMs(cell: Cell, means: CampaignRunOptions): number {
-  const { name } = driverOf(cell, means);
+  const { isSimulated } = driverOf(cell, means);
   const { durationMs, after } = cell.workload;
   const loadMs = durationMs + after.settleMs;
-  return name === "sim" ? loadMs / simulatedSpeed : loadMs + overheadMs;
+  return isSimulated ? loadMs / simulatedSpeed : loadMs + overheadMs;
 }
 
 /** Replaces the cell's system with its variant. A worker has no `variants`, because it reads only the variant of its run. */

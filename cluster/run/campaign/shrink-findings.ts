@@ -91,7 +91,7 @@ export function noTimeInWords(findings: number): string {
 }
 
 function leastMs({ driver }: Request): number {
-  return driver.name === "sim" ? usefulMs.simulated : usefulMs.real;
+  return driver.isSimulated ? usefulMs.simulated : usefulMs.real;
 }
 
 /** Without a budget, a percentage refers to the time that the runs took. */

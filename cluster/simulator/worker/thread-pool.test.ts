@@ -15,7 +15,8 @@ function fakePool() {
   });
   const { signal } = new AbortController();
   const run = (seed: number, durationMs = 1000) => {
-    const what = { workload: { durationMs }, drainSignal: signal, abortSignal: signal };
+    const subject = { deployment: { kind: "program", module: "" } };
+    const what = { subject, workload: { durationMs }, drainSignal: signal, abortSignal: signal };
     return pool.run(what as SimRun, { kind: "memory", seed, hasDetails: true });
   };
   return { pool, threads, run };

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ClusterError } from "../../interfaces/errors.ts";
@@ -62,10 +63,13 @@ export class ThreadPool {
   }
 
   /** A thread keeps its plan for as long as it gets the same object. */
-  #taskOf({ workload, bug: planted }: SimRun): SimTask {
+  #taskOf({ workload, subject: { deployment }, bug: planted }: SimRun): SimTask {
+    assert(deployment.kind === "program", "the simulator supports only programs");
+    const { module } = deployment;
     const bug = planted?.id ?? null;
-    if (this.#task?.workloads[0] !== workload || this.#task.bug !== bug)
-      this.#task = { workloads: [workload], bug };
+    const last = this.#task;
+    if (last?.module === module && last.workloads[0] === workload && last.bug === bug) return last;
+    this.#task = { module, workloads: [workload], bug };
     return this.#task;
   }
 }

@@ -1,4 +1,6 @@
-import { parentPort } from "node:worker_threads";
+import { on } from "node:events";
+import { type MessagePort, parentPort } from "node:worker_threads";
+import type { ProgramSubject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { simulateRun } from "../driver/simulate-run.ts";
 import { createPlans, type SimPlan } from "../sim-plan.ts";
@@ -11,10 +13,20 @@ const registries = await loadRegistries();
 let planOf = createPlans({ workloads: [], bug: null }, registries);
 const send = (message: FromWorker): void => parentPort?.postMessage(message);
 
-parentPort?.on("message", ({ job, task }: ToWorker) => {
-  if (task !== null) planOf = createPlans(task, registries);
+for await (const [message] of on(parentPort as MessagePort, "message")) {
+  const { job, task }: ToWorker = message;
+  if (task !== null) {
+    const subject = await importSubject(task.module);
+    planOf = createPlans(task, { ...registries, subjects: new Map([[subject.name, subject]]) });
+  }
   send({ result: runJob(planOf(job.seed), job) });
-});
+}
+
+/** A build bundles the built-in subjects with this file. Importing their modules would load a second copy. */
+async function importSubject(url: string): Promise<ProgramSubject> {
+  const loaded = [...registries.subjects.values()];
+  return loaded.find(({ deployment }) => deployment.module === url) ?? (await import(url)).subject;
+}
 
 function runJob(plan: SimPlan, job: Job): ResultOf<Job> {
   if (job.kind === "memory") return runSeed(plan, job.seed, job);
