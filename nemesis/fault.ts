@@ -96,7 +96,7 @@ export type Judgement = {
 };
 
 /** A parameter, such as `kind`, whose values need different capabilities. It has the same name in an instance's detail. */
-export type Variants = {
+type Variants = {
   readonly parameter: string;
   readonly values: readonly string[];
   /** The values to choose from if a schedule entry omits the parameter. */

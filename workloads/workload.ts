@@ -8,7 +8,7 @@ import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
 
 /** The file of a search, and the flags that replace its keys. */
-export type Search = {
+type Search = {
   readonly file: string;
   readonly text: string;
   readonly overrides: Readonly<Record<string, string | number | undefined>>;

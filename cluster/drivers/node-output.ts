@@ -13,7 +13,7 @@ export type OutputSink = {
 };
 
 /** Called at every start of a node, or of a container next to the nodes. */
-export type WatchOutput = (name: string) => OutputSink;
+type WatchOutput = (name: string) => OutputSink;
 
 export type NodeOutput = {
   /** Null when neither `--verbose`, a log probe nor a trigger needs the output. */

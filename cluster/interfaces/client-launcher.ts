@@ -1,5 +1,5 @@
 /** Receives what a client program does. No method is called before the launch has returned. */
-export type ProgramListener = {
+type ProgramListener = {
   onStdout(text: string): void;
   onStderr(text: string): void;
   /** The program accepts no more input. Some of its output may still arrive. */

@@ -45,7 +45,7 @@ export type RunRequest = {
   readonly notJudged?: readonly string[];
 };
 
-export type Keep = "never" | "failed" | "always";
+type Keep = "never" | "failed" | "always";
 
 /** The outcome of a run before it is checked. */
 export type DriverResult = {

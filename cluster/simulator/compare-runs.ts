@@ -4,7 +4,7 @@ import { drawSimulation, type SimPlan } from "./sim-plan.ts";
 import { simulate } from "./simulate.ts";
 
 /** Two runs of one seed differed, which is an internal error (exit code 70). */
-export class DivergenceError extends Error {
+class DivergenceError extends Error {
   override readonly name = "DivergenceError";
 }
 

@@ -77,7 +77,7 @@ export type Simulated = {
   readonly bursts: readonly Burst[];
 };
 
-export type SimulatedStats = {
+type SimulatedStats = {
   readonly virtualNs: number;
   readonly events: number;
   readonly okOps: number;

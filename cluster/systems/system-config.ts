@@ -30,7 +30,7 @@ export type ProgramConfig = {
 };
 
 /** Has exactly one of `command`, `http` and `log`. */
-export type ReadyConfig = Omit<RequestConfig, "tcp"> & {
+type ReadyConfig = Omit<RequestConfig, "tcp"> & {
   readonly command?: string;
   readonly log?: string;
   readonly port?: number;

@@ -13,7 +13,7 @@ import type { Template } from "./compile-template.ts";
 /** An HTTP request or a TCP line, as templates that are filled in for each operation. */
 export type RequestText = HttpRequestText | { readonly line: Template };
 
-export type HttpRequestText = {
+type HttpRequestText = {
   readonly method: string;
   readonly path: Template;
   /** A header whose template returns null is omitted. */

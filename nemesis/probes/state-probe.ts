@@ -6,12 +6,12 @@ import type { Fault, Observation } from "../fault.ts";
 import { describeAdminCommands, doneIn } from "./admin-command-probe.ts";
 
 /** `held` counts the messages, timers and disk results that a paused process has not seen yet. */
-export type NodeState = {
+type NodeState = {
   readonly process: "down" | "starting" | "running" | "paused";
   readonly held: number;
 };
 /** `stopped` counts the messages that a cut has dropped or a clog has held since the start. */
-export type LinkReading = { readonly isCut: boolean; readonly stopped: number };
+type LinkReading = { readonly isCut: boolean; readonly stopped: number };
 
 /** What the simulator knows without asking the nodes. Reading it takes no time and changes nothing. */
 export type WorldState = {

@@ -11,7 +11,7 @@ import { loadFaults } from "./load-faults.ts";
 
 export const faults: ReadonlyMap<string, Fault> = await loadFaults();
 
-export type Line = NemesisLine & { readonly time: number };
+type Line = NemesisLine & { readonly time: number };
 export type Run = {
   readonly cluster: FakeCluster;
   readonly nemesis: Nemesis;

@@ -9,7 +9,7 @@ import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 
-export type OperationCounts = {
+type OperationCounts = {
   readonly ok: number;
   readonly fail: number;
   readonly info: number;

@@ -26,7 +26,7 @@ export type Worker = {
 };
 
 /** Receives an operation's worker, invocation and outcome. */
-export type OnDone = (worker: Worker, invocation: Invocation, completion: Completion) => void;
+type OnDone = (worker: Worker, invocation: Invocation, completion: Completion) => void;
 
 export type Workers = {
   add(team: Team): Worker;

@@ -28,7 +28,7 @@ export type NemesisConfig = Partial<Pick<NemesisSpec, "overlap" | "sequential" |
 type WrittenMoment<Step> = Step extends ScriptStep
   ? Omit<Step, "atMs"> & { readonly at: string }
   : never;
-export type StepConfig = Observation & {
+type StepConfig = Observation & {
   readonly until?: WrittenTrigger;
   readonly after?: string;
   readonly fault?: string;

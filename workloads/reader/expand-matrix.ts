@@ -46,7 +46,7 @@ export type CampaignRun = Setup & {
   readonly seed: number;
 };
 
-export type CampaignImage = {
+type CampaignImage = {
   /** The name shown in reports. */
   readonly name: string;
   /** The value for `whitewater run --image`. */

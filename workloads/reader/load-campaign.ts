@@ -42,7 +42,7 @@ export type CampaignContext = {
   readonly onWarning?: OnWarning;
 };
 
-export type SystemVariant = {
+type SystemVariant = {
   readonly dimensions: Dimensions;
   readonly variant: Variant;
   readonly subject: RegisteredSubject;

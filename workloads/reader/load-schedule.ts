@@ -17,7 +17,7 @@ import { warnNemesis } from "./warn-nemesis.ts";
 export type NamedText = { readonly file: string; readonly text: string };
 
 /** Reads a schedule file and validates it against its schema. Does not check that it fits a workload. */
-export function readSchedule({ file, text }: NamedText, registries: Registries): YamlSource {
+function readSchedule({ file, text }: NamedText, registries: Registries): YamlSource {
   const source = parseYamlSource(file, text);
   if (source.problems.length > 0) return source;
   const other = findOtherKind(source.value, "schedule");

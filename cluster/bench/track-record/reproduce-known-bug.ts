@@ -6,7 +6,7 @@ import type { KnownBug } from "./known-bugs.ts";
 /** How one run ended: its exit code, and the line that gives the reason. */
 export type RunEnd = { readonly code: number; readonly line: string };
 
-export type RunCounts = {
+type RunCounts = {
   readonly valid: number;
   readonly invalid: number;
   /** Runs that were `unknown` or `vacuous`, or had an environment failure. They are no evidence either way. */

@@ -17,7 +17,7 @@ export type RemoteExecutor = {
   close(): Promise<void>;
 };
 
-export type RemoteRequest = Pick<
+type RemoteRequest = Pick<
   JobRequest,
   "folder" | "runDir" | "now" | "isSample" | "abortSignal" | "onProgress" | "onNote" | "onError"
 > & {

@@ -14,7 +14,7 @@ export type SweepFailure = {
 };
 
 /** Runs that proved nothing for the same reason; a run may have several. */
-export type SweepVacuity = {
+type SweepVacuity = {
   /** Identifies the reason, such as `no-effect:disk` or `too-few-writes`. */
   readonly code: string;
   /** The reason as the first of these seeds reported it. */

@@ -4,7 +4,7 @@ import { program } from "../../testing/echo.ts";
 import { type BackgroundFaults, calm } from "../world/background-faults.ts";
 import { createWorld, type World } from "../world/world.ts";
 
-export const nodes: readonly NodeName[] = ["n1", "n2", "n3"];
+const nodes: readonly NodeName[] = ["n1", "n2", "n3"];
 
 /** Three nodes of the echo program, with helpers for talking to them. */
 export type EchoWorld = {

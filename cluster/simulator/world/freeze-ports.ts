@@ -1,7 +1,7 @@
 import type { Disk, Json, Network } from "../../interfaces/node-env.ts";
 
 /** Freezes a value deeply, so that code that modifies it after handing it over throws at that point. */
-export function freeze<Value extends Json | undefined>(value: Value): Value {
+function freeze<Value extends Json | undefined>(value: Value): Value {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   Object.freeze(value);
   if (Array.isArray(value)) for (const part of value as readonly Json[]) freeze(part);

@@ -8,7 +8,7 @@ import { PendingRequests } from "./pending-requests.ts";
 /** Thrown to stop a node's code when the node is killed in the middle of a call. */
 export const ended: unique symbol = Symbol("the incarnation has ended");
 
-export const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
+const noLoss: MessageLoss = { requestsPermille: 0, repliesPermille: 0 };
 
 /** The skew that was set on the wall clock. */
 type Lie = { readonly setAtNs: number; readonly startMs: number; readonly rate: number };

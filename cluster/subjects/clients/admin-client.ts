@@ -4,16 +4,18 @@ import { fieldsOf } from "../body-fields.ts";
 
 /** Implements `Subject.order` with `POST /transfer` and `POST /members`. */
 export const giveKvOrder: GiveOrder = (env, to, order, timeoutMs, done) => {
-  env.requester.request(to, formatOrder(order), timeoutMs, (outcome) => done(judgeOrder(outcome)));
+  env.requester.request(to, formatOrder(order), timeoutMs, (outcome) =>
+    done(adminOutcome(outcome)),
+  );
 };
 
-export function formatOrder({ order, node }: AdminCommand): Request {
+function formatOrder({ order, node }: AdminCommand): Request {
   if (order === "transfer") return { method: "POST", path: "/transfer", body: { to: node } };
   return { method: "POST", path: "/members", body: { [order]: node } };
 }
 
 /** Only a rejection by the API proves that nothing started. An aborted transfer did start, but is over. */
-export function judgeOrder(outcome: Outcome): OrderAnswer {
+function adminOutcome(outcome: Outcome): OrderAnswer {
   if (outcome.kind === "not-sent") return { kind: "refused", reason: "nobody listens" };
   if (outcome.kind === "lost") return { kind: "unknown", reason: outcome.error };
   const { status, body } = outcome;

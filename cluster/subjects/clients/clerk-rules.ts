@@ -148,7 +148,7 @@ function sessionOf({ process }: { readonly process: number }): string {
 }
 
 /** Returns the completion of an operation that has no time left for a retry. */
-export function giveUp(doubt: string | null, lastError: string): CallCompletion {
+function giveUp(doubt: string | null, lastError: string): CallCompletion {
   if (doubt !== null) return { type: "info", error: doubt };
   return { type: "fail", error: lastError };
 }

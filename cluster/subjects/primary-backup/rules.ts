@@ -10,7 +10,7 @@ export type ArbiterRules = {
 };
 
 /** The replication progress of an operation. */
-export type Progress = {
+type Progress = {
   readonly index: number;
   /** The last operation that the primary has on disk. */
   readonly durable: number;
@@ -19,7 +19,7 @@ export type Progress = {
 };
 
 /** The primary's knowledge of its follower. */
-export type Follower = {
+type Follower = {
   /** The last operation that the follower has on disk, or -1 until it has the state. */
   readonly received: number;
 };

@@ -13,7 +13,7 @@ import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { operationsOf, type System } from "../system.ts";
 
 /** Runs one operation through one node, with no concurrency. */
-export type SendOperation = (node: NodeName, invocation: Invocation) => Promise<Answered>;
+type SendOperation = (node: NodeName, invocation: Invocation) => Promise<Answered>;
 
 export type Answered = {
   readonly completion: Completion;

@@ -2,9 +2,9 @@ import type { Completion } from "../../../cluster/interfaces/subject.ts";
 import type { ModelName } from "../../models.ts";
 
 /** A response, and the change that the operation adds to the log of its key. */
-export type Step = Completion & { readonly change?: unknown };
+type Step = Completion & { readonly change?: unknown };
 
-export type Context = {
+type Context = {
   readonly process: number;
   /** How many changes to all keys the replica has applied. */
   readonly position: number;

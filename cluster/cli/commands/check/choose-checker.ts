@@ -142,7 +142,7 @@ const transaction =
   /"f"\s*:\s*":?txn"|\s:txn\s|:f\s+:txn\b|\[\s*\[\s*"*:?(?:r|w|append)"*[\s,]|^\W{0,9}[rw] ?\([^(),]+,/m;
 
 /** Detects the checker for a history if the user chose none. */
-export function checkerOf(file: string): ChosenChecker {
+function checkerOf(file: string): ChosenChecker {
   // Without its zero bytes, ASCII text in UTF-16 looks the same.
   const text = readStart(file, 262_144).toString("latin1").replaceAll("\0", "");
   const [, model = ""] = /^\{"whitewater".*"model":"([\w-]+)"/.exec(text) ?? [];

@@ -16,7 +16,7 @@ export type DockerConfig = {
   readonly proxies?: Readonly<Record<string, Readonly<Record<string, string>>>>;
 };
 
-export type StoredLogin = {
+type StoredLogin = {
   /** `USER:PASSWORD` in base64. */
   readonly auth?: string;
   readonly identitytoken?: string;

@@ -17,7 +17,7 @@ export type Endpoint = {
   readonly tls: Tls | null;
 };
 
-export type Tls = {
+type Tls = {
   readonly ca?: Buffer;
   readonly cert?: Buffer;
   readonly key?: Buffer;
