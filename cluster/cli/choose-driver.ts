@@ -7,7 +7,7 @@ import { loadRegistries } from "../registry/registry.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
-import type { AnyDriver, Simulator } from "../run/run-request.ts";
+import type { AnyDriver } from "../run/run-request.ts";
 import { simDriver } from "../simulator/driver/driver.ts";
 
 export const driverNames = ["auto", "docker", "process", "sim"] as const;
@@ -47,11 +47,8 @@ export async function chooseDriver(
   return driver;
 }
 
-/** What `cluster/run` needs to prepare runs on this machine. All simulated runs get the same driver, and can share its threads. */
-export async function openTestbed(
-  watcher: RunWatcher,
-): Promise<Testbed & { readonly simulator: Simulator }> {
-  const simulator = simDriver();
+/** What `cluster/run` needs to prepare runs on this machine. */
+export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
   const { drainSignal: signal, onProgress, onNote } = watcher;
   const driverFor: Testbed["driverFor"] = async (workload, registries, settings) => {
     const deployment = registries.subjects.get(workload.subject)?.deployment;
@@ -63,10 +60,9 @@ export async function openTestbed(
     const { image: _, ...others } = settings;
     const images = deployment?.kind === "containers" ? others : settings;
     const driver = await chooseDriver(name, images, onNote);
-    if (driver.isSimulated) return simulator;
     return onThisMachine(driver, [workload], { ...registries, signal, onProgress });
   };
-  return { ...watcher, registries: await loadRegistries(), driverFor, simulator };
+  return { ...watcher, registries: await loadRegistries(), driverFor };
 }
 
 function hasImage({ image, base }: ImageChoice): boolean {

@@ -11,7 +11,6 @@ import { historyDifference } from "../run/diagnose/repro-exact.ts";
 import { pathOf, storedTrial } from "../run/diagnose/run-candidate.ts";
 import { withFaults } from "../run/diagnose/shrink/failing-run.ts";
 import type { Candidate, TrialResult } from "../run/diagnose/trial.ts";
-import { withThreads } from "../run/execute/executor.ts";
 import { trustRun } from "../systems/archive/trusted-runs.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { reviewOnTerminal, trustFlag } from "./review-run.ts";
@@ -116,8 +115,7 @@ export async function withSession(
       return { ...result, difference };
     };
     output.note(`looking for: ${failure.kind}`);
-    const session = { failure, output, signal, confidence: percent / 100, run, kept };
-    return withThreads(testbed.simulator, () => use(session));
+    return use({ failure, output, signal, confidence: percent / 100, run, kept });
   });
 }
 

@@ -7,8 +7,6 @@ import { dockerPolicy } from "../run/diagnose/shrink/docker-policy.ts";
 import { simulatorPolicy } from "../run/diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../run/diagnose/shrink/shrink.ts";
 import { type ShrinkRecord, shrinkAndStore } from "../run/diagnose/shrink/store-shrunk.ts";
-import { withThreads } from "../run/execute/executor.ts";
-
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { visiblePath } from "./terminal/output.ts";
@@ -34,14 +32,13 @@ export async function shrinkRun(
     drainSignal: isSimulated ? abortSignal : signal,
   });
   const rate = await readRate((earlier?.run ?? failure).runDir);
-  const search = {
+  const record = await shrinkAndStore({
     ...{ failure, earlier, signal, storedTrial: stored },
     trial: isSimulated ? await memoryTrial(failure, testbed) : stored,
     policy: isSimulated ? simulatorPolicy : dockerPolicy(rate),
     budgetMs: isSimulated ? budgetsMs.simulated : budgetsMs.real,
     ...options,
-  };
-  const record = await withThreads(testbed.simulator, () => shrinkAndStore(search));
+  });
   // Both reports show the result and the remaining steps.
   if (record.verified) for (const runDir of [failure.runDir, folder]) await writeReport(runDir);
   return record;

@@ -73,8 +73,6 @@ export type Simulator = Omit<Driver, "onThisMachine" | "unavailable" | "getImage
   drive(request: RunRequest): Promise<DriverResult>;
   /** Writes no files, and also takes a search. Rejects with `E_INTERRUPTED` soon after a signal is aborted. */
   simulate(run: SimRun, options: SimOptions): Promise<SimSummary>;
-  /** See `withThreads`. */
-  keepThreads?<Result>(use: () => Promise<Result>): Promise<Result>;
 };
 
 export type Signals = Pick<RunRequest, "drainSignal" | "abortSignal">;

@@ -28,30 +28,24 @@ export function createPlan(
   return { workload, model: modelOf(workload), subject, bug, faults, program };
 }
 
-/** The workloads to simulate, as plain JSON. If there are several, consecutive seeds cycle through them. */
+/** What a thread simulates, as plain JSON. */
 export type SimTask = {
-  /** The URL of the module that exports the workloads' `subject`. */
+  /** The URL of the module that exports the workload's `subject`. */
   readonly module: string;
-  readonly workloads: readonly Workload[];
+  readonly workload: Workload;
   /** The ID of a planted bug. */
   readonly bug: string | null;
 };
 
 /** Returns a function that gives the plan for each seed. */
 export function createPlans(
-  { workloads, bug }: Omit<SimTask, "module">,
+  { workload, bug }: Omit<SimTask, "module">,
   registries: FullRegistries,
 ): (seed: number) => SimPlan {
-  const plans = workloads.map((workload) => createPlan({ workload, bug }, registries));
-  return (seed) => {
-    const plan = plans[seed % plans.length];
-    if (plan === undefined) throw new RangeError("a simulation needs a workload");
-    if (plan.workload.search === undefined) return plan;
-    return createPlan(
-      { workload: workloadOfSeed(plan.workload, seed, registries), bug },
-      registries,
-    );
-  };
+  const plan = createPlan({ workload, bug }, registries);
+  if (workload.search === undefined) return () => plan;
+  return (seed) =>
+    createPlan({ workload: workloadOfSeed(workload, seed, registries), bug }, registries);
 }
 
 /** Creates one run of the plan. The seed determines all random choices that are made before the run starts. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
 import type { FullRegistries } from "../../registry/registry.ts";
-import { executeSeed, withThreads } from "../../run/execute/executor.ts";
+import { executeSeed } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 import type { SeedResult } from "../../run/execute/sim-summary.ts";
 import { findBug, findByName } from "../../run/planning/find-by-name.ts";
@@ -19,6 +19,9 @@ export type Search = (
   onResult: (result: SeedResult, cpuSeconds: number) => void,
 ) => Promise<void>;
 
+/** Checkouts without the executor run their seeds through this module. */
+const formerSweep = "dist/cluster/simulator/sweep/simulate-in-workers.js";
+
 /** Copies a checkout's build into `copy`, and returns the search of that checkout's `scorecard`. */
 export async function openSearch(checkout: string, copy: string): Promise<Search> {
   execFileSync(process.execPath, [join(checkout, "cluster/build/build.mjs"), "--if-stale"]);
@@ -32,7 +35,9 @@ export async function openSearch(checkout: string, copy: string): Promise<Search
   const { chooseEntrants }: typeof import("../../cli/scorecard/entrants.ts") = await load(
     "dist/cluster/cli/scorecard/entrants.js",
   );
-  const { simDriver } = await load("dist/cluster/simulator/driver/driver.js");
+  const { simDriver, threads }: typeof import("../../simulator/driver/driver.ts") = await load(
+    "dist/cluster/simulator/driver/driver.js",
+  );
   const registries: FullRegistries = await loadRegistries();
   const { entrants } = await chooseEntrants(registries, null, true);
   const { signal } = new AbortController();
@@ -45,14 +50,12 @@ export async function openSearch(checkout: string, copy: string): Promise<Search
     rmSync(proof, { force: true });
     const undo = bug !== null && "file" in bug ? plant(copy, bug, proof) : null;
     await bundleThreads(join(copy, "dist"));
-    const driver = simDriver();
     const system = findByName("subject", subject, registries.subjects);
     const planted = bug === null || undo !== null ? null : findBug(system, bug.id);
     const run = { ...signals, workload, subject: system, bug: planted };
     const before = process.cpuUsage();
     let isCaught = false;
-    const runSeed = async (seed: number): Promise<void> => {
-      const result = await executeSeed(driver, { ...run, seed });
+    const report = (result: SeedResult | null): void => {
       if (result === null) return;
       if (undo !== null && !existsSync(proof)) throw new Error(`${bug?.id} was not loaded`);
       isCaught = "verdict" in result && result.verdict === "invalid";
@@ -60,7 +63,18 @@ export async function openSearch(checkout: string, copy: string): Promise<Search
       onResult(result, (cpu.user + cpu.system) / 1e6);
     };
     const seeds = range(first, first + runsMax - 1);
-    await withThreads(driver, () => runMany(seeds, { until: () => isCaught }, runSeed));
+    if (existsSync(join(copy, formerSweep))) {
+      const { simulateInWorkers } = await load(formerSweep);
+      const spec = { workloads: [workload], bug: planted?.id ?? null, repeats: "none" };
+      const next = () => (isCaught ? undefined : seeds.next().value);
+      await simulateInWorkers({ spec, next, jobs: 1, seedsAtATime: 1, onResult: report });
+    } else {
+      await runMany(seeds, { until: () => isCaught }, (seed) =>
+        executeSeed(simDriver(), { ...run, seed }).then(report),
+      );
+      // The thread has loaded this search's bug.
+      await threads.closeIdle();
+    }
     undo?.();
   };
 }

@@ -4,7 +4,6 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { withThreads } from "../../run/execute/executor.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { runRepros } from "../../simulator/bug-reproductions/run-repros.ts";
 import { chooseDriver } from "../choose-driver.ts";
@@ -82,7 +81,7 @@ async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
     const measure = { entrants, runTrials, budgetSeconds, ...runsMax, jobs, witness, ...interrupt };
     const hasAblation = flags.ablation === true;
     const plan = { driver: flags.driver, totalBugs, hasAblation, folder, output };
-    return await withThreads(driver, () => runScorecard(measure, plan));
+    return await runScorecard(measure, plan);
   } finally {
     interrupt.dispose();
   }

@@ -16,7 +16,7 @@ import { loadCustomCode } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { seedMax } from "../../interfaces/rng.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
-import { executeSeed, withThreads } from "../../run/execute/executor.ts";
+import { executeSeed } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
 import type { SeedResult } from "../../run/execute/sim-summary.ts";
 import { planRun } from "../../run/planning/plan-run.ts";
@@ -120,8 +120,7 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
   output.paragraph(`${workload.name} · ${system} · seeds ${from}..${to}\n`);
   const codes: number[] = [];
   try {
-    const limits = { jobs, signal: interrupt.drainSignal };
-    await withThreads(driver, () => runMany(range(from, to), limits, runSeed));
+    await runMany(range(from, to), { jobs, signal: interrupt.drainSignal }, runSeed);
   } catch (error) {
     // An error such as lack of memory must not hide what earlier seeds have found.
     if (results.length === 0) throw error;

@@ -3,10 +3,9 @@ import type { Command } from "commander";
 import { plural } from "../../../reports/wording/describe.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import type { CampaignRunOptions } from "../../run/campaign/plan-campaign.ts";
-import { withThreads } from "../../run/execute/executor.ts";
 import { findPeers, rejectOtherVersions } from "../../run/queue/find-peers.ts";
 import { openRedis } from "../../run/queue/open-redis.ts";
-import { takeRuns, type WorkerRequest } from "../../run/queue/queue-worker.ts";
+import { takeRuns } from "../../run/queue/queue-worker.ts";
 import type { QueuedRun } from "../../run/queue/queued-run.ts";
 import { parseJobs } from "../campaign-drivers.ts";
 import { chooseDriver, driverFlag, onThisMachine } from "../choose-driver.ts";
@@ -80,9 +79,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
   const { drainSignal, abortSignal } = interrupt;
   const meansOf = async (run: QueuedRun, folder: string): Promise<CampaignRunOptions> => {
     const known = withSentSystem(registries, run, folder);
-    const chosen = driver.isSimulated
-      ? driver
-      : await chooseDriver(driver.name, run.flags, output.note);
+    const chosen = await chooseDriver(driver.name, run.flags, output.note);
     const options = { ...known, signal: drainSignal, onProgress: output.progress };
     const supported = await onThisMachine(chosen, [run.cell.workload], options);
     return { driver: supported, registries: known, flags: run.flags, jobs, budgetMs: Infinity };
@@ -92,7 +89,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
     output.note(
       `waiting for runs from ${redis.address.shown} (${driver.name} driver, ${plural(jobs, "job")})`,
     );
-    const request: WorkerRequest = {
+    const played = await takeRuns(redis, {
       driver: driver.name,
       jobs,
       goneAfterMs,
@@ -103,8 +100,7 @@ async function workerCommand(flags: WorkerFlags): Promise<number> {
       onNote: output.note,
       onRun: (run) => output.note(runLine(run)),
       onError: (error) => output.warn(formatError(error)),
-    };
-    const played = await withThreads(driver, () => takeRuns(redis, request));
+    });
     output.say(`${plural(played, "run")} completed`);
     output.json({ driver: driver.name, played });
     return signal === "SIGTERM" ? 0 : exitCodes.interrupted;

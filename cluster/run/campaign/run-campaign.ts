@@ -10,7 +10,6 @@ import {
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import { withThreads } from "../execute/executor.ts";
 import { runMany, stopReason } from "../execute/run-many.ts";
 import type { RemoteExecutor } from "../queue/remote-executor.ts";
 import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
@@ -86,14 +85,12 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
     onError(error);
   };
   try {
-    await withThreads(request.driver, async () => {
-      await rebuildRuns(request, record, fail);
-      if (canaries.length > 0 && !areTried(request.before?.canaries)) {
-        const attempt = async (cell: Cell) => (await execute(cell, false)).run;
-        await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
-      }
-      await runJobs(request, record, execute, runErrors);
-    });
+    await rebuildRuns(request, record, fail);
+    if (canaries.length > 0 && !areTried(request.before?.canaries)) {
+      const attempt = async (cell: Cell) => (await execute(cell, false)).run;
+      await record.addCanaries(await runCanaries(canaries, attempt, request.onCanary));
+    }
+    await runJobs(request, record, execute, runErrors);
     const waiting = await shrinkFindings(request, record);
     if (waiting > 0) request.onNote(noTimeInWords(waiting));
   } catch (error) {

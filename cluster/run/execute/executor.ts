@@ -7,20 +7,12 @@ import { resultOf } from "../lifecycle/result-of.ts";
 import { runLifecycle } from "../lifecycle/run-lifecycle.ts";
 import type { RunPlan } from "../planning/plan-run.ts";
 import { timestamp } from "../planning/run-id.ts";
-import type { AnyDriver, RunRequest, Signals, SimRun, Simulator } from "../run-request.ts";
+import type { RunRequest, Signals, SimRun, Simulator } from "../run-request.ts";
 import { errorKind, isDiskFull } from "./error-kind.ts";
 import { findingInPrefix } from "./salvage-finding.ts";
 import type { SeedResult, SimDetails, SimOptions, SimSummary } from "./sim-summary.ts";
 
 // Every command executes its runs through this file: with a folder, in memory, or as one seed of many.
-
-/** Lets all runs of the driver within `use` share warm threads, and ends the threads afterwards. */
-export function withThreads<Result>(
-  driver: AnyDriver,
-  use: () => Promise<Result>,
-): Promise<Result> {
-  return "keepThreads" in driver ? driver.keepThreads(use) : use();
-}
 
 /** Creates the run's folder: `out`, which must be new or empty, or a new folder among the user's runs. */
 export async function withFolder(

@@ -38,6 +38,6 @@ export async function runMany<Item>(
 }
 
 /** The integers from `first` to `last`, including both. */
-export function* range(first: number, last: number = Number.POSITIVE_INFINITY): Iterable<number> {
+export function* range(first: number, last: number = Number.POSITIVE_INFINITY): Generator<number> {
   for (let value = first; value <= last; value++) yield value;
 }

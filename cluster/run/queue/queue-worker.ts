@@ -21,7 +21,7 @@ import {
   writeEnd,
 } from "./queued-run.ts";
 
-export type WorkerRequest = {
+type WorkerRequest = {
   readonly driver: DriverName;
   /** The number of parallel runs. */
   readonly jobs: number;

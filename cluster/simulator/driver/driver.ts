@@ -6,21 +6,22 @@ import { type DriverResult, headerOf, type RunRequest } from "../../run/run-requ
 import { ThreadPool } from "../worker/thread-pool.ts";
 import { capabilities } from "../world/control.ts";
 
+/** All simulated runs of this process share these threads. */
+export const threads: ThreadPool = new ThreadPool();
+
 /** Runs a simulation in virtual time. It uses a worker thread, because a run blocks its thread and its signal handlers. */
 export function simDriver(): Simulator {
-  const threads = new ThreadPool();
   return {
     name: "sim",
     isSimulated: true,
     supports: ({ kind }) => kind === "program",
     capabilities,
-    keepThreads: (use) => threads.keep(use),
-    drive: (request) => drive(threads, request),
+    drive,
     simulate: (run, options) => threads.run(run, { kind: "memory", seed: run.seed, ...options }),
   };
 }
 
-async function drive(threads: ThreadPool, request: RunRequest): Promise<DriverResult> {
+async function drive(request: RunRequest): Promise<DriverResult> {
   const { seed, runDir, drainSignal, onProgress, onViolation } = request;
   const interrupted = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);
   const interrupt = (): void => void Atomics.store(new Int32Array(interrupted), 0, 1);

@@ -1,17 +1,13 @@
-import { workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { headerOf, type SimRun, type Simulator } from "../../run/run-request.ts";
 import { simDriver } from "../driver/driver.ts";
 import { simulateRun } from "../driver/simulate-run.ts";
-import { createPlan } from "../sim-plan.ts";
+import { createPlans } from "../sim-plan.ts";
 import { runSeed } from "../sweep/run-seed.ts";
 
 const registries = await loadRegistries();
 const planOf = ({ workload, bug, seed }: SimRun) =>
-  createPlan(
-    { workload: workloadOfSeed(workload, seed, registries), bug: bug?.id ?? null },
-    registries,
-  );
+  createPlans({ workload, bug: bug?.id ?? null }, registries)(seed);
 
 /** The simulator without a worker thread, which would take seconds to load the sources. It ignores signals. */
 export const simulatorOnThisThread: Simulator = {

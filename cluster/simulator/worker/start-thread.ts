@@ -1,19 +1,21 @@
 import { setFlagsFromString } from "node:v8";
 import { SHARE_ENV, Worker, type WorkerOptions } from "node:worker_threads";
 import type { SimTask } from "../sim-plan.ts";
-import { keepIdle, takeIdleWorker } from "./idle-workers.ts";
 import type { FromWorker, Job, JobEvent, ResultOf, ToWorker } from "./jobs.ts";
 import { threadError } from "./stopping.ts";
 
-/** A worker thread that runs jobs in order. A run blocks its thread, so on the main thread it would block signal handlers. */
+/**
+ * A worker thread that runs one job at a time. A run blocks its thread, so on the main thread it would block signal handlers.
+ * Between jobs, it does not keep the process alive.
+ */
 export type Thread = {
-  /** Queues a job. Rejects if the thread fails or is closed before the job is done. */
+  /** Rejects if the thread fails or is closed before the job is done. */
   run<Of extends Job>(
     task: SimTask,
     job: Of,
     onEvent?: (event: JobEvent) => void,
   ): Promise<ResultOf<Of>>;
-  /** Abandons all jobs. */
+  /** Abandons the job. */
   close(): Promise<unknown>;
 };
 
@@ -31,27 +33,25 @@ type Pending = {
 const semiSpaceMegabytes = 64;
 /** A long run needs the memory for its history. */
 const longSemiSpaceMegabytes = 16;
-const longRunMs = 300_000;
-
-/** Whether a run needs so much memory that it gets its own thread. */
-export function isLong({ workloads }: SimTask): boolean {
-  return workloads.some(({ durationMs }) => durationMs > longRunMs);
-}
 
 export function startThread(isForLongRun: boolean): Thread {
-  const worker = (isForLongRun ? undefined : takeIdleWorker()) ?? startWorker(isForLongRun);
-  const pending: Pending[] = [];
+  const worker = startWorker(isForLongRun);
+  let pending: Pending | undefined;
   let lastTask: SimTask | null = null;
   let failure: unknown = null;
   let isClosed = false;
   const fail = (error: unknown): void => {
     failure ??= error;
-    for (const { reject } of pending.splice(0)) reject(failure);
+    pending?.reject(failure);
   };
   worker.on("message", (message: FromWorker) => {
-    if ("result" in message) return pending.shift()?.resolve(message.result);
+    if ("result" in message) {
+      // A result can arrive during `close`, whose caller waits for the exit.
+      if (!isClosed) worker.unref();
+      return pending?.resolve(message.result);
+    }
     try {
-      pending[0]?.onEvent?.(message);
+      pending?.onEvent?.(message);
     } catch (error) {
       fail(error);
     }
@@ -64,14 +64,12 @@ export function startThread(isForLongRun: boolean): Thread {
         if (failure !== null) return reject(failure);
         worker.postMessage({ job, task: task === lastTask ? null : task } satisfies ToWorker);
         lastTask = task;
-        pending.push({ onEvent, resolve: resolve as Pending["resolve"], reject });
+        pending = { onEvent, resolve: resolve as Pending["resolve"], reject };
+        worker.ref();
       }),
-    close: async () => {
-      if (isClosed) return;
+    close: () => {
       isClosed = true;
-      if (isForLongRun || failure !== null || pending.length > 0) return worker.terminate();
-      fail(new Error("a simulator thread was closed"));
-      return keepIdle(worker);
+      return worker.terminate();
     },
   };
 }

@@ -14,30 +14,33 @@ function fakePool() {
     };
   });
   const { signal } = new AbortController();
-  const run = (seed: number, durationMs = 1000) => {
+  const run = (seed: number, durationMs = 1000, hasDetails = true) => {
     const subject = { deployment: { kind: "program", module: "" } };
     const what = { subject, workload: { durationMs }, drainSignal: signal, abortSignal: signal };
-    return pool.run(what as SimRun, { kind: "memory", seed, hasDetails: true });
+    return pool.run(what as SimRun, { kind: "memory", seed, hasDetails });
   };
   return { pool, threads, run };
 }
 
-t.test("threads start on demand, are reused, and end with the command", async (t) => {
+t.test("threads start on demand, and are reused until `closeIdle`", async (t) => {
   const { pool, threads, run } = fakePool();
-  await pool.keep(async () => {
-    await Promise.all([run(1), run(2)]);
-    await run(3);
-    t.same(threads, { started: 2, closed: 0 });
-  });
+  await Promise.all([run(1), run(2)]);
+  await run(3);
+  t.same(threads, { started: 2, closed: 0 });
+  await pool.closeIdle();
   await run(4);
-  t.same(threads, { started: 3, closed: 3 });
+  t.same(threads, { started: 3, closed: 2 });
 });
 
 t.test("a thread is not reused after an error or a long run", async (t) => {
-  const { pool, threads, run } = fakePool();
-  await pool.keep(async () => {
-    await t.rejects(run(0), /broken/);
-    await run(1, 3_600_000);
-    t.same(threads, { started: 2, closed: 2 });
-  });
+  const { threads, run } = fakePool();
+  await t.rejects(run(0), /broken/);
+  await run(1, 3_600_000);
+  t.same(threads, { started: 2, closed: 2 });
+});
+
+t.test("the long runs of a sweep share a thread, which no short run gets", async (t) => {
+  const { threads, run } = fakePool();
+  for (const durationMs of [1000, 3_600_000, 3_600_000, 1000]) await run(1, durationMs, false);
+  t.same(threads, { started: 3, closed: 2 });
 });

@@ -5,13 +5,19 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import type { SimRun } from "../../run/run-request.ts";
 import type { SimTask } from "../sim-plan.ts";
 import type { Job, JobEvent, ResultOf } from "./jobs.ts";
-import { isLong, startThread, type Thread } from "./start-thread.ts";
+import { startThread, type Thread } from "./start-thread.ts";
 import { stopOnSignals, stoppedError } from "./stopping.ts";
 
-/** Lends a thread to each job. A thread starts only when a job finds no idle thread. */
+const idleMaxMs = 30_000;
+/** A longer run needs a thread with other memory settings. */
+const longRunMs = 300_000;
+
+type Idle = { readonly thread: Thread; readonly isLong: boolean; readonly timer: NodeJS.Timeout };
+
+/** Lends a thread to each job. It keeps idle threads for a while, because a run on a new thread takes ten times as long. */
 export class ThreadPool {
-  /** Null outside `keep`. A thread then ends with its job, because it would keep the process alive. */
-  #idle: Thread[] | null = null;
+  /** The thread that has been idle the longest comes first. */
+  readonly #idle: Idle[] = [];
   #task: SimTask | null = null;
   readonly #start: typeof startThread;
 
@@ -19,16 +25,9 @@ export class ThreadPool {
     this.#start = start;
   }
 
-  /** Reuses the threads until `use` has ended, because code runs slowly on a new thread. */
-  async keep<Result>(use: () => Promise<Result>): Promise<Result> {
-    const idle: Thread[] = [];
-    this.#idle = idle;
-    try {
-      return await use();
-    } finally {
-      this.#idle = null;
-      await Promise.all(idle.map((thread) => thread.close()));
-    }
+  /** Ends the idle threads, so that the next job loads the code again. */
+  async closeIdle(): Promise<void> {
+    while (this.#idle.length > 0) await this.#takeIdle()?.thread.close();
   }
 
   async run<Of extends Job>(
@@ -37,10 +36,13 @@ export class ThreadPool {
     onEvent?: (event: JobEvent) => void,
   ): Promise<ResultOf<Of>> {
     const task = this.#taskOf(run);
+    const isLong = run.workload.durationMs > longRunMs;
     // A thread returns its memory only when it ends. In a sweep, the next seed needs that memory again.
-    const isAlone = isLong(task) && (job.kind === "files" || job.hasDetails === true);
-    if (isAlone) await this.#idle?.pop()?.close();
-    const thread = (isAlone ? null : this.#idle?.pop()) ?? this.#start(isLong(task));
+    const isAlone = isLong && (job.kind === "files" || job.hasDetails === true);
+    const idle = this.#takeIdle();
+    const isReused = idle?.isLong === isLong && !isAlone;
+    if (!isReused) await idle?.thread.close();
+    const thread = isReused ? idle.thread : this.#start(isLong);
     const running = thread.run(task, job, onEvent);
     let isStopped = false;
     const cancelStop = stopOnSignals(run, () => {
@@ -49,8 +51,8 @@ export class ThreadPool {
     });
     try {
       const result = await running.finally(cancelStop);
-      if (this.#idle === null || isAlone || isStopped) await thread.close();
-      else this.#idle.push(thread);
+      if (isAlone || isStopped) await thread.close();
+      else this.#keepIdle(thread, isLong);
       return result;
     } catch (error) {
       await thread.close();
@@ -62,14 +64,25 @@ export class ThreadPool {
     }
   }
 
+  #keepIdle(thread: Thread, isLong: boolean): void {
+    const timer = setTimeout(() => this.#idle.shift()?.thread.close(), idleMaxMs).unref();
+    this.#idle.push({ thread, isLong, timer });
+  }
+
+  #takeIdle(): Idle | undefined {
+    const idle = this.#idle.pop();
+    clearTimeout(idle?.timer);
+    return idle;
+  }
+
   /** A thread keeps its plan for as long as it gets the same object. */
   #taskOf({ workload, subject: { deployment }, bug: planted }: SimRun): SimTask {
     assert(deployment.kind === "program", "the simulator supports only programs");
     const { module } = deployment;
     const bug = planted?.id ?? null;
     const last = this.#task;
-    if (last?.module === module && last.workloads[0] === workload && last.bug === bug) return last;
-    this.#task = { module, workloads: [workload], bug };
+    if (last?.module === module && last.workload === workload && last.bug === bug) return last;
+    this.#task = { module, workload, bug };
     return this.#task;
   }
 }

@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { on } from "node:events";
 import { type MessagePort, parentPort } from "node:worker_threads";
 import type { ProgramSubject } from "../../interfaces/subject.ts";
@@ -10,7 +11,7 @@ import type { FromWorker, Job, ResultOf, ToWorker } from "./jobs.ts";
 // The entry point of a simulator thread. It runs its jobs in order, and sends one result for each.
 
 const registries = await loadRegistries();
-let planOf = createPlans({ workloads: [], bug: null }, registries);
+let planOf: ((seed: number) => SimPlan) | undefined;
 const send = (message: FromWorker): void => parentPort?.postMessage(message);
 
 for await (const [message] of on(parentPort as MessagePort, "message")) {
@@ -19,6 +20,7 @@ for await (const [message] of on(parentPort as MessagePort, "message")) {
     const subject = await importSubject(task.module);
     planOf = createPlans(task, { ...registries, subjects: new Map([[subject.name, subject]]) });
   }
+  assert(planOf !== undefined, "the first job comes with its task");
   send({ result: runJob(planOf(job.seed), job) });
 }
 

@@ -32,7 +32,7 @@ export function openSuite(suite: string): (seed: number) => Outcome {
     : loadBuiltIn("sim-default", { overrides: { nemesis: suite, duration: "25s" } }, (text) =>
         text.replace("rate: 50/s", "rate: 25/s"),
       );
-  const planOf = createPlans({ workloads: [workload], bug: null }, registries);
+  const planOf = createPlans({ workload, bug: null }, registries);
   return (seed) => {
     const { simulated, judged } = simulateAndCheck(planOf(seed), seed);
     const hash = createHash("sha256");
