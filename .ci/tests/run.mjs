@@ -17,10 +17,11 @@ const isolatedMark = "// Runs in its own process";
 
 /** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
-  /^checker\/(?!node|mutation)/,
-  /^cluster\/cli\/commands\//,
-  /^cluster\/(simulator|raft|subjects|bench)\//,
+  // These mostly wait for real nodes.
+  /^cluster\/cli\/(commands\/(run|running-nodes|start|queue)\.|lab\/)/,
   /^cluster\/cli\//,
+  /^checker\/(?!node|mutation)/,
+  /^cluster\/(simulator|raft|subjects|bench)\//,
   /^cluster\/(systems|checks)\//,
   /^cluster\/run\//,
   /^(nemesis|workloads)\//,
@@ -52,6 +53,7 @@ function suiteOf(file) {
 
 /** Files with the same key share a process. The key depends only on the file, so a failure can be reproduced. */
 function batchKey(file) {
+  if (file.endsWith(".browser.test.ts")) return "browser";
   if (suiteOf(file) !== "unit" || readFileSync(file, "utf8").includes(isolatedMark)) return file;
   return sharedProcesses.find((pattern) => pattern.test(file));
 }
@@ -59,7 +61,7 @@ function batchKey(file) {
 function batchesOf(files) {
   // Tests of the command line that run alone are slow, so they must not start last.
   const slow = files.filter((file) => file.startsWith("cluster/cli/"));
-  const keys = [...sharedProcesses.slice(0, 3), ...slow, ...sharedProcesses];
+  const keys = ["browser", ...sharedProcesses.slice(0, 4), ...slow, ...sharedProcesses];
   const batches = new Map(keys.map((key) => [key, []]));
   for (const file of files) {
     const key = batchKey(file);
@@ -106,8 +108,8 @@ if (files.length === 0) {
   process.exit(64);
 }
 
-// Every Node process would parse these certificates as it starts, and unit tests connect only to their own servers.
-if (suite === "unit") delete process.env.NODE_EXTRA_CA_CERTS;
+// Every Node process would parse these certificates as it starts, and tests connect only to their own servers.
+delete process.env.NODE_EXTRA_CA_CERTS;
 
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
 const queue = batchesOf(files);

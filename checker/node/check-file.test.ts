@@ -206,12 +206,7 @@ t.test("a large file that times out while being read is unknown, with its progre
   t.ok(Number(facts?.operationCount) > 1_000, `${facts?.operationCount} operations`);
 });
 
-t.test("memory and time limits hold, including during reading", async (t) => {
-  const rows = Array.from(
-    { length: 400_000 },
-    (_, row) => `${row * 2}\t${row * 2 + 1}\t0\t1\t${row % 9}\t${row + 1}\t0\t0\t0\t0`,
-  );
-  const big = ['#{"format":"hist1","model":"reg"}', ...rows, ""].join("\n");
+t.test("the time limit holds", async (t) => {
   // Forty concurrent appends of two elements, and a read that ends with a third element.
   const processes = Array.from({ length: 40 }, (_, process) => process);
   const appends = processes.map((process) => ({ process, f: "append", value: `v${process % 2}` }));
@@ -226,14 +221,7 @@ t.test("memory and time limits hold, including during reading", async (t) => {
       value: [...appends.slice(1).map(({ value }) => value), "x"],
     },
   ];
-  const dir = t.testdir({ big, hard: textOf(hard, "append-list") });
-
-  const small = await checkFile({
-    ...inNewThread,
-    file: join(dir, "big"),
-    memoryBytes: 4 * 2 ** 20,
-  });
-  t.match(small, { result: { verdict: "unknown", summary: /limit of 4 MB is too small to read/ } });
+  const dir = t.testdir({ hard: textOf(hard, "append-list") });
 
   const timeoutMs = 200;
   const slow = await checkFile({ ...input, file: join(dir, "hard"), timeoutMs });

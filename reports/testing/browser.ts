@@ -9,7 +9,9 @@ import type { RunFiles } from "../run-files.ts";
 
 // Opens pages as a reader does: in a real browser, from disk, without a network.
 
-const executablePath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
+/** Chromium without its user interface, which opens pages much faster. */
+const shell = "/usr/bin/chromium-headless-shell";
+const executablePath = process.env["CHROMIUM"] ?? (existsSync(shell) ? shell : "/usr/bin/chromium");
 const isRequired = process.env["WHITEWATER_REQUIRE_DOCKER"] === "1";
 
 /** The reason for skipping browser tests on this machine, or `false`. */

@@ -1,4 +1,3 @@
-// Runs in its own process: esbuild remembers the working directory, which this test changes and then deletes.
 import {
   existsSync,
   mkdirSync,

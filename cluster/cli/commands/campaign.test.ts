@@ -1,4 +1,3 @@
-// Runs in its own process: esbuild remembers the working directory, which this test changes and then deletes.
 import {
   existsSync,
   mkdirSync,
@@ -17,8 +16,8 @@ import t from "tap";
 import { parse, stringify } from "yaml";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { projectRoot } from "../../interfaces/project.ts";
-import { startCli } from "../../testing/cli.ts";
 import { putsWorkload } from "../../testing/puts-workload.ts";
+import { callCliIn } from "../testing/call-cli.ts";
 import { runCampaignCommand } from "./testing/run-campaign-command.ts";
 
 // Runs whole campaigns in the simulator as users do, from a folder outside the checkout.
@@ -55,7 +54,7 @@ duration: 10s
   });
 
   const flags = ["--driver", "sim", "--jobs", "1", "--out", "out", "--json"];
-  const { stdout, stderr } = await startCli(["campaign", "matrix.yaml", ...flags], folder).ended;
+  const { stdout, stderr } = await callCliIn(folder, "campaign", "matrix.yaml", ...flags);
   const result = JSON.parse(stdout);
 
   const runs: CampaignRun[] = result.runs;

@@ -129,12 +129,11 @@ Example:
     });
 }
 
-/** Returns the exit code. Tests replace `chooseDrivers`. */
-export async function campaignCommand(
+/** Returns the exit code. */
+async function campaignCommand(
   output: Output,
   name: string,
   flags: CampaignFlags,
-  chooseDrivers: typeof campaignDrivers = campaignDrivers,
 ): Promise<number> {
   const named = await readNamed(name, "workloads/campaigns");
   const overrides = flags.seeds === undefined ? {} : { seeds: seedsOf(flags.seeds) };
@@ -149,7 +148,7 @@ export async function campaignCommand(
   const setup = { campaign, registries, budgetMs, addresses };
   // A dry run is always planned for this machine.
   if (flags.queue === undefined || flags.dryRun === true) {
-    const drivers = await chooseDrivers(campaign, registries, flags, output.note);
+    const drivers = await campaignDrivers(campaign, registries, flags, output.note);
     const jobs =
       parseJobs(flags.jobs, drivers.driver.name) ?? (await defaultJobs(drivers, campaign));
     return executeCampaign(output, flags, { ...setup, ...drivers, jobs, queue: null });

@@ -7,6 +7,7 @@ import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { startCli } from "../../testing/cli.ts";
 import { putsWorkload } from "../../testing/puts-workload.ts";
 import { startRedis, withoutRedis } from "../../testing/redis-server.ts";
+import { callCliIn } from "../testing/call-cli.ts";
 
 // Tests for simulated campaigns whose runs are executed by workers, over a real Redis.
 
@@ -87,10 +88,13 @@ t.test(
     t.teardown(() => worker.disconnect());
     await worker.ping();
 
-    const { code, stderr } = await startCli(
-      ["campaign", "night.yaml", "--queue", `redis://127.0.0.1:${port}`],
+    const { code, stderr } = await callCliIn(
       folder,
-    ).ended;
+      "campaign",
+      "night.yaml",
+      "--queue",
+      `redis://127.0.0.1:${port}`,
+    );
 
     t.equal(code, 69);
     t.match(stderr, /Whitewater 9\.8\.7, but this machine has \d/);

@@ -44,7 +44,11 @@ export function bootStore(
       port: 8080,
       containerOf: named("first"),
       versions: {
-        next: { images: [{ packages: ["postgresql"] }], containerOf: named("second") },
+        // Any other image will do, and the tests of Redis need this one too.
+        next: {
+          images: [{ packages: ["redis-server", "redis-sentinel"] }],
+          containerOf: named("second"),
+        },
         broken: { images: null, containerOf: named("broken") },
       },
       setup: () => [],

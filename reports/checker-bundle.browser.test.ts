@@ -1,14 +1,9 @@
-import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
-import { chromium } from "playwright-core";
 import t from "tap";
+import { launchChromium, skip } from "./testing/browser.ts";
 
-// Tests the package as a web page uses it: bundled without Node modules and run in a real browser.
-
-const executablePath = process.env["CHROMIUM"] ?? "/usr/bin/chromium";
-const isRequired = process.env["WHITEWATER_REQUIRE_DOCKER"] === "1";
-const skip = existsSync(executablePath) || isRequired ? false : `no browser at ${executablePath}`;
+// Tests porcupine-ts as a web page uses it: bundled without Node modules and run in a real browser.
 
 const page = `
   import { checkLinearizable, models, operationsOf } from "porcupine-ts";
@@ -45,10 +40,7 @@ t.test("the package bundles for a browser without node: imports", async (t) => {
 });
 
 t.test("the bundle gives verdicts in a browser", { skip }, async (t) => {
-  const browser = await chromium.launch({
-    executablePath,
-    args: ["--no-sandbox", "--disable-gpu"],
-  });
+  const browser = await launchChromium();
   t.teardown(() => browser.close());
   const tab = await browser.newPage();
   const troubles: string[] = [];
