@@ -46,7 +46,8 @@ export function customFault(name: string, callModule: CallModule = notLoaded): F
       return { targets, detail: { options, ...limit }, effect: { impaired: targets } };
     },
     ...actions(name, callModule),
-    isClean: ({ active }) => active !== true,
+    // A call that failed is no baseline, so it is repeated.
+    isClean: ({ active = false }) => active === false,
     judge: (_instance, { before, during, after }) => ({
       effective:
         "active" in before && "active" in during

@@ -113,6 +113,8 @@ type Variants = {
 
 /** The words for one instance in reports. */
 export type FaultDisplay = {
+  /** The current name of a fault that is stored under a former one. */
+  readonly name?: string;
   /** Follows the fault's name in a label. Default: the `shape`, `point`, `kind` or `order` of the detail. */
   readonly shape?: string;
   /** What happened to a node under `impaired`, `degraded`, `disks`, `throttled` or `upgraded`: `was upgraded to next`. */

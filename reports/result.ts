@@ -52,7 +52,7 @@ export type FaultResult = {
     }[];
   };
   /** The fault's own words: `shape` follows its name in a label, and `clause` says what happened to a target. */
-  readonly display?: { readonly shape?: string; readonly clause?: string };
+  readonly display?: { readonly name?: string; readonly shape?: string; readonly clause?: string };
   /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
   /** Nanoseconds since the run began, or null if it did not happen. */

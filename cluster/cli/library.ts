@@ -66,7 +66,11 @@ export async function run(workload: string, options: RunOptions = {}): Promise<R
   }
   const flags = { driver: "auto", ...named, subject: system ?? named.subject };
   if (trust !== true)
-    await reviewRun(workload, { warn: (text) => process.emitWarning(visible(text)) });
+    await reviewRun(
+      workload,
+      { warn: (text) => process.emitWarning(visible(text)) },
+      flags.nemesis,
+    );
   const never = new AbortController().signal;
   const watcher = {
     drainSignal: signal ?? never,

@@ -98,3 +98,22 @@ t.test("run asks on a terminal, and continues without one", async (t) => {
   t.notMatch(declined.stdout, passed);
   t.match((await onTerminal("y\n")).stdout, passed);
 });
+
+t.test("a foreign run's schedule is reviewed if it has a custom fault", async (t) => {
+  const runWith = (fault: string) => ({
+    "result.json": "{}",
+    "system.yaml": "command: serve",
+    "schedule.yaml": `script: [{ fault: ${fault} }]`,
+  });
+  const folder = t.testdir({ custom: runWith("./own.mjs"), plain: runWith("kill") });
+  const review = async (name: string, run: string) => {
+    const warnings: string[] = [];
+    const warn = (text: string) => void warnings.push(text);
+    await reviewRun(name, { warn }, join(folder, run, "schedule.yaml"));
+    return warnings;
+  };
+
+  t.match(await review("quickstart", "custom"), ["fault: ./own.mjs"]);
+  t.same(await review("quickstart", "plain"), []);
+  t.equal((await review(join(folder, "custom"), "custom")).length, 1);
+});

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { basename, dirname, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
@@ -30,7 +31,15 @@ type Reviewer = {
  * Shows what a run folder from another machine would execute. Call it before the system is read, because reading
  * evaluates expressions. Throws an `InputError` if the user declines.
  */
-export async function reviewRun(name: string, { warn, ask }: Reviewer): Promise<void> {
+export async function reviewRun(name: string, reviewer: Reviewer, nemesis = ""): Promise<void> {
+  await reviewFolder(name, reviewer);
+  // The schedule of another run brings that run's custom faults.
+  const other = dirname(resolve(nemesis));
+  if (basename(nemesis) !== "schedule.yaml" || other === resolve(name)) return;
+  if (storedCode(other).some((code) => "fault" in code)) await reviewFolder(other, reviewer);
+}
+
+async function reviewFolder(name: string, { warn, ask }: Reviewer): Promise<void> {
   if (!isStoredRun(name)) return;
   const { file, otherImage } = findArchivedSystem(name);
   const checks = storedCode(name);
@@ -60,9 +69,11 @@ export function reviewOnTerminal(
   name: string,
   warn: Reviewer["warn"],
   signal: AbortSignal,
+  nemesis?: string,
 ): Promise<void> {
   const isTerminal = process.stdin.isTTY && process.stderr.isTTY;
-  return reviewRun(name, { warn, ...(isTerminal && { ask: (text) => confirm(text, signal) }) });
+  const ask = (text: string) => confirm(text, signal);
+  return reviewRun(name, { warn, ...(isTerminal && { ask }) }, nemesis);
 }
 
 /** Asks a yes-or-no question on the terminal. The end of the input, or an aborted signal, means no. */

@@ -45,3 +45,11 @@ t.test("a script with fixed times ignores the quiet periods", async (t) => {
   run.nemesis.endEarly(6000);
   t.match(run.finish(), [{ id: "early", injectedAt: 2e9 }]);
 });
+
+t.test("a timed script ignores the quiet periods", async (t) => {
+  const instance = { targets: ["n1"] };
+  const script = [{ atMs: 2000, action: "inject", id: "k1", fault: "kill", instance } as const];
+  const run = beginRun({ script, quiet: { firstMs: 5000, lastMs: 5000 } });
+  run.nemesis.endEarly(30_000);
+  t.has(run.finish(), [{ injectedAt: 2e9, healDueAt: 30e9 }]);
+});

@@ -1,3 +1,4 @@
+import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Fault } from "../fault.ts";
 import { drawEntry, orListOf } from "../targets/draw-words.ts";
@@ -16,6 +17,7 @@ export const fault: Fault = {
   needs: "written-orders",
   failsBySetup: true,
   isMomentary: true,
+  display: () => ({ name: currentName("faults", "order") }),
   parameters: {
     order: {
       ...orListOf("the name of an admin command, or a list of names to choose from", nameSchema),

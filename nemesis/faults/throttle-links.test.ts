@@ -32,14 +32,14 @@ t.test("a rate is in bytes or bits, and any other unit is rejected", async (t) =
   for (const [rate, bandwidth] of Object.entries(rates)) {
     let set: unknown;
     const shapeLinks: Control["shapeLinks"] = (_, shape) => {
-      set = shape?.["bandwidth"];
+      set = shape?.["nsPerByte"];
     };
     fault.inject(
       { ...cluster, control: { ...cluster.control, shapeLinks } },
       instanceOf(rate),
       () => undefined,
     );
-    t.same([isAccepted(rate), set], [true, bandwidth], rate);
+    t.same([isAccepted(rate), set], [true, 1e9 / bandwidth], rate);
   }
   t.same(
     [100, "100", "100kB", "100kb/s", "0.0kB/s", "-1B/s", "5/s", "1B/s..0B/s"].filter((one) =>
@@ -50,7 +50,7 @@ t.test("a rate is in bytes or bits, and any other unit is rejected", async (t) =
 });
 
 t.test(
-  "a simulated link delivers at its rate on top of its latency, and loses nothing",
+  "a simulated link delivers at its lowest rate on top of its latency, and loses nothing",
   async (t) => {
     const { control, perform, send, runMs, heard } = createEchoWorld();
     const { forInstance } = createSharedControl(control);
@@ -58,6 +58,8 @@ t.test(
     const slow = { ...plainLink, delayMinMs: 500, delayMaxMs: 500, isOrdered: true };
     const kilobytes = Array.from({ length: 50 }, (_, at) => `${at}`.padEnd(1000));
     perform((done) => forInstance("slow").shapeLinks([link], slow, done));
+    const milder = { ...context, control: forInstance("milder") };
+    perform((done) => fault.inject(milder, instanceOf("1MB/s"), done));
     perform((done) => fault.inject(context, instanceOf("10kB/s"), done));
 
     for (const text of kilobytes) send(link, text);
@@ -65,6 +67,7 @@ t.test(
     const { length } = heard(link);
     t.ok(length >= 19 && length <= 21, `${length} kB in 2 s`);
 
+    perform((done) => fault.heal(milder, instanceOf("1MB/s"), done));
     perform((done) => fault.heal(context, instanceOf("10kB/s"), done));
     t.same(heard(link), kilobytes);
     runMs(5000);

@@ -44,7 +44,7 @@ const onLinks = linkFault({
   adviceIfIneffective: ifTooMild("Set a lower `rate`, or write larger values"),
 
   probe(context, instance, done) {
-    const counted = { met: ["bandwidth.met"], hit: ["bandwidth.hit"] } as const;
+    const counted = { met: ["nsPerByte.met"], hit: ["nsPerByte.hit"] } as const;
     probeCounters(context, countedAt(instance), counted, (error, counts) => {
       const nowNs = context.clock.now();
       const { fromNs = nowNs, toNs = nowNs } = periods.get(context) ?? {};
@@ -69,16 +69,18 @@ const onLinks = linkFault({
 });
 
 /**
- * Limits each link to the bytes per second in the `bandwidth` of its shape. Excess traffic waits, and the heal releases it.
+ * Limits each link to the `nsPerByte` of its shape. That is not a rate, because overlapping shapes keep the highest value.
+ * Excess traffic waits, and the heal releases it.
  *
- * A driver's limiter counts the messages that it delays by a millisecond or more in `bandwidth.hit`. The receiving end, and not
- * the limiter, counts the bytes that arrive in `bandwidth.met`, so a limiter that lets too much through is noticed.
+ * A driver's limiter counts the messages that it delays by a millisecond or more in `nsPerByte.hit`. The receiving end, and not
+ * the limiter, counts the bytes that arrive in `nsPerByte.met`, so a limiter that lets too much through is noticed.
  */
 export const fault: Fault = {
   ...onLinks,
   inject(context, { effect: { degraded = [] }, detail: { rate = rateDefault } }, done) {
     periods.set(context, { fromNs: context.clock.now() });
-    context.control.shapeLinks(degraded, { ...plainLink, bandwidth: bytesPerSecond(rate) }, done);
+    const nsPerByte = 1e9 / bytesPerSecond(rate);
+    context.control.shapeLinks(degraded, { ...plainLink, nsPerByte }, done);
   },
   heal: (context, instance, done) =>
     onLinks.heal(context, instance, (error) => {

@@ -44,8 +44,8 @@ export function beginRun(
     lacks = [],
     realDisks,
     survivesDataLoss,
-    sequence,
-  }: Pick<NemesisOptions, "sequence"> & {
+    ...others
+  }: Pick<NemesisOptions, "sequence" | "events"> & {
     readonly durationMs?: number;
     readonly seed?: number;
     readonly known?: ReadonlyMap<string, Fault>;
@@ -64,7 +64,7 @@ export function beginRun(
     rng: createRng(seed),
     faults: known,
     survivesDataLoss,
-    ...(sequence && { sequence }),
+    ...others,
     control: {
       ...(realDisks === undefined ? cluster.control : withFakeDisks(cluster, realDisks)),
       capabilities: new Set(allCapabilities.filter((each) => !lacks.includes(each))),

@@ -177,7 +177,7 @@ function untilForgotten(
 function faultFigures(faults: readonly FaultResult[]): string {
   const effective = faults.filter((fault) => fault.effective === true);
   if (effective.length === 0) return "No faults were injected";
-  const kinds = [...new Set(effective.map((fault) => fault.fault))].sort();
+  const kinds = [...new Set(effective.map(({ fault, display }) => display?.name ?? fault))].sort();
   return `${plural(effective.length, "fault")} took effect (${kinds.join(", ")})`;
 }
 

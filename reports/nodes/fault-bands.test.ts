@@ -173,3 +173,13 @@ t.test("nodes are listed by number, so n10 comes after n2", async (t) => {
   );
   t.equal(band?.touched[0]?.clause, "could not reach n2, n10, n15");
 });
+
+t.test("a renamed fault has its current name in its label", async (t) => {
+  const fault = {
+    ...base,
+    fault: "order",
+    detail: { order: "promote" },
+    display: { name: "admin" },
+  };
+  t.has(faultBands([fault], 300), [{ kind: "order", label: "admin promote n1" }]);
+});

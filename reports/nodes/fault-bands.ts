@@ -104,7 +104,7 @@ export function faultBands(faults: readonly FaultResult[], endNs: number): Fault
 
 function labelOf(fault: FaultResult): string {
   const shape = shapeOf(fault);
-  const words = [fault.fault];
+  const words = [fault.display?.name ?? fault.fault];
   if (shape !== null && shape !== fault.fault) words.push(shape);
   if (fault.targets.length > 0) words.push(fault.targets.join(" "));
   return words.join(" ");

@@ -96,7 +96,8 @@ export async function runCommand(
   const output = createOutput(flags);
   const interrupt = watchInterrupts(output.warn);
   try {
-    if (flags.trust !== true) await reviewOnTerminal(name, output.warn, interrupt.drainSignal);
+    if (flags.trust !== true)
+      await reviewOnTerminal(name, output.warn, interrupt.drainSignal, flags.nemesis);
     const watcher = { ...interrupt, onProgress: output.progress, onNote: output.note };
     const prepared = await prepareSingleRun(name, flags, watcher);
     const request = withDetails(amend(prepared), output);

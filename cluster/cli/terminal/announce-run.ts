@@ -31,6 +31,7 @@ import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { models } from "../../../workloads/models.ts";
+import { currentName } from "../../interfaces/aliases.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { marks, type Row, verbatimRow } from "./layout.ts";
 import { printNextSteps } from "./next-steps.ts";
@@ -192,6 +193,6 @@ function describeFaults({ faults }: RunResult): string {
   const count = (kind: string): number => kinds.filter((other) => other === kind).length;
   const counts = [...new Set(kinds)]
     .sort((a, b) => count(b) - count(a))
-    .map((kind) => `${count(kind)} ${kind}`);
+    .map((kind) => `${count(kind)} ${currentName("faults", kind)}`);
   return `${kinds.length} of ${injected.length} took effect${kinds.length === 0 ? "" : ": "}${counts.join(", ")}`;
 }

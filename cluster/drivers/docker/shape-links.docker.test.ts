@@ -43,13 +43,13 @@ t.test(
     t.equal(await look(cluster), "cut", "nothing arrives over a clogged link");
     t.ok((await counted(cluster)).framesClogged > 0);
 
-    await shape({ bandwidth: 1 });
+    await shape({ nsPerByte: 1e9 });
     t.equal(await look(cluster), "open", "the tightest limit is not a cut");
 
-    await shape({ bandwidth: 100_000, delayMinMs: 5, delayMaxMs: 5, isOrdered: true });
+    await shape({ nsPerByte: 10_000, delayMinMs: 5, delayMaxMs: 5, isOrdered: true });
     const tookMs = await upload(cluster, 150_000);
     t.ok(tookMs >= 1500, `150 kB took ${tookMs} ms at 100 kB/s`);
-    const { "bandwidth.met": bytes = 0, "bandwidth.hit": delayed = 0 } = await counted(cluster);
+    const { "nsPerByte.met": bytes = 0, "nsPerByte.hit": delayed = 0 } = await counted(cluster);
     t.ok(bytes > 150_000 && delayed > 0, `the kernel counted ${bytes} bytes`);
     t.ok(tookMs < (3 * bytes) / 100, "the limit is not much tighter than requested");
 

@@ -3,7 +3,9 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { messageOf } from "porcupine-ts";
 import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
+import { faultFilesIn } from "../../../workloads/fault-files.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { InputError } from "../../interfaces/errors.ts";
 import { errorKind } from "../execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../execute/executor.ts";
 import { planRun } from "../planning/plan-run.ts";
@@ -23,6 +25,7 @@ export function storedTrial(failure: Failure, testbed: Testbed): Trial {
   return async ({ keepIn, onFinished, ...candidate }) => {
     const out = keepIn ?? (await mkdtemp(join(tmpdir(), "whitewater-trial-")));
     try {
+      checkReviewed(candidate.workload, failure);
       const settings = { driver: "auto", ...candidate };
       const plan = await prepareRun(pathOf(failure), settings, { ...testbed, onNote });
       const result = await executeRun(await withFolder(plan, testbed, out));
@@ -37,6 +40,13 @@ export function storedTrial(failure: Failure, testbed: Testbed): Trial {
       if (keepIn === undefined) await rm(out, { recursive: true, force: true });
     }
   };
+}
+
+/** Candidates are also derived from `result.json` and from earlier shrinks, but the user has reviewed neither. */
+function checkReviewed(candidate: unknown, { workload, schedule }: Failure): void {
+  const reviewed = faultFilesIn([workload, schedule]).map(({ file }) => file);
+  const other = faultFilesIn(candidate).find(({ file }) => !reviewed.includes(file));
+  if (other !== undefined) throw new InputError(`the run does not have the fault ${other.file}`);
 }
 
 /** Starts with a dot, so that it cannot be mistaken for the name of a built-in workload. */

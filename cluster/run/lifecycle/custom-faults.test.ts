@@ -1,8 +1,9 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { parse } from "yaml";
 import { type CallModule, customFault } from "../../../nemesis/custom-fault.ts";
-import { beginRun, entry, faults } from "../../../nemesis/testing/begin-run.ts";
+import { beginRun, entry, faults, type Run } from "../../../nemesis/testing/begin-run.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import { faultFilesIn } from "../../../workloads/fault-files.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
@@ -10,10 +11,13 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { keepFaults, trustChecks } from "../../checks/keep-checks.ts";
 import { runCustomFault } from "../../checks/run-custom-fault.ts";
 import type { Exec } from "../../interfaces/control.ts";
+import { InputError } from "../../interfaces/errors.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
 import { isTrustedRun } from "../../systems/archive/trusted-runs.ts";
+import type { Failure } from "../diagnose/failure.ts";
+import { storedTrial } from "../diagnose/run-candidate.ts";
 import { planRun } from "../planning/plan-run.ts";
 import { scheduleWithCopies, withCopies, withCustomFaults } from "./custom-faults.ts";
 
@@ -40,17 +44,24 @@ const withFaults = (...files: string[]) =>
     `${head}nemesis:\n  faults:${files.map((file) => `\n    - { fault: ${file}, for: 1s }`).join("")}`,
   );
 
-/** Runs one instance in virtual time, with a module that is correct except for `flaw`. */
-function runWith(flaw: string, ...others: ReturnType<typeof entry>[]) {
+/** The faults, with a module that is correct except for `flaw`. */
+function faultsWith(flaw: string) {
+  let calls = 0;
   let isActive = flaw === "always active";
   const call: CallModule = (name, { state }, { clock, status }, done) =>
     status("n1", ({ kind }) => {
       if (flaw === name || kind !== "answers") return done(new Error(`${name}() failed`));
+      if (flaw === "busy once" && ++calls === 1) return done(new Error("timed out"));
       if (name === "inject") isActive = flaw !== "no effect";
       if (name === "heal" && state === "saved") isActive = flaw === "stays";
       clock.setTimer(50, () => done(null, name === "verify" ? isActive : "saved"));
     });
-  const known = new Map([...faults, ["own.mjs", customFault("own.mjs", call)]]);
+  return new Map([...faults, ["own.mjs", customFault("own.mjs", call)]]);
+}
+
+/** Runs one instance in virtual time. */
+function runWith(flaw: string, ...others: ReturnType<typeof entry>[]) {
+  const known = faultsWith(flaw);
   const own = { ...entry("own.mjs", { nodes: "n1" }, [1e6, 2000]), atMs: 1000 };
   const run = beginRun({ faults: [own, ...others] }, { known, durationMs: 60_000 });
   const records = run.finish();
@@ -63,6 +74,7 @@ t.test(
   async (t) => {
     const outcomes = {
       none: { effective: true, liveness: true },
+      "busy once": { effective: true, liveness: true },
       "no effect": { effective: false, liveness: true },
       "always active": { effective: false, liveness: true },
       inject: { effective: false, liveness: true, evidence: "inject() failed" },
@@ -77,6 +89,37 @@ t.test(
 t.test("a heal waits for a target that another fault has stopped", async (t) => {
   const kill = { ...entry("kill", { nodes: "n1" }, [1e6, 40_000]), atMs: 2500 };
   t.match(runWith("none", kill), { effective: true, healed: true, liveness: true });
+});
+
+t.test("in a phase, a fault follows each event at once, and ends with the phase", async (t) => {
+  const own = entry("own.mjs", { nodes: "event-node" }, [1, 2000]);
+  const quiet = { firstMs: 0, lastMs: 0 };
+  const schedule = {
+    quiet,
+    overlap: true,
+    faults: [{ ...own, when: { kind: "restart" } as const }],
+  };
+  const { nemesis, cluster, finish }: Run = beginRun(
+    { phases: [{ name: "a", schedule }] },
+    {
+      known: faultsWith("busy once"),
+      events: {
+        watch(_trigger, onEvent) {
+          for (const [node, ms] of Object.entries({ n1: 900, n2: 5000 }))
+            cluster.clock.setTimer(ms, () => onEvent({ node, atNs: ms * 1e6 }));
+          return () => undefined;
+        },
+      },
+    },
+  );
+  nemesis.enterPhase("a", 20_000);
+  cluster.clock.setTimer(6000, () => nemesis.leavePhase(() => undefined));
+
+  const verified = { effective: true, healed: true };
+  t.has(finish(), [
+    { ...verified, targets: ["n1"], injectedAt: 0.9e9 },
+    { ...verified, targets: ["n2"], injectedAt: 5e9, healBeganAt: 6e9 },
+  ]);
 });
 
 t.test("a module runs commands, and none of them outlives its call", async (t) => {
@@ -143,4 +186,20 @@ phases: [{ name: a, duration: 9s, faults: [{ fault: own.mjs, for: 1s, timeout: 2
   t.ok(await isTrustedRun(runDir));
   writeFileSync(file, schedule.replace("./checks/faults/own", "../other"));
   t.notOk(await isTrustedRun(runDir));
+});
+
+t.test("a shrink candidate loads no module that the run does not name", async (t) => {
+  const nemesis = { faults: [{ fault: "./own.mjs", for: "1s" }] };
+  writeFileSync(join(folder, "workload.yaml"), head);
+  const failure = { runDir: join(folder, "workload.yaml"), workload: {}, schedule: {} } as Failure;
+  const driverFor = () => Promise.reject(new InputError("the module was loaded"));
+  const { signal } = new AbortController();
+  const watcher = { drainSignal: signal, abortSignal: signal, onNote() {}, onProgress() {} };
+  const reasonFor = async (of: Failure) => {
+    const trial = storedTrial(of, { ...watcher, registries, driverFor });
+    return (await trial({ workload: { ...parse(head), nemesis }, seed: 1 })).reason;
+  };
+
+  t.match(await reasonFor(failure), "the run does not have the fault ./own.mjs");
+  t.match(await reasonFor({ ...failure, schedule: nemesis }), "the module was loaded");
 });

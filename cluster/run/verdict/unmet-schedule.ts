@@ -1,5 +1,6 @@
 import type { FaultRecord, Unmet } from "../../../nemesis/verdict/fault-records.ts";
 import { printable } from "../../../reports/wording/describe.ts";
+import { currentName } from "../../interfaces/aliases.ts";
 
 type Reason = { readonly code: string; readonly text: string };
 
@@ -13,7 +14,7 @@ const remediesIfUnmet: Readonly<Record<Unmet, string>> = {
 export function neverHappened(records: readonly FaultRecord[]): Reason[] {
   return records.flatMap(({ fault, unmet, skipped }) => {
     if (unmet === undefined) return [];
-    const text = `a scheduled ${fault} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
+    const text = `a scheduled ${currentName("faults", fault)} fault never happened, because ${skipped}. ${remediesIfUnmet[unmet]}`;
     return { code: `unmet-${unmet}:${fault}`, text: printable(text) };
   });
 }
@@ -26,7 +27,7 @@ export function triggeredInVain(records: readonly FaultRecord[]): Reason[] {
     const others = effective.filter((other) => other.fault === fault);
     if (others.length === 0 || others.some((other) => other.trigger?.event === trigger.event))
       return [];
-    const text = `no ${fault} fault after the trigger \`${trigger.event}\` had an observable effect. See their evidence in the report`;
+    const text = `no ${currentName("faults", fault)} fault after the trigger \`${trigger.event}\` had an observable effect. See their evidence in the report`;
     return { code: `no-effect:${fault}`, text: printable(text) };
   });
 }

@@ -125,10 +125,10 @@ const cases: readonly {
     reasons: [/^not-started .* pause .*`duration`/],
   },
   {
-    name: "a kind that was always skipped",
-    records: [{ fault: "pause", skipped: "no leader known" }],
-    kinds: ["pause"],
-    reasons: [/^no-effect:pause .*\(skipped: no leader known\).*`duration`.*unless/],
+    name: "a kind that was always skipped, with its stored name only in the code",
+    records: [{ fault: "order", skipped: "no leader known" }],
+    kinds: ["order"],
+    reasons: [/^no-effect:order no admin .*\(skipped: no leader known\).*`duration`.*unless/],
   },
   {
     name: "a skipped instance counts against nothing when its kind took effect elsewhere",

@@ -5,6 +5,7 @@ import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
 import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
 import { formatCount, formatMoment } from "../../../reports/wording/describe.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
+import { currentName } from "../../interfaces/aliases.ts";
 import { linkKey } from "../../interfaces/control.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 
@@ -121,9 +122,8 @@ export function neverEffective(run: Run): VacuousReason[] {
     const advice = own
       .map((record) => record.skipped === null && traitsOf(kind).adviceIfIneffective?.(record))
       .find(Boolean);
-    if (advice) {
-      return reason(`no-effect:${kind}`, `no ${kind} fault had an observable effect: ${advice}`);
-    }
+    const none = `no ${currentName("faults", kind)} fault had an observable effect`;
+    if (advice) return reason(`no-effect:${kind}`, `${none}: ${advice}`);
     const skipped = [...new Set(own.flatMap(({ skipped }) => skipped ?? []))];
     const why = skipped.length > 0 ? ` (skipped: ${skipped.join("; ")})` : "";
     const isUnseen = own.some(({ effective }) => effective === false);
@@ -132,7 +132,7 @@ export function neverEffective(run: Run): VacuousReason[] {
       : `Set a longer \`duration\` for more attempts${skipped.length > 0 ? ", unless the reason for skipping is permanent" : ""}`;
     return reason(
       `no-effect:${kind}`,
-      `no ${kind} fault had an observable effect${why}. ${own.map(checkFiles).find(Boolean) ?? remedy}`,
+      `${none}${why}. ${own.map(checkFiles).find(Boolean) ?? remedy}`,
     );
   });
 }
@@ -168,7 +168,7 @@ export function notSeen({ windows }: Run): VacuousReason[] {
     if (record.failure !== undefined) return [notInjected(record)];
     const advice = traitsOf(record.fault).adviceIfIneffective?.(record);
     if (advice) return reason(`no-effect:${record.fault}`, `${record.id} had no effect: ${advice}`);
-    const longer = `Set a longer \`for\` to give it more time`;
+    const longer = "Set a longer `for` to give it more time";
     return reason(
       `no-effect:${record.fault}`,
       `${record.id} was injected without effect: ${record.evidence}. ${checkFiles(record) ?? longer}`,
@@ -248,7 +248,7 @@ export function tooFewUnderKind({ windows, outages, calls, isSequential }: Run):
     const remedy = hasEnoughCalls ? longerFault(own) : "Add `clients` to send more requests";
     return reason(
       `too-few-ok:${kind}`,
-      `too few operations succeeded during ${kind} faults that left a connected majority: ` +
+      `too few operations succeeded during ${currentName("faults", kind)} faults that left a connected majority: ` +
         `${okCount} (minimum ${okPerKindMin}). ${remedy}`,
     );
   });

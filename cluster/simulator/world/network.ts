@@ -117,7 +117,7 @@ export class SimNetwork {
   shape(link: SimLink, shape: LinkShape | null): void {
     const drainNs = (link.shape?.drainMs ?? 0) * 1e6;
     link.shape = shape;
-    if (shape?.["bandwidth"] !== undefined) link.limiter ??= { waiting: new Set(), freeNs: 0 };
+    if (shape?.["nsPerByte"] !== undefined) link.limiter ??= { waiting: new Set(), freeNs: 0 };
     else {
       for (const frame of link.limiter?.waiting ?? []) this.#engine.queue.add(0, frame);
       link.limiter = null;
@@ -265,7 +265,7 @@ class Frame implements SimEvent {
       return;
     } else if (incarnation !== null && incarnation.onFrame !== null) {
       if (link.limiter !== null && this.stage !== "arrived")
-        addTo(link.from.counters, "bandwidth.met", this.#network.bytesOf(this.content));
+        addTo(link.from.counters, "nsPerByte.met", this.#network.bytesOf(this.content));
       this.stage = "arrived";
       if (incarnation.isPaused) {
         incarnation.deferred.push(this);
@@ -284,9 +284,9 @@ class Frame implements SimEvent {
   /** The limiter comes last on a link, so that no other fault can cause a burst behind it. */
   #limit(link: SimLink, limiter: NonNullable<SimLink["limiter"]>): void {
     const { nowNs } = this.#engine.queue;
-    const takesNs = (this.#network.bytesOf(this.content) * 1e9) / Number(link.shape?.["bandwidth"]);
+    const takesNs = this.#network.bytesOf(this.content) * Number(link.shape?.["nsPerByte"]);
     limiter.freeNs = Math.max(limiter.freeNs, nowNs) + Math.ceil(takesNs);
-    if (limiter.freeNs - nowNs >= 1e6) addTo(link.from.counters, "bandwidth.hit", 1);
+    if (limiter.freeNs - nowNs >= 1e6) addTo(link.from.counters, "nsPerByte.hit", 1);
     this.stage = "limited";
     limiter.waiting.add(this);
     addCall(this.#engine, limiter.freeNs - nowNs, () => {

@@ -67,7 +67,8 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
       shared.contexts.push(name);
   }
   const isOlder = stored !== null && stored.builds === undefined && stored.otherImage === null;
-  if (isOlder && /"build":/.test(JSON.stringify(system)))
+  const images = [system?.image, system?.client?.image].flat();
+  if (isOlder && images.some((image) => image?.build !== undefined))
     shared.omitted.set("system/BUILD_CONTEXT", "an older version did not record its folder");
   // `--image` is recorded as an absolute path.
   const { build } = system?.image ?? {};

@@ -11,10 +11,10 @@ import { openPacketQueue, type Packet, type PacketQueue } from "./packet-queue.t
 const lines = new Map<string, PacketLine<Packet>>();
 /** Addresses whose packets the kernel passes to this process. */
 const taken = new Set<string>();
-/** By source address: its bytes per second, and the packets that wait. */
+/** By source address: its limit, and the packets that wait. */
 const limiters = new Map<
   string,
-  { bandwidth: number; readonly waiting: { id: number; atMs: number }[] }
+  { nsPerByte: number; readonly waiting: { id: number; atMs: number }[] }
 >();
 /** A read of the kernel's byte counters also resets them, so reads must not overlap. */
 const inTurn = createTurns();
@@ -35,7 +35,7 @@ export async function setShape(
 ): Promise<void> {
   const changed = [...new Set(addresses)];
   if (shape !== null) await takePackets(changed, true);
-  await setBandwidth(changed, Number(shape?.["bandwidth"] ?? 0));
+  await setBandwidth(changed, Number(shape?.["nsPerByte"] ?? 0));
   await Promise.all(changed.map((address) => lineOf(address).setShape(shape)));
   // Remove the rule only now, because packets that bypass the queue must not overtake held ones.
   if (shape === null) await takePackets(changed, false);
@@ -69,22 +69,22 @@ async function setRule(change: "-A" | "-D", addresses: readonly string[]): Promi
 }
 
 /** 0 removes the limit. The kernel counts only while the limit is in place, so the final burst is left out. */
-async function setBandwidth(addresses: readonly string[], bandwidth: number): Promise<void> {
-  const changed = addresses.filter((address) => limiters.has(address) !== bandwidth > 0);
-  if (bandwidth === 0 && changed.length > 0) await inTurn(countArrived);
-  for (const address of bandwidth > 0 ? addresses : [])
-    limiters.set(address, { waiting: [], ...limiters.get(address), bandwidth });
+async function setBandwidth(addresses: readonly string[], nsPerByte: number): Promise<void> {
+  const changed = addresses.filter((address) => limiters.has(address) !== nsPerByte > 0);
+  if (nsPerByte === 0 && changed.length > 0) await inTurn(countArrived);
+  for (const address of nsPerByte > 0 ? addresses : [])
+    limiters.set(address, { waiting: [], ...limiters.get(address), nsPerByte });
   if (changed.length === 0) return;
   // These rules have no target, and only count all packets except beacons.
   for (const match of ["! -p udp", `-p udp ! --dport ${agentPort}`])
     await iptables([
-      bandwidth > 0 ? "-A" : "-D",
+      nsPerByte > 0 ? "-A" : "-D",
       "INPUT",
       "-s",
       changed.join(","),
       ...match.split(" "),
     ]);
-  for (const address of bandwidth > 0 ? [] : changed) {
+  for (const address of nsPerByte > 0 ? [] : changed) {
     for (const { id } of limiters.get(address)?.waiting.splice(0) ?? []) queue?.decide(id, true);
     limiters.delete(address);
   }
@@ -93,7 +93,7 @@ async function setBandwidth(addresses: readonly string[], bandwidth: number): Pr
 async function countArrived(): Promise<void> {
   const rules = await iptables(["-nvx", "-L", "INPUT", "-Z"]);
   for (const [, bytes, source = ""] of rules.matchAll(/^ *\d+ +(\d+) (?!DROP).*?(\d+\.[\d.]+)/gm))
-    addTo(lineOf(source).counts, "bandwidth.met", Number(bytes));
+    addTo(lineOf(source).counts, "nsPerByte.met", Number(bytes));
 }
 
 /** The limiter comes last on a link, so that no other fault can cause a burst behind it. */
@@ -105,11 +105,11 @@ function limit({ id, source, head }: Packet, passes: boolean): void {
     queue?.decide(id, passes);
     return;
   }
-  const { waiting, bandwidth } = limiter;
+  const { waiting, nsPerByte } = limiter;
   const nowMs = performance.now();
   const atMs =
-    Math.max(nowMs, waiting.at(-1)?.atMs ?? 0) + (1000 * head.readUInt16BE(2)) / bandwidth;
-  if (atMs - nowMs >= 1) addTo(lineOf(source).counts, "bandwidth.hit", 1);
+    Math.max(nowMs, waiting.at(-1)?.atMs ?? 0) + (head.readUInt16BE(2) * nsPerByte) / 1e6;
+  if (atMs - nowMs >= 1) addTo(lineOf(source).counts, "nsPerByte.hit", 1);
   const release = (): void => {
     for (let [next] = waiting; next && next.atMs <= performance.now(); [next] = waiting) {
       queue?.decide(next.id, true);

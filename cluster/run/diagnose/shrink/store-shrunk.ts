@@ -6,7 +6,6 @@ import { type ShrinkSummary, shrinkFile } from "../../../../reports/store/diagno
 import { plural } from "../../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
-import { faultFilesIn, mapFaultFiles } from "../../../../workloads/fault-files.ts";
 import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
 import { range, runMany } from "../../execute/run-many.ts";
@@ -109,15 +108,10 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   return record;
 }
 
-/** The user has reviewed only the code that the original run names. */
+/** The user has reviewed only the code that the original run names. `storedTrial` checks the faults. */
 function withReviewedCode(shrunk: Mapping, { workload }: Failure): Mapping {
   const { system, model, check } = workload;
-  return mapFaultFiles({ ...shrunk, system, model, check }, ({ file }) => {
-    if (faultFilesIn(workload).some((known) => known.file === file)) return file;
-    throw new InputError(
-      `the shrunk workload names the fault ${file}, which the run does not have`,
-    );
-  });
+  return { ...shrunk, system, model, check };
 }
 
 /** `run` writes to `folder`. The folder gets its contents back unless that run fails in the same way. */
