@@ -1,12 +1,17 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { setImmediate } from "node:timers/promises";
 import { Command } from "commander";
 import t, { type Test } from "tap";
+import { ClusterError } from "../../interfaces/errors.ts";
 import { projectRoot } from "../../interfaces/project.ts";
+import type { SimRun } from "../../run/run-request.ts";
+import { threads } from "../../simulator/driver/driver.ts";
 import type { SweepSummary } from "../../simulator/sweep/summary.ts";
+import { simulatorOnThisThread } from "../../simulator/testing/on-this-thread.ts";
 import { errorExitCode } from "../terminal/errors.ts";
-import { callCli } from "../testing/call-cli.ts";
+import { callCli, captured } from "../testing/call-cli.ts";
 import { declareScorecard } from "./scorecard.ts";
 import { declareSim } from "./sim.ts";
 
@@ -145,6 +150,30 @@ t.test("running out of memory is an environment error with advice", async (t) =>
   );
   t.equal(status, 69, stderr);
   t.match(stderr, /ran out of memory.*--max-old-space-size/);
+});
+
+t.test("an error in one seed does not hide an anomaly in another", async (t) => {
+  const file = join(t.testdir({ "short.yaml": workload }), "short.yaml");
+  const cases = [
+    { error: new ClusterError("E_MEMORY", "no memory"), jobs: "2" },
+    { error: new Error("internal"), jobs: "1" },
+  ];
+  for (const { error, jobs } of cases) {
+    const run = async (one: SimRun) => {
+      if (one.seed === 1) throw error;
+      await setImmediate();
+      return simulatorOnThisThread.simulate(one, {});
+    };
+    const fake = t.capture(threads, "run", run);
+    const command = new Command();
+    declareSim(command);
+    const args = [file, "--seeds=1..2", "--bug=M28", "--jobs", jobs];
+
+    const end = await captured(() => command.parseAsync(args, { from: "user" }));
+
+    fake.restore();
+    t.match(end, { code: 1, stdout: "Stale read", stderr: error.message });
+  }
 });
 
 t.test("a scorecard with a zero budget is bad input", async (t) => {

@@ -20,9 +20,22 @@ export function callCli(...args: readonly string[]): Promise<CliEnd> {
 
 /** `callCli` with `folder` as the working directory. */
 export async function callCliIn(folder: string, ...args: readonly string[]): Promise<CliEnd> {
-  const { stdout, stderr } = Object.getOwnPropertyDescriptors(process);
-  const { argv, exitCode } = process;
+  const { argv } = process;
   const cwd = process.cwd();
+  try {
+    process.chdir(folder);
+    process.argv = [process.execPath, join(projectRoot, "cluster/cli/whitewater.mjs"), ...args];
+    return await captured(() => runArguments(args));
+  } finally {
+    process.argv = argv;
+    process.chdir(cwd);
+  }
+}
+
+/** Returns what a command prints, and the exit code that it sets. */
+export async function captured(command: () => Promise<unknown>): Promise<CliEnd> {
+  const { stdout, stderr } = Object.getOwnPropertyDescriptors(process);
+  const { exitCode } = process;
   const written = { stdout: "", stderr: "" };
   for (const name of ["stdout", "stderr"] as const) {
     const value = new Writable({
@@ -34,14 +47,11 @@ export async function callCliIn(folder: string, ...args: readonly string[]): Pro
     Object.defineProperty(process, name, { value });
   }
   try {
-    process.chdir(folder);
-    process.argv = [process.execPath, join(projectRoot, "cluster/cli/whitewater.mjs"), ...args];
     process.exitCode = 0;
-    await runArguments(args);
+    await command();
     return { code: Number(process.exitCode), ...written };
   } finally {
     Object.defineProperties(process, { stdout, stderr });
-    Object.assign(process, { argv, exitCode });
-    process.chdir(cwd);
+    process.exitCode = exitCode;
   }
 }

@@ -113,7 +113,7 @@ function afterCampaign(
   }
   for (const [name, appearances] of seen) {
     const before = known.get(name);
-    const finding = withIt(before ?? unseen(name, night, appearances), {
+    const finding = withAppearances(before ?? unseen(name, night, appearances), {
       night,
       appearances,
       valid,
@@ -215,7 +215,7 @@ function seenAt({ base, startedAt, version }: CampaignSummary, run: Occurrence):
   return { base, startedAt, version: tested, run };
 }
 
-function withIt(
+function withAppearances(
   before: Finding,
   of: {
     readonly night: CampaignSummary;
