@@ -28,6 +28,7 @@ export function customFault(name: string, callModule: CallModule = notLoaded): F
     summary: "A custom fault",
     needs: "exec",
     failsBySetup: true,
+    hasOpaqueProbe: true,
     parameters: {
       nodes: nodesSchema,
       options: optionsSchema,
@@ -59,12 +60,13 @@ export function customFault(name: string, callModule: CallModule = notLoaded): F
           ({ active = "nothing" }) => active,
         );
         const returned = `${name}: verify() returned ${first} before the fault, ${second} during it and ${third} after it`;
+        if (first === true) return `${name}: verify() returned true before inject() was called`;
         return String(after["error"] ?? before["error"] ?? during["error"] ?? returned);
       },
     }),
     adviceIfIneffective: ({ evidence, effective }) =>
       effective === null
-        ? null
+        ? "another fault or the heal came before verify() returned. Leave more time between them"
         : `${evidence}. It must return false before inject(), and true after it`,
   };
 }

@@ -75,6 +75,11 @@ export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bea
   return bearers;
 }
 
+/** A leader that still sends its heartbeats is not replaced, so one such node or link can stop the whole cluster. */
+export function suspendsService({ impaired, degraded }: Effect): boolean {
+  return (impaired ?? degraded) !== undefined;
+}
+
 /** The links under any mark. Null if the effect has no mark for links. */
 export function linksIn(effect: Effect): Link[] | null {
   const used = Object.keys(effect).filter((mark) => marks[mark as Mark] === "links");

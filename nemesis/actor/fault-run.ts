@@ -1,5 +1,6 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import { suspendsService } from "../effect.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { type Cause, triggered } from "../plan/triggers.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
@@ -369,10 +370,11 @@ export class FaultRun {
     return this.#options.context.clock.now() + withinMs * 1e6;
   }
 
-  /** Restarts the time limit while other faults may leave no leader for an admin command, or no node to run a command in. */
+  /** Restarts the time limit while other faults may leave no leader, no node to run a command in, or no way to catch up. */
   #extended(deadlineNs: number): number {
     const { fault, others } = this.#options;
     const isBlocked =
+      (this.instance.effect.down && others().some(({ effect }) => suspendsService(effect))) ||
       (fault.needs === "orders" && others().some(disturbs)) ||
       (fault.needs === "exec" && isHidden(this.instance, others()));
     return isBlocked ? this.#deadlineNs() : deadlineNs;

@@ -6,8 +6,10 @@ import { oneGroup } from "../../cluster/interfaces/topology.ts";
 import { firstDifference, run } from "../../cluster/simulator/sweep/testing/replay.ts";
 import { createEchoWorld } from "../../cluster/simulator/testing/echo-world.ts";
 import { createSharedControl } from "../actor/shared-control.ts";
+import { beginRun, entry, faults } from "../testing/begin-run.ts";
 import { createFakeCluster } from "../testing/fake-cluster.ts";
 import { hasQuorums } from "../verdict/quorums.ts";
+import { fault as kill } from "./kill.ts";
 import { fault } from "./throttle-links.ts";
 
 const link = { from: "n1", to: "n2" };
@@ -108,4 +110,35 @@ faults:
     [true, true, true],
   );
   t.equal(firstDifference(first, run({ ...setup, schedule: first.load.schedule })), null);
+});
+
+const limitedTo = (rate: string) => ({
+  seed: 1,
+  duration: "2s",
+  rate: 30,
+  schedule: `faults: [{ fault: throttle-links, nodes: all, rate: ${rate}, at: 500ms, for: 1s }]`,
+});
+
+t.test("recording the messages does not change their size", async (t) => {
+  const setup = limitedTo("5kB/s");
+  t.equal(firstDifference(run(setup), run({ ...setup, recordsMessages: true })), null);
+});
+
+t.test("a limit far above the traffic has no effect", async (t) => {
+  t.equal(run(limitedTo("100kB/s")).load.records[0]?.effective, null);
+});
+
+t.test("the time limit of a restart does not run under a limit", async (t) => {
+  const slowKill: typeof kill = {
+    ...kill,
+    isClean: () => true,
+    judge: (...seen) => ({ ...kill.judge(...seen), healed: begun.cluster.clock.now() > 100e9 }),
+  };
+  const entries = [
+    { ...entry("throttle-links", { nodes: "all" }, [1e6, 90_000]), atMs: 1000 },
+    { ...entry("kill", { nodes: "n2" }, [1e6, 1000]), atMs: 3000 },
+  ];
+  const known = new Map([...faults, ["kill", slowKill]]);
+  const begun = beginRun({ faults: entries }, { known, durationMs: 120_000 });
+  t.match(begun.finish()[1], { fault: "kill", healed: true });
 });

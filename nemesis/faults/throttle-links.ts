@@ -72,7 +72,7 @@ const onLinks = linkFault({
  * Limits each link to the `nsPerByte` of its shape. That is not a rate, because overlapping shapes keep the highest value.
  * Excess traffic waits, and the heal releases it.
  *
- * A driver's limiter counts the messages that it delays by a millisecond or more in `nsPerByte.hit`. The receiving end, and not
+ * A driver's limiter counts the messages that it delays by 20 ms or more in `nsPerByte.hit`. The receiving end, and not
  * the limiter, counts the bytes that arrive in `nsPerByte.met`, so a limiter that lets too much through is noticed.
  */
 export const fault: Fault = {

@@ -24,9 +24,15 @@ export class EffectProof {
   /** The latest successful observation of each phase. */
   readonly looks: { -readonly [when in keyof Observations]?: Observations[when] } = {};
   readonly #options: ProofOptions;
+  /** The other instances that were active during the baseline probe. */
+  #inBaseline: readonly Instance[];
+  /** Whether another fault has begun since then. Its effect may outlast its heal. */
+  #isConfounded = false;
 
   constructor(options: ProofOptions) {
     this.#options = options;
+    // A fault with a trigger brings a baseline from the last second.
+    this.#inBaseline = options.others();
   }
 
   /** Reports whether the baseline is free of the effect. A failed probe reports false. */
@@ -66,9 +72,18 @@ export class EffectProof {
   ): void {
     const { context, fault, others, gone } = this.#options;
     const left = withoutGone(instance, gone()) ?? instance;
-    fault.probe(context, visiblePart(left, others()), (error, look) => {
-      if (error === null) this.looks[when] = look;
-      done(error === null ? look : null);
+    const active = others();
+    if (when === "before") this.#inBaseline = active;
+    fault.probe(context, visiblePart(left, active), (error, look) => {
+      if (fault.hasOpaqueProbe && when === "during") {
+        this.#isConfounded ||= [...active, ...others()].some(
+          (one) => !this.#inBaseline.includes(one),
+        );
+        if (this.#isConfounded) return done(null);
+      }
+      if (error !== null) return done(null);
+      this.looks[when] = look;
+      done(look);
     });
   }
 }

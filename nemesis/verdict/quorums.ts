@@ -1,7 +1,7 @@
 import { linkKey } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { quorumSize, type Topology } from "../../cluster/interfaces/topology.ts";
-import { type Effect, marked } from "../effect.ts";
+import { type Effect, marked, suspendsService } from "../effect.ts";
 
 /** A node with one of these marks cannot be part of a quorum. */
 const missingMarks = ["down", "paused", "retired", "damaged", "away", "throttled"] as const;
@@ -13,8 +13,7 @@ const missingMarks = ["down", "paused", "retired", "damaged", "away", "throttled
  * Searches for a clique by brute force, which is fast enough for the few nodes of a cluster.
  */
 export function hasQuorums(topology: Topology, effects: readonly Effect[]): boolean {
-  // A leader that still sends its heartbeats is not replaced, so one such node or link can stop the whole cluster.
-  if (effects.some(({ impaired, degraded }) => impaired ?? degraded)) return false;
+  if (effects.some(suspendsService)) return false;
   const missing = new Set(missingMarks.flatMap((mark) => marked(effects, mark)));
   const cut = new Set(marked(effects, "cut").map(linkKey));
   const isOpen = (from: NodeName, to: NodeName): boolean => !cut.has(linkKey({ from, to }));

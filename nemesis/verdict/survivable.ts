@@ -5,7 +5,7 @@ import {
   type Topology,
   tolerates,
 } from "../../cluster/interfaces/topology.ts";
-import { type Effect, marked } from "../effect.ts";
+import { type Effect, marked, suspendsService } from "../effect.ts";
 import type { FaultRecord } from "./fault-records.ts";
 
 /**
@@ -126,7 +126,7 @@ type Injected = Pick<FaultRecord, "injectedAt" | "effect"> & Partial<Pick<FaultR
 
 /** Whether a failed heal left nodes in an unknown condition. The system then owes only safety. */
 export function staysImpaired({ effect, healedAt }: Injected): boolean {
-  return (effect.impaired ?? effect.degraded) !== undefined && healedAt === null;
+  return suspendsService(effect) && healedAt === null;
 }
 
 /** Such as `2 of 5 nodes`: how many nodes the group can lose. It is named if there are several. */

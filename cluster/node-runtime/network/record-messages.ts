@@ -45,6 +45,11 @@ export function recordMessages(
   };
 }
 
+/** The frame that the node sent. A simulated run must not depend on whether its messages are recorded. */
+export function withoutId(sent: Json): Json {
+  return Array.isArray(sent) ? (sent[1] ?? null) : sent;
+}
+
 /** Returns the fields of a frame and its nested objects that fit on a line. Lists are reduced to their lengths. */
 export function summaryOf(frame: Json): Summary {
   const summary: Record<string, number | boolean | string> = {};

@@ -86,6 +86,16 @@ t.test(
   },
 );
 
+t.test("the effect of a later fault is no evidence", async (t) => {
+  const call: CallModule = (_name, _input, { status }, done) =>
+    status("n2", ({ kind }) => done(null, kind !== "answers"));
+  const known = new Map([...faults, ["own.mjs", customFault("own.mjs", call)]]);
+  const own = { ...entry("own.mjs", { nodes: "n1" }, [1e6, 9000]), atMs: 1000 };
+  const kill = { ...entry("kill", { nodes: "n2" }, [1e6, 2000]), atMs: 3000 };
+  const records = beginRun({ faults: [own, kill] }, { known, durationMs: 60_000 }).finish();
+  t.match(records, [{ effective: false }, { effective: true }]);
+});
+
 t.test("a heal waits for a target that another fault has stopped", async (t) => {
   const kill = { ...entry("kill", { nodes: "n1" }, [1e6, 40_000]), atMs: 2500 };
   t.match(runWith("none", kill), { effective: true, healed: true, liveness: true });

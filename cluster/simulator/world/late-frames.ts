@@ -1,5 +1,6 @@
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Timer } from "../../interfaces/node-env.ts";
+import { withoutId } from "../../node-runtime/network/record-messages.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
 import { below, isDrawn, type Source } from "./random-draws.ts";
@@ -124,8 +125,6 @@ export class LateFrames<Link extends ShapedLink, Content> {
   }
 }
 
-/** A run that records its messages sends each as `[id, frame]`, and must not differ from a run that does not. */
 function typeOf(sent: Json): Json {
-  const frame = Array.isArray(sent) ? sent[1] : sent;
-  return (frame as { readonly type?: Json } | null | undefined)?.type ?? null;
+  return (withoutId(sent) as { readonly type?: Json } | null)?.type ?? null;
 }

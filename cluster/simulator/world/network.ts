@@ -3,6 +3,7 @@ import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Network, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { Rng } from "../../interfaces/rng.ts";
+import { withoutId } from "../../node-runtime/network/record-messages.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
@@ -209,7 +210,8 @@ export class SimNetwork {
   }
 
   bytesOf(content: Json | Encoded): number {
-    return (this.#codecs ? (content as Encoded) : this.#encode(content as Json)).bytes.length;
+    const sent = this.#codecs ? (content as Encoded).sent : (content as Json);
+    return encodeFrame(withoutId(sent)).length;
   }
 
   decode(content: Json | Encoded): Json {
@@ -286,7 +288,7 @@ class Frame implements SimEvent {
     const { nowNs } = this.#engine.queue;
     const takesNs = this.#network.bytesOf(this.content) * Number(link.shape?.["nsPerByte"]);
     limiter.freeNs = Math.max(limiter.freeNs, nowNs) + Math.ceil(takesNs);
-    if (limiter.freeNs - nowNs >= 1e6) addTo(link.from.counters, "nsPerByte.hit", 1);
+    if (limiter.freeNs - nowNs >= 20e6) addTo(link.from.counters, "nsPerByte.hit", 1);
     this.stage = "limited";
     limiter.waiting.add(this);
     addCall(this.#engine, limiter.freeNs - nowNs, () => {

@@ -109,7 +109,7 @@ function limit({ id, source, head }: Packet, passes: boolean): void {
   const nowMs = performance.now();
   const atMs =
     Math.max(nowMs, waiting.at(-1)?.atMs ?? 0) + (head.readUInt16BE(2) * nsPerByte) / 1e6;
-  if (atMs - nowMs >= 1) addTo(lineOf(source).counts, "nsPerByte.hit", 1);
+  if (atMs - nowMs >= 20) addTo(lineOf(source).counts, "nsPerByte.hit", 1);
   const release = (): void => {
     for (let [next] = waiting; next && next.atMs <= performance.now(); [next] = waiting) {
       queue?.decide(next.id, true);
