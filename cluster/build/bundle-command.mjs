@@ -1,4 +1,5 @@
 // Bundles the command line into dist/command. A run imports about 1,000 modules, and Node needs a millisecond for each.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { build } from "esbuild";
 import { bundleOptions } from "./bundle-options.mjs";
@@ -8,9 +9,24 @@ export async function bundleCommand(dist, checkerDist) {
   const options = bundleOptions(dist, join(dist, "command"));
   // The checker looks for the modules of its threads in its own folder.
   const threads = ["worker.js", "check-file-worker.js"];
-  await Promise.all([
+  const main = join(dist, "cluster/cli/main.js");
+  const [{ metafile }] = await Promise.all([
     // With splitting, a command loads only the code that it uses.
-    build({ ...options, entryPoints: [join(dist, "cluster/cli/main.js")], splitting: true }),
+    build({ ...options, entryPoints: [main], splitting: true, metafile: true }),
     build({ ...options, entryPoints: threads.map((name) => join(checkerDist, "node", name)) }),
   ]);
+  writeFileSync(join(dist, "LICENSES.txt"), licensesOf(Object.keys(metafile.inputs)));
+}
+
+/** The licences of the bundled packages require their notices in every copy. */
+function licensesOf(files) {
+  const packageFolder = /^.*node_modules\/(@[^/]+\/)?[^/]+/;
+  const folders = new Set(files.flatMap((file) => packageFolder.exec(file)?.[0] ?? []));
+  const notices = [...folders].sort().flatMap((folder) => {
+    const name = folder.split("node_modules/").at(-1);
+    return readdirSync(folder)
+      .filter((file) => /^(licen[cs]e|notice)/i.test(file))
+      .map((file) => `${name}\n\n${readFileSync(join(folder, file), "utf8")}`);
+  });
+  return notices.join("\n\n");
 }
