@@ -52,7 +52,7 @@ t.test(
     rmSync(join(folder, "mine"), { recursive: true });
     const run = { cell, flags: {}, isSample: false, system };
     const subject = withSentSystem(await loadRegistries(), run, there).subjects.get("store");
-    t.match(subject, { name: "store", systemPath: join(folder, "mine/store.yaml") });
+    t.match(subject, { name: "store", source: { path: join(folder, "mine/store.yaml") } });
     t.equal(readFileSync(join(there, "mine/image/Dockerfile"), "utf8"), "FROM store");
     t.notOk(existsSync(join(there, "else")), "only what it names travels");
     const packed = await redis.client.lrangeBuffer(system.key, 0, -1);

@@ -92,9 +92,8 @@ function startWorker(isForLongRun: boolean): Worker {
     const options = { env: SHARE_ENV, execArgv: [] } satisfies WorkerOptions;
     return new Worker(new URL("./worker.bundle.js", import.meta.url), options);
   }
-  // A worker does not always inherit its parent's loader (under tap, for example), so it imports the loader itself.
-  const loader = JSON.stringify(import.meta.resolve("tsx/esm/api"));
-  const entry = JSON.stringify(new URL("./worker.ts", import.meta.url).href);
-  const script = `import(${loader}).then(({ tsImport }) => tsImport(${entry}, ${entry}))`;
-  return new Worker(script, { eval: true, env: SHARE_ENV });
+  // Only a checkout runs from the sources. A thread does not always inherit a loader, so it gets that of the tests.
+  const loader = new URL("../../../.ci/typescript.mjs", import.meta.url);
+  const execArgv = [`--import=${loader}`, "--conditions=porcupine-source"];
+  return new Worker(new URL("./worker.ts", import.meta.url), { env: SHARE_ENV, execArgv });
 }
