@@ -4,6 +4,8 @@ import { fileURLToPath } from "node:url";
 
 const cache = fileURLToPath(new URL("../node_modules/.cache/typescript/", import.meta.url));
 mkdirSync(cache, { recursive: true });
+/** A map triples the size of a module, so it is added only if Node would read it. */
+const sourcemap = process.sourceMapsEnabled && "inline";
 
 /** Node calls this for each import. Sources name each other in full, so they need no look-up on disk. */
 export function resolve(specifier, context, next) {
@@ -16,7 +18,7 @@ export function resolve(specifier, context, next) {
 export async function load(url, context, next) {
   if (!/^file:.*\.tsx?$/.test(url)) return await next(url, context);
   const text = readFileSync(fileURLToPath(url), "utf8");
-  const file = `${cache}${createHash("sha256").update(url).update(text).digest("hex")}.js`;
+  const file = `${cache}${createHash("sha256").update(`${sourcemap} ${url}`).update(text).digest("hex")}.js`;
   const source = read(file) ?? (await strip(url, text, file));
   return { format: "module", source, shortCircuit: true };
 }
@@ -36,10 +38,7 @@ export function stripOptions(sourcefile) {
 
 async function strip(url, text, file) {
   const { transform } = await import("esbuild");
-  const { code } = await transform(text, {
-    ...stripOptions(fileURLToPath(url)),
-    sourcemap: "inline",
-  });
+  const { code } = await transform(text, { ...stripOptions(fileURLToPath(url)), sourcemap });
   // Tests run in parallel, so write the file atomically.
   writeFileSync(`${file}.${process.pid}`, code);
   renameSync(`${file}.${process.pid}`, file);
