@@ -186,7 +186,7 @@ t.test("the timeline works by pointer: drag, wheel, tooltip, click", { skip }, a
   await page.waitForSelector(".tooltip");
   t.match(await textOf(page, ".tooltip"), /op \d+ · client \d+/);
   await page.mouse.click(x, y);
-  await operationTells(page, /asked at/);
+  await operationTells(page, /invoked at/);
   await page.close();
 });
 

@@ -48,5 +48,6 @@ t.test("Redis loses writes again from its archive alone", await requireDocker(),
   const { report, stdout } = await sendAway(t, folder);
 
   t.match(report, /partition the network.*\(the leader\).*Debian packages \| redis-sentinel \d/s);
-  t.match(stdout, "Lost write");
+  // The headline names the first contradiction, which may be a stale read on the old primary.
+  t.match(stdout, /Lost write|acknowledged writes? lost/);
 });
