@@ -136,6 +136,8 @@ export type Exercised = {
   readonly stayedDown?: readonly string[];
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */
   readonly durabilityNotTested?: string;
+  /** Present if the live check proved an anomaly at `atNs` and stopped the run. `notTested` has the kind of each remaining fault. */
+  readonly stoppedEarly?: { readonly atNs: Count; readonly notTested: readonly string[] };
 };
 
 /** The contents of `result.json`. The file is written last and atomically, so a folder that has it holds a finished run. */

@@ -39,6 +39,8 @@ export type RunOptions = {
   readonly keep?: boolean | "failed";
   /** Skips faults that the driver does not support. */
   readonly skipUnsupported?: boolean;
+  /** Continues the default run of a system file after an anomaly is certain. */
+  readonly keepGoing?: boolean;
   /** Suppresses the warning for a run folder from another machine, whose commands are executed. */
   readonly trust?: boolean;
   /**

@@ -35,15 +35,19 @@ export async function prepareSingleRun(
     ...(seed !== undefined && { seed: parseInteger("--seed", `${seed}`, 0, seedMax) }),
   };
   const plan = await prepareRun(name, settings, await openTestbed(watcher));
-  const live = !plan.driver.isSimulated && { onViolation: warnOnce(watcher.onNote) };
+  const live = !plan.driver.isSimulated && { onViolation: warnOnce(plan, watcher) };
   return withFolder(plan, { ...watcher, ...live }, out);
 }
 
 /** The summary explains the anomaly. Until then, the user only needs to know that waiting is optional. */
-function warnOnce(onNote: RunWatcher["onNote"]): RunRequest["onViolation"] {
+function warnOnce(
+  { shouldStop }: Pick<RunRequest, "shouldStop">,
+  { onNote }: RunWatcher,
+): RunRequest["onViolation"] {
+  const next = shouldStop ? "stopping after the final reads" : "the run continues";
   let isWarned = false;
   return () => {
-    if (!isWarned) onNote("the live check found an anomaly; the run continues");
+    if (!isWarned) onNote(`the live check found an anomaly; ${next}`);
     isWarned = true;
   };
 }

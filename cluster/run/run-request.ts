@@ -37,6 +37,8 @@ export type RunRequest = {
   readonly onProgress: (line: string) => void;
   /** Receives one line for each violation that is detected while the run is in progress. */
   readonly onViolation: (line: string) => void;
+  /** Asked once, when the live check proves an anomaly during the load. Absent: the run continues. */
+  readonly shouldStop?: (() => boolean) | undefined;
   /** Called with the nodes' addresses if the cluster is left running. */
   readonly onKept?: (nodes: readonly KeptNode[]) => void;
   /** Finds crashes of the subject's processes other than its nodes. Called when logs are collected. */
@@ -90,6 +92,8 @@ export type Load = {
   readonly droppedArrivals: number;
   /** Process exits that no fault caused. */
   readonly exits: readonly ProcessExit[];
+  /** Present if the live check stopped the load: when, and for which anomaly. */
+  readonly stoppedEarly?: { readonly atNs: number; readonly anomaly: string } | undefined;
   /** Figures about this machine, for provenance. */
   readonly machine: Readonly<Record<string, string>>;
 };

@@ -4,6 +4,7 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
 import { formatSchedule } from "../plan/format-schedule.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
+import { quietOf } from "../plan/sequence.ts";
 import { watchedBy } from "../plan/triggers.ts";
 import { varySchedule } from "../plan/vary-schedule.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
@@ -15,6 +16,9 @@ import { Scope } from "./scope.ts";
 import type { Task } from "./tasks.ts";
 
 type Schedule = { readonly scope: Scope; readonly tree: Task };
+
+/** A replay is never exact. If a fault ended right at its anomaly, every slightly slower replay would miss the anomaly. */
+const replayMarginMs = 3000;
 
 /** The actor that runs a fault schedule against a booted cluster. It starts when it is created. */
 export class Nemesis {
@@ -74,6 +78,21 @@ export class Nemesis {
     this.#quietTimer = clock.setTimer(Math.max(0, leftMs - spec.quiet.lastMs), stop);
   }
 
+  /** Whether the load is still running, as far as the schedule knows. */
+  get isRunning(): boolean {
+    return !this.#isStopping && this.#endMs === undefined;
+  }
+
+  /** Skips the remaining faults, heals the active ones shortly afterwards, and ends the load after its final quiet period. */
+  skipToEnd(): void {
+    const { clock, spec } = this.#options;
+    this.#whole.scope.stop(this.#whole.tree, replayMarginMs);
+    this.#stopAll([this.#whole], () => {
+      if (this.#isStopping) return;
+      this.#quietTimer = clock.setTimer(quietOf(spec).lastMs, () => this.#endLoad());
+    });
+  }
+
   /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
   giveUpHealing(): void {
     this.#injector.isGivenUp = true;
@@ -106,12 +125,14 @@ export class Nemesis {
     const spec = varySchedule(own, rng.fork("swarm"));
     const options = { ...this.#options, spec, durationMs, rng };
     const scope = new Scope(options, this.#injector, () => this.#notify());
-    const tree = compileSchedule(scope, () => {
-      this.#endMs = (options.clock.now() - this.#injector.startedNs) / 1e6;
-      options.sequence?.onEnd();
-    });
+    const tree = compileSchedule(scope, () => this.#endLoad());
     scope.interpreter.spawn(tree.run());
     return { scope, tree };
+  }
+
+  #endLoad(): void {
+    this.#endMs = (this.#options.clock.now() - this.#injector.startedNs) / 1e6;
+    this.#options.sequence?.onEnd();
   }
 
   #stopAll(schedules: readonly Schedule[], done: () => void): void {

@@ -78,12 +78,13 @@ export class Scope {
   }
 
   /** Starts no more faults, lets the tree record what never happened, and heals the active faults. Idempotent. */
-  stop(tree: { stop?(): void }): void {
+  stop(tree: { stop?(): void }, healAfterMs = 0): void {
     if (this.interpreter.isStopped) return;
     this.interpreter.stop();
     for (const unwatch of this.#unwatch) unwatch();
     tree.stop?.();
-    this.active.endAll();
+    if (healAfterMs === 0 || this.active.size === 0) this.active.endAll();
+    else this.options.clock.setTimer(healAfterMs, () => this.active.endAll());
   }
 
   /** The watch ends with the schedule at the latest. */

@@ -38,6 +38,8 @@ export type CampaignSummary = {
     readonly counts: OutcomeCounts;
     /** Absent in files of earlier versions. */
     readonly medians?: Medians;
+    /** The valid runs that were interrupted. Absent if there are none. */
+    readonly shortened?: number;
   }[];
   readonly sightings: readonly Occurrence[];
   readonly shrinks?: readonly ShrinkAttempt[];
@@ -71,12 +73,20 @@ export function summaryOf(result: CampaignResult, base: string): CampaignSummary
     verdict: campaignVerdict(result),
     counts: countOutcomes(runs),
     cells: cellsOf(runs).map(({ name, counts, runs: ofCell }) => {
-      return { name, counts, medians: mediansOf(ofCell) };
+      const shortened = ofCell.filter(
+        (run) => run.interrupted && outcomeOf(run) === "valid",
+      ).length;
+      return { name, counts, medians: mediansOf(ofCell), ...(shortened > 0 && { shortened }) };
     }),
     sightings: occurrencesOf(runs),
     ...(result.shrinks && { shrinks: result.shrinks }),
     version: versionOf(runs.find(({ digest }) => digest !== undefined)?.digest),
   };
+}
+
+/** The runs that count as evidence against a finding. A shortened run may have ended before the fault that causes it. */
+export function cleanRuns({ counts, shortened = 0 }: CampaignSummary["cells"][number]): number {
+  return (counts.valid ?? 0) - shortened;
 }
 
 function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {

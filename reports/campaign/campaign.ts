@@ -88,6 +88,8 @@ export type CampaignRun = {
   readonly disturbedBefore?: string;
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */
   readonly durabilityNotTested?: string;
+  /** The live check stopped the run before the end of its schedule. Such a run is never `valid`. */
+  readonly stoppedEarly?: true;
   /** The run was interrupted, and runs again when the campaign resumes. */
   readonly interrupted?: true;
   // Absent in files of earlier versions.

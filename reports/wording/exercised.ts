@@ -21,12 +21,24 @@ export function exercisedLines(result: RunResult): Line[] {
   });
   const coverage = describeCoverage(result);
   return [
+    ...describeEarlyStop(exercised),
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
     ...describePowerLosses(result),
     ...reasons,
     ...(coverage === null ? [] : [["Examined", coverage] as const]),
+  ];
+}
+
+function describeEarlyStop({ stoppedEarly }: Exercised): Line[] {
+  if (stoppedEarly === undefined) return [];
+  const { atNs, notTested } = stoppedEarly;
+  const why = `early, because the live check found an anomaly at ${formatMoment(atNs, 1)}`;
+  const remaining = `${plural(notTested.length, "remaining fault")} (${notTested.join(", ")})`;
+  return [
+    ["Stopped", `${why}. To run the whole schedule, pass --keep-going`],
+    ...(notTested.length === 0 ? [] : [["Not tested", remaining] as const]),
   ];
 }
 

@@ -58,6 +58,7 @@ type CampaignFlags = OutputFlags & {
   readonly image?: string;
   readonly base?: string;
   readonly skipUnsupported?: boolean;
+  readonly keepGoing?: boolean;
 };
 
 type CampaignSetup = Pick<CampaignRunOptions, "budgetMs" | "driver" | "existing" | "jobs"> & {
@@ -103,6 +104,7 @@ export function declareCampaign(command: Command): void {
     .option("--baseline <file>", "fail only for findings that are not in this baseline file")
     .option("--image <name>", "run the nodes in this Docker image, unmodified")
     .option("--base <name>", "the Docker base image on which the nodes' image is built")
+    .option("--keep-going", "never stop a default run early, not even for a new finding")
     .option(
       "--skip-unsupported",
       "skip and list the faults that the driver or the system does not support",

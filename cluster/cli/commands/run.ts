@@ -61,6 +61,7 @@ export function declareRun(command: Command): void {
       "--keep [failed]",
       "leave the cluster running, or with `failed` only if an anomaly was found; `whitewater clean RUN` removes it",
     )
+    .option("--keep-going", "continue the default run of a system file after an anomaly is certain")
     .option(
       "--skip-unsupported",
       "skip and list the faults that the driver or the system does not support",

@@ -8,7 +8,7 @@ import { effectiveVariant } from "../../interfaces/variants.ts";
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
-  const { durabilityNotTested } = result.exercised ?? {};
+  const { durabilityNotTested, stoppedEarly } = result.exercised ?? {};
   return {
     ...emptyRun(cell, driver),
     verdict,
@@ -18,6 +18,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     startedAt,
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
     ...(durabilityNotTested !== undefined && { durabilityNotTested }),
+    ...(stoppedEarly && { stoppedEarly: true as const }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
 }

@@ -13,6 +13,7 @@ import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matri
 import { runMany, stopReason } from "../execute/run-many.ts";
 import type { RemoteExecutor } from "../queue/remote-executor.ts";
 import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
+import { earlyStops } from "./early-stops.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
 import { type CampaignRunOptions, driverOf } from "./plan-campaign.ts";
@@ -177,6 +178,7 @@ type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;
 function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
   const { folder, budgetMs, drainSignal, elsewhere } = request;
   const folders = foldersOf(request);
+  const stopFor = earlyStops(request.campaign, record);
   let broken: string | null = null;
   const budget = { limitMs: budgetMs, spentMs: record.spentMs };
   const whyNot = (): string | null => {
@@ -189,7 +191,12 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
     const runDir = folders.get(cell) ?? folder;
     const driver = driverOf(cell, request);
     const how = { isSample, driver, runDir, now: record.now, whyNot };
-    const cellRequest = { ...request, ...listeners, ...how };
+    const cellRequest = {
+      ...request,
+      ...listeners,
+      ...how,
+      shouldStop: "boot" in driver && reason === null ? stopFor(cell) : undefined,
+    };
     const executed =
       reason === null
         ? await (elsewhere?.execute(cellRequest, cell) ?? runJob(cellRequest, cell))

@@ -17,7 +17,7 @@ import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-recor
 import { type CampaignRunOptions, planCell } from "./plan-campaign.ts";
 
 export type JobRequest = CampaignRunOptions &
-  Pick<RunRequest, "runDir" | "drainSignal" | "abortSignal" | "onProgress"> & {
+  Pick<RunRequest, "runDir" | "drainSignal" | "abortSignal" | "onProgress" | "shouldStop"> & {
     /** The campaign's folder. */
     readonly folder: string;
     readonly now: StatusFileWriter;
@@ -62,10 +62,12 @@ async function untilAvailable({ driver, drainSignal }: JobRequest): Promise<void
 }
 
 async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
-  const { driver, onError } = request;
+  const { driver, onError, shouldStop } = request;
   const startMs = performance.now();
   try {
-    const plan = planCell(cell, request);
+    const flags = { ...request.flags, ...(shouldStop === undefined && { keepGoing: true }) };
+    const planned = planCell(cell, { ...request, flags });
+    const plan = planned.shouldStop ? { ...planned, shouldStop } : planned;
     return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };
   } catch (error) {
     if (error instanceof InputError) {

@@ -1,4 +1,5 @@
 import { type Anomaly, checkers, HistoryStream, type Model, models, OpFeed } from "porcupine-ts";
+import type { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import {
   classNamed,
   classOfKind,
@@ -8,6 +9,9 @@ import { withClients } from "../../../reports/wording/describe.ts";
 import type { Journal } from "../../../workloads/clients/recorder.ts";
 import { isCustomCheck } from "../../../workloads/custom-check.ts";
 import type { Workload } from "../../../workloads/workload.ts";
+import { maskResult } from "../../interfaces/mask-data.ts";
+import type { Clock } from "../../interfaces/node-env.ts";
+import type { Load, RunRequest } from "../run-request.ts";
 
 export type LiveCheckOptions = {
   readonly workload: Workload;
@@ -30,7 +34,7 @@ const probeEveryMs = 2_000;
 /**
  * Checks the history while it is recorded, if the workload asks for linearizability.
  *
- * This is only an early warning. The final check decides the verdict, so any error here silently stops the live check. It
+ * It warns, and may stop the load. The final check decides the verdict, so any error here silently stops the live check. It
  * searches further every two seconds of real time if its thread is idle, which is not the case in a simulation.
  */
 export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions): LiveCheck {
@@ -58,6 +62,31 @@ export function watchJournal({ workload, journal, onAnomaly }: LiveCheckOptions)
       },
     },
     stop: () => clearInterval(timer),
+  };
+}
+
+/** Reports every anomaly, and lets the request decide whether the first one stops the load. */
+export function stopOnAnomaly(
+  { onViolation, shouldStop }: Pick<RunRequest, "onViolation" | "shouldStop">,
+  clock: Clock,
+  nemesis: () => Nemesis,
+): Pick<LiveCheckOptions, "onAnomaly"> & { stoppedEarly(): Load["stoppedEarly"] } {
+  let stoppedEarly: Load["stoppedEarly"];
+  let isFirst = true;
+  const decide = (anomaly: string): void => {
+    if (!nemesis().isRunning || shouldStop?.() !== true) return;
+    stoppedEarly = { atNs: Math.round(clock.now()), anomaly };
+    nemesis().skipToEnd();
+  };
+  return {
+    stoppedEarly: () => stoppedEarly,
+    onAnomaly: (found) => {
+      const anomaly = describeAnomaly(maskResult(found));
+      onViolation(anomaly);
+      // Stopping writes to the history, and the recorder is in the middle of a line.
+      if (isFirst) clock.setTimer(0, () => decide(anomaly));
+      isFirst = false;
+    },
   };
 }
 

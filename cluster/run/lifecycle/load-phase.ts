@@ -9,7 +9,6 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { noteSecrets } from "../../interfaces/history-secrets.ts";
-import { maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { topologyOf } from "../planning/node-names.ts";
@@ -22,7 +21,7 @@ import {
 } from "./clients-and-nemesis.ts";
 import { demandLiveness } from "./demand-liveness.ts";
 import { openJournalFile } from "./journal-file.ts";
-import { describeAnomaly, watchJournal } from "./live-check.ts";
+import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 import { writeMaskedHistory } from "./masked-history.ts";
 import { type PhasesOptions, runPhases } from "./run-phases.ts";
 import { watchHost } from "./watch-host.ts";
@@ -47,12 +46,9 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   const { request, cluster, header } = options;
   const historyFile = join(request.runDir, "history.jsonl");
   const journal = openJournalFile(historyFile, header);
-  const live = watchJournal({
-    workload: request.workload,
-    journal,
-    onAnomaly: (anomaly) => request.onViolation(describeAnomaly(maskResult(anomaly))),
-  });
-  const actors = createClientsAndNemesis({
+  const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
+  const live = watchJournal({ workload: request.workload, journal, onAnomaly: stopper.onAnomaly });
+  const actors: ClientsAndNemesis = createClientsAndNemesis({
     context: request,
     control: cluster.control,
     ...(cluster.runOrder !== undefined && { runOrder: cluster.runOrder }),
@@ -97,6 +93,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     .map((exit) => withPowerLoss(exit, load.records, options.env.clock.now()));
   return {
     ...load,
+    stoppedEarly: stopper.stoppedEarly(),
     schedule: actors.nemesis.schedule(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...lastExits],

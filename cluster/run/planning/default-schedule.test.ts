@@ -1,4 +1,6 @@
 import t from "tap";
+import type { RunResult } from "../../../reports/result.ts";
+import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
 import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 
@@ -184,4 +186,31 @@ t.test("lost messages do not count if the clients bypass the proxy", async (t) =
   });
   t.equal(asked.verdict, "vacuous");
   t.match(asked.vacuous[0], /^lose-messages had no effect: no client request passed/);
+});
+
+t.test("an anomaly skips the remaining faults, but not the heal or the final reads", async (t) => {
+  const run = runVirtualSystem({ failoverMs: 25_000, anomalyAtMs: 5000 });
+
+  t.same(injected(run), ["partition n1"]);
+  t.match(run.records[0], { healed: true, healBeganAt: 8e9 });
+  t.match(
+    run.checks.find(({ checker }) => checker === "availability")?.summary,
+    /final reads succeeded/,
+  );
+  t.match(run.schedule, /^end: 10\d{3}ms/, "a replay is as short");
+  t.match(exercisedLines({ ...run, nodes: [] } as Partial<RunResult> as RunResult), [
+    ["Stopped", /at 5.0 s.*--keep-going/],
+    ["Not tested", /^6 remaining faults \(kill, pause, /],
+  ]);
+  t.same([run.vacuous, run.exercised?.skipped], [[], []]);
+  t.match(run, { verdict: "unknown", sentence: /the final check did not confirm/ });
+});
+
+t.test("an anomaly near the end of the load never cuts the final reads short", async (t) => {
+  for (const anomalyAtMs of [38_500, 39_900, 41_000]) {
+    const { checks, exercised } = runVirtualSystem({ anomalyAtMs }, {}, { duration: "40s" });
+
+    t.match(checks[1], { verdict: "valid", summary: /final reads succeeded/ });
+    t.equal(exercised?.stoppedEarly !== undefined, anomalyAtMs < 40_000);
+  }
 });

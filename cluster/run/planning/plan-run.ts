@@ -46,6 +46,8 @@ export function planRun(options: {
   readonly registries: Registries;
   readonly driver: AnyDriver;
   readonly seed: number;
+  /** The workload is that of a stored run which the live check stopped. */
+  readonly repeatsEarlyStop?: boolean;
 }): RunPlan {
   const { source, flags, registries, driver, seed } = options;
   if (options.workload.search !== undefined && !driver.isSimulated) {
@@ -78,6 +80,8 @@ export function planRun(options: {
   const resolved = { ...workload, nemesis };
   checkTriggers(resolved, subject, source, driver);
   if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
+  const mayStop = !isRequested || options.repeatsEarlyStop === true;
+  const keepGoing = mayStop && flags.keepGoing === true;
   return {
     run: runId(driver.name, { workload: resolved, bug: bug?.id ?? null, seed }),
     workload: resolved,
@@ -88,7 +92,8 @@ export function planRun(options: {
     faults,
     seed,
     bug,
-    repeat: repeatCommand({ source, flags, driver, seed }),
+    ...(mayStop && !keepGoing && { shouldStop: () => true }),
+    repeat: repeatCommand({ source, flags: { ...flags, keepGoing }, driver, seed }),
     skippedFaults: [...unsupported.keys()],
     skipReasons: Object.fromEntries([...unsupported].map(([name, { reason }]) => [name, reason])),
     keep: flags.keep === "failed" ? "failed" : flags.keep === true ? "always" : "never",

@@ -13,6 +13,7 @@ export type PlanFlags = {
   readonly base?: string;
   readonly keep?: boolean | "failed";
   readonly skipUnsupported?: boolean;
+  readonly keepGoing?: boolean;
 };
 
 const valueFlags = ["variant", "nodes", "nemesis", "duration", "bug", "image", "base"] as const;
@@ -35,6 +36,7 @@ export function repeatCommand(options: {
     if (value !== undefined) words.push(`--${flag}`, String(value));
   }
   if (flags.skipUnsupported === true) words.push("--skip-unsupported");
+  if (flags.keepGoing === true) words.push("--keep-going");
   return typedCommand(...words, "--seed", String(options.seed));
 }
 

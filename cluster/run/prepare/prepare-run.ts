@@ -64,7 +64,17 @@ export async function prepareRun(
   });
   await loadCustomCode([workload], drainSignal);
   const driver = await testbed.driverFor(workload, registries, flags);
-  const plan = planRun({ workload, source: name, flags, registries, driver, seed });
+  const hasSameFaults = nemesis === undefined && workload.nemesis.sequential === true;
+  const repeatsEarlyStop = read.hasStoppedEarly === true && hasSameFaults;
+  const plan = planRun({
+    workload,
+    source: name,
+    flags,
+    registries,
+    driver,
+    seed,
+    repeatsEarlyStop,
+  });
   if (driver.isSimulated && plan.keep !== "never") {
     onNote("warning: --keep has no effect, because a simulated run has no real nodes");
   }
@@ -100,7 +110,14 @@ async function readWorkload(
   const named = await readNamed(name, "workloads");
   const known = isFile ? addSystem(subject, loaded).registries : loaded;
   const { text, registries } = withSystem(named, known, onNote);
-  return { file: named.file, text, registries, flags, isWritten: text === named.text };
+  return {
+    file: named.file,
+    text,
+    registries,
+    flags,
+    isWritten: text === named.text,
+    hasStoppedEarly: false,
+  };
 }
 
 /** If the flag names a schedule file, adds that schedule to the built-in ones. */

@@ -15,6 +15,7 @@ import type { WithSystems } from "./with-system.ts";
 /** The inputs of a stored run. */
 type StoredRun = NamedFile & {
   readonly registries: WithSystems;
+  readonly hasStoppedEarly?: boolean;
   readonly flags: { readonly driver: string; readonly seed: number; readonly bug?: string };
 };
 
@@ -33,7 +34,15 @@ export async function readStoredRun(
   onNote: (line: string) => void,
   isCurrent = false,
 ): Promise<StoredRun> {
-  const { driver, seed, bug, provenance, variant, subject: name } = await readResult(runDir);
+  const {
+    driver,
+    seed,
+    bug,
+    provenance,
+    variant,
+    exercised,
+    subject: name,
+  } = await readResult(runDir);
   const flags = {
     driver: driver === "running" ? "auto" : driver,
     seed,
@@ -71,7 +80,14 @@ export async function readStoredRun(
   if (containers) subject.deployment = withImagesOfRun(containers, isCurrent ? {} : provenance);
   const subjects = new Map([...registries.subjects, [system.name, subject]]);
   const systemFiles = new Map([[resolve(runDir, original), system.name]]);
-  return { file, text, flags, registries: { ...registries, subjects, systemFiles } };
+  const hasStoppedEarly = exercised?.stoppedEarly !== undefined;
+  return {
+    file,
+    text,
+    flags,
+    hasStoppedEarly,
+    registries: { ...registries, subjects, systemFiles },
+  };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { checkers, type Op } from "porcupine-ts";
 import { stringify } from "yaml";
+import type { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import { createFakeCluster, fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
@@ -14,6 +15,7 @@ import type { System } from "../../systems/system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
 import { createClientsAndNemesis } from "../lifecycle/clients-and-nemesis.ts";
+import { stopOnAnomaly } from "../lifecycle/live-check.ts";
 import { runPhases } from "../lifecycle/run-phases.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { type Load, loadOf } from "../run-request.ts";
@@ -43,9 +45,12 @@ export type Behavior = {
   readonly bypassesProxy?: boolean;
   /** When the machine stalls. */
   readonly stallAtMs?: number;
+  /** When the live check reports an anomaly, which no final check confirms. */
+  readonly anomalyAtMs?: number;
 };
 
-export type VirtualRun = Judged & Pick<Load, "records"> & { readonly durationMs: number };
+export type VirtualRun = Judged &
+  Pick<Load, "records" | "schedule"> & { readonly durationMs: number };
 
 /** Runs the default workload of a system file in virtual time, with `keys` in place of the workload's own. */
 export function runVirtualSystem(
@@ -87,13 +92,14 @@ export function runVirtualSystem(
   if (behavior.stallAtMs !== undefined) {
     clock.setTimer(behavior.stallAtMs, () => record("stall", { ms: 2000 }));
   }
+  const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;
   const phases = { actors, workload, subject, clock, isOver: () => false, onProgress: null };
   runPhases({ ...phases, demandLiveness: (done) => done() }, () => {
     isDone = true;
   });
   while (!isDone && clock.now() < 3600e9) clock.run(100);
-  const load = loadOf(ops, fiveNodes);
+  const load = { ...loadOf(ops, fiveNodes), stoppedEarly: stoppedEarly() };
   const recovery = workload.check.filter(({ checker }) => checker === "recovery");
   const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };
   const checks = [
@@ -108,7 +114,15 @@ export function runVirtualSystem(
     evaluateRunNow({ topology: oneGroup(fiveNodes), workload, load, checks }),
     { durationMs },
   );
-  return { ...judged, records: load.records, durationMs };
+  return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };
+}
+
+function plantAnomaly({ anomalyAtMs }: Behavior, clock: ClientEnv["clock"], nemesis: Nemesis) {
+  const request = { onViolation: () => undefined, shouldStop: () => true };
+  const { onAnomaly, stoppedEarly } = stopOnAnomaly(request, clock, () => nemesis);
+  const anomaly = { kind: "phantom", operation: 1, related: [], observed: "x" } as const;
+  if (anomalyAtMs !== undefined) clock.setTimer(anomalyAtMs, () => onAnomaly(anomaly));
+  return stoppedEarly;
 }
 
 function createStore(behavior: Behavior, file: Partial<System>) {

@@ -41,11 +41,26 @@ function withRange(evidence: RunEvidence): Evaluation["run"] {
 }
 
 function conclude(run: Evaluation["run"], all: readonly CheckerResult[]): Evaluation {
-  const checks = run.isPrefix ? all.filter(({ verdict }) => verdict === "invalid") : all;
+  const checks = run.isPrefix
+    ? all.filter(({ verdict }) => verdict === "invalid")
+    : [...all, ...unconfirmedStop(run.load, all)];
   const { exercised, vacuous: noFailover } = exercisedIn(run.workload, run.load);
-  const vacuous = vacuousReasons({ ...vacuityInput(run), checks, noFailover });
+  // Advice to run longer would be wrong for a run that stopped on purpose, which is `invalid` or `unknown` anyway.
+  const vacuous = run.load.stoppedEarly
+    ? []
+    : vacuousReasons({ ...vacuityInput(run), checks, noFailover });
   const verdicts = checks.map(({ verdict }) => verdict);
   if (vacuous.length > 0) verdicts.push("vacuous");
   if (checks.length === 0) verdicts.push("unknown");
   return { run, verdict: mergeVerdicts(verdicts), checks, vacuous, exercised };
+}
+
+/** A run that skipped faults because of an anomaly is never valid, so it never counts as evidence that a finding is gone. */
+function unconfirmedStop(
+  { stoppedEarly }: RunEvidence["load"],
+  checks: readonly CheckerResult[],
+): CheckerResult[] {
+  if (stoppedEarly === undefined || checks.some(({ verdict }) => verdict === "invalid")) return [];
+  const summary = `the run stopped early for an anomaly that the final check did not confirm (${stoppedEarly.anomaly}). Run it again with --keep-going`;
+  return [{ checker: "live-check", verdict: "unknown", summary, anomalies: [], tookMs: 0 }];
 }

@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
-import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../reports/explanation/anomaly-sentence.ts";
 import { classified } from "../../../reports/explanation/classify.ts";
@@ -15,6 +15,7 @@ import { tableOf } from "../../../reports/operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
+import { currentName } from "../../interfaces/aliases.ts";
 import type { Load } from "../run-request.ts";
 import { testsDurability, unsyncedLostIn } from "./durability.ts";
 import type { Evaluation } from "./evaluate-run.ts";
@@ -82,16 +83,29 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   };
   const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
+  const result = { ...pieces, exercised: { ...exercised, ...leftOut(run, unpromisedFaults) } };
+  return { ...result, sentence: sentenceFor({ ...result, ...facts }) };
+}
+
+/** What the run did not test, and why. */
+function leftOut({ load, whyNoPowerLoss }: Evaluation["run"], unpromisedFaults: readonly string[]) {
+  const { records, stoppedEarly } = load;
+  const remaining = stoppedEarly ? records.filter(({ skipped }) => skipped === tooLate) : [];
+  const notTested = remaining.map(({ fault }) => currentName("faults", fault));
   const skipped = [
     ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
-    ...records.flatMap(({ fault, skipped, missed: reason = skipped }) =>
-      reason === null ? [] : { fault, reason },
-    ),
+    ...records
+      .filter((record) => !remaining.includes(record))
+      .flatMap(({ fault, skipped, missed: reason = skipped }) =>
+        reason === null ? [] : { fault, reason },
+      ),
   ];
-  const why = records.some(testsDurability) ? undefined : run.whyNoPowerLoss;
-  const untested = why === undefined ? {} : { durabilityNotTested: why };
-  const result = { ...pieces, exercised: { ...exercised, skipped, ...untested } };
-  return { ...result, sentence: sentenceFor({ ...result, ...facts }) };
+  const why = notTested.includes("power-loss") ? "the run stopped early" : whyNoPowerLoss;
+  return {
+    skipped,
+    ...(why !== undefined && !records.some(testsDurability) && { durabilityNotTested: why }),
+    ...(stoppedEarly && { stoppedEarly: { atNs: stoppedEarly.atNs, notTested } }),
+  };
 }
 
 /** It is unknown whether a node that the host killed would have kept running. */

@@ -1,6 +1,6 @@
 import { plural } from "../../wording/describe.ts";
 import type { CampaignResult, CellName } from "../campaign.ts";
-import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
+import { type CampaignSummary, cleanRuns, summaryOf } from "../campaign-summary.ts";
 import { cellKey } from "../cells.ts";
 import { some } from "../evidence-gaps.ts";
 import { slowdowns, slowdownsInWords } from "../slower-campaign.ts";
@@ -52,7 +52,7 @@ export function goneFindings(
     const valid = campaigns
       .filter(({ startedAt, isBlind }) => startedAt > last.startedAt && !isBlind)
       .map((campaign) => campaign.cells.filter((cell) => own.includes(inAnyImage(cell.name))))
-      .map((tested) => tested.reduce((sum, { counts }) => sum + (counts.valid ?? 0), 0));
+      .map((tested) => tested.reduce((sum, cell) => sum + cleanRuns(cell), 0));
     const validRuns = valid.reduce((sum, count) => sum + count, 0);
     return valid.at(-1) ? [{ name, lastSeenAt: last.startedAt, validRuns }] : [];
   });

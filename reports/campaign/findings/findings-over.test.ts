@@ -129,3 +129,16 @@ t.test("a finding that recurs after being noted as fixed is a regression", async
   t.equal(stateWith("known, ticket 123"), "known");
   t.match(withNotes(findings, {}), [{ note: null, state: "known" }]);
 });
+
+t.test("shortened runs do not show that a finding is gone", async (t) => {
+  const first = syntheticCampaign({ startedAt: "2026-11-01T01:00:00.000Z", seeds: 1 });
+  const found = first.runs.find(({ verdict }) => verdict === "invalid") as CampaignRun;
+  const stateAfter = (more: Partial<CampaignRun>) => {
+    const later = Array<CampaignRun>(50).fill({ ...found, verdict: "valid", ...more });
+    return findingsOver([[found], later].map((runs) => summaryOf({ ...first, runs }, "")))[0]
+      ?.state;
+  };
+
+  t.equal(stateAfter({}), "gone");
+  t.equal(stateAfter({ interrupted: true }), "missing");
+});

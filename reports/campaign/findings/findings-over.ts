@@ -1,5 +1,5 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
-import type { CampaignSummary, Occurrence } from "../campaign-summary.ts";
+import { type CampaignSummary, cleanRuns, type Occurrence } from "../campaign-summary.ts";
 import { cellKey, namesIn } from "../cells.ts";
 import { wilsonInterval } from "../scorecard.ts";
 import { chanceOfAbsence } from "./chance-of-absence.ts";
@@ -161,10 +161,10 @@ type ValidRuns = ReadonlyMap<string, number>;
 
 function validRuns({ cells }: CampaignSummary): ValidRuns {
   const runs = new Map<string, number>();
-  for (const { name, counts } of cells) {
-    const key = cellKey(name);
+  for (const cell of cells) {
+    const key = cellKey(cell.name);
     for (const one of [key, anyBuild(key)]) {
-      runs.set(one, (runs.get(one) ?? 0) + (counts.valid ?? 0));
+      runs.set(one, (runs.get(one) ?? 0) + cleanRuns(cell));
     }
   }
   return runs;
