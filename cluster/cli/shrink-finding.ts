@@ -14,7 +14,7 @@ import { loadRegistries } from "../registry/registry.ts";
 import type { ShrinkRun } from "../run/campaign/shrink-findings.ts";
 import { faultSteps } from "../run/diagnose/bundle/plain-steps.ts";
 import { openFailure } from "../run/diagnose/failure.ts";
-import { describeRate, noRuns } from "../run/diagnose/rate.ts";
+import { decidedRuns, describeRate, noRuns } from "../run/diagnose/rate.ts";
 import { reviewRun } from "./review-run.ts";
 import { shrinkRun } from "./shrink-run.ts";
 
@@ -45,21 +45,30 @@ export const shrinkFinding: ShrinkRun = async (runDir, options) => {
     budgetMs,
     onProgress: ({ runs, best }) => onProgress(`run ${runs}, ${plural(best.faults, "fault")}`),
   }).catch((error: unknown) => {
-    if (!late.aborted) throw error;
+    // A failure that did not recur has its rate in the message.
+    if (!late.aborted || error instanceof InputError) throw error;
   });
   if (record?.verified) return describeShrunk(runDir, record);
-  if (record === undefined || late.aborted) throw new InputError("the time ran out");
+  if (record === undefined || (late.aborted && decidedRuns(record.rate) === 0))
+    throw new InputError("the time ran out");
   throw new InputError(`the shrunk test did not fail again: ${describeRate(record.rate)}`);
 };
 
 async function describeShrunk(runDir: string, search: ShrinkSummary): Promise<ShrunkTest> {
   const files = await readRun(join(runDir, "shrunk"));
   const { driver, seed } = files.result;
-  const rate = describeRate((await readRate(join(runDir, "shrunk"))) ?? noRuns);
-  const fails = driver === "sim" ? `always fails with seed ${seed}` : `failed in ${rate}`;
+  const rate = (await readRate(join(runDir, "shrunk"))) ?? noRuns;
+  const omitted =
+    rate.undecided > 0 ? `, not counting ${plural(rate.undecided, "undecided run")}` : "";
+  const fails =
+    driver === "sim"
+      ? `It always fails with seed ${seed}`
+      : `Repeated after shrinking, it failed in ${describeRate(rate)}${omitted}`;
   return {
-    summary: `${shrunkSentence(search)} It ${fails}.`,
+    summary: `${shrunkSentence(search)} ${fails}.`,
     steps: faultSteps(files, viewModel(files), (await loadRegistries()).faults),
     isMinimal: search.stopped === "done",
+    faults: { before: search.before.faults, after: search.after.faults },
+    ...(driver !== "sim" && { rate }),
   };
 }

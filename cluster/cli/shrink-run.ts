@@ -1,17 +1,19 @@
+import { existsSync } from "node:fs";
+import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { readRate, readShrunk } from "../../reports/store/diagnosis.ts";
 import { writeReport } from "../../reports/store/run-folder.ts";
 import { type Failure, openFailure } from "../run/diagnose/failure.ts";
 import { memoryTrial, storedTrial } from "../run/diagnose/run-candidate.ts";
 import { dockerPolicy } from "../run/diagnose/shrink/docker-policy.ts";
-import { simulatorPolicy } from "../run/diagnose/shrink/policy.ts";
+import { journaled } from "../run/diagnose/shrink/journal.ts";
+import { budgetsMs, simulatorPolicy } from "../run/diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../run/diagnose/shrink/shrink.ts";
 import { type ShrinkRecord, shrinkAndStore } from "../run/diagnose/shrink/store-shrunk.ts";
+import { onlyCompleteRuns } from "../run/diagnose/trial.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { visiblePath } from "./terminal/output.ts";
-
-export const budgetsMs = { simulated: 50_000, real: 900_000 } as const;
 
 /** Shrinks a stored failure, or continues from its earlier result. Prints nothing, and installs no signal handler. */
 export async function shrinkRun(
@@ -21,6 +23,11 @@ export async function shrinkRun(
 ): Promise<ShrinkRecord> {
   const { drainSignal: signal, abortSignal } = watcher;
   const folder = join(failure.runDir, "shrunk");
+  // A process that was killed while it replaced the earlier result has left that result here.
+  if (existsSync(`${folder}.previous`)) {
+    await rm(folder, { recursive: true, force: true });
+    await rename(`${folder}.previous`, folder);
+  }
   const summary = await readShrunk(failure.runDir);
   const earlier = summary && { ...summary, run: await openFailure(folder) };
   if (earlier) watcher.onNote(`continuing from ${visiblePath(folder)}. To start again, delete it`);
@@ -32,13 +39,17 @@ export async function shrinkRun(
     drainSignal: isSimulated ? abortSignal : signal,
   });
   const rate = await readRate((earlier?.run ?? failure).runDir);
+  const journal = join(failure.runDir, "shrinking");
+  // The search's runs chose the result, so they must never count towards its rate.
+  const search = journaled(stored, join(journal, "search"));
+  const final = journaled(onlyCompleteRuns(stored), join(journal, "final"));
   const record = await shrinkAndStore({
-    ...{ failure, earlier, signal, storedTrial: stored },
-    trial: isSimulated ? await memoryTrial(failure, testbed) : stored,
+    ...{ failure, earlier, signal, storedTrial: final },
+    trial: isSimulated ? await memoryTrial(failure, testbed) : search,
     policy: isSimulated ? simulatorPolicy : dockerPolicy(rate),
     budgetMs: isSimulated ? budgetsMs.simulated : budgetsMs.real,
     ...options,
-  });
+  }).finally(() => rm(journal, { recursive: true, force: true }));
   // Both reports show the result and the remaining steps.
   if (record.verified) for (const runDir of [failure.runDir, folder]) await writeReport(runDir);
   return record;

@@ -1,5 +1,6 @@
 import { mergeVerdicts, type Verdict } from "porcupine-ts";
 import type { RunResult } from "../result.ts";
+import type { Tally } from "../wording/rate.ts";
 import type { RunDigest } from "./files/digest.ts";
 
 /** The content of `campaign.json`: every planned run, whether or not it finished. */
@@ -84,7 +85,7 @@ export type CampaignRun = {
   readonly environment?: string;
   /** The environment error of the first attempt. This record describes the second attempt. */
   readonly failedBefore?: string;
-  /** Why the first attempt, in parallel with other runs, lacked the CPU for a verdict. This record describes the rerun. */
+  /** Why the first attempt lacked the CPU for a verdict. This record describes the rerun. */
   readonly disturbedBefore?: string;
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */
   readonly durabilityNotTested?: string;
@@ -133,6 +134,10 @@ export type ShrunkTest = {
   readonly steps: readonly string[];
   /** False if the time ran out first. */
   readonly isMinimal: boolean;
+  /** The number of injected faults. Absent in files of earlier versions. */
+  readonly faults?: { readonly before: number; readonly after: number };
+  /** New runs of the finished test, without those that found or chose it. Absent in the simulator, and in files of earlier versions. */
+  readonly rate?: Tally;
 };
 
 /** Any finding counts as catching the canary. */

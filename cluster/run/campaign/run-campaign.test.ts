@@ -148,55 +148,59 @@ t.test("a finding is reported even if the disk is too full for its files", async
   t.same(readdirSync(join(folder, "runs")), [], "the room is for the campaign");
 });
 
-t.test("a run that had no verdict because of parallel runs is rerun alone", async (t) => {
-  const executed: string[] = [];
-  let going = 0;
-  /** Simulates a node that is starved of CPU while another run is in progress. */
-  const drive: Simulator["drive"] = async ({ runDir, seed }) => {
-    going++;
-    await setImmediate();
-    const isDisturbed = executed.length < 2;
-    executed.push(`${seed} ${isDisturbed ? "beside another one" : `alone: ${going === 1}`}`);
-    const stall = { index: 0, time: 1, process: "nemesis", type: "info", f: "stall" };
-    writeFileSync(join(runDir, "history.jsonl"), isDisturbed ? `${JSON.stringify(stall)}\n` : "");
-    going--;
-    const verdict = isDisturbed ? "unknown" : "valid";
-    return {
-      load: {
-        ...{ ops: [], records: [], nodes: ["n1"], schedule: "", droppedArrivals: 0, exits: [] },
-        machine: {},
-      },
-      ...{ provenance: {}, durationMs: 1 },
-      checks: [
-        { checker: "recovery", verdict, summary: "missed", anomalies: [], stats: {}, tookMs: 1 },
-      ],
+for (const jobs of [1, 2])
+  t.test(`jobs: ${jobs} reruns a starved run alone, before the next run`, async (t) => {
+    const executed: string[] = [];
+    let going = 0;
+    /** Simulates a node that is starved of CPU while another run is in progress. */
+    const drive: Simulator["drive"] = async ({ runDir, seed }) => {
+      going++;
+      await setImmediate();
+      const isDisturbed = executed.length < jobs;
+      executed.push(`${seed} ${isDisturbed ? "beside another one" : `alone: ${going === 1}`}`);
+      const stall = { index: 0, time: 1, process: "nemesis", type: "info", f: "stall" };
+      writeFileSync(join(runDir, "history.jsonl"), isDisturbed ? `${JSON.stringify(stall)}\n` : "");
+      going--;
+      const verdict = isDisturbed ? "unknown" : "valid";
+      return {
+        load: {
+          ...{ ops: [], records: [], nodes: ["n1"], schedule: "", droppedArrivals: 0, exits: [] },
+          machine: {},
+        },
+        ...{ provenance: {}, durationMs: 1 },
+        checks: [
+          { checker: "recovery", verdict, summary: "missed", anomalies: [], stats: {}, tookMs: 1 },
+        ],
+      };
     };
-  };
-  const simulate = () => Promise.resolve(unknown);
-  const folder = t.testdir({ runs: {} });
-  const signal = new AbortController().signal;
-  const ignore = (): void => undefined;
+    const simulate = () => Promise.resolve(unknown);
+    const folder = t.testdir({ runs: {} });
+    const signal = new AbortController().signal;
+    const ignore = (): void => undefined;
 
-  const { result } = await runCampaign({
-    ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
-    driver: { ...fake, drive, simulate },
-    ...{
-      flags: {},
-      jobs: 2,
-      budgetMs: Number.POSITIVE_INFINITY,
-      drainSignal: signal,
-      abortSignal: signal,
-    },
-    ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },
+    const { result } = await runCampaign({
+      ...{ campaign: campaignOf("seeds: 1..3"), folder, before: null, notes: {}, registries },
+      driver: { ...fake, drive, simulate },
+      ...{
+        flags: {},
+        jobs,
+        budgetMs: Number.POSITIVE_INFINITY,
+        drainSignal: signal,
+        abortSignal: signal,
+      },
+      ...{ onNote: ignore, onProgress: ignore, onError: (error) => t.fail(String(error)) },
+    });
+
+    t.same(
+      executed.slice(jobs, 2 * jobs).sort(),
+      ["1 alone: true", "2 alone: true"].slice(0, jobs),
+    );
+    t.equal(result.runs.length, 3);
+    for (const { disturbedBefore, digest } of result.runs.slice(0, jobs)) {
+      t.type(disturbedBefore, "string");
+      t.notOk(digest?.hasStalled);
+    }
   });
-
-  t.same(executed.slice(2).sort(), ["1 alone: true", "2 alone: true"]);
-  t.equal(result.runs.length, 2);
-  for (const { disturbedBefore, digest } of result.runs) {
-    t.type(disturbedBefore, "string");
-    t.notOk(digest?.hasStalled);
-  }
-});
 
 t.test(
   "old run folders are deleted, but their records and the folders of failures remain",

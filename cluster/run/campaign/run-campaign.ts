@@ -23,7 +23,7 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
 import { type JobRequest, type JobResult, runJob } from "./run-job.ts";
-import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkingDue } from "./shrink-findings.ts";
+import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkPauses } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
   readonly campaign: FolderCampaign;
@@ -131,8 +131,8 @@ async function rebuildRuns(
 }
 
 /**
- * Executes the remaining runs, `jobs` at a time. A run that had no verdict because of CPU starvation is rerun alone after the
- * others. It is not recorded until then, so a killed campaign repeats it on resume.
+ * Executes the remaining runs, `jobs` at a time, and pauses them for shrinking. A run that had no verdict because of CPU starvation
+ * is rerun alone, before another run starts. It is not recorded until then, so a killed campaign repeats it on resume.
  */
 async function runJobs(
   request: CampaignRequest,
@@ -141,30 +141,35 @@ async function runJobs(
   runErrors: unknown[],
 ): Promise<void> {
   const { jobs, elsewhere } = request;
-  const left = cellsLeft(request, record.earlierCampaigns).values();
+  const cells = cellsLeft(request, record.earlierCampaigns);
+  const left = cells.values();
+  let keptCount = 0;
   const keep = async ({ run, error }: JobResult): Promise<void> => {
     if (error !== undefined) runErrors.push(error);
+    keptCount++;
     await record.add(run);
     request.onRun?.(run);
   };
-  const disturbed: (CellLeft & { readonly first: JobResult })[] = [];
-  const hasNeighbours = jobs > 1 && elsewhere === undefined;
+  const reruns: (() => Promise<void>)[] = [];
   const runCell = async ({ cell, isSample }: CellLeft): Promise<void> => {
     const first = await execute(cell, isSample);
-    if (hasNeighbours && isDisturbed(first.run)) disturbed.push({ cell, isSample, first });
-    else await keep(first);
+    const rerun = async (): Promise<void> => {
+      const { run, error } = await execute(cell, isSample);
+      const disturbedBefore = first.run.sentence;
+      await keep(run.skipped === undefined ? { run: { ...run, disturbedBefore }, error } : first);
+    };
+    if (!isDisturbed(first.run)) await keep(first);
+    // One busy worker is no reason to pause the others.
+    else if (elsewhere !== undefined) await rerun();
+    else reruns.push(rerun);
   };
+  const pauses = shrinkPauses(request, record);
   // Every cell needs a record, so `execute` applies the budget and the signal by skipping it.
-  const isShrinkingDue = shrinkingDue(request, record);
-  await runMany(left, { jobs, until: isShrinkingDue }, runCell);
-  if (isShrinkingDue()) await shrinkFindings(request, record);
-  // The runs get the time that shrinking did not need.
-  await runMany(left, { jobs }, runCell);
-  await runMany(disturbed, { jobs: 1 }, async ({ cell, isSample, first }) => {
-    const { run, error } = await execute(cell, isSample);
-    const disturbedBefore = first.run.sentence;
-    await keep(run.skipped === undefined ? { run: { ...run, disturbedBefore }, error } : first);
-  });
+  while (keptCount < cells.length) {
+    await runMany(left, { jobs, until: () => reruns.length > 0 || pauses.isDue() }, runCell);
+    for (const rerun of reruns.splice(0)) await rerun();
+    await pauses.shrink();
+  }
 }
 
 function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun): boolean {

@@ -97,6 +97,46 @@ t.test("findings share a part of the budget, and the runs get what is left of it
   t.equal(parallel.result.shrinks?.length, 2, "parallel jobs pause too");
 });
 
+const real = { driver: { ...driver, isSimulated: false } as unknown as Simulator };
+
+t.test("on a real cluster, a new finding goes before further seeds by default", async (t) => {
+  const { start } = campaigns(t);
+  const cases = [
+    ["budget: 45m", "run 1, shrink 1 in 15, run 2, shrink 2 in 15, run 3"],
+    ["budget: 25m", "run 1, shrink 1 in 15, run 2, shrink 2 in 4, run 3"],
+    ["budget: 12m", "run 1, run 2"],
+    ["budget: 5h", "run 1, shrink 1 in 30, run 2, shrink 2 in 29, run 3"],
+    ["budget: 5h, shrink: 10%", "run 1, run 2, run 3, shrink 1 in 15, shrink 2 in 29"],
+    ["", "run 1, run 2, run 3, shrink 1 in 15, shrink 2 in 15"],
+    ["budget: 30m, schedules: [own, crashes]", "run 1, run 1, shrink 1 in 10, run 2"],
+  ];
+  for (const [at, [keys = "", expected]] of cases.entries()) {
+    const { events } = await start(`${at}/a`, `seeds: 1..3, ${keys}`, real);
+    t.equal(events.join(", "), expected, keys);
+  }
+  const parallel = await start("jobs/a", "seeds: 1..6, budget: 2h", { ...real, jobs: 2 });
+  t.same([parallel.result.shrinks?.length, parallel.events.at(-1)?.slice(0, 3)], [2, "run"]);
+});
+
+t.test("a finding keeps its priority on resume, and loses it after an attempt", async (t) => {
+  const { start } = campaigns(t);
+  const keys = "seeds: [1, 3], budget: 50m";
+  const interrupt = new AbortController();
+  await start("a", keys, {
+    ...real,
+    drainSignal: interrupt.signal,
+    onRun: () => interrupt.abort(),
+  });
+  const shrinkRun: ShrinkRun = () => Promise.reject(new Error("it never recurred"));
+  const order: string[] = [];
+  const listeners = { onNote: () => order.push("shrink"), onRun: () => order.push("run") };
+
+  await start("a", keys, { ...real, ...listeners, shrinkRun });
+
+  t.same(order.slice(-2), ["shrink", "run"]);
+  t.same((await start("b", keys, real)).events, ["run 1", "run 3", "shrink 1 in 5"]);
+});
+
 t.test("the time for shrinking follows the budget, the runs or the campaign file", async (t) => {
   const { start } = campaigns(t);
   const shrinks = async (name: string, keys: string, options?: Options) =>

@@ -5,6 +5,8 @@ import type { RunResult } from "../../../reports/result.ts";
 import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import type { Failure } from "./failure.ts";
 
+const interrupted = "the run was interrupted";
+
 /** A variation of a failed run. */
 export type Candidate = {
   readonly workload: Mapping;
@@ -35,6 +37,14 @@ export type TrialResult = {
 /** Runs a candidate once. Rejects only for an internal error. */
 export type Trial = (candidate: Candidate) => Promise<TrialResult>;
 
+/** An interrupted run can fail but cannot pass, so counting its failure would inflate a rate. */
+export function onlyCompleteRuns(trial: Trial): Trial {
+  return async (candidate) => {
+    const run = await trial(candidate);
+    return run.result?.interrupted ? { ...run, outcome: "undecided", reason: interrupted } : run;
+  };
+}
+
 /**
  * Two failures are of the same kind if a campaign would list both runs under one finding. So are a stale read and a lost write
  * if both checks proved that acknowledged writes were lost, because chance decides which of the two shows first.
@@ -56,7 +66,7 @@ export function classifyTrial(
     const reason = same ?? names[0] ?? result.sentence;
     return { outcome: same !== undefined || isLoss ? "same" : "other", reason, result };
   }
-  const problem = result.interrupted ? "the run was interrupted" : result.environment[0];
+  const problem = result.interrupted ? interrupted : result.environment[0];
   const isClean = result.verdict === "valid" && problem === undefined;
   return { outcome: isClean ? "clean" : "undecided", reason: problem ?? result.sentence, result };
 }

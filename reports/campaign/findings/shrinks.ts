@@ -1,4 +1,4 @@
-import { fieldsOf, isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
+import { fieldsOf, isListOf, isNumber, isText } from "../../schema/shapes.ts";
 import type { ShrinkAttempt, ShrunkTest } from "../campaign.ts";
 import type { CampaignSummary } from "../campaign-summary.ts";
 import { mayBe } from "./name-finding.ts";
@@ -27,10 +27,18 @@ export function shrunkInWords({ summary, steps }: ShrunkTest): string {
   return [summary, ...steps].join(" ");
 }
 
+function isOptionalCounts(value: unknown, keys: readonly string[]): boolean {
+  return value === undefined || keys.every((key) => isNumber(fieldsOf(value)[key]));
+}
+
 export function isShrinkAttempt(value: unknown): value is ShrinkAttempt {
   const { finding, runDir, durationMs, shrunk, error } = fieldsOf(value);
+  const { summary, steps, rate, faults } = fieldsOf(shrunk);
   const isShrunk =
-    isRecord(shrunk) && isText(shrunk["summary"]) && isListOf(shrunk["steps"], isText);
+    isText(summary) &&
+    isListOf(steps, isText) &&
+    isOptionalCounts(rate, ["same", "other", "clean", "undecided"]) &&
+    isOptionalCounts(faults, ["before", "after"]);
   const hasOutcome = shrunk === undefined ? isText(error) : isShrunk;
   return (
     isText(finding) && (runDir === null || isText(runDir)) && isNumber(durationMs) && hasOutcome

@@ -4,6 +4,9 @@ import { range, runMany } from "../../execute/run-many.ts";
 import type { TrialResult } from "../trial.ts";
 import type { Variation } from "./failing-run.ts";
 
+/** The default time for one failure. On a real cluster, a frequent failure takes about 16 runs of 30 to 60 s. */
+export const budgetsMs = { simulated: 50_000, real: 900_000 } as const;
+
 export type Candidate = Variation & {
   readonly seed: number;
   /** `tidy` removes options and other keys. */

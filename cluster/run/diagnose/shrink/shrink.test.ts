@@ -6,8 +6,10 @@ import type { FaultResult, RunResult } from "../../../../reports/result.ts";
 import { parseDurationMs } from "../../../../workloads/yaml/units.ts";
 import { type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
 import type { Failure } from "../failure.ts";
-import type { Trial } from "../trial.ts";
+import { onlyCompleteRuns, type Trial } from "../trial.ts";
+import { dockerPolicy } from "./docker-policy.ts";
 import { entriesIn } from "./failing-run.ts";
+import { journaled } from "./journal.ts";
 import { simulatorPolicy } from "./policy.ts";
 import { shrink } from "./shrink.ts";
 import { shrinkAndStore } from "./store-shrunk.ts";
@@ -106,6 +108,32 @@ t.test("an interrupt keeps the best result, and the budget ends the search", asy
   };
   const late = await shrink({ ...options, trial: slow, now: () => nowMs });
   t.match(late, { stopped: "budget", tally: { undecided: 8 }, after: { faults: 5 } });
+});
+
+t.test("a killed search continues without repeating or reusing a run", async (t) => {
+  const folder = t.testdir();
+  const search = async (name: string, runsMax = Number.POSITIVE_INFINITY) => {
+    let runs = 0;
+    const mortal: Trial = ({ workload, seed }) =>
+      ++runs > runsMax ? Promise.reject(new Error("killed")) : trial({ workload, seed });
+    const recorded = journaled(mortal, join(folder, name));
+    return { ...(await shrink({ ...options, policy: dockerPolicy(null), trial: recorded })), runs };
+  };
+  const whole = await search("whole");
+  t.equal(whole.runs, whole.tally.same + whole.tally.clean);
+
+  await t.rejects(search("killed", whole.runs - 3), /killed/);
+
+  t.same(await search("killed"), { ...whole, runs: 3 });
+});
+
+t.test("the failure of an interrupted run does not count towards a rate", async (t) => {
+  for (const interrupted of [true, false]) {
+    const result = { ...failure.result, interrupted };
+    const failing = onlyCompleteRuns(async () => ({ outcome: "same", reason: "", result }));
+    const { outcome } = await failing({ workload: {}, seed: 1 });
+    t.equal(outcome, interrupted ? "undecided" : "same");
+  }
 });
 
 t.test("falls back to the recorded faults if no role reproduces the failure", async (t) => {
