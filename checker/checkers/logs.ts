@@ -1,6 +1,6 @@
 import { plural } from "../base/plural.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
-import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
+import type { Budget, Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
 import { pairOperations } from "../history/pairing.ts";
 import { defaultPatterns, routineLines, signatureOf } from "./evidence/log-patterns.ts";
@@ -50,10 +50,10 @@ const anomaliesMax = 20;
 const excerptLines = 30;
 const lineLengthMax = 500;
 
-function check(ops: readonly Op[], options: CheckOptions): CheckResult {
+function check(ops: readonly Op[], options: CheckOptions, budget?: Budget): CheckResult {
   pairOperations(ops);
   const logs = (options["logs"] ?? []) as readonly CheckedLog[];
-  const { found, allowed } = search(logs, options);
+  const { found, allowed } = search(logs, options, budget?.matchLines);
   const lines = logs.reduce((sum, log) => sum + log.lines.length, 0);
   const stats = { lines, allowed, matches: found.reduce((sum, { count }) => sum + count, 0) };
   const gaps = logs.flatMap(({ gap }) => gap ?? []);
@@ -88,21 +88,31 @@ type Match = {
 function search(
   logs: readonly CheckedLog[],
   options: CheckOptions,
+  matchLines: Budget["matchLines"] = (pattern, lines) => lines.filter((line) => pattern.test(line)),
 ): { found: Match[]; allowed: number } {
   const compile = (name: string): RegExp[] =>
     ((options[name] ?? []) as readonly string[]).map((source) => new RegExp(source));
-  const [own, allow] = [compile("patterns"), compile("allow")];
-  const patterns = [...own, ...(options["defaults"] === false ? [] : defaultPatterns)];
+  const defaults = options["defaults"] === false ? [] : defaultPatterns;
+  const texts = logs.flatMap(({ lines }) => lines.map(({ text }) => text));
+  // The first pattern that matches each line.
+  const matched = new Map<string, RegExp>();
+  for (const pattern of [...compile("patterns"), ...defaults]) {
+    const lines = defaults.includes(pattern)
+      ? texts.filter((text) => pattern.test(text))
+      : matchLines(pattern, texts);
+    for (const text of lines) if (!matched.has(text)) matched.set(text, pattern);
+  }
+  const excused = new Set(compile("allow").flatMap((one) => matchLines(one, [...matched.keys()])));
   const first = new Map<string, Match>();
   let allowed = 0;
   for (const log of logs) {
     let time: number | undefined;
     for (const [position, { text, time: stamp }] of log.lines.entries()) {
       time = stamp ?? time;
-      const pattern = patterns.find((one) => one.test(text));
+      const pattern = matched.get(text);
       if (pattern === undefined) continue;
-      const excuses = own.includes(pattern) ? allow : [...allow, ...routineLines];
-      if (excuses.some((one) => one.test(text))) {
+      const isRoutine = defaults.includes(pattern) && routineLines.some((one) => one.test(text));
+      if (isRoutine || excused.has(text)) {
         allowed++;
         continue;
       }

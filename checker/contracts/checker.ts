@@ -20,6 +20,8 @@ export type Budget = {
   readonly shouldStop: () => boolean;
   /** Called without an explanation as soon as `invalid` is certain, so that the verdict survives a forced stop. */
   readonly onInvalid?: (result: CheckResult) => void;
+  /** Returns the lines that match a user's pattern, and throws if that takes too long. Default: no time limit. */
+  readonly matchLines?: (pattern: RegExp, lines: readonly string[]) => readonly string[];
 };
 
 /** How far a linearizability check got on its current key before a limit stopped it. */

@@ -1,6 +1,7 @@
 import type { Budget, CheckResult } from "../contracts/checker.ts";
 import { cutShort } from "../linearizability/minimal-core/unexplained.ts";
 import { isOutOfMemory } from "./limits.ts";
+import { matchLines } from "./match-lines.ts";
 
 type Limits = {
   readonly timeoutMs: number;
@@ -28,9 +29,12 @@ export function checkSafely(
     certain ??= invalid;
     notify?.(invalid);
   };
+  const match: Budget["matchLines"] = (pattern, lines) =>
+    matchLines(pattern, lines, { leftMs: start + timeoutMs - performance.now() });
+  const budget = { stepsMax: Infinity, configurationsMax, shouldStop, onInvalid };
   let result: CheckResult;
   try {
-    result = check({ stepsMax: Infinity, configurationsMax, shouldStop, onInvalid });
+    result = check({ ...budget, matchLines: match });
   } catch (error) {
     if (isForCaller(error) || isOutOfMemory(error)) throw error;
     const summary = error instanceof Error ? `${error.name}: ${error.message}` : String(error);

@@ -4,6 +4,7 @@ export { checkFile } from "./check-file.ts";
 export type { FileFacts, ReadingProgress, TimedOperation } from "./check-file-messages.ts";
 export { exportEdn } from "./export-edn.ts";
 export type { LinearizableWitness } from "./find-witness.ts";
+export { matchLines } from "./match-lines.ts";
 export type { ReadHistory, ReadHistoryOptions } from "./read-history.ts";
 export { readHistory } from "./read-history.ts";
 export { type Reading, readInto, withFile } from "./read-operations.ts";

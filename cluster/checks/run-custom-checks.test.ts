@@ -119,6 +119,8 @@ t.test("a program that fails is unknown, and one that saw no success is vacuous"
     ["sh -c 'cat valid.json; echo broken >&2; exit 3'", /code 3. Its last output: broken$/],
     ["echo $HOME | cat", /one JSON object on standard output, got "\$HOME \| cat"$/],
     ["no-such-program", /no-such-program: not found/],
+    ["node --max-old-space-size=8 -e 'for (let a = []; ; ) a = [a]'", /it ran out of memory. Keep/],
+    ["sh -c 'kill -9 $$'", /SIGKILL, possibly because it ran out of memory/],
     ["yes", /printed more than 64 MB/],
     ["sleep 1000", /timed out after 0.01 s/, 10],
   ] as const) {

@@ -12,6 +12,11 @@ import { malformed, readResult } from "./read-result.ts";
 import { type ProcessEnd, type ProcessJob, runProcess } from "./run-process.ts";
 import type { ModuleReply } from "./serve-module.ts";
 
+/** What Node.js, Python, Go, Java, Rust and C++ print. V8's stack trace may displace its message, but has `OOM`. */
+const outOfMemory =
+  /out of memory|::\w*OOM|OutOfMemory|invalid size error|MemoryError|memory allocation of|bad_alloc/;
+const useLessMemory = "Keep less data in it, or shorten the run";
+
 /** Other processes and threads always run the build, because they have no loader for TypeScript. */
 export function builtFile(name: string): string {
   return join(projectRoot, "dist", "cluster", "checks", `${name}.js`);
@@ -143,16 +148,20 @@ const remedies: readonly (readonly [RegExp, string])[] = [
     /read only property|not extensible|Cannot delete property/,
     ". Return a new state instead of changing the old one",
   ],
+  [/allocation failed|maximum size exceeded/, `. It ran out of memory. ${useLessMemory}`],
   [/Unknown file extension/, ". This version of Node.js cannot load it; compile it to a .mjs file"],
   [/import statement outside a module|Unexpected token 'export'/, ". Rename the file to .mjs"],
 ];
 
 function failure(problem: string, output: string): Error {
+  if (/^(exited|was killed)/.test(problem) && outOfMemory.test(output))
+    return new Error(`it ran out of memory. ${useLessMemory}`);
+  const cause = problem.endsWith("SIGKILL") ? ", possibly because it ran out of memory" : "";
   const last = output
     .trim()
     .split(/\s*\n\s*/)
     .slice(-4)
     .join(" | ")
     .slice(-400);
-  return new Error(`it ${problem}${last === "" ? "" : `. Its last output: ${last}`}`);
+  return new Error(`it ${problem}${cause}${last === "" ? "" : `. Its last output: ${last}`}`);
 }

@@ -24,7 +24,7 @@ type Means = ReadyAccess &
 
 const reasonCharsMax = 500;
 
-/** Returns a function that runs the probe once on a node. It never rejects: an error is a reason for not being ready. */
+/** Returns a function that runs the probe once on a node. An error is a reason for not being ready, except that a slow log pattern rejects. */
 export function createReadyCheck(
   probe: ReadyProbe,
   means: Means,
@@ -32,7 +32,7 @@ export function createReadyCheck(
   const reported = new Map<NodeName, string>();
   return async (node) => {
     const found = await checkOnce(probe, node, means).catch((error: unknown) =>
-      notReady(messageOf(error)),
+      probe.kind === "log" ? Promise.reject(error) : notReady(messageOf(error)),
     );
     const result = found.isReady
       ? found

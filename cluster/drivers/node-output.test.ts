@@ -1,6 +1,7 @@
 import t from "tap";
 import { processExit } from "../interfaces/exits.ts";
 import { addSecret } from "../interfaces/secrets.ts";
+import { createReadyCheck } from "./check-ready.ts";
 import { commandError } from "./command-end.ts";
 import { createNodeOutput } from "./node-output.ts";
 
@@ -53,4 +54,21 @@ t.test("standard output and standard error do not mix their unfinished lines", a
   sink?.end();
   t.same(lines, ["warning", "sending snapshot", "last"]);
   t.equal(createNodeOutput({}).watch, null, "nothing is followed without a reader");
+});
+
+t.test("a log probe whose pattern takes too long fails the run, once", async (t) => {
+  const pattern = /(a+)+b/;
+  // A real timeout would cost 5 s.
+  pattern.test = () => {
+    throw Object.assign(new Error(), { code: "ERR_SCRIPT_EXECUTION_TIMEOUT" });
+  };
+  const probe = { ...ready, pattern, place: "s.yaml:4:1" };
+  const failures: Error[] = [];
+  const output = createNodeOutput({ ready: probe }, undefined, (error) => failures.push(error));
+  for (const node of ["n1", "n2"]) output.watch?.(node).write(Buffer.from("aaa\n"));
+  const { signal } = new AbortController();
+  const check = createReadyCheck(probe, { ...output, addresses: {}, onDetail: undefined, signal });
+  const message = "s.yaml:4:1: ready.log: the log pattern /(a+)+b/ took more than";
+  await t.rejects(check("n1"), { name: "InputError", message });
+  t.equal(failures.length, 1);
 });

@@ -1,6 +1,9 @@
 import { StringDecoder } from "node:string_decoder";
 import { stripVTControlCharacters } from "node:util";
+import { messageOf } from "porcupine-ts";
+import { matchLines } from "porcupine-ts/node";
 import type { BootOptions } from "../interfaces/control.ts";
+import { InputError } from "../interfaces/errors.ts";
 import type { NodeListener } from "../interfaces/run-events.ts";
 import { hideSecrets } from "../interfaces/secrets.ts";
 
@@ -18,7 +21,7 @@ type WatchOutput = (name: string) => OutputSink;
 export type NodeOutput = {
   /** Null when neither `--verbose`, a log probe nor a trigger needs the output. */
   readonly watch: WatchOutput | null;
-  /** Whether the node's current process has printed a line that matches the log probe. */
+  /** Whether the node's current process has printed a line that matches the log probe. Throws if its pattern took too long. */
   hasMatched(name: string): boolean;
 };
 
@@ -29,10 +32,21 @@ const lineCharsMax = 2 ** 16;
 export function createNodeOutput(
   { ready, onDetail }: Pick<BootOptions, "ready" | "onDetail">,
   onLog?: NodeListener["onLog"],
+  onFailure?: NodeListener["onFailure"],
 ): NodeOutput {
   const pattern = ready?.kind === "log" ? ready.pattern : null;
   const wantsAll = onDetail !== undefined || onLog !== undefined;
   const processes = new Map<string, { isMatched: boolean; isEnded: boolean }>();
+  let failure: InputError | null = null;
+  const hasMatch = (lines: readonly string[]): boolean => {
+    try {
+      return pattern !== null && failure === null && matchLines(pattern, lines).length > 0;
+    } catch (error) {
+      failure = new InputError(`${ready?.place}: ready.log: ${messageOf(error)}`);
+      onFailure?.(failure);
+      return false;
+    }
+  };
 
   const watch: WatchOutput = (name) => {
     // Each start has its own state, so late output of an earlier process cannot make this one ready.
@@ -40,11 +54,13 @@ export function createNodeOutput(
     processes.set(name, state);
     const open = () => ({ decoder: new StringDecoder(), partial: "" });
     const streams = { stdout: open(), stderr: open() };
-    const take = (raw: string): void => {
-      const line = stripVTControlCharacters(raw).replace(/\r$/, "");
-      state.isMatched ||= pattern?.test(line) === true;
-      onLog?.(name, hideSecrets(line));
-      onDetail?.(`${name} | ${hideSecrets(line).replaceAll("\t", "  ")}`);
+    const take = (raw: readonly string[]): void => {
+      const lines = raw.map((line) => stripVTControlCharacters(line).replace(/\r$/, ""));
+      state.isMatched ||= hasMatch(lines);
+      for (const line of lines) {
+        onLog?.(name, hideSecrets(line));
+        onDetail?.(`${name} | ${hideSecrets(line).replaceAll("\t", "  ")}`);
+      }
     };
     return {
       write(bytes, from = "stdout") {
@@ -52,12 +68,12 @@ export function createNodeOutput(
         const stream = streams[from];
         const lines = (stream.partial + stream.decoder.write(bytes)).split("\n");
         stream.partial = (lines.pop() ?? "").slice(0, lineCharsMax);
-        for (const line of lines) take(line);
+        take(lines);
       },
       end() {
         state.isEnded = true;
         for (const stream of Object.values(streams)) {
-          if (stream.partial !== "") take(stream.partial);
+          if (stream.partial !== "") take([stream.partial]);
           stream.partial = "";
         }
       },
@@ -67,6 +83,7 @@ export function createNodeOutput(
   return {
     watch: pattern === null && !wantsAll ? null : watch,
     hasMatched(name) {
+      if (failure !== null) throw failure;
       const state = processes.get(name);
       return state?.isMatched === true && !state.isEnded;
     },

@@ -139,12 +139,13 @@ function createFeed(boot: BootOptions) {
     // The output of side containers arrives here too.
     if (boot.nodes.includes(name)) listener?.onLog(name, line);
   };
+  const onFailure = (error: Error): void => listener?.onFailure?.(error);
   return {
     listen: (next: NodeListener): void => {
       listener = next;
     },
     onStart: (node: NodeName): void => listener?.onStart(node),
-    output: createNodeOutput(boot, boot.followsLogs === true ? onLog : undefined),
+    output: createNodeOutput(boot, boot.followsLogs === true ? onLog : undefined, onFailure),
   };
 }
 
@@ -194,7 +195,10 @@ function readinessOf(
   const means = { ...(ready ?? { addresses: clients }), hasMatched, onDetail, signal: over.signal };
   const checkReady = createReadyCheck(probe, means);
   const isReady: Control["isReady"] = (node, done) =>
-    void checkReady(node).then((result) => done(result.isReady));
+    void checkReady(node).then(
+      (result) => done(result.isReady),
+      () => done(false), // the listener already has the error
+    );
   return { checkReady, control: { isReady } };
 }
 

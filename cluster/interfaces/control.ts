@@ -219,7 +219,7 @@ export type Cluster = {
   readonly control: Control;
   /** Absent if no system file describes the nodes. */
   readonly runOrder?: RunScript;
-  /** Like `Control.isReady`, with the reason. Never rejects. */
+  /** Like `Control.isReady`, with the reason. Rejects only if a log pattern takes too long. */
   readonly checkReady?: (node: NodeName) => Promise<Readiness>;
   /** How clients reach nodes that run a built-in program. */
   readonly requester: Requester;

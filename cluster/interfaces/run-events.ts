@@ -49,6 +49,8 @@ export type NodeListener = {
   onStart(node: NodeName): void;
   /** A line of the node's output, without terminal escape codes and secrets. Real nodes need `BootOptions.followsLogs`. */
   onLog(node: NodeName, line: string): void;
+  /** The pattern of the `ready` probe took too long, so no node can become ready. */
+  onFailure?(error: Error): void;
   /** Only the simulator reports protocol events, and only if this method exists. */
   onEvent?(node: NodeName, kind: string): void;
 };

@@ -1,4 +1,5 @@
 import { type CheckResult, checkers, checkWithoutCustom, models, type Op } from "porcupine-ts";
+import { matchLines } from "porcupine-ts/node";
 import type { CheckerResult } from "../../reports/result.ts";
 import { customCheckOf } from "../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../workloads/workload.ts";
@@ -87,7 +88,9 @@ function checkSafely(name: string, options: CheckSpec["options"], ops: readonly 
     throw new RangeError(`unknown checker ${name} in a validated workload`);
   try {
     const known = models[String(options["model"])]?.functions ?? checker.functions ?? [];
-    return checkWithoutCustom(ops, known, (own) => checker.check(own, options, budget));
+    // The steps of a regular expression cannot be counted.
+    const limits = { ...budget, matchLines };
+    return checkWithoutCustom(ops, known, (own) => checker.check(own, options, limits));
   } catch (error) {
     const summary = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
     return { verdict: "unknown", summary, anomalies: [] };

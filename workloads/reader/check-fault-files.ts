@@ -1,5 +1,7 @@
 import { readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
+import { parse } from "acorn";
+import { messageOf } from "porcupine-ts";
 import { faultFilesIn } from "../fault-files.ts";
 import type { YamlSource } from "../yaml/yaml-source.ts";
 import { typeOf } from "./check-entries.ts";
@@ -32,8 +34,17 @@ function problemOf(file: string): string | null {
   if (typeOf(file) !== "file")
     return `cannot find the file ${file}. Paths are relative to this file`;
   const code = readFileSync(file, "utf8");
+  const isCommonJs =
+    !/^(import|export)\s/m.test(code) && /\bmodule\.exports\b|\bexports\.\w/.test(code);
+  try {
+    // The parser knows neither TypeScript nor the import assertions of Node.js 20.
+    if (file.endsWith("js") && !/\bassert\s*\{/.test(code))
+      parse(code, { ecmaVersion: "latest", sourceType: isCommonJs ? "commonjs" : "module" });
+  } catch (error) {
+    return `${basename(file)} has a syntax error: ${messageOf(error)}`;
+  }
   // Only loading can show what these forms export, and a run does that before it boots.
-  if (/\bexport\s*\*|\bmodule\.exports\b|\bexports\.\w/.test(code)) return null;
+  if (isCommonJs || /\bexport\s*\*/.test(code)) return null;
   const exporting = "\\bexport\\b\\s*((async|function|const|let|var)\\s+)*(\\{[^}]*)?";
   const missing = ["inject", "verify", "heal"].find(
     (name) => !new RegExp(`${exporting}\\b${name}\\b`).test(code),

@@ -67,3 +67,16 @@ t.test("other durations have limits too", async (t) => {
   );
   t.equal(load([pause("for: 9999h")]), "accepted", "until the end of the run");
 });
+
+t.test("the groups share the limit on clients, and phases have a limit", async (t) => {
+  const groups = (a: string, b: string) =>
+    load(["duration: 1s", `groups: [{ name: a, ${a} }, { name: b, ${b} }]`]);
+  t.equal(groups("clients: 500", "clients: 500"), "accepted");
+  t.match(
+    groups("clients: 500", "clients: 501"),
+    "w.yaml:6:1: groups: expected at most 1,000 clients in total, got 1,001",
+  );
+  t.match(groups("clientsMax: 10000", "clients: 1"), "10,000 clientsMax in total, got 10,010");
+  const phases = Array.from({ length: 1001 }, (_, at) => `  - { name: p${at}, duration: 1s }`);
+  t.match(load(["phases:", ...phases]), "w.yaml:5:1: phases: expected at most 1,000 phases");
+});

@@ -5,7 +5,7 @@ import { withDefaults } from "../yaml/schema.ts";
 import { durationIn, durationRangeIn, formatDuration, rateIn } from "../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { parseRamp, phaseDurationMs } from "./load/convert.ts";
-import { loadKeys, phaseRatePattern } from "./load/schema.ts";
+import { countsMax, loadKeys, phaseRatePattern } from "./load/schema.ts";
 import type { Registries } from "./registries.ts";
 
 // Values that are well-formed, but so large that a run would hang or run out of memory.
@@ -26,6 +26,22 @@ const instancesMax = 100_000;
 const creditedLengthMs = 500;
 /** Beyond this, milliseconds are no longer exact integers. */
 const durationHoursMax = 1_000_000_000;
+
+/** Runs before the other checks, because some of them compare every group with every phase. */
+export function checkCounts(written: unknown): Diagnostic[] {
+  const { groups, phases } = mappingIn(written);
+  const counts = { clients: 0, clientsMax: 0, phases: listIn(phases).length };
+  for (const { clients = 1, clientsMax = Number(clients) * 10 } of listIn(groups).map(mappingIn)) {
+    counts.clients += Number(clients);
+    counts.clientsMax += Number(clientsMax);
+  }
+  const names = ["phases", "clients", "clientsMax"] as const;
+  const name = names.find((one) => counts[one] > countsMax[one]);
+  if (name === undefined) return [];
+  const key = name === "phases" ? name : "groups";
+  const message = `${key}: expected at most ${formatCount(countsMax[name])} ${name} in total, got ${formatCount(counts[name])}`;
+  return [{ path: [key], message, at: "key" }];
+}
 
 /** Takes the file's unvalidated value. `isSimulated`: the workload is known to run in the simulator. */
 export function* checkLoadLimits(

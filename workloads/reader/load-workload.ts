@@ -15,7 +15,7 @@ import {
 } from "../yaml/yaml-source.ts";
 import { checkCustomFiles, withAbsolutePaths } from "./check-entries.ts";
 import { besideSchedule, checkFaultFiles } from "./check-fault-files.ts";
-import { checkLoadLimits } from "./check-limits.ts";
+import { checkCounts, checkLoadLimits } from "./check-limits.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { checkValues } from "./check-values.ts";
 import { checkWorkload } from "./check-workload.ts";
@@ -68,6 +68,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   const written = options.value ? sourceOfValue(file, options.value) : parseYamlSource(file, text);
   throwIfAny(written.problems);
   throwIfAny(findOtherKind(written.value, "workload").map(written.locate));
+  throwIfAny(checkCounts(written.value).map(written.locate));
   const schema = workloadSchema(registries);
   const own = resolveAliases(withSystemName(written, dirname(file), registries), schema);
   const flagged = withFlags(own, overrides, registries);

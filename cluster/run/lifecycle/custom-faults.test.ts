@@ -28,6 +28,9 @@ export { heal };`;
 const folder = t.testdir({
   "own.mjs": code,
   "half.mjs": code.replace("export { heal };", ""),
+  "typo.mjs": code.replace("export function", "export functoin"),
+  "open.mjs": `${code}\n{`,
+  "common.cjs": "module.exports = { mode: 0755 };",
   other: { "own.mjs": code },
 });
 process.env["XDG_STATE_HOME"] = join(folder, "state");
@@ -159,6 +162,9 @@ t.test("mistakes and unsupported drivers are reported before the boot", async (t
   t.throws(() => withFaults("./gone.mjs", "./half.mjs", "./own.mjs", "other/own.mjs"), {
     message: /:7:.*cannot find.*:8:.*does not export heal.*:10:.*same name/s,
   });
+  t.throws(() => withFaults("./typo.mjs"), /typo.mjs has a syntax error: Unexpected token \(2:7\)/);
+  t.throws(() => withFaults("./open.mjs"), /open.mjs has a syntax error/);
+  t.doesNotThrow(() => withFaults("./common.cjs"));
   const plan = { source: "own", flags: {}, registries, driver: simDriver(), seed: 1 };
   t.throws(() => planRun({ ...plan, workload: withFaults("./own.mjs") }), / own.mjs: .* in Docker/);
 });

@@ -2,12 +2,11 @@ import t from "tap";
 import type { RoleReport } from "../../../nemesis/verdict/leadership.ts";
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { Control } from "../../interfaces/control.ts";
-import type { RunEvent, Trigger } from "../../interfaces/run-events.ts";
+import type { NodeListener, RunEvent, Trigger } from "../../interfaces/run-events.ts";
 import { calm } from "../../simulator/world/background-faults.ts";
 import { createWorld } from "../../simulator/world/world.ts";
 import { program } from "../../subjects/raft-kv/program.ts";
 import { subject } from "../../subjects/raft-kv/subject.ts";
-import { matchLines } from "./match-lines.ts";
 import { trackLeader } from "./track-leader.ts";
 import { watchEvents } from "./watch-events.ts";
 
@@ -167,11 +166,12 @@ t.test("raft-kv logs a snapshot transfer once on each side", async (t) => {
   t.match(lines[0]?.line, new RegExp(`sending snapshot at index \\d+ to ${lagging} in term`));
 });
 
-t.test("a pattern cannot hang the run", async (t) => {
-  const logged = (line: string) => [{ node: "n1", atNs: 0, line }];
-  t.same(matchLines("b")(logged(`${"a".repeat(4096)}b`)), []);
-  t.throws(() => matchLines("(a+)+b", 10)(logged("a".repeat(80))), {
-    name: "InputError",
-    message: /the log pattern \/\(a\+\)\+b\/ took more than/,
-  });
+t.test("only the start of a long line is matched", async (t) => {
+  const listeners: NodeListener[] = [];
+  const { run, collect } = boot([], { listen: (one) => void listeners.push(one) });
+  const seen = collect({ kind: "log", pattern: "b" });
+  listeners[0]?.onLog("n1", `${"a".repeat(4096)}b`);
+  listeners[0]?.onLog("n2", `${"a".repeat(4095)}b`);
+  run(1);
+  t.same(nodesOf(seen), ["n2"]);
 });

@@ -1,10 +1,11 @@
-import { isReadOnly, type Op } from "porcupine-ts";
+import { isReadOnly, messageOf, type Op } from "porcupine-ts";
+import { matchLines } from "porcupine-ts/node";
 import type { Control } from "../../interfaces/control.ts";
+import { InputError } from "../../interfaces/errors.ts";
 import type { Clock, NodeName } from "../../interfaces/node-env.ts";
 import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { RunEvent, RunEvents, Trigger } from "../../interfaces/run-events.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
-import { matchLines } from "./match-lines.ts";
 import { sampleEvents } from "./sample-events.ts";
 import { trackLeader } from "./track-leader.ts";
 import { watchRoles } from "./watch-roles.ts";
@@ -40,6 +41,8 @@ type Select = (events: readonly RunEvent[]) => readonly RunEvent[];
 const pollMs = { real: 100, simulated: 10 } as const;
 /** More than 0, because a replay would inject a fault before the step that caused it in the same nanosecond. */
 const deliveryMs = 0.001;
+/** Only the start of a longer line is matched. */
+const lineCharsMax = 4096;
 
 /** The source of a run's events. It sends no request and sets no timer until a trigger needs one. */
 export function watchEvents(options: EventOptions): EventSource {
@@ -64,6 +67,7 @@ class Events implements EventSource {
     options.control.listen?.({
       onStart: (node) => this.#onStart(node),
       onLog: (node, line) => this.#emit("log", node, line),
+      onFailure: options.onFailure,
       ...(options.triggers.some(({ kind }) => kind === "event") && {
         onEvent: (node, kind) => {
           for (const sample of this.#samplers) sample(node, kind);
@@ -131,7 +135,7 @@ class Events implements EventSource {
         if (isActive()) selected = select(pending.splice(0));
       } catch (error) {
         cancel();
-        this.#options.onFailure(error as Error);
+        this.#options.onFailure(new InputError(messageOf(error)));
       }
       for (const event of selected) if (isActive()) onEvent(event);
     };
@@ -202,8 +206,16 @@ class Events implements EventSource {
 const all: Select = (events) => events;
 
 function selectorOf(trigger: Trigger): Select {
-  if (trigger.kind === "log") return matchLines(trigger.pattern);
+  if (trigger.kind === "log") return logSelector(new RegExp(trigger.pattern));
   if (trigger.kind !== "writes") return all;
   let count = 0;
   return (events) => events.filter(() => ++count % trigger.count === 0);
+}
+
+function logSelector(pattern: RegExp): Select {
+  const startOf = ({ line = "" }: RunEvent): string => line.slice(0, lineCharsMax);
+  return (events) => {
+    const matches = new Set(matchLines(pattern, events.map(startOf)));
+    return events.filter((event) => matches.has(startOf(event)));
+  };
 }

@@ -1,8 +1,7 @@
-import { createReadStream, createWriteStream, existsSync, statSync } from "node:fs";
+import { createReadStream, createWriteStream, existsSync, lstatSync, statSync } from "node:fs";
 import { chmod, lstat, mkdir, readFile, readlink, symlink, writeFile } from "node:fs/promises";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join, relative, sep } from "node:path";
-import { createInterface } from "node:readline";
 import { pipeline } from "node:stream/promises";
 import { decodeText } from "porcupine-ts";
 import { parseDocument } from "yaml";
@@ -20,6 +19,8 @@ import { entriesIn, listSystemFiles, type SharedFiles } from "./shared-files.ts"
 /** The reports are not copied: they embed compressed data, so the caller writes them again from the copy. */
 const recordings = "result.json repro.json history.jsonl logs trace messages assertions".split(" ");
 const inputs = ["workload.yaml", "schedule.yaml", "checks"];
+/** The limit for what is searched for secrets in one piece: a file, or one line of a history or trace. */
+const pieceMebibytesMax = 64;
 const settingsName = /(\.(conf|cnf|cfg|ini|properties)|Dockerfile|compose[\w.-]*\.ya?ml)$/;
 
 /** Copies a run, with everything that it needs and without secrets. Evaluates nothing in the folder. */
@@ -29,6 +30,9 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
   const { files, omitted } = shared;
   for (const [name, path] of [...listed(runDir, inputs), ...listed(systemDir, ["system.yaml"])])
     files.set(name, path);
+  const recorded = listed(runDir, recordings);
+  for (const [, path] of [...files, ...recorded.filter(([name]) => !name.endsWith(".jsonl"))])
+    refuseLarge(path, lstatSync(path).size);
   const variables = hideDeclaredSecrets(systemDir);
   for (const secret of notedSecrets(runDir) ?? []) learnSecret(secret);
   await learnSecrets(shared);
@@ -54,7 +58,8 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     }
     await writeFile(to, bytes);
     await chmod(to, stats.mode & 0o777);
-    const isMasked = wasMasked(name, shared) || masksIn(bytes) > masksIn(written);
+    const isMasked =
+      wasMasked(name, shared) || (bytes !== written && masksIn(bytes) > masksIn(written));
     if (isMasked) masked.set(name, sha256(bytes));
     const isStored = [runDir, systemDir].some((folder) => path.startsWith(join(folder, sep)));
     if (stats.mtimeMs > startedMs && !isStored) changed.push(name);
@@ -62,7 +67,7 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     const isSetting = (isUsed && settingsName.test(name)) || name.startsWith("checks/");
     if (isSetting && bytes.length < 4096) settings.push(name);
   }
-  for (const [name, path] of listed(runDir, recordings))
+  for (const [name, path] of recorded)
     await copyRecording(
       name === "history.jsonl" ? options.history : path,
       join(into, name),
@@ -85,6 +90,13 @@ function listed(folder: string, names: readonly string[]): [name: string, path: 
     .flatMap((name) => [name, ...entriesIn(join(folder, name)).map((inner) => join(name, inner))])
     .map((name): [string, string] => [name, join(folder, name)])
     .filter(([, path]) => existsSync(path));
+}
+
+function refuseLarge(what: string, bytes: number): void {
+  if (bytes <= pieceMebibytesMax * 2 ** 20) return;
+  throw new InputError(
+    `${what} is larger than ${pieceMebibytesMax} MiB, which is too large to search for secrets. Move the file away, and send it separately. A lower --context-limit also leaves out a file that is outside the run's folder`,
+  );
 }
 
 /** A secret that one file reveals may appear without a name in another. */
@@ -194,18 +206,17 @@ async function copyRecording(path: string, to: string, signal: AbortSignal): Pro
   const redact = (text: string): string => withoutHome(redactFile(path, text));
   if (!path.endsWith(".jsonl")) return writeFile(to, redact(await readFile(path, "utf8")));
   // One search of many lines is much faster, and usually finds nothing.
-  const redactLines = (batch: readonly string[]): string => {
-    const text = batch.map((line) => `${line}\n`).join("");
-    return redact(text) === text ? text : batch.map((line) => `${redact(line)}\n`).join("");
-  };
+  const redactLines = (text: string): string =>
+    redact(text) === text ? text : text.replace(/[^\n]+/g, redact);
   async function* lines(): AsyncGenerator<string> {
-    let batch: string[] = [];
-    for await (const line of createInterface(createReadStream(path))) {
-      if (batch.push(line) < 1000) continue;
-      yield redactLines(batch);
-      batch = [];
+    let partial = "";
+    for await (const chunk of createReadStream(path, "utf8")) {
+      const end = chunk.lastIndexOf("\n") + 1;
+      if (end > 0) yield redactLines(partial + chunk.slice(0, end));
+      partial = end > 0 ? chunk.slice(end) : partial + chunk;
+      refuseLarge(`a line of ${path}`, partial.length);
     }
-    yield redactLines(batch);
+    yield redactLines(partial);
   }
   await pipeline(lines, createWriteStream(to), { signal });
 }

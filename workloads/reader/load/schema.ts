@@ -15,16 +15,18 @@ const phaseRate = "(0|[1-9][0-9]*)/s";
 export const phaseRatePattern: string = `^${phaseRate}(\\.\\.${phaseRate})?$`;
 /** The time limit of a phase that has only `until`. */
 export const phaseLimit = "60s";
+/** The limits of a workload, for all of its groups together. */
+export const countsMax = { clients: 1000, clientsMax: 10_000, phases: 1000 } as const;
 
 /** The number of clients and their request rate. */
 export const loadKeys: KeySchemas = {
   clients: key(
-    integer(1, 1000),
+    integer(1, countsMax.clients),
     "The number of concurrent clients at the start. With more than 10 nodes, the default is one client per node.",
     10,
   ),
   clientsMax: key(
-    integer(1, 10_000),
+    integer(1, countsMax.clientsMax),
     "With `rate`: the maximum number of clients, at least `clients`. An operation that finds all clients busy is never sent. Default: ten times `clients`.",
   ),
   route: key(
@@ -55,7 +57,11 @@ export function groupsSchema(operations: Schema): Schema {
   };
   const keys = {
     name: key(kebabCase, "The name of the group, as phases and the report use it."),
-    clients: key(integer(1, 1000), "The number of concurrent clients at the start.", 1),
+    clients: key(
+      integer(1, countsMax.clients),
+      "The number of concurrent clients at the start.",
+      1,
+    ),
     clientsMax: like(
       "clientsMax",
       "With a rate: the maximum number of clients. Default: ten times `clients`.",

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inflateRawSync } from "node:zlib";
 import { formatHeader, formatOp, models } from "porcupine-ts";
@@ -187,6 +187,22 @@ t.test(
     await t.rejects(bundle(run, 1, join(run, "notes.txt")), /Choose another folder/);
   },
 );
+
+t.test("a trace is streamed, and a file or line over the limit is refused", async (t) => {
+  const run = await storeRun(t, { test: { "system.yaml": system, "client.py": "" }, store: {} });
+  const trace = (word: string) => `{"é":"${"é".repeat(50_000)}","password":"${word}"}\n`.repeat(3);
+  mkdirSync(join(run, "trace"));
+  writeFileSync(join(run, "trace/n1.jsonl"), trace("LEAK"));
+  const { top } = await bundle(run);
+  t.ok(readFileSync(join(top, "run/trace/n1.jsonl"), "utf8") === trace("***"));
+
+  for (const name of ["system/data", "logs/n2.log", "../alice/project/store/a", "trace/n2.jsonl"]) {
+    writeFileSync(join(run, name), "");
+    truncateSync(join(run, name), 200 * 2 ** 20);
+    await t.rejects(bundle(run, 500), { message: `${join(run, name)} is larger than 64 MiB` });
+    rmSync(join(run, name));
+  }
+});
 
 t.test("no file of an example system looks like it has a secret", async (t) => {
   const files = entriesIn("workloads/systems").filter((name) => /\.(yaml|py|mjs|go)$/.test(name));

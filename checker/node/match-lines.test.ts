@@ -1,0 +1,23 @@
+import t from "tap";
+import { checker } from "../checkers/logs.ts";
+import { checkSafely } from "./check-safely.ts";
+import { matchLines } from "./match-lines.ts";
+
+const text = `panic: ${"a".repeat(80)}`;
+
+t.test("every batch of a long log is matched", async (t) => {
+  const lines = Array.from({ length: 2001 }, (_, at) => String(at));
+  t.same(matchLines(/000|999/, lines), ["999", "1000", "1999", "2000"]);
+});
+
+t.test("a pattern that backtracks is stopped and named", async (t) => {
+  t.throws(() => matchLines(/(a+)+b/, [text], { timeoutMs: 10 }), {
+    message: "the log pattern /(a+)+b/ took more than 0.01 s",
+  });
+  for (const key of ["patterns", "allow"]) {
+    const options = { [key]: ["(a+)+b"], logs: [{ node: "n1", lines: [{ text }] }] };
+    const limits = { timeoutMs: 10, configurationsMax: 1 };
+    const { result } = checkSafely((budget) => checker.check([], options, budget), limits);
+    t.match(result, { verdict: "unknown", summary: "the log pattern /(a+)+b/" }, key);
+  }
+});
