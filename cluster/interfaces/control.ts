@@ -61,6 +61,11 @@ export const allCapabilities: readonly Capability[] = [
 /** `foreign-clock` is the ability to skew the clocks of third-party programs. */
 export type MachineNeed = Capability | "foreign-clock";
 
+/** `retest` is tested even if an earlier success is recorded. */
+export type MachineCheck = Pick<BootOptions, "signal" | "onProgress"> & {
+  readonly retest?: MachineNeed;
+};
+
 export function isCapability(need: string | undefined): need is Capability {
   return allCapabilities.some((capability) => capability === need);
 }
@@ -296,10 +301,7 @@ export type Driver = {
   /** For each capability that is unavailable on this machine, the reason and the remedy. */
   readonly missing?: ReadonlyMap<string, string>;
   /** Returns this driver without the `needs` that do not work on this machine. If absent, all capabilities work. */
-  onThisMachine?(
-    needs: ReadonlySet<MachineNeed>,
-    progress: Pick<BootOptions, "signal" | "onProgress">,
-  ): Promise<Driver>;
+  onThisMachine?(needs: ReadonlySet<MachineNeed>, progress: MachineCheck): Promise<Driver>;
   /** Returns a short reason why the driver cannot run on this machine, or null if it can. */
   unavailable(): Promise<string | null>;
   /** Pulls or builds the images of these containers before booting. Throws E_IMAGE_MISSING. */

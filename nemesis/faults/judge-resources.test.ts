@@ -1,7 +1,7 @@
 import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { healthyView } from "../testing/healthy-view.ts";
-import { fault as limitMemory } from "./limit-memory.ts";
+import { fault as limitMemory, restartedUnderLimit } from "./limit-memory.ts";
 import { fault as throttleCpu } from "./throttle-cpu.ts";
 
 const plain = {
@@ -41,9 +41,18 @@ t.test("a memory limit counts only if the node came near it", async (t) => {
   t.equal(judge({ limitBytes: 500 }), null);
   t.equal(judge({ limitBytes: 500, limitHits: 1 }), true);
   t.equal(judge({ limitBytes: 500, oomKills: 1 }), true);
+  t.equal(judge({ limitBytes: 500, cachedBytes: 390 }), true, "cache pressure on cgroup v2");
+  t.equal(judge({ limitBytes: 500, cachedBytes: 100 }), null);
   t.equal(judge({ limitBytes: 80, usedBytes: 60 }), true);
   t.equal(judge({ limitBytes: 0, isRunning: false }), true);
   t.equal(judge({ limitHits: 1 }), false);
+});
+
+t.test("only a node with a new process was restarted under a memory limit", async (t) => {
+  const [first, second] = [{ startedAt: "first" }, { startedAt: "second" }];
+  const before = { states: { n1: first, n2: first } };
+  const after = { states: { n1: first, n2: second, n3: second } };
+  t.same(restartedUnderLimit(["n1", "n2", "n3"], { before, during: {}, after }), ["n2"]);
 });
 
 t.test("a memory limit is a size or a share", async (t) => {

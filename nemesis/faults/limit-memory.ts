@@ -114,6 +114,17 @@ function statesIn(look: Observation): Observation {
   return (look["states"] ?? {}) as Observation;
 }
 
+/** The targets that exited under the limit, so that the heal started them again. */
+export function restartedUnderLimit(
+  targets: readonly string[],
+  { before = {}, after = {} }: Partial<Observations>,
+): string[] {
+  const looks = { before: statesIn(before), during: {}, after: statesIn(after) };
+  return coursesOf<ResourceState>(targets, looks)
+    .filter(({ before, after }) => before && after && before.startedAt !== after.startedAt)
+    .map(({ node }) => node);
+}
+
 /** A limit that the node never came near has not tested anything. */
 function wasShort({ before, during }: Course<ResourceState>): boolean {
   if (before === undefined || during === undefined) return false;
@@ -121,13 +132,17 @@ function wasShort({ before, during }: Course<ResourceState>): boolean {
     !during.isRunning ||
     during.oomKills > before.oomKills ||
     growth(before.limitHits, during.limitHits) > 0 ||
-    during.limitBytes * 0.95 < Math.max(before.usedBytes, during.usedBytes)
+    // With cgroup v2, a cache that fills the limit causes no hits.
+    [before, during].some(
+      ({ usedBytes, cachedBytes = 0 }) => during.limitBytes * 0.95 < usedBytes + cachedBytes,
+    )
   );
 }
 
 function describe(state: ResourceState, { before }: Course<ResourceState>): string {
   const { isRunning, usedBytes, limitBytes, limitHits, oomKills, requestedBytes } = state;
   const facts = [isRunning ? `${mebibytes(usedBytes)} of ${mebibytes(limitBytes)}` : "not running"];
+  if (state.cachedBytes) facts.push(`${mebibytes(state.cachedBytes)} of file cache`);
   if (requestedBytes !== undefined)
     facts.push(`a limit of ${mebibytes(requestedBytes)} was refused`);
   if (limitHits > 0) facts.push(`${limitHits} limit hits`);

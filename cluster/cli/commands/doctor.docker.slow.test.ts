@@ -10,7 +10,13 @@ t.test(
     t.equal(code, 0, stdout + stderr);
     const disks = ["power loss", "full disk", "disk stall, file damage", "wipe"];
     const devices = ["slow disk, I/O errors", "flush errors", "torn sectors"];
-    for (const name of [...disks, ...devices, "CPU throttling", "memory limit"])
+    for (const name of [
+      ...disks,
+      ...devices,
+      "CPU throttling",
+      "memory limit",
+      "clock of a system file",
+    ])
       t.match(stdout, `  ${name}: took effect and was healed\n`);
   },
 );

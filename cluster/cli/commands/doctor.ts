@@ -2,7 +2,7 @@ import { statfs } from "node:fs/promises";
 import type { Command } from "commander";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
-import type { Capability, Driver } from "../../interfaces/control.ts";
+import type { Driver, MachineNeed } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { siblingModule } from "../../interfaces/project.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
@@ -25,18 +25,20 @@ const gib = 2 ** 30;
 const memoryMin = gib;
 const diskMin = 2 * gib;
 
+const clockAdvice = "To run without clock faults, use `run --skip-unsupported`.";
 const loopAdvice =
   "Use a Docker engine that runs as root on Linux 5.8 or later, with loop devices and ext4.";
 const fuseAdvice =
   "Use a Docker engine that runs as root, on a host with loop devices and /dev/fuse.";
 
 /** Each fault's display name, and advice for when it does not work. */
-const faults: Readonly<Partial<Record<Capability, readonly [name: string, advice: string]>>> = {
+const faults: Readonly<Partial<Record<MachineNeed, readonly [name: string, advice: string]>>> = {
   kill: ["kill", "Check that `docker kill` works."],
   pause: ["pause", "Docker needs the cgroup freezer. Check that `docker pause` works."],
   cut: ["cut links", "The Docker host's kernel needs iptables or nftables."],
   "shape-links": ["slow, lossy links", "The Docker host's kernel needs iptables with NFQUEUE."],
-  clock: ["clock", "To run without clock faults, use `run --skip-unsupported`."],
+  clock: ["clock", clockAdvice],
+  "foreign-clock": ["clock of a system file", clockAdvice],
   "lose-messages": [
     "lost messages",
     "Check for a firewall between this machine and the Docker host.",
@@ -129,11 +131,13 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
   });
   const progress = { onProgress: output.progress, signal: interrupt.drainSignal };
   try {
-    const here = (await driver.onThisMachine?.(driver.capabilities, progress)) ?? driver;
-    const missing = [...(here.missing ?? [])].map(([fault, problem]) => ({
-      fault: fault as Capability,
-      problem,
-    }));
+    // The cluster below is a built-in system, whose clock faults use another mechanism.
+    const retest = "foreign-clock";
+    const needs = new Set<MachineNeed>([...driver.capabilities, retest]);
+    const here = (await driver.onThisMachine?.(needs, { ...progress, retest })) ?? driver;
+    const checked = [...needs]
+      .map((fault) => ({ fault, problem: here.missing?.get(fault) ?? null }))
+      .filter(({ fault, problem }) => problem !== null || (fault === retest && here.hasContainers));
     const cluster = await here.boot({
       run: `doctor-${timestamp(new Date())}`,
       subject: "doctor",
@@ -151,7 +155,7 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
     try {
       output.progress("testing each fault");
       const order = Object.keys(faults);
-      return [...(await tryFaults(cluster)), ...missing]
+      return [...(await tryFaults(cluster)), ...checked]
         .sort((one, other) => order.indexOf(one.fault) - order.indexOf(other.fault))
         .map(describe);
     } finally {

@@ -1,12 +1,19 @@
 import { messageOf } from "porcupine-ts";
-import type { Capability, Cluster, Control, Link, LinkState } from "../../interfaces/control.ts";
+import type {
+  Capability,
+  Cluster,
+  Control,
+  Link,
+  LinkState,
+  MachineNeed,
+} from "../../interfaces/control.ts";
 import { plainLink } from "../../interfaces/link-shape.ts";
 import { call, expectSilence, query, restart, untilWall } from "./observe-node.ts";
 import { diskTrials } from "./try-disk-faults.ts";
 import { resourceTrials } from "./try-resource-faults.ts";
 
 /** The result of one fault. `problem` is null if its effect appeared and then disappeared after the heal. */
-export type Tried = { readonly fault: Capability; readonly problem: string | null };
+export type Tried = { readonly fault: MachineNeed; readonly problem: string | null };
 
 const wrongByMs = 60_000;
 /** Each link fault uses its own direction. */

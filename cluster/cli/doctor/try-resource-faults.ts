@@ -32,7 +32,9 @@ async function tryMemoryLimit(cluster: Cluster, node: NodeName): Promise<void> {
   const before = await probe(cluster, node);
   try {
     await call((done) => limitMemory(node, { bytes: before.usedBytes + spareBytes }, done));
-    const isKilled = ({ oomKills }: ResourceState) => oomKills > before.oomKills;
+    // Under systemd, the engine can miss the OOM event. The node has no other reason to exit.
+    const isKilled = ({ isRunning, oomKills }: ResourceState) =>
+      !isRunning || oomKills > before.oomKills;
     await loadUntil(
       cluster,
       node,

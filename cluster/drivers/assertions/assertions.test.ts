@@ -58,10 +58,12 @@ t.test("only a false always and a reached unreachable are failures", async (t) =
   t.equal(parseSdkLine(line("m", { condition: "no" }), false).kind, "lost");
 });
 
-t.test("details keep Python's NaN and 64-bit integers", async (t) => {
-  const odd = '{"a":NaN,"b":18446744073709551615,"c":"NaN","d":0.12345678901234566}';
+t.test("details keep the non-finite numbers of Python and C++, and 64-bit integers", async (t) => {
+  const odd =
+    '{"a":NaN,"b":18446744073709551615,"c":"NaN","d":0.12345678901234566,"e":[nan,-nan,inf,-inf,"info"]}';
   const parsed = parseSdkLine(line("m", { ...failing, details: "X" }).replace('"X"', odd), false);
-  const details = '{"a":"NaN","b":"18446744073709551615","c":"NaN","d":0.12345678901234566}';
+  const details =
+    '{"a":"NaN","b":"18446744073709551615","c":"NaN","d":0.12345678901234566,"e":["nan","-nan","inf","-inf","info"]}';
   t.equal("details" in parsed && parsed.details, details);
 });
 

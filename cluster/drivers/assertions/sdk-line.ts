@@ -8,8 +8,9 @@ const detailsMax = 8_000;
 /** The Go SDK fails this assertion itself in every static binary, to ask for a feature of the Antithesis platform. */
 const aboutTheBuild = "Go application under test compiled with CGO enabled";
 
-/** A string, or a number that `JSON.parse` would reject (Python writes NaN) or round. */
-const stringOrOddNumber = /"[^"\\]*(?:\\.[^"\\]*)*"|NaN|-?Infinity|(?<![\w.+-])-?\d{16,}(?![\w.])/g;
+/** A string, or a number that `JSON.parse` would reject (Python writes NaN, and C++ writes nan) or round. */
+const stringOrOddNumber =
+  /"[^"\\]*(?:\\.[^"\\]*)*"|-?(?:NaN|nan|Infinity|inf)|(?<![\w.+-])-?\d{16,}(?![\w.])/g;
 
 const active: OutputNote = { kind: "sdk", message: "" };
 

@@ -1,3 +1,4 @@
+import { restartedUnderLimit } from "../../../nemesis/faults/limit-memory.ts";
 import {
   failoverLimitMs,
   failoverNeedsMs,
@@ -24,8 +25,8 @@ export function exercisedIn(
     const { down, stalled, memoryLimited, upgraded = [] } = effect;
     if (effective !== true || healed !== true) return [];
     // Under a stall or a memory limit, `down` means only that the node may stop.
-    if (down === undefined || (stalled ?? memoryLimited) !== undefined)
-      return upgraded.map((node) => [node]);
+    if (memoryLimited !== undefined) return [restartedUnderLimit(memoryLimited, looks)];
+    if (down === undefined || stalled !== undefined) return upgraded.map((node) => [node]);
     const silent = effect.damaged === undefined ? [] : silentIn(looks.after);
     return [down.filter((node) => !silent.includes(node))];
   });

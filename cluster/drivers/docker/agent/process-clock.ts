@@ -1,59 +1,51 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { findFunction } from "./vdso.ts";
+import { codeWriter } from "./write-code.ts";
 
 /**
  * Replacements for the three vDSO functions that return the wall clock: a system call plus an offset. They work for all
- * programs, including those that a preloaded library cannot reach (Go, static binaries). x86-64 only. The offset follows the
- * code, as seconds and nano- or microseconds. `time` has no room for that, so its offset is in its code.
+ * programs, including those that a preloaded library cannot reach (Go, static binaries). x86-64 only. Each starts with
+ * `loadOffset`, which puts the offset's seconds in the low half of rax, and its microseconds in the high half.
  */
-const lies = [
-  {
-    name: "__vdso_clock_gettime",
-    code:
-      "b8e40000000f0585c0753085ff752c488b0d2a00000048010e488b0d2800000048034e08" +
-      "4881f900ca9a3b7c0a4881e900ca9a3b48ff0648894e08c3",
-    offsetAt: 64,
-    perMs: 1e6,
-  },
-  {
-    name: "__vdso_gettimeofday",
-    code:
-      "b8600000000f0585c075314885ff742c488b0d2900000048010f488b0d2700000048034f08" +
-      "4881f940420f007c0a4881e940420f0048ff0748894f08c3",
-    offsetAt: 64,
-    perMs: 1e3,
-  },
-  {
-    name: "__vdso_time",
-    code: "b8c90000000f054805000000004885ff7403488907c3",
-    offsetAt: 9,
-    perMs: null,
-  },
-].map((lie) => ({ ...lie, code: Buffer.from(lie.code, "hex") }));
+const replacements = {
+  __vdso_clock_gettime:
+    "4889c2b8e40000000f0585c0753085ff752c4863ca48010e48c1ea204869d2e8030000" +
+    "480356084881fa00ca9a3b7c0a4881ea00ca9a3b48ff0648895608c3",
+  __vdso_gettimeofday:
+    "4889c2b8600000000f0585c0752a4885ff74254863ca48010f48c1ea2048035708" +
+    "4881fa40420f007c0a4881ea40420f0048ff0748895708c3",
+  __vdso_time: "4863d0b8c90000000f054801d04885ff7403488907c3",
+};
 
-type Lie = (typeof lies)[number] & { readonly from: number };
+const offsetBytes = 8;
+const programPathEntry = 31n; // AT_EXECFN
 
 /** All threads stop within this time, unless the process is frozen. */
 const stopWithinMs = 20;
+const triesMax = 100;
 const pause = new Int32Array(new SharedArrayBuffer(4));
 
 /** The wall clock of one process, as long as it runs the same program. */
 export class ProcessClock {
   readonly #memory: number;
-  readonly #lies: readonly Lie[];
+  readonly #offsetAt: number;
 
   /** Throws if the clock cannot be patched, either temporarily or permanently. */
   constructor(pid: number) {
     this.#memory = openSync(`/proc/${pid}/mem`, "r+");
     try {
+      this.#offsetAt = findStackEnd(pid) - offsetBytes;
       const [elf, start] = readVdso(pid, this.#memory);
-      this.#lies = lies.map((lie) => ({
-        ...lie,
-        from: start + findFunction(elf, lie.name, sizeOf(lie)),
-      }));
+      const patches = Object.entries(replacements).map(([name, body]) => {
+        const code = Buffer.concat([loadOffset(this.#offsetAt), Buffer.from(body, "hex")]);
+        return { code, from: start + findFunction(elf, name, code.length) };
+      });
       // A forked process inherits its parent's patch.
-      const isTurned = this.#lies.every(({ code, from }) => isAt(elf, code, from - start));
-      if (!isTurned) whileStopped(pid, [start, start + elf.length], () => this.#replace());
+      if (patches.every(({ code }) => elf.includes(code))) return;
+      if (this.read() !== 0) throw new Error("the end of the process's stack is in use");
+      const write = codeWriter(pid, { memory: this.#memory, vdso: start });
+      whileStopped(pid, [start, start + elf.length], () => write(patches));
     } catch (error) {
       this.close();
       throw error;
@@ -63,57 +55,71 @@ export class ProcessClock {
   /** False when the process has ended, or runs another program. */
   set(offsetMs: number): boolean {
     const seconds = Math.floor(offsetMs / 1000);
-    return this.#lies.every(({ from, offsetAt, perMs }) => {
-      const offset = Buffer.alloc(perMs === null ? 4 : 16);
-      if (perMs === null) offset.writeInt32LE(seconds);
-      else {
-        offset.writeBigInt64LE(BigInt(seconds));
-        offset.writeBigInt64LE(BigInt(Math.round((offsetMs - seconds * 1000) * perMs)), 8);
-      }
-      return writeSync(this.#memory, offset, 0, offset.length, from + offsetAt) > 0;
-    });
+    const offset = Buffer.alloc(offsetBytes);
+    offset.writeInt32LE(seconds);
+    offset.writeInt32LE(Math.round((offsetMs - seconds * 1000) * 1000), 4);
+    return writeSync(this.#memory, offset, 0, offsetBytes, this.#offsetAt) > 0;
   }
 
   /** The offset in milliseconds, read from the process's memory. Null in the cases where `set` returns false. */
   read(): number | null {
-    const [{ from, offsetAt }] = this.#lies as [Lie];
-    const offset = Buffer.alloc(16);
-    if (readSync(this.#memory, offset, 0, 16, from + offsetAt) === 0) return null;
-    return Number(offset.readBigInt64LE()) * 1000 + Number(offset.readBigInt64LE(8)) / 1e6;
+    const offset = Buffer.alloc(offsetBytes);
+    if (readSync(this.#memory, offset, 0, offsetBytes, this.#offsetAt) === 0) return null;
+    return offset.readInt32LE() * 1000 + offset.readInt32LE(4) / 1000;
   }
 
   close(): void {
     closeSync(this.#memory);
   }
+}
 
-  #replace(): void {
-    for (const lie of this.#lies) {
-      const whole = Buffer.alloc(sizeOf(lie));
-      lie.code.copy(whole);
-      writeSync(this.#memory, whole, 0, whole.length, lie.from);
+/** Retries as the agent does, because a program on a busy machine may not stop in time. */
+export async function patchClock(pid: number): Promise<ProcessClock> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return new ProcessClock(pid);
+    } catch (error) {
+      if (tries === triesMax) throw error;
+      await sleep(20);
     }
   }
 }
 
 export function readVdso(pid: number, memory: number): readonly [elf: Buffer, start: number] {
-  const maps = readFileSync(`/proc/${pid}/maps`, "utf8");
-  const [start, end] = (/^([0-9a-f]+-[0-9a-f]+) [^\n]*\[vdso\]$/m.exec(maps)?.[1] ?? "")
-    .split("-")
-    .map((address) => Number.parseInt(address, 16));
-  if (start === undefined || end === undefined) throw new Error("the kernel provides no vDSO");
-  const elf = Buffer.alloc(end - start);
-  readSync(memory, elf, 0, elf.length, start);
-  return [elf, start];
+  const vdso = readMappings(pid).find(({ name }) => name === "[vdso]");
+  if (vdso === undefined) throw new Error("the kernel provides no vDSO");
+  const elf = Buffer.alloc(vdso.end - vdso.start);
+  readSync(memory, elf, 0, elf.length, vdso.start);
+  return [elf, vdso.start];
 }
 
-/** The bytes that a replacement takes, including its offset. */
-function sizeOf({ code, offsetAt, perMs }: (typeof lies)[number]): number {
-  return perMs === null ? code.length : offsetAt + 16;
+/**
+ * The kernel leaves the last 8 bytes of the stack unused, after the program's path. The offset is stored there because they
+ * are writable: changing it needs neither a tracer nor a stop, and works on a frozen process. The name `[stack]` is no
+ * guide, because glibc splits that mapping when it makes the stack executable.
+ */
+function findStackEnd(pid: number): number {
+  const words = new BigUint64Array(Uint8Array.from(readFileSync(`/proc/${pid}/auxv`)).buffer);
+  const path = Number(words.find((_, at) => at % 2 === 1 && words[at - 1] === programPathEntry));
+  const stack = readMappings(pid).find(({ start, end }) => start <= path && path < end);
+  if (stack === undefined) throw new Error("the process has no stack");
+  return stack.end;
 }
 
-/** Compares the code, ignoring the offset that is embedded in `time`. */
-function isAt(elf: Buffer, code: Buffer, at: number): boolean {
-  return code.compare(elf, at, at + 9, 0, 9) === 0;
+function readMappings(pid: number) {
+  const lines = readFileSync(`/proc/${pid}/maps`, "utf8").trim().split("\n");
+  return lines.map((line) => {
+    const [start, end, ...rest] = line.split(/[- ]+/);
+    return { start: Number(`0x${start}`), end: Number(`0x${end}`), name: rest.at(-1) };
+  });
+}
+
+/** The instruction `movabs rax, [address]`. */
+function loadOffset(address: number): Buffer {
+  return Buffer.concat([
+    Buffer.of(0x48, 0xa1),
+    Buffer.from(BigUint64Array.of(BigInt(address)).buffer),
+  ]);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { ProcessClock } from "./process-clock.ts";
+import { patchClock } from "./process-clock.ts";
 
 // Runs alone in a container. Exits with 0 if any program's clock can be skewed, or with 1 and the reason.
 
@@ -20,10 +20,14 @@ async function tryClocks(): Promise<void> {
   };
   try {
     await ask();
-    new ProcessClock(program.pid ?? 0).set(wrongByMs);
+    const clock = await patchClock(program.pid ?? 0);
+    clock.set(wrongByMs);
     const aheadMs = (await ask()) - Date.now();
     if (aheadMs < wrongByMs / 2)
       throw new Error("the clock offset had no effect on a test program");
+    clock.set(0);
+    if ((await ask()) - Date.now() > wrongByMs / 2)
+      throw new Error("the clock offset stays after it is healed");
   } finally {
     program.kill("SIGKILL");
   }

@@ -1,9 +1,10 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync, writeSync } from "node:fs";
+import { closeSync, openSync } from "node:fs";
 import t from "tap";
-import { ProcessClock, readVdso } from "./process-clock.ts";
+import { patchClock, readVdso } from "./process-clock.ts";
 import { findFunction } from "./vdso.ts";
+import { codeWriter } from "./write-code.ts";
 
 const name = "__vdso_clock_gettime";
 const [exported, local] = [0x700, 0x690];
@@ -93,10 +94,10 @@ t.test("the clock of a real process changes when its vDSO exports jumps", { skip
       elf.writeBigUInt64LE(5n, at + 8);
     }
   }
-  writeSync(memory, elf, 0, elf.length, start);
+  codeWriter(pid, { memory, vdso: start })([{ from: start, code: elf }]);
   closeSync(memory);
 
-  const clock = new ProcessClock(pid);
+  const clock = await patchClock(pid);
   t.teardown(() => clock.close());
   clock.set(5 * 3_600_000);
 

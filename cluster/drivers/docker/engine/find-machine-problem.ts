@@ -1,9 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, writeFile } from "node:fs/promises";
+import { mkdir, rm, writeFile } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import type { MachineNeed } from "../../../interfaces/control.ts";
+import type { MachineCheck, MachineNeed } from "../../../interfaces/control.ts";
 import { projectVersion } from "../../../interfaces/project.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { currentOwner } from "../../run-owner.ts";
@@ -15,7 +15,7 @@ import { bootLabel, type Labels, ownerLabels, runLabel } from "../run-labels.ts"
 import { type Engine, requireEngine } from "./engine.ts";
 import { engineError } from "./engine-error.ts";
 import { hashOf } from "./image-store.ts";
-import { ensureNodeImage, type ImageChoice, type Progress } from "./node-image.ts";
+import { ensureNodeImage, type ImageChoice } from "./node-image.ts";
 import { removeBoot } from "./remove-leftovers.ts";
 import { runOnce } from "./run-once.ts";
 
@@ -48,7 +48,8 @@ const trials: readonly Trial[] = [
     name: "clocks",
     covers: ["foreign-clock"],
     question: "whether clock faults work for third-party systems",
-    needs: "clock faults on this system need a Docker host with another kernel or processor",
+    needs:
+      "clock faults for a system file need an x86-64 Docker host that allows ptrace, and the node image needs perl. If the kernel denies the write, boot it with proc_mem.force_override=ptrace",
     run: runModule("./docker/agent/try-clocks", clockCapabilities),
   },
   {
@@ -75,7 +76,7 @@ const trials: readonly Trial[] = [
 export async function findMachineProblems(
   needs: ReadonlySet<MachineNeed>,
   choice: ImageChoice,
-  progress: Progress,
+  progress: MachineCheck,
 ): Promise<Map<MachineNeed, string>> {
   const hasLimits = needs.has("throttle-cpu") || needs.has("limit-memory");
   const problems = new Map<MachineNeed, string>(
@@ -90,16 +91,18 @@ export async function findMachineProblems(
 }
 
 async function findProblem(
-  { name, question, needs, run }: Trial,
+  { name, covers, question, needs, run }: Trial,
   choice: ImageChoice,
-  progress: Progress,
+  progress: MachineCheck,
 ): Promise<string | null> {
   const engine = await requireEngine();
   const { ID: id, KernelVersion: kernel } = await engine.info();
   const machine = JSON.stringify([projectVersion, id, kernel, choice.image, choice.base]);
   const known = join(cacheFolder(), `${name}-${hashOf(machine)}`);
-  if (existsSync(known)) return null;
-  progress.onProgress(`checking ${question} on this machine (first run only)`);
+  // A boot option can change the result, and the engine does not report those.
+  if (covers.some((need) => need === progress.retest)) await rm(known).catch(() => undefined);
+  else if (existsSync(known)) return null;
+  progress.onProgress(`checking ${question} on this machine`);
   const image = await ensureNodeImage(engine, choice, progress);
   const boot = randomBytes(4).toString("hex");
   const labels = { [runLabel]: "look", [bootLabel]: boot, ...ownerLabels(currentOwner()) };

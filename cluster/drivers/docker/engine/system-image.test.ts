@@ -32,7 +32,13 @@ function inspect({ images = {} }: Mock, { pathname, searchParams }: URL): object
   const found = variants.find((variant) => variant === (asked ?? "arm64"));
   const architecture = asked === undefined ? (found ?? variants[0]) : found;
   if (architecture === undefined) return null;
-  return { Id: asked ? "manifest" : `id-${name}`, Os: "linux", Architecture: architecture };
+  const id = name.startsWith("sha256:") ? name : `id-${name}`;
+  return {
+    Id: asked ? "manifest" : id,
+    Os: "linux",
+    Architecture: architecture,
+    RepoDigests: ["listed@sha256:0"],
+  };
 }
 
 /** An arm64 engine. */
@@ -83,6 +89,17 @@ t.test("an image for another architecture is used only as the last resort", asyn
   t.match(await get({ name: "old" }, { name: "missing" }), { id: "id-old" });
   t.match(progress.at(-1), /^using old .* emulation/);
   t.match(await get({ name: "old", platform: "linux/amd64" }, { name: "new" }), { id: "id-old" });
+});
+
+t.test("the recorded digest still finds a local image after its tag has moved", async (t) => {
+  const images = { "sha256:1": ["arm64"], pulled: ["arm64"] };
+  const { get, build, progress } = await mockEngine(t, { images });
+
+  t.has(await get({ name: "mine@sha256:1" }), { id: "sha256:1", digest: "mine@sha256:1" });
+  t.same(progress, [], "nothing is pulled");
+  t.has(await get({ name: "pulled" }), { digest: "listed@sha256:0" });
+  const built = await get({ build });
+  t.equal(built.digest, built.id);
 });
 
 t.test("`platform` finds its variant next to the native one", async (t) => {

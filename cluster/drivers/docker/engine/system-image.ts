@@ -46,10 +46,18 @@ export async function ensureSystemImages(
         throw new ClusterError("E_IMAGE_MISSING", message, {}, { cause: error });
       }));
     had.set(JSON.stringify(sources), image);
-    const { RepoDigests: digests } = await engine.getImage(image.id).inspect();
-    images.push([user, { ...image, digest: digests?.[0] ?? image.id }] as const);
+    images.push([user, { ...image, digest: await digestOf(engine, image) }] as const);
   }
   return new Map(images);
+}
+
+/** The containerd image store also lists a digest for a local build, but no registry has it. */
+async function digestOf(engine: Engine, { id, name }: SystemImage): Promise<string> {
+  if (name.startsWith("whitewater-system:")) return id;
+  // A repeated run records the same name as the run that pinned the image.
+  if (name.endsWith(id)) return name;
+  const { RepoDigests: digests } = await engine.getImage(id).inspect();
+  return digests?.[0] ?? id;
 }
 
 /** The first available image that the engine runs natively. An image for another architecture is the last resort. */
@@ -118,8 +126,11 @@ async function ensureOne(
     return { id: await buildFolder(engine, source, { name, signal, onProgress }), name };
   }
   const { name, platform } = source;
-  const present = await findImage(engine, name, platform);
-  if (present !== null) return { id: present, name };
+  // In the containerd image store, NAME@DIGEST stops resolving when its tag moves, but the digest is also the image's id.
+  for (const local of [name, ...name.split("@").slice(1)]) {
+    const present = await findImage(engine, local, platform);
+    if (present !== null) return { id: present, name };
+  }
   if (name.startsWith("sha256:")) throw new Error("Docker has no image with this id");
   const id = await pullImage(engine, name, { signal, onProgress, ...(platform && { platform }) });
   return { id, name };

@@ -15,7 +15,7 @@ function engine(...errors: string[]): { tries: number; pause(): Promise<void> } 
 const busy = "OCI runtime pause failed: unable to freeze: unknown";
 
 t.test("a container that could not be frozen in time is frozen at the next try", async (t) => {
-  const one = engine(busy, busy);
+  const one = engine(busy, "timeout of 10s reached waiting for the cgroup to freeze");
   await freezeContainer(() => one.pause());
   t.equal(one.tries, 3);
 });

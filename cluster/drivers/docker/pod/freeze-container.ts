@@ -1,5 +1,5 @@
-/** The engine tries for half a second each time. */
-const triesMax = 10;
+/** How often to try, by the engine's message. One try takes half a second with cgroup v1, and 10 s with v2. */
+const triesMax = { "unable to freeze": 10, "waiting for the cgroup to freeze": 3 };
 
 /**
  * Pauses a container, and retries if the engine gives up: on a busy machine it may not freeze all processes in time, and lets
@@ -11,7 +11,10 @@ export async function freezeContainer(pause: () => Promise<unknown>): Promise<vo
       await pause();
       return;
     } catch (error) {
-      if (tries === triesMax || !String(error).includes("unable to freeze")) throw error;
+      const mayRetry = Object.entries(triesMax).some(
+        ([message, max]) => tries < max && String(error).includes(message),
+      );
+      if (!mayRetry) throw error;
     }
   }
 }

@@ -27,7 +27,12 @@ function mockNode(cgroup: "v1" | "v2") {
     },
   } as unknown as Container;
   const node = { allowExit: (_cause: string, isAllowed: boolean) => allowed.push(isAllowed) };
-  return { resources: new NodeResources({ node: "n1", container }, node, 2 ** 33), host, allowed };
+  return {
+    resources: new NodeResources({ node: "n1", container }, node, 2 ** 33),
+    host,
+    allowed,
+    container,
+  };
 }
 
 t.test("a refused memory limit becomes the lowest one that the kernel accepts", async (t) => {
@@ -47,6 +52,13 @@ t.test("an accepted limit leaves no swap, and its OOM kill is counted once", asy
   t.same(host, { Memory: 50 * mebibyte, MemorySwap: 50 * mebibyte });
   await resources.probe();
   t.has(await resources.probe(), { isRunning: false, oomKills: 1 });
+});
+
+t.test("a node whose statistics are empty has exited, although its state lags", async (t) => {
+  const { resources, container } = mockNode("v2");
+  t.has(await resources.probe(), { isRunning: true, cachedBytes: 20 * mebibyte });
+  Object.assign(container, { stats: async () => ({ memory_stats: {} }) });
+  t.has(await resources.probe(), { isRunning: false });
 });
 
 t.test("an engine without a cgroup controller lacks that fault", async (t) => {

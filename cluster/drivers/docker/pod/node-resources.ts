@@ -110,13 +110,17 @@ export class NodeResources {
       ? await readStats(this.#pod.container)
       : {};
     const { total_inactive_file: ofV1, inactive_file: ofV2 } = memory?.stats ?? {};
+    const cachedBytes = ofV1 ?? ofV2 ?? 0;
     const quota = (host.CpuQuota ?? 0) > 0 ? (host.CpuQuota ?? 0) / periodUs : null;
     const { bytes = 0, requestedBytes = 0 } = this.#memory ?? {};
     return {
-      isRunning: state.Running,
+      // The statistics are empty as soon as the process has exited, which the state shows only later.
+      isRunning: state.Running && Boolean(memory?.limit || cpu?.cpu_usage?.total_usage),
+      startedAt: state.StartedAt,
       cpus: host.NanoCpus ? host.NanoCpus / 1e9 : quota,
       throttledPeriods: cpu?.throttling_data?.throttled_periods ?? 0,
-      usedBytes: (memory?.usage ?? 0) - (ofV1 ?? ofV2 ?? 0),
+      usedBytes: (memory?.usage ?? 0) - cachedBytes,
+      cachedBytes,
       limitBytes: Math.min(memory?.limit ?? 0, this.#machineBytes),
       limitHits: memory?.failcnt ?? 0,
       oomKills: this.#oomKills.size,
@@ -164,7 +168,10 @@ export class NodeResources {
 
 /** The fields differ between cgroup versions, and are absent once the process has exited. */
 type Stats = {
-  readonly cpu_stats?: { readonly throttling_data?: { readonly throttled_periods?: number } };
+  readonly cpu_stats?: {
+    readonly cpu_usage?: { readonly total_usage?: number };
+    readonly throttling_data?: { readonly throttled_periods?: number };
+  };
   readonly memory_stats?: {
     readonly usage?: number;
     readonly limit?: number;
