@@ -58,6 +58,8 @@ export type FaultResult = {
   /** Nanoseconds since the run began, or null if it did not happen. */
   readonly injectedAt: number | null;
   readonly healedAt: number | null;
+  /** Present if the fault was in full effect for much less time than planned, because it started late or the load ended. */
+  readonly shortened?: { readonly plannedMs: Duration; readonly heldMs: Duration };
   /** Whether a probe saw the effect. Null if the fault was not verified. */
   readonly effective: boolean | null;
   /** What the probes saw before, during and after the fault. */

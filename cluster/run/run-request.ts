@@ -1,4 +1,5 @@
 import type { HistoryHeader, Op } from "porcupine-ts";
+import type { Shortened } from "../../nemesis/actor/injector.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../reports/result.ts";
@@ -89,6 +90,7 @@ export type Load = {
   readonly nodes: readonly NodeName[];
   /** The faults as they were executed: the contents of `schedule.yaml`. */
   readonly schedule: string;
+  readonly shortened?: Shortened;
   readonly droppedArrivals: number;
   /** Process exits that no fault caused. */
   readonly exits: readonly ProcessExit[];

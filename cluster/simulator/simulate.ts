@@ -128,14 +128,13 @@ export function simulate(simulation: Simulation): Simulated {
   const ops: Op[] = [];
   const unhealthy = bringUp(simulation, world);
   const executed = unhealthy === null ? execute(simulation, world, ops, alone) : emptyRun;
-  const { schedule, droppedArrivals, okOps } = executed;
+  const { okOps, ...ofLoad } = executed;
   return {
     load: {
       ops,
       records: faultRecords(ops),
       nodes,
-      schedule,
-      droppedArrivals,
+      ...ofLoad,
       exits: [],
       machine: {},
     },
@@ -183,7 +182,7 @@ function bringUp({ subject }: Simulation, world: World): string | null {
   return outcome;
 }
 
-type Executed = {
+type Executed = Pick<Load, "shortened"> & {
   readonly schedule: string;
   readonly droppedArrivals: number;
   readonly okOps: number;
@@ -245,7 +244,7 @@ function execute(
   actors.interpreter.close();
   const { ok, droppedArrivals } = actors.interpreter.counts();
   const schedule = simulation.output !== undefined ? actors.nemesis.schedule() : "";
-  return { schedule, droppedArrivals, okOps: ok };
+  return { schedule, droppedArrivals, okOps: ok, shortened: actors.nemesis.shortened() };
 }
 
 /** A closed loop has no rate, so only the run itself shows whether it stays within the limit. */

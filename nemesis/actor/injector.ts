@@ -31,7 +31,15 @@ export type Injection = Target &
   Pick<SimulatorTiming, "unreserved" | "direct"> & {
     readonly draws?: string | undefined;
     readonly baseline?: Baseline | undefined;
+    /** The length that the schedule asks for, if it is fixed. */
+    readonly plannedMs?: number | undefined;
   };
+
+/** The faults that were much shorter than planned, by id. They are not in the history, so that a seed keeps its history. */
+export type Shortened = Record<string, { readonly plannedMs: number; readonly heldMs: number }>;
+
+/** Every probe and injection takes a moment. A fault counts as shortened if it loses more than both of these. */
+const toleratedLoss = { ms: 250, share: 0.2 };
 
 /** Runs the fault instances of all schedules of a run, and records them. */
 export class Injector {
@@ -41,6 +49,7 @@ export class Injector {
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
   readonly started: Map<string, Started> = new Map();
+  readonly shortened: Shortened = {};
   readonly startedNs: number;
   healedNs = 0;
   isGivenUp = false;
@@ -71,7 +80,7 @@ export class Injector {
 
   /** Creates an instance, which the caller starts. */
   add(injection: Injection, untilNs: number, onFinished: () => void): FaultRun {
-    const { draws: replayed, baseline, ...given } = injection;
+    const { draws: replayed, baseline, plannedMs, ...given } = injection;
     const { clock, simulated, restartMs } = this.#options;
     const unreserved = given.unreserved ?? baseline !== undefined;
     const world = given.direct === true ? simulated : undefined;
@@ -89,6 +98,7 @@ export class Injector {
       emit: (f, value) => this.emit(f, value),
       onPhase: () => {
         if (run.phase !== "finished") return this.#onEffect(run);
+        this.#noteLength(run, plannedMs);
         this.#onFinished(run);
         onFinished();
       },
@@ -157,6 +167,16 @@ export class Injector {
     const majority = hasQuorums(this.known.topology, effects);
     if (majority !== this.#hasMajority) this.emit("quorum", { majority });
     this.#hasMajority = majority;
+  }
+
+  #noteLength({ id }: FaultRun, plannedMs = Infinity): void {
+    const [injected, heal] = ["injected", "heal"].map((name) =>
+      this.lines.findLast(({ f, value }) => f === name && value["id"] === id),
+    );
+    if (!injected || !heal || "error" in injected.value || !Number.isFinite(plannedMs)) return;
+    const heldMs = Math.round((heal.time - injected.time) / 1e6);
+    if (plannedMs - heldMs > Math.max(toleratedLoss.ms, plannedMs * toleratedLoss.share))
+      this.shortened[id] = { plannedMs: Math.round(plannedMs), heldMs };
   }
 
   #onFinished(run: FaultRun): void {

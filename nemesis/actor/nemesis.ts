@@ -10,7 +10,7 @@ import { varySchedule } from "../plan/vary-schedule.ts";
 import { type FaultRecord, faultRecords } from "../verdict/fault-records.ts";
 import { compileSchedule, hasQuietEnd } from "./compile-schedule.ts";
 import { recordedScript } from "./exact-replay.ts";
-import { Injector } from "./injector.ts";
+import { Injector, type Shortened } from "./injector.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
 import { Scope } from "./scope.ts";
 import type { Task } from "./tasks.ts";
@@ -111,6 +111,10 @@ export class Nemesis {
   /** The faults so far, with times in nanoseconds since the nemesis started. */
   records(): FaultRecord[] {
     return faultRecords(this.#injector.lines);
+  }
+
+  shortened(): Shortened {
+    return this.#injector.shortened;
   }
 
   /** The faults so far, as the text of `schedule.yaml`. */

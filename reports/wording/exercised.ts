@@ -26,6 +26,7 @@ export function exercisedLines(result: RunResult): Line[] {
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
     ...describePowerLosses(result),
+    ...describeShortened(result),
     ...reasons,
     ...(coverage === null ? [] : [["Examined", coverage] as const]),
   ];
@@ -39,6 +40,18 @@ function describeEarlyStop({ stoppedEarly }: Exercised): Line[] {
   return [
     ["Stopped", `${why}. To run the whole schedule, pass --keep-going`],
     ...(notTested.length === 0 ? [] : [["Not tested", remaining] as const]),
+  ];
+}
+
+function describeShortened({ faults }: RunResult): Line[] {
+  const seconds = (ms: number): string => formatMoment(ms * 1e6, 1);
+  const all = faults.flatMap(({ id, shortened: short }) =>
+    short ? `${id} lasted ${seconds(short.heldMs)} of ${seconds(short.plannedMs)}` : [],
+  );
+  if (all.length === 0) return [];
+  const shown = all.slice(0, shownMax).join(", ") + (all.length > shownMax ? ", …" : "");
+  return [
+    ["Shortened", `${plural(all.length, "fault")} started late or ran out of time: ${shown}`],
   ];
 }
 

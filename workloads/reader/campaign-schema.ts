@@ -131,9 +131,9 @@ export function campaignSchema(registries: Registries): Schema {
     shrink,
     maxVacuous,
     expect: {
-      title: "a mapping from entries of this campaign to invalid, such as { M20: invalid }",
+      title: "a mapping from entries of this campaign to invalid, such as { M28: invalid }",
       description:
-        "Canaries: workloads, systems, schedules or bugs of this campaign that must produce an anomaly, such as `{ M20: invalid }`. Each canary runs until it is detected, at most five times. A missed canary makes the campaign `vacuous`.",
+        "Canaries: workloads, systems, schedules or bugs of this campaign that must produce an anomaly, such as `{ M28: invalid }`. Each canary runs until it is detected, at most five times. A missed canary makes the campaign `vacuous`.",
       type: "object",
       minProperties: 1,
       additionalProperties: { enum: ["invalid"] },

@@ -40,7 +40,7 @@ export function takeCanaries(
     .filter(({ runs }) => runs.length === 0)
     .map(({ name }) => ({ ...notThere(name, raw), at: "key" as const }));
   if (problems.length === 0 && tested.length === 0) {
-    const left = "at least one run that is not a canary, as with bugs: [none, M20]";
+    const left = "at least one run that is not a canary, as with bugs: [none, M28]";
     problems.push({ ...unexpected(["expect"], left, raw.expect), at: "key" });
   }
   return { tested, canaries, problems };

@@ -163,3 +163,13 @@ t.test(
     }
   },
 );
+
+t.test("the canary of the templates needs a fault, and shows in the history", async (t) => {
+  for (const what of ["workload", "campaign"]) await init([what, `canary/${what}.yaml`]);
+  const { expect } = parse(readFileSync(join(folder, "canary/campaign.yaml"), "utf8"));
+  const run = ["run", "canary/workload.yaml", "--driver", "sim", "--seed", "1", "--bug"];
+  const planted = [...run, ...Object.keys(expect)];
+
+  t.match(await cli(...planted), { code: 1, stdout: /✗ linearizable/ });
+  t.match(await cli(...planted, "--nemesis", "none", "--duration", "5s"), { code: 0 });
+});

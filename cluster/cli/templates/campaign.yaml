@@ -14,8 +14,9 @@ budget: 5h # no run starts after this time; the report lists the skipped runs
 
 # A canary: the campaign must detect this planted bug, or its verdict is vacuous. For your own system, use a
 # copy of the system file with a weak configuration instead, such as one without fsync.
-bugs: [none, M20]
-expect: { M20: invalid }
+# With M28, an isolated leader serves stale reads. Detecting it takes a partition and the check of the history.
+bugs: [none, M28]
+expect: { M28: invalid }
 
 # For a system file: compare two versions.
 # images: [store:2.3, store:2.4]

@@ -95,6 +95,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     ...load,
     stoppedEarly: stopper.stoppedEarly(),
     schedule: actors.nemesis.schedule(),
+    shortened: actors.nemesis.shortened(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...lastExits],
     machine,

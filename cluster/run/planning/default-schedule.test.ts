@@ -214,3 +214,21 @@ t.test("an anomaly near the end of the load never cuts the final reads short", a
     t.equal(exercised?.stoppedEarly !== undefined, anomalyAtMs < 40_000);
   }
 });
+
+t.test("a fault that starts late keeps its length, or is reported as shortened", async (t) => {
+  const fault = { fault: "partition", shape: "halves", for: "4s" };
+  const linesOf = (cutMs: number, nemesis: object) => {
+    const run = runVirtualSystem({ cutMs }, {}, { duration: "20s", nemesis });
+    return new Map(exercisedLines({ ...run, nodes: [] } as Partial<RunResult> as RunResult));
+  };
+
+  for (const when of [{ at: "1s" }, { every: "10s" }]) {
+    const faults = [{ ...fault, ...when }];
+    t.match(linesOf(3000, { faults }).get("Shortened"), /partition-1 lasted (0.9|1.0) s of 4.0 s/);
+    t.notOk(linesOf(100, { faults }).has("Shortened"));
+  }
+  t.notMatch(
+    linesOf(3000, { sequential: true, faults: [fault] }).get("Shortened") ?? "",
+    "partition-1",
+  );
+});

@@ -43,6 +43,8 @@ export type Behavior = {
   readonly hangs?: (operation: Invocation, nowMs: number) => boolean;
   /** The clients reach the nodes without passing the proxy. */
   readonly bypassesProxy?: boolean;
+  /** How long it takes to inject a partition. */
+  readonly cutMs?: number;
   /** When the machine stalls. */
   readonly stallAtMs?: number;
   /** When the live check reports an anomaly, which no final check confirms. */
@@ -99,7 +101,11 @@ export function runVirtualSystem(
     isDone = true;
   });
   while (!isDone && clock.now() < 3600e9) clock.run(100);
-  const load = { ...loadOf(ops, fiveNodes), stoppedEarly: stoppedEarly() };
+  const load = {
+    ...loadOf(ops, fiveNodes),
+    stoppedEarly: stoppedEarly(),
+    shortened: actors.nemesis.shortened(),
+  };
   const recovery = workload.check.filter(({ checker }) => checker === "recovery");
   const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };
   const checks = [
@@ -159,7 +165,8 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     resume: stopping(cluster.control.resume, behavior.rejoinMs ?? 0),
     cut: (links, done) => {
       isolated = fiveNodes.filter((node) => links.filter(({ from }) => from === node).length > 2);
-      cluster.control.cut(links, done);
+      if (behavior.cutMs === undefined) cluster.control.cut(links, done);
+      else clock.setTimer(behavior.cutMs, () => cluster.control.cut(links, done));
     },
     join: (links, done) => {
       isolated = [];

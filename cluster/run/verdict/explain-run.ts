@@ -54,7 +54,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     verdict === "invalid"
       ? { table: tableOf(ops), copies: attemptsIn(ops, anomalyKeys(checks)) }
       : null;
-  const faults = records.map(faultResult);
+  const faults = records.map((record) => faultResult(record, load.shortened?.[record.id]));
   const bands = known === null ? [] : faultBands(faults, ops.at(-1)?.time ?? 0);
   const pieces = {
     verdict,
@@ -146,7 +146,7 @@ function expiredCertificates({ ops }: Load): string[] {
   ];
 }
 
-function faultResult(record: FaultRecord): FaultResult {
+function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): FaultResult {
   const { id, fault, targets, detail, effect, skipped, evidence, leader } = record;
   const { injectedAt, healedAt, effective } = record;
   const fields = { id, fault, targets, detail, effect, ...(leader !== undefined && { leader }) };
@@ -159,6 +159,7 @@ function faultResult(record: FaultRecord): FaultResult {
     skipped,
     ...(record.trigger !== undefined && { trigger: record.trigger }),
     ...(record.display !== undefined && { display: record.display }),
+    ...(shortened?.plannedMs !== undefined && { shortened }),
     ...unsyncedLostIn(record),
   };
 }

@@ -150,12 +150,13 @@ export class Entry implements Task {
     if (leader !== null) scope.leaders = [leader, ...scope.leaders.filter((one) => one !== leader)];
     const nowNs = scope.nowNs();
     const id = scope.injector.ids.next(fault);
-    const untilNs = Math.min(nowNs + drawMs(forMs, this.#rng) * 1e6, scope.endNs);
+    const plannedMs = drawMs(forMs, this.#rng);
+    const untilNs = Math.min(nowNs + plannedMs * 1e6, scope.endNs);
     const baseline = cause && this.#baselines.take(target, cause.event.node);
     const timing = { kind: baseline || direct ? "now" : "probe" } as const;
     this.#baselines.stop();
     this.obstacle = undefined;
-    const run = scope.begin({ id, ...target, timing, cause, baseline, direct }, untilNs);
+    const run = scope.begin({ id, ...target, timing, cause, baseline, direct, plannedMs }, untilNs);
     this.#turn?.runs.push(run);
     if (!this.#firstRun?.isInjected) this.#firstRun = run;
     yield* run.untilFinished();

@@ -174,7 +174,8 @@ export class Pacer {
     if (typeof target === "string") return scope.skip(entry.fault, target, id);
     const isGuess = guessed !== undefined && guessed !== leader;
     const instance = isGuess ? withoutLeader(target.instance) : target.instance;
-    return scope.begin({ id, ...target, instance, timing: { kind: "probe" }, leader });
+    const plannedMs = entry.until === undefined ? entry.forMs.from : undefined;
+    return scope.begin({ id, ...target, instance, timing: { kind: "probe" }, leader, plannedMs });
   }
 
   /** Keeps the fault active for `limitMs`, or until shortly after the failover. Then waits until it is healed. */

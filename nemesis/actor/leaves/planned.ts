@@ -28,7 +28,8 @@ export function planned(scope: Scope, windows: readonly PlannedFault[]): Task[] 
       const hasTime = elapsedMs() + againMs < Math.max(untilMs, fromMs + patienceMs);
       if (typeof target === "string" && hasTime) continue;
       if (typeof target === "string") return scope.skip(fault, target, id);
-      const run = scope.begin({ id, ...target, timing: { kind: "probe" } }, scope.nsAt(untilMs));
+      const when = { timing: { kind: "probe" }, plannedMs: untilMs - fromMs } as const;
+      const run = scope.begin({ id, ...target, ...when }, scope.nsAt(untilMs));
       yield* run.untilFinished();
       if (run.isEffective) effective.add(fault);
       return;

@@ -37,7 +37,8 @@ export function replay(
         ? { kind: "step" }
         : { kind: "time", atNs: scope.nsAt(fromMs), replaysProbe: start === "probe" };
     const untilNs = heal === "step" ? Infinity : scope.nsAt(untilMs);
-    const run = scope.begin({ id, ...target, timing, draws, unreserved, direct }, untilNs);
+    const how = { timing, draws, unreserved, direct, plannedMs: untilMs - fromMs };
+    const run = scope.begin({ id, ...target, ...how }, untilNs);
     if (start === "step" || heal === "step") stepped.set(id, run);
   }
 
