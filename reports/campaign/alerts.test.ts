@@ -4,7 +4,7 @@ import { campaignMessage, slackMessage } from "../exports/campaign-message.ts";
 import { formatCtrf } from "../exports/ctrf.ts";
 import { formatJUnit } from "../exports/junit.ts";
 import { suiteOfCampaign } from "../exports/suite.ts";
-import { campaignHeader } from "../html/campaign-header.ts";
+import { campaignHead } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { alertsOf } from "./alerts.ts";
 import { type CampaignResult, type CampaignRun, campaignVerdict } from "./campaign.ts";
@@ -32,6 +32,15 @@ t.test("a note names a system that lost power in none of its runs", async (t) =>
     "Durability was not tested for store: no power loss.",
   ]);
   t.same(texts(summary(1, { runs: [untested, tested] })), []);
+});
+
+t.test("a note names the faults that a shortened run left out", async (t) => {
+  const whole = runs[0] as Required<CampaignRun>;
+  const digest = { ...whole.digest, faults: {}, faultsNotTested: ["kill", "kill", "pause"] };
+
+  t.match(texts(summary(1, { runs: [{ ...whole, stoppedEarly: true, digest }, whole] })), [
+    /^1 run of kv on raft-kv .* left out kill, pause\. No other run of this cell tested pause\.$/,
+  ]);
 });
 
 t.test("a missed canary makes a campaign vacuous, unless it found an anomaly", async (t) => {
@@ -94,9 +103,8 @@ t.test("every output passes a campaign with a few vacuous runs, and lists them",
   const suite = suiteOfCampaign(result);
 
   t.match(campaignMessage(result, []), { verdict: "valid", vacuousRuns: [/seed 0$/, /seed 1$/] });
-  for (const text of [campaignHeader(result, []), formatCampaignMarkdown(result)]) {
-    t.match(text, /2 of 120 runs proved nothing.*seed 0.*seed 1/);
-  }
+  t.match(campaignHead(result, []).header, /No action needed.*2 of 120 runs vacuous/s);
+  t.match(formatCampaignMarkdown(result), /2 of 120 runs proved nothing.*seed 0.*seed 1/);
   t.match(formatJUnit(suite), ' failures="0" errors="0" skipped="2"');
   t.match(JSON.parse(formatCtrf(suite)).results.summary, { passed: 118, failed: 0, other: 2 });
   t.same(texts(summary(2), result), ["2 campaigns in a row have passed."]);

@@ -6,49 +6,62 @@ import {
   budgetInWords,
   durabilityInWords,
   incompleteInWords,
+  shortenedInWords,
   vacuousInWords,
 } from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
 import { untestedInWords } from "./untested-assertions.ts";
 import { untestedVariantsInWords } from "./variants.ts";
 
-/** A notice that is shown above everything else about a campaign. */
-export type CampaignAlerts = {
+/** A notice about what a campaign's result does not cover. */
+type CampaignAlerts = {
   readonly text: string;
   /** The campaign's findings, or their absence, are unreliable. */
   readonly isAlarm: boolean;
 };
 
+export type Gap = CampaignAlerts & { readonly title: string };
+
 const datesMax = 4;
 
-/**
- * Whether this campaign and the earlier ones are reliable: a spent budget, missing shards, missed canaries, vacuous runs, and campaigns that
- * are missing or proved nothing. Otherwise, how many passed in a row. `earlier` is in time order.
- */
-export function alertsOf(
-  result: Evidence & Pick<CampaignResult, "startedAt" | "variants">,
-  earlier: readonly Pick<CampaignSummary, "startedAt" | "counts" | "isBlind" | "verdict">[],
-): CampaignAlerts[] {
-  const alarms = [
-    ...incompleteInWords(result),
-    ...missedCanaries(result),
-    ...lostCampaigns(result, earlier),
+type Current = Evidence & Pick<CampaignResult, "startedAt" | "variants">;
+/** In time order. */
+type Earlier = readonly Pick<CampaignSummary, "startedAt" | "counts" | "isBlind" | "verdict">[];
+
+/** The campaign's gaps, its tolerated vacuous runs, and how many campaigns passed in a row. */
+export function alertsOf(result: Current, earlier: Earlier): CampaignAlerts[] {
+  return [
+    ...gapsOf(result, earlier),
+    ...vacuousInWords(result).filter(({ isAlarm }) => !isAlarm),
+    ...streakInWords(result, earlier).map((text) => ({ text, isAlarm: false })),
   ];
-  const warnings = [...budgetInWords(result), ...alarms].map((text) => ({ text, isAlarm: true }));
-  const untested = [
-    ...durabilityInWords(result),
-    ...untestedInWords(result),
-    ...untestedVariantsInWords(result),
-  ].map((text) => ({
-    text,
-    isAlarm: false,
-  }));
-  const news = [...warnings, ...vacuousInWords(result), ...untested];
-  if (alarms.length > 0 || campaignVerdict(result) !== "valid") return news;
+}
+
+/** What this campaign and the earlier ones left untested, with the alarms first. */
+export function gapsOf(result: Current, earlier: Earlier): Gap[] {
+  const titled = (isAlarm: boolean, texts: Record<string, string[]>): Gap[] =>
+    Object.entries(texts).flatMap(([title, own]) => own.map((text) => ({ title, text, isAlarm })));
+  return [
+    ...titled(true, {
+      "Out of time": budgetInWords(result),
+      Incomplete: incompleteInWords(result),
+      "Missed canary": missedCanaries(result),
+      "Earlier campaigns": lostCampaigns(result, earlier),
+      "Too little evidence": vacuousInWords(result).flatMap((one) => (one.isAlarm ? one.text : [])),
+    }),
+    ...titled(false, {
+      "Shortened runs": shortenedInWords(result),
+      Durability: durabilityInWords(result),
+      Assertions: untestedInWords(result),
+      Variants: untestedVariantsInWords(result),
+    }),
+  ];
+}
+
+export function streakInWords(result: Current, earlier: Earlier): string[] {
+  if (campaignVerdict(result) !== "valid" || lostCampaigns(result, earlier).length > 0) return [];
   const green = 1 + countLatest(earlier, isGreen);
-  return green < 2
-    ? news
-    : [...news, { text: `${green} campaigns in a row have passed.`, isAlarm: false }];
+  return green < 2 ? [] : [`${green} campaigns in a row have passed.`];
 }
 
 function isGreen({

@@ -51,7 +51,18 @@ export function subjectName({ subject, bug, image }: Tested): string {
 
 /** `own` is how campaign files refer to the workload's `nemesis`. */
 export function scheduleName(schedule: string): string {
-  return schedule === "own" ? "workload default" : schedule;
+  return schedule === "own" ? "default faults" : schedule;
+}
+
+/** `kv on raft-kv (partitions schedule, seed 3)`. */
+export function cellInWords(cell: CellName, seed?: number): string {
+  const faults = cell.schedule === "own" ? scheduleName("own") : `${cell.schedule} schedule`;
+  const details = seed === undefined ? faults : `${faults}, seed ${seed}`;
+  return `${cell.workload} on ${subjectName(cell)} (${details})`;
+}
+
+export function runInWords(run: CampaignRun): string {
+  return cellInWords(cellName(run), run.seed);
 }
 
 /** The finding names for a run of this cell (see `nameFinding`). A defect has the same name in all images. */

@@ -1,7 +1,7 @@
 import { groupBy } from "../group-by.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { type CampaignResult, type CampaignRun, skipReasons, vacuousRuns } from "./campaign.ts";
-import { cellName, cellsOf, subjectName } from "./cells.ts";
+import { cellInWords, cellName, cellsOf, runInWords, subjectName } from "./cells.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 
@@ -43,12 +43,13 @@ export function vacuousInWords(
   if (runs.length === 0) return [];
   const count = `${runs.length} of ${plural(total, "run")} proved nothing`;
   const limit = `the limit of ${maxPercent}% (maxVacuous)`;
+  const names = cells.map((run) => cellInWords(cellName(run)));
   const alarms = [
-    ...(cells.length === 0 ? [] : [`Every run was vacuous in ${some(cells.map(cellTitle))}.`]),
+    ...(cells.length === 0 ? [] : [`Every run was vacuous in ${some(names, 3)}.`]),
     ...(isOverShare ? [`${count}, which exceeds ${limit}.`] : []),
   ];
   if (alarms.length > 0) return alarms.map((text) => ({ text, isAlarm: true }));
-  return [{ text: `${count}, within ${limit}: ${some(runs.map(runTitle))}.`, isAlarm: false }];
+  return [{ text: `${count}, within ${limit}: ${some(runs.map(runInWords), 3)}.`, isAlarm: false }];
 }
 
 /** Names the real systems that lost power in none of their runs, one sentence for each reason. */
@@ -65,14 +66,21 @@ export function durabilityInWords({ runs }: Pick<CampaignResult, "runs">): strin
   });
 }
 
-/** `kv, partitions, raft-kv, seed 3`. */
-export function runTitle(run: CampaignRun): string {
-  return `${cellTitle(run)}, seed ${run.seed}`;
+/** Names the faults that shortened runs left out, and those of them that no run of the cell tested. */
+export function shortenedInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
+  return cellsOf(runs).flatMap(({ name, runs: own }) => {
+    const shortened = own.filter(({ stoppedEarly }) => stoppedEarly);
+    const kinds = [...new Set(shortened.flatMap(({ digest }) => digest?.faultsNotTested ?? []))];
+    if (kinds.length === 0) return [];
+    const never = kinds.filter((kind) => !own.some((run) => run.digest?.faults[kind]?.effective));
+    const rest = never.length === 0 ? "" : ` No other run of this cell tested ${never.join(", ")}.`;
+    return `${plural(shortened.length, "run")} of ${cellInWords(name)} stopped at an anomaly and left out ${kinds.join(", ")}.${rest}`;
+  });
 }
 
-function cellTitle(run: CampaignRun): string {
-  const cell = cellName(run);
-  return `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}`;
+/** Identifies a run in JSON: `kv, partitions, raft-kv, seed 3`. People get `runInWords`. */
+export function runTitle(run: CampaignRun): string {
+  return `${run.workload}, ${run.schedule}, ${subjectName(cellName(run))}, seed ${run.seed}`;
 }
 
 /** `a; b; and 3 more`. */

@@ -24,6 +24,8 @@ type ServerLinks = { readonly news: string; readonly home: string };
 
 /** The update that a campaign's page polls for: new runs and the live status. */
 export type CampaignNews = {
+  /** The result without its runs. A missed canary or an early stop changes the headline. */
+  readonly header?: CampaignResult;
   readonly runs: readonly CampaignRun[];
   readonly now: CampaignStatus | null;
 };

@@ -1,5 +1,5 @@
 import t from "tap";
-import { campaignHeader } from "../html/campaign-header.ts";
+import { campaignHead } from "../html/campaign-header.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import type { CampaignResult } from "./campaign.ts";
 import { summaryOf } from "./campaign-summary.ts";
@@ -32,7 +32,7 @@ const before = days.map((day) => summary(day));
 
 function changes(result: CampaignResult, earlier: readonly CampaignResult[] = before): string {
   const campaigns = earlier.map((one) => summaryOf(one, "../"));
-  return /<p class="changes">(.*?)</.exec(campaignHeader(result, campaigns))?.[1] ?? "";
+  return campaignHead(result, campaigns).header;
 }
 
 t.test("a slowdown beyond the usual variation is reported at the top of the page", async (t) => {

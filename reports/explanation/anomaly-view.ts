@@ -6,6 +6,7 @@ import type { CheckerResult } from "../result.ts";
 import { checkName } from "../wording/check-name.ts";
 import {
   asVersioned,
+  atMoment,
   capitalized,
   describeCall,
   describeResult,
@@ -254,7 +255,7 @@ function observedOf({ observed, time, kind }: Anomaly): string | null {
   if (observed === undefined) return null;
   if (kind === "logged-error") return observed;
   if (time === undefined) return inWords(observed);
-  return `${observed.replace(/\.$/, "")}, at ${formatMoment(time, 3)}.`;
+  return `${observed.replace(/\.$/, "")}, ${atMoment(time, 3)}.`;
 }
 
 /** The put that created the version that a read returned, unless it is already among the named operations. */

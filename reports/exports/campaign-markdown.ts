@@ -1,13 +1,22 @@
 import { alertsOf } from "../campaign/alerts.ts";
 import { buildsInWords } from "../campaign/builds/comparison-in-words.ts";
-import { type CampaignResult, campaignVerdict, type Outcome } from "../campaign/campaign.ts";
-import type { CampaignSummary } from "../campaign/campaign-summary.ts";
+import {
+  type CampaignResult,
+  type CampaignRun,
+  type Outcome,
+  outcomeOf,
+} from "../campaign/campaign.ts";
+import { type CampaignSummary, summaryOf } from "../campaign/campaign-summary.ts";
+import { anomalyClassOf, runInWords } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
-import { campaignFindings, changesInWords } from "../campaign/findings/campaign-findings.ts";
+import type { CampaignFinding } from "../campaign/findings/campaign-findings.ts";
+import { isSeen } from "../campaign/findings/findings-over.ts";
+import { findingTitle, listFindings, listTitles } from "../campaign/findings/list-findings.ts";
 import { shrunkInWords } from "../campaign/findings/shrinks.ts";
-import { startingPoint } from "../campaign/starting-point.ts";
+import { campaignHeadline, type Headline, headlineMarks } from "../campaign/headline.ts";
+import { slowdowns, slowdownsInWords } from "../campaign/slower-campaign.ts";
 import { eventsInWords } from "../campaign/unreached-events.ts";
-import { variantsOfFinding, variantValues } from "../campaign/variants.ts";
+import { type VariantValue, variantsOfFinding, variantValues } from "../campaign/variants.ts";
 import { classNamed } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -15,75 +24,90 @@ import {
   type Block,
   compose,
   heading,
+  list,
   paragraph,
+  prose,
   shellInCell,
-  strong,
+  short,
   table,
   text,
 } from "./markdown.ts";
-import { type Case, suiteOfCampaign } from "./suite.ts";
 
-const sentenceMax = 300;
 const worstFirst = ["invalid", "environment", "unknown", "vacuous", "skipped"] as const;
 const marks = { ...verdictMarks, environment: "!", skipped: "–" } satisfies Record<Outcome, string>;
 
 /**
- * A campaign's `report.md`, within `bytesMax` bytes: whether the campaign is reliable, what is new, where to start, and every
- * run that was not valid. `earlier` is in time order.
+ * A campaign's `report.md`, within `bytesMax` bytes: the headline, the findings, what was not tested, and every run that was
+ * not valid. `earlier` is in time order.
  */
 export function formatCampaignMarkdown(
   campaign: CampaignResult,
   bytesMax = 60_000,
   earlier: readonly CampaignSummary[] = [],
+  headline: Headline = campaignHeadline(campaign, earlier),
 ): string {
-  const { cases } = suiteOfCampaign(campaign);
-  const verdict = campaignVerdict(campaign);
-  const findings = campaignFindings(campaign, earlier);
-  const first = startingPoint(campaign, findings);
+  const { name, durationMs, runs } = campaign;
+  const lists = listFindings(campaign, earlier);
+  const absent = lists.absent.filter(({ goneSince }) =>
+    [null, campaign.startedAt].includes(goneSince),
+  );
   const values = variantValues(campaign);
+  const describe = (finding: CampaignFinding): string => findingInWords(finding, values);
+  const counts = `${countsInWords(campaign) || "no runs"}, in ${formatDuration(durationMs)}`;
   const head: Block[] = [
-    heading(1, text(`${verdictMarks[verdict]} ${verdict}: campaign ${campaign.name}`)),
-    ...alertsOf(campaign, earlier).map((one) =>
-      paragraph(one.isAlarm ? strong(one.text) : text(one.text)),
-    ),
-    paragraph(
-      text(`${countsInWords(campaign) || "No runs"}, in ${formatDuration(campaign.durationMs)}.`),
-    ),
-    paragraph(strong(changesInWords(findings, { result: campaign, earlier }))),
-    ...(first === null ? [] : [paragraph(text(`Start with ${first.run}: ${first.sentence}`))]),
-    ...findings.flatMap(({ name }) => {
-      const rates = variantsOfFinding(values, name).join("; ");
-      return rates === "" ? [] : [paragraph(text(`Variants of ${name}: ${rates}.`))];
-    }),
-    ...findings.flatMap(({ name, runsNow, shrink }) =>
-      runsNow > 0 && shrink?.shrunk
-        ? [paragraph(text(`Shrunk ${name}: ${shrunkInWords(shrink.shrunk)}`))]
-        : [],
-    ),
-    ...buildsInWords(campaign).map((sentence) => paragraph(text(sentence))),
-    ...eventsInWords(campaign).map((sentence) => paragraph(text(sentence))),
+    heading(1, text(`${headlineMarks[headline.level]} ${headline.text}`)),
+    paragraph(text(`${name}: ${counts}.`)),
   ];
-  return compose([head, ...worstFirst.flatMap((outcome) => group(outcome, cases))], {
+  const sections = [
+    ...section(listTitles.new, lists.new.map(describe)),
+    ...section(listTitles.known, lists.known.map(describe)),
+    ...section(listTitles.absent, absent.map(describe)),
+    ...section("Notes", [
+      ...alertsOf(campaign, earlier).map((alert) => alert.text),
+      ...slowdownsInWords(slowdowns([...earlier, summaryOf(campaign, "")])),
+      ...buildsInWords(campaign),
+      ...eventsInWords(campaign),
+    ]),
+  ];
+  return compose([head, ...sections, ...worstFirst.flatMap((outcome) => group(outcome, runs))], {
     bytesMax,
     leftOut: "This report is truncated. See index.html for the rest.",
   });
 }
 
+function section(title: string, items: readonly string[]): Block[][] {
+  return items.length === 0 ? [] : [[heading(2, text(title)), list(items.map(prose))]];
+}
+
+function findingInWords(finding: CampaignFinding, values: readonly VariantValue[]): string {
+  const { name, last, shrink } = finding;
+  if (!isSeen(finding)) return findingTitle(finding);
+  return [
+    `${findingTitle(finding)}: ${last.run.sentence}`,
+    ...variantsOfFinding(values, name).map((rates) => `Variants: ${rates}.`),
+    ...(shrink?.shrunk ? [`Shrunk: ${shrunkInWords(shrink.shrunk)}`] : []),
+  ].join(" ");
+}
+
 /** Splits into sections of 50 runs, so that as many as fit are shown. */
-function group(outcome: Outcome, cases: readonly Case[]): Block[][] {
-  const found = cases.filter((one) => one.outcome === outcome);
+function group(outcome: Outcome, runs: readonly CampaignRun[]): Block[][] {
+  const found = runs.filter((run) => outcomeOf(run) === outcome);
   const parts: Block[][] = [];
   const isFound = outcome === "invalid";
-  const head = ["workload", "run", ...(isFound ? ["anomaly"] : []), "summary"].map(text);
-  if (isFound) head.push(text("reproduce"));
+  const head = (isFound ? ["run", "anomaly", "summary", "reproduce"] : ["run", "reason"]).map(text);
   for (let at = 0; at < found.length; at += 50) {
-    const rows = found.slice(at, at + 50).map((one) => {
-      const title = one.anomaly === null ? "–" : classNamed(one.anomaly).title;
-      const { repeat } = one.properties;
-      const cells = [one.group, one.name, ...(isFound ? [title] : [])].map(text);
-      cells.push(text(one.message.slice(0, sentenceMax)));
-      if (isFound) cells.push(repeat === undefined ? text("–") : shellInCell(repeat));
-      return cells;
+    const rows = found.slice(at, at + 50).map((run) => {
+      const { skipped, environment, sentence, digest } = run;
+      const name = text(runInWords(run));
+      if (!isFound) return [name, prose(short(skipped ?? environment ?? sentence))];
+      const anomaly = anomalyClassOf(run);
+      const title = text(anomaly === null ? "–" : classNamed(anomaly).title);
+      return [
+        name,
+        title,
+        prose(short(sentence)),
+        digest?.repeat ? shellInCell(digest.repeat) : text("–"),
+      ];
     });
     const title = at === 0 ? [heading(2, text(`${marks[outcome]} ${outcome}`))] : [];
     parts.push([...title, table([head, ...rows])]);

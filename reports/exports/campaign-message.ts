@@ -5,19 +5,18 @@ import type { CampaignSummary } from "../campaign/campaign-summary.ts";
 import { subjectName } from "../campaign/cells.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import { runTitle } from "../campaign/evidence-gaps.ts";
-import {
-  campaignFindings,
-  type GoneFinding,
-  goneFindings,
-} from "../campaign/findings/campaign-findings.ts";
-import type { NotedFinding } from "../campaign/findings/notes.ts";
+import { type GoneFinding, goneFindings } from "../campaign/findings/campaign-findings.ts";
+import { listFindings } from "../campaign/findings/list-findings.ts";
 import { shrunkInWords } from "../campaign/findings/shrinks.ts";
+import { campaignHeadline } from "../campaign/headline.ts";
 import { plural } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
 /** The JSON notification that is sent when a campaign ends. */
 export type CampaignMessage = {
   readonly campaign: string;
+  /** Whether the reader must act: `Action needed: 1 new finding.` */
+  readonly headline: string;
   readonly verdict: Verdict;
   /** `2 of 12 runs invalid, 10 valid`. */
   readonly sentence: string;
@@ -50,16 +49,18 @@ type NewFinding = {
 
 const findingsMax = 10;
 
-/** `earlier` is in time order. */
+/** `earlier` is in time order. For `trouble`, see `campaignHeadline`. */
 export function campaignMessage(
   result: CampaignResult,
   earlier: readonly CampaignSummary[],
+  trouble?: string,
 ): CampaignMessage {
   const { name: campaign, startedAt, durationMs } = result;
   return {
     campaign,
     startedAt,
     durationMs,
+    headline: campaignHeadline(result, earlier, trouble).text,
     verdict: campaignVerdict(result),
     sentence: countsInWords(result) || "nothing was run",
     news: alertsOf(result, earlier).map(({ text }) => text),
@@ -72,37 +73,29 @@ export function campaignMessage(
 function newFindings(result: CampaignResult, earlier: readonly CampaignSummary[]): NewFinding[] {
   // Runs are not keyed by folder, because a run has no folder after a full disk.
   const repeats = new Map(result.runs.map((run) => [runTitle(run), run.digest?.repeat]));
-  return campaignFindings(result, earlier).flatMap((finding) => {
-    const state = newsOf(finding, earlier.length === 0);
-    if (state === null) return [];
+  return listFindings(result, earlier).new.map((finding) => {
+    const state = finding.state === "back" ? "back" : "new";
     const { cell, seed, sentence } = finding.last.run;
     const run = `${cell.workload}, ${cell.schedule}, ${subjectName(cell)}, seed ${seed}`;
     const shrunk = finding.shrink?.shrunk && shrunkInWords(finding.shrink.shrunk);
     const repeat = repeats.get(run) ?? null;
-    return [{ name: finding.name, state, sentence, run, repeat, ...(shrunk && { shrunk }) }];
+    return { name: finding.name, state, sentence, run, repeat, ...(shrunk && { shrunk }) };
   });
-}
-
-/** In the first campaign, every finding without a note is new. */
-function newsOf({ state, note, runsNow }: NotedFinding, isFirst: boolean): "new" | "back" | null {
-  if (runsNow === 0) return null;
-  if (state === "new" || state === "back") return state;
-  return isFirst && note === null ? "new" : null;
 }
 
 /** The message in the format of Slack and compatible webhooks: `text` with Slack's markup. */
 export function slackMessage(message: CampaignMessage): { readonly text: string } {
-  const { campaign, verdict, sentence, news, findings, gone, reportUrl } = message;
+  const { campaign, headline, sentence, news, findings, gone, reportUrl } = message;
   const moreGone = gone.length - findingsMax;
   const more = findings.length - findingsMax;
   const lines = [
-    `*${verdict}*: campaign ${escapeSlack(campaign)}: ${escapeSlack(sentence)}`,
-    ...news.map((line) => `*${escapeSlack(line)}*`),
+    `*${escapeSlack(headline)}*`,
+    escapeSlack(`${campaign}: ${sentence}`),
     ...findings
       .slice(0, findingsMax)
       .flatMap((finding) => [
         `• ${finding.state === "new" ? "new" : "regression"}: *${escapeSlack(finding.name)}*`,
-        `   ${escapeSlack(finding.sentence)} (${escapeSlack(finding.run)})`,
+        `   ${escapeSlack(finding.sentence)}`,
         ...(finding.shrunk === undefined ? [] : [`   ${escapeSlack(finding.shrunk)}`]),
         ...(finding.repeat === null
           ? []
@@ -114,6 +107,7 @@ export function slackMessage(message: CampaignMessage): { readonly text: string 
       return `• gone: *${escapeSlack(name)}* (not seen in ${since})`;
     }),
     ...(moreGone > 0 ? [`and ${plural(moreGone, "more finding")} gone`] : []),
+    ...news.map(escapeSlack),
     ...(reportUrl ? [`<${escapeSlack(reportUrl).replaceAll("|", "%7C")}|Open the report>`] : []),
   ];
   return { text: lines.join("\n") };

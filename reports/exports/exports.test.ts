@@ -143,7 +143,7 @@ t.test(
     const { cases } = suiteOfCampaign(mixed);
     t.equal(new Set(cases.map(({ group, name }) => `${group} ${name}`)).size, mixed.runs.length);
     const markdown = formatCampaignMarkdown(mixed);
-    t.match(markdown, "| nightly.kv | raft-kv with M28, own, seed 1 | Stale read |");
+    t.match(markdown, "| kv on raft-kv with M28 (default faults, seed 1) | Stale read |");
     t.match(markdown, "| `npx whitewater run workloads/kv.yaml --driver sim --seed 1` |");
     const correct = { ...mixed, runs: mixed.runs.filter(({ bug }) => bug === null) };
     t.equal(suiteOfCampaign(correct).cases[0]?.name, "own, seed 1");
@@ -197,7 +197,7 @@ t.test(
     });
     const digest = { ...syntheticCampaign({ startedAt: "2026", seeds: 1 }).runs[0]?.digest };
     const found = { ...run, digest: { ...digest, symptoms } as RunDigest };
-    t.match(formatCampaignMarkdown(campaign([found])), "| storm, seed 7 | Lost write |");
+    t.match(formatCampaignMarkdown(campaign([found])), "(storm schedule, seed 7) | Lost write |");
     t.match(formatJUnit(suiteOfCampaign(campaign([found]))), 'type="lost-write"');
   },
 );

@@ -7,7 +7,7 @@ import type {
 } from "mdast";
 import { gfmTableToMarkdown } from "mdast-util-gfm-table";
 import { toMarkdown } from "mdast-util-to-markdown";
-import { truncated, unprintable } from "../wording/describe.ts";
+import { splitCode, truncated, unprintable } from "../wording/describe.ts";
 import { pasteable } from "../wording/pasteable.ts";
 
 // The Markdown building blocks of the exports. Text from a history goes through `text` or `code`, and the library escapes it.
@@ -24,6 +24,13 @@ export function text(value: string): PhrasingContent {
 
 export function code(value: string): PhrasingContent {
   return { type: "inlineCode", value: printable(value) || " " };
+}
+
+/** A message, with the parts between backticks as code. A `|` in code could end a table cell. */
+export function prose(value: string): PhrasingContent[] {
+  return splitCode(value).map((part, at) =>
+    at % 2 === 0 || part.includes("|") ? text(part) : code(part),
+  );
 }
 
 /** Code quotes for a single word, such as a value or a digest. Anything longer may contain prose. */
@@ -77,11 +84,13 @@ export function list(items: readonly (readonly PhrasingContent[])[]): Block {
   };
 }
 
+type Cell = PhrasingContent | PhrasingContent[];
+
 /** The first row is the header. */
-export function table(rows: readonly (readonly PhrasingContent[])[]): Block {
-  const cell = (content: PhrasingContent): TableCell => ({
+export function table(rows: readonly (readonly Cell[])[]): Block {
+  const cell = (content: Cell): TableCell => ({
     type: "tableCell",
-    children: [content],
+    children: [content].flat(),
   });
   return {
     type: "table",

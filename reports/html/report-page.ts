@@ -6,8 +6,8 @@ import { packTable } from "../operations/packed-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import type { ViewModel } from "../view-model.ts";
-import { asSentence, printable } from "../wording/describe.ts";
-import { embedJson, escapeHtml } from "../wording/escape-html.ts";
+import { asSentence, printable, splitClause } from "../wording/describe.ts";
+import { embedJson, escapeHtml, withCode } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { bundlePage } from "./bundle-page.ts";
 import { pageFrame } from "./page-frame.ts";
@@ -72,16 +72,7 @@ export function verdictHeader(
 /** For an anomaly, the first clause is the decisive one. The rest is shown below it. */
 function headline({ verdict, sentence }: Headline): string {
   const text = printable(sentence);
-  const end = verdict === "invalid" ? endOfClause(text) : -1;
-  if (end < 0) return escapeHtml(text);
-  const rest = escapeHtml(asSentence(text.slice(end + 2)));
-  return `${escapeHtml(text.slice(0, end))}<span class="rest"><i>; </i>${rest}</span>`;
-}
-
-/** The index of the first `; ` outside brackets, or -1. */
-function endOfClause(text: string): number {
-  const isWhole = (clause: string) => clause.split("(").length === clause.split(")").length;
-  let end = text.indexOf("; ");
-  while (end >= 0 && !isWhole(text.slice(0, end))) end = text.indexOf("; ", end + 1);
-  return end;
+  const [first, rest] = splitClause(text);
+  if (verdict !== "invalid" || rest === undefined) return withCode(text);
+  return `${withCode(first)}<span class="rest"><i>; </i>${withCode(asSentence(rest))}</span>`;
 }

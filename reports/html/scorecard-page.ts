@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { BugScore, Scorecard } from "../campaign/scorecard.ts";
 import { formatCount, plural } from "../wording/describe.ts";
-import { escapeHtml } from "../wording/escape-html.ts";
+import { escapeHtml, withCode } from "../wording/escape-html.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { pageFrame } from "./page-frame.ts";
 import { projectRoot } from "./project-root.ts";
@@ -101,11 +101,6 @@ function row(bug: BugScore): string {
       ? (bug.guided ?? "")
       : `cheapest: ${bug.cheapest.workload}, seed ${bug.cheapest.seed}, ${faultsText(bug.cheapest.faults)}`;
   return `<tr><th scope="row" class="${verdict}">${mark} ${escapeHtml(bug.id)}</th><td>${withCode(bug.breaks)}<br><small>${escapeHtml(cheapest)}</small></td><td class="number">${escapeHtml(caughtText(bug))}</td><td>${bar(bug)}</td><td class="number">${secondsText(bug)}</td><td>${escapeHtml(by.join(", "))}</td><td>${witness}</td></tr>`;
-}
-
-/** Identifiers are written between backticks. */
-function withCode(text: string): string {
-  return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
 }
 
 /** The interval as a line and the rate as a dot on it, from 0 to 1. */

@@ -40,6 +40,8 @@ async function openCampaign(): Promise<Page> {
   const { html } = await renderCampaignPage({ result, earlier: [], server: null, now: null });
   const page = await openHtml(html);
   await page.waitForSelector("#page[data-ready]");
+  await page.evaluate(() => dispatchEvent(new Event("beforeprint")));
+  await page.waitForSelector("#coverage");
   return page;
 }
 

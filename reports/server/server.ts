@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { readHeader } from "../campaign/files/read-campaign.ts";
 import { readStatusFile } from "../campaign/files/read-status-file.ts";
 import { readRunLog } from "../campaign/files/run-log.ts";
 import type { CampaignNews } from "../campaign/page-data.ts";
@@ -177,6 +178,11 @@ async function campaignNews(
   if (folder === null) return answerText(response, 404, notThere);
   const from = Number(query.get("from")) || 0;
   const [runs, now] = await Promise.all([readRunLog(folder), readStatusFile(folder)]);
-  const news: CampaignNews = { runs: runs.slice(Math.max(0, from)), now };
+  const header = await readHeader(folder);
+  const news: CampaignNews = {
+    runs: runs.slice(Math.max(0, from)),
+    now,
+    ...(header && { header }),
+  };
   return answerJson(response, news);
 }

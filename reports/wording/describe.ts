@@ -20,6 +20,16 @@ export function formatMoment(ns: number, decimals = 2): string {
   return `${(ns / 1e9).toFixed(decimals)} s`;
 }
 
+/** `at 12.41 s`, for a sentence. The run's clock starts with the load, so earlier events have negative times. */
+export function atMoment(ns: number, decimals = 2): string {
+  return ns < 0 ? "during startup" : `at ${formatMoment(ns, decimals)}`;
+}
+
+/** Like `atMoment`, for use after "since" or "from". */
+export function formatStart(ns: number): string {
+  return ns < 0 ? "startup" : formatMoment(ns);
+}
+
 /** Formats the position of a story row, which is a time or a description. */
 export function formatPlace(at: number | string): string {
   return typeof at === "number" ? formatMoment(at, 4) : printable(at);
@@ -195,6 +205,19 @@ export function capitalized(text: string): string {
 /** Capitalizes a clause that stands alone, unless it starts with a name such as `n2`. */
 export function asSentence(clause: string): string {
   return /^[a-z]+ /.test(clause) ? capitalized(clause) : clause;
+}
+
+/** Splits a sentence at the first `; ` outside brackets. For an anomaly, the first clause is the decisive one. */
+export function splitClause(text: string): [first: string, rest?: string] {
+  const isWhole = (clause: string) => clause.split("(").length === clause.split(")").length;
+  let end = text.indexOf("; ");
+  while (end >= 0 && !isWhole(text.slice(0, end))) end = text.indexOf("; ", end + 1);
+  return end < 0 ? [text] : [text.slice(0, end), text.slice(end + 2)];
+}
+
+/** Messages put settings and commands between backticks. Those are the parts at odd indexes. */
+export function splitCode(text: string): string[] {
+  return text.split(/`([^`]+)`/);
 }
 
 /** `sent 3 times`. Empty for a request that was sent once, and for locks, whose requests differ. */

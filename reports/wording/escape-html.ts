@@ -11,6 +11,11 @@ export function escapeHtml(text: string): string {
   return text.replace(/[&<>"']/g, (character) => entities[character] ?? character);
 }
 
+/** Like `escapeHtml`, for a message with settings or commands between backticks. */
+export function withCode(text: string): string {
+  return escapeHtml(text).replace(/`([^`]+)`/g, "<code>$1</code>");
+}
+
 /**
  * JSON for a script element. It escapes `<`, so that `</script>` or `<!--` in the data cannot end the element, and the two
  * Unicode line separators that scripts treat as newlines.

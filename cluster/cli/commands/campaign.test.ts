@@ -95,7 +95,10 @@ t.test("with a baseline, a campaign fails only for new findings and regressions"
   });
   t.equal(first.code, 0, first.stderr);
   t.match(first.stderr, /✗ \[1\/1\] puts .* seed=15 +bug=M28 +stale read on k\d\n/);
-  t.match(first.stdout, /Finding 1 +raft-kv with M28, stale read \(1 run\): ticket 7\n/);
+  t.match(
+    first.stdout,
+    /^\s*No new findings.*\s+Known +raft-kv with M28, stale read \(1 run\): ticket 7\n/,
+  );
   t.match(first.stdout, /Reproduce .* --seed 15.*Baseline .*Verdict +INVALID \(exit code 0\)/s);
   const found = join("nights", "1", "findings.yaml");
   t.same(parse(readFileSync(join(folder, found), "utf8")), { [finding]: "ticket 7" });
@@ -208,8 +211,8 @@ t.test("a campaign that misses its canary proves nothing", async (t) => {
 
   t.match(result, { verdict: "vacuous", runs: [{ verdict: "valid" }] }, stderr);
   t.equal(code, 3);
-  const [title, first] = readFileSync(join(folder, "blind/report.md"), "utf8").split("\n\n");
-  t.match([title, first], [/vacuous: campaign blind/, /canary weak was missed: it was not run/]);
+  const markdown = readFileSync(join(folder, "blind/report.md"), "utf8");
+  t.match(markdown, /^# ✕ Action needed: the canary weak was missed.*it was not run/s);
 });
 
 t.test("each workload runs on each system, including the system's default workload", async (t) => {

@@ -35,7 +35,7 @@ import { driverFlag, onThisMachine } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { notesFile, readNotes } from "../read-notes.ts";
-import { announceCampaign } from "../terminal/announce-campaign.ts";
+import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
 import { campaignProgress } from "../terminal/campaign-progress.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
@@ -227,7 +227,8 @@ async function executeCampaign(
     const codes = errorCodesOf(played, drainSignal.aborted);
     const ended = { ...played, codes, ...(isIdle && ({ nothingRan } as const)) };
     const code = announceCampaign(output, folder, ended);
-    const outcome = { ...played, folder, problems: problemsOf(folder, played) };
+    const problems = problemsOf(folder, played);
+    const outcome = { ...played, folder, problems, trouble: troubleOf(ended) };
     // The start that ran the campaign has already sent its result.
     if (!isIdle)
       await sendNotifications(addresses, outcome, { signal: abortSignal, onWarning: output.warn });

@@ -199,7 +199,7 @@ t.test("a campaign writes an index and JUnit, and exits by its worst verdict", a
   const result = JSON.parse(stdout);
   t.match(result, { verdict: "vacuous", runs: [{ workload: "kvsrv-unreliable", seed: 1 }] });
   const page = readFileSync(join(out, "index.html"), "utf8");
-  t.match(page, "<h1>Campaign tiny: 1 of 1 run vacuous.</h1>");
+  t.match(page, "<h1>Action needed: nothing was tested.</h1>");
   t.equal(readFileSync(join(out, "progress.jsonl"), "utf8").split("\n").length, 2);
   t.notOk(existsSync(join(out, "now.json")), "nothing goes on any more");
   t.match(result.runs[0], { subject: "kvsrv", bug: null, digest: { faults: {} } });
@@ -207,7 +207,7 @@ t.test("a campaign writes an index and JUnit, and exits by its worst verdict", a
   const junit = readFileSync(join(out, "junit.xml"), "utf8");
   t.match(junit, /<testsuite[^>]* tests="1"/);
   t.match(junit, /<testcase[\s\S]*<(error|failure)/);
-  t.match(readFileSync(join(out, "report.md"), "utf8"), "vacuous: campaign tiny");
+  t.match(readFileSync(join(out, "report.md"), "utf8"), "tiny: 1 of 1 run vacuous");
 });
 
 /** A second without faults. */

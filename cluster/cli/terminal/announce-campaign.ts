@@ -11,7 +11,7 @@ import {
 } from "../../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
-import { cellName, findingsIn } from "../../../reports/campaign/cells.ts";
+import { cellName, findingsIn, runInWords } from "../../../reports/campaign/cells.ts";
 import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.ts";
 import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
 import {
@@ -23,13 +23,15 @@ import {
   findingSteps,
   shrunkPath,
 } from "../../../reports/campaign/findings/finding-steps.ts";
+import { findingTitle, listFindings } from "../../../reports/campaign/findings/list-findings.ts";
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnownRun } from "../../../reports/campaign/findings/notes.ts";
+import { campaignHeadline, campaignOutcome } from "../../../reports/campaign/headline.ts";
 import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
 import { untestedAssertions } from "../../../reports/campaign/untested-assertions.ts";
 import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
-import { suiteOfCampaign } from "../../../reports/exports/suite.ts";
+import { type Suite, suiteOfCampaign } from "../../../reports/exports/suite.ts";
 import { campaignPlace } from "../../../reports/store/campaign-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
@@ -69,14 +71,13 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const [index, junit] = [written("index.html"), written("junit.xml")];
   const news = alertsOf(result, earlier);
   if (nothingRan) news.unshift({ text: nothingRanInWords[nothingRan], isAlarm: true });
-  const all = campaignFindings(result, earlier);
   const { runs, canaries, shrinks, seeds, shard, merged, stopped, durationMs } = result;
   const counts = countsInWords(result) || "no runs";
-  if (output.isTerse) {
-    output.verdict(verdict, `${counts}. ${news.map(({ text }) => text).join(" ")}`.trimEnd());
-  }
+  const headline = campaignHeadline(result, earlier, troubleOf(ended));
+  const sentences = [headline.text, `${counts}.`, ...news.map(({ text }) => text)];
+  if (output.isTerse) output.verdict(verdict, sentences.join(" "));
   const rows: Row[] = [
-    ...findingRows(result, all, campaignPlace(folder)),
+    ...findingRows(ended, campaignPlace(folder)),
     ...vacuousRows(vacuousRuns(result).runs),
     ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
     ...eventsInWords(result).map((text) => ({ label: "Coverage", text })),
@@ -89,26 +90,11 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     ...(index === null ? [] : [verbatimRow("Report", visiblePath(index))]),
     ...(junit === null ? [] : [verbatimRow("JUnit", visiblePath(junit))]),
   ];
-  output.say("");
+  output.paragraph(`\n${headline.text}\n`);
   output.rows(rows);
 
   const suite = suiteOfCampaign(result);
-  const findings = suite.cases.flatMap((one) => {
-    const { group, name, outcome, message, properties, report } = one;
-    if (outcome !== "invalid") return [];
-    const { finding: own = "", isKnown: isInBaseline = false } = one;
-    const finding = all.find((other) => other.runsNow > 0 && mayBe(own, other.name));
-    const page = report === null ? null : written(report);
-    return {
-      run: `${group}, ${name}`,
-      finding: finding?.name ?? own,
-      state: finding?.state ?? "known",
-      isInBaseline,
-      sentence: message,
-      repeat: properties["repeat"],
-      report: page,
-    };
-  });
+  const findings = findingsJson(ended, suite, written);
   const summary = { verdict, counts: countRuns(result), findings, builds: compareBuilds(result) };
   const details = { vacuous: vacuousJson(result), seeds, shard, merged, stopped, nothingRan };
   const systems = untestedAssertions(result);
@@ -116,6 +102,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const simulated = eventsBySystem(result);
   const coverage = simulated.length === 0 ? undefined : simulated;
   output.json({
+    headline: headline.text,
     ...summary,
     ...details,
     assertions,
@@ -127,40 +114,36 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     runs,
   });
   if (nothingRan !== "finished") {
-    writeGitHubAnnotations(suite, formatCampaignMarkdown(result, undefined, earlier), output);
+    const markdown = formatCampaignMarkdown(result, undefined, earlier, headline);
+    writeGitHubAnnotations(suite, markdown, output);
   }
   return code;
 }
 
-/** Runs that show only findings in the baseline count as valid. Any other finding wins over all errors. */
 function exitCodeOf({ result, codes, nothingRan }: EndedCampaign): number {
-  const runs = result.runs.map(
-    (run): CampaignRun => (isKnownRun(run, result.baseline) ? { ...run, verdict: "valid" } : run),
-  );
-  return worstExitCode([
-    exitCodes[campaignVerdict({ ...result, runs })],
-    ...(runs.some(({ environment }) => environment !== undefined) ? [exitCodes.environment] : []),
-    ...(nothingRan === "finished" ? [exitCodes.vacuous] : []),
-    ...codes,
-  ]);
+  const idle = nothingRan === "finished" ? [exitCodes.vacuous] : [];
+  return worstExitCode([exitCodes[campaignOutcome(result)], ...idle, ...codes]);
 }
 
-function findingRows(
-  result: CampaignResult,
-  all: readonly CampaignFinding[],
-  place: CampaignPlace,
-): Row[] {
+/** The headline's clause for the exit codes that do not follow from the result. */
+export function troubleOf({ codes, nothingRan }: EndedCampaign): string | undefined {
+  if (nothingRan === "finished") return "nothing ran, because this campaign had already finished";
+  if (codes.includes(exitCodes.interrupted)) return "the campaign was interrupted";
+  return codes.length > 0 ? "the campaign ended with an error" : undefined;
+}
+
+function findingRows({ result, earlier }: EndedCampaign, place: CampaignPlace): Row[] {
   const invalid = result.runs.filter(({ verdict }) => verdict === "invalid");
-  const found = all.filter(({ runsNow }) => runsNow > 0);
+  const lists = listFindings(result, earlier);
+  const found = [...lists.new, ...lists.known];
   const values = variantValues(result);
   const rows = found.slice(0, findingsShownMax).flatMap((finding, at) => {
-    const { name, state, runsNow, note } = finding;
-    const change = state === "new" ? ", new" : state === "back" ? ", regression" : "";
-    const text = `${name} (${plural(runsNow, "run")}${change})${note ? `: ${note}` : ""}`;
+    const { name, note } = finding;
+    const text = `${findingTitle(finding)}${note ? `: ${note}` : ""}`;
     const example = invalid.find((run) => mayBe(findingsIn(run)[0] ?? "", name));
     const variants = variantsOfFinding(values, name).map((text) => ({ label: "Variants", text }));
     return [
-      { label: `Finding ${at + 1}`, text },
+      { label: at < lists.new.length ? "New" : "Known", text },
       ...variants,
       ...(example ? runRows("Example", example) : []),
       ...diagnosisRows(finding, place),
@@ -169,8 +152,8 @@ function findingRows(
   });
   const more = found.length - findingsShownMax;
   if (more > 0) rows.push({ label: "", text: `The report has ${plural(more, "more finding")}.` });
-  for (const { name, runs, goneSince } of all) {
-    if (runs > 0 && goneSince === result.startedAt) rows.push({ label: "Gone", text: name });
+  for (const { name, goneSince } of lists.absent) {
+    if (goneSince === result.startedAt) rows.push({ label: "Gone", text: name });
   }
   const known = invalid.filter((run) => isKnownRun(run, result.baseline)).length;
   const text = `covers ${known} of ${plural(invalid.length, "invalid run")}. Known findings do not affect the exit code.`;
@@ -204,10 +187,34 @@ function runRows(label: string, run: CampaignRun): Row[] {
   return [
     {
       label,
-      text: `${withVariantName(run.workload, run.variant)}, seed ${run.seed}: ${run.sentence.split("\n", 1)[0]}`,
+      text: `${withVariantName(runInWords(run), run.variant)}: ${run.sentence.split("\n", 1)[0]}`,
     },
     ...(run.digest === undefined ? [] : [verbatimRow("Reproduce", run.digest.repeat)]),
   ];
+}
+
+function findingsJson(
+  { result, earlier }: EndedCampaign,
+  suite: Suite,
+  written: (file: string) => string | null,
+): object[] {
+  const all = campaignFindings(result, earlier);
+  return suite.cases.flatMap((one) => {
+    const { group, name, outcome, message, properties, report } = one;
+    if (outcome !== "invalid") return [];
+    const { finding: own = "", isKnown: isInBaseline = false } = one;
+    const finding = all.find((other) => other.runsNow > 0 && mayBe(own, other.name));
+    const page = report === null ? null : written(report);
+    return {
+      run: `${group}, ${name}`,
+      finding: finding?.name ?? own,
+      state: finding?.state ?? "known",
+      isInBaseline,
+      sentence: message,
+      repeat: properties["repeat"],
+      report: page,
+    };
+  });
 }
 
 function vacuousJson(result: CampaignResult): object {

@@ -1,7 +1,7 @@
 import t from "tap";
 import { skipReasons } from "../../../reports/campaign/campaign.ts";
 import { campaignMessage } from "../../../reports/exports/campaign-message.ts";
-import { campaignHeader } from "../../../reports/html/campaign-header.ts";
+import { campaignHead } from "../../../reports/html/campaign-header.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { failedRun, plannedCells, skippedRun } from "../../run/campaign/campaign-records.ts";
@@ -76,14 +76,16 @@ t.test("a pass after 2 of 300 runs carries a warning wherever it is shown", asyn
   const planned = plannedCells(campaign.runs);
   const result = { whitewater: 1, name: "night", startedAt, durationMs: 1, planned, runs } as const;
   const warning = "The time budget ran out after 2 of 300 runs.";
+  const headline = "Worth a look: the campaign passed, but only 2 of 300 runs tested anything.";
 
   for (const quiet of [false, true]) {
     let text = "";
     const stdout = { write: (more: string) => (text += more) };
     const output = createOutput({ json: false, quiet, stdout, stderr: stdout });
     t.equal(announceCampaign(output, "none", { result, earlier: [], codes: [] }), 0);
+    t.match(text.trim().split("\n")[0], headline);
     t.match(text, quiet ? warning : `WARNING  ${warning}`);
   }
-  t.match(campaignHeader(result, []), `<p class="alarm">${warning}`);
-  t.match(campaignMessage(result, []), { verdict: "valid", news: [warning] });
+  t.match(campaignHead(result, []).header, headline);
+  t.match(campaignMessage(result, []), { verdict: "valid", headline, news: [warning] });
 });

@@ -64,7 +64,7 @@ t.test("each address is notified in its own format, with the new findings", asyn
   t.match(at("/json")?.body, {
     findings: [{ sentence: String, run: /with M28, seed 1/, repeat: /whitewater run/ }],
   });
-  t.match(at("/slack")?.body, { text: /^\*invalid\*: campaign nightly: .*\n• new: / });
+  t.match(at("/slack")?.body, { text: /^\*Action needed: 1 new finding.*\nnightly: .*\n• new: / });
   const login = Buffer.from("me:pass@word").toString("base64");
   t.equal(at("/slack")?.headers.authorization, `Basic ${login}`);
 

@@ -28,6 +28,8 @@ export async function sendNotifications(
     readonly ranNow?: readonly CampaignRun[];
     /** Sentences about errors that the result does not record, such as unwritten reports. */
     readonly problems?: readonly string[];
+    /** See `campaignHeadline`. */
+    readonly trouble?: string | undefined;
   },
   options: {
     readonly signal: AbortSignal;
@@ -41,7 +43,7 @@ export async function sendNotifications(
   // Parsing the URL has encoded the braces in its path.
   const placeholder = /\$(\{|%7B)folder(\}|%7D)/g;
   const reportUrl = template?.href.replace(placeholder, encodeURIComponent(basename(folder)));
-  const summary = campaignMessage(result, earlier);
+  const summary = campaignMessage(result, earlier, campaignEnd.trouble);
   const message = {
     ...summary,
     news: [...problems, ...summary.news],

@@ -1,4 +1,5 @@
 import t from "tap";
+import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 import type { CampaignRun } from "../campaign.ts";
 import type { RunDigest } from "../files/digest.ts";
 import { compareBuilds } from "./compare-builds.ts";
@@ -140,4 +141,12 @@ t.test("environment failures are excluded, and a single build is not compared", 
   };
   t.same(compareBuilds({ runs: [run("2.3", 1), failed] }), []);
   t.same(compareBuilds({ runs: seeds.map((seed) => run("2.3", seed)) }), []);
+});
+
+t.test("findings are not compared with a build that has no conclusive run", async (t) => {
+  const sample = syntheticCampaign({ startedAt: "2026-11-22T01:00:00.000Z", seeds: 1 });
+  const runs = sample.runs.map((one) => (one.bug ? one : { ...one, verdict: "vacuous" as const }));
+
+  t.equal(compareBuilds({ runs: sample.runs })[0]?.findings.length, 1);
+  t.same(compareBuilds({ runs })[0]?.findings, []);
 });

@@ -171,6 +171,8 @@ function compareFindings({ old, next }: Sides): ComparedFinding[] {
         verdict === "valid" ? [] : namesIn({ subject, bug: null }, digest?.symptoms ?? []),
       );
   const [ofOld, ofNext] = [named(old), named(next)];
+  // A build without a conclusive run is no evidence that only the other build has a finding.
+  if (ofOld.length === 0 || ofNext.length === 0) return [];
   const names = [...namesById([...ofOld, ...ofNext].flatMap(([name]) => name ?? [])).values()];
   const share = (runs: readonly string[][], name: string): Share => ({
     seen: runs.filter((shown) => shown.some((one) => mayBe(one, name))).length,

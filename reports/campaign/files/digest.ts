@@ -22,6 +22,8 @@ export type RunDigest = HistoryFigures & {
   readonly key?: string;
   /** By kind of fault. */
   readonly faults: Readonly<Record<string, FaultCounts>>;
+  /** The kinds of fault that were still to come when an anomaly stopped the run. */
+  readonly faultsNotTested?: readonly string[];
   readonly coverage: readonly CoverageCount[];
   /** Present only for simulated runs. */
   readonly events?: EventCoverage;
@@ -61,8 +63,10 @@ export function digestOf(of: {
   const leading = leadingCheck(result.checks);
   const key = leading && leadingAnomaly(leading)?.key;
   const assertions = result.checks.flatMap((check) => check.assertions ?? []);
+  const { stoppedEarly } = result.exercised ?? {};
   return {
     ...figures,
+    ...(stoppedEarly && { faultsNotTested: stoppedEarly.notTested }),
     ...(assertions.length > 0 && { assertions: assertionDigest(assertions) }),
     ...(key !== undefined && { key }),
     run: result.run,

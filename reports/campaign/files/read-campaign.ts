@@ -34,12 +34,17 @@ export async function inspectCampaign(folder: string): Promise<{
   if (stored !== null && runs.length <= stored.runs.length) {
     return { result: stored, file: "current" };
   }
-  const header = parseCampaign(await readJson(join(folder, headerFile), bytesMax)) ?? stored;
+  const header = (await readHeader(folder)) ?? stored;
   const durationMs = Math.max(header?.durationMs ?? 0, stored?.durationMs ?? 0);
   return {
     result: header && { ...header, durationMs, runs },
     file: stored === null ? "damaged" : "behind",
   };
+}
+
+/** The campaign without its runs, or null if the folder has no readable header. */
+export async function readHeader(folder: string): Promise<CampaignResult | null> {
+  return parseCampaign(await readJson(join(folder, headerFile), bytesMax));
 }
 
 /** Returns the earlier campaigns with this name in sibling folders, in time order. Their `base` is relative to the folder. */

@@ -1,5 +1,5 @@
 import type { CheckerResult } from "../../result.ts";
-import { formatMoment } from "../../wording/describe.ts";
+import { atMoment } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import { isOfRestarts } from "./node-checks.ts";
 
@@ -21,5 +21,5 @@ export function crashesOf(checks: readonly CheckerResult[]): Crash[] {
 
 /** `n2 crashed at 12.30 s`. */
 export function describeCrash({ node, at }: Crash): string {
-  return `${node} crashed at ${formatMoment(at)}`;
+  return `${node} crashed ${atMoment(at)}`;
 }

@@ -1,5 +1,5 @@
 import type { TraceLine } from "../../result.ts";
-import { formatMoment } from "../../wording/describe.ts";
+import { atMoment, formatStart } from "../../wording/describe.ts";
 
 /** Trace lines by node, in time order. */
 export type Traces = Readonly<Record<string, readonly TraceLine[]>>;
@@ -123,18 +123,18 @@ const freshNs = 2e9;
 export function servingClause({ role, term, since, successor }: Serving, at: number): string {
   if (role === "leader" && successor !== null) {
     const { node, term: current } = successor;
-    return `was a deposed leader (term ${term}, ${node} led term ${current} since ${formatMoment(successor.since)})`;
+    return `was a deposed leader (term ${term}, ${node} led term ${current} since ${formatStart(successor.since)})`;
   }
   if (role !== "leader") return `was a ${role} (term ${term})`;
   return at - since < freshNs
-    ? `had become leader of term ${term} at ${formatMoment(since)}`
+    ? `had become leader of term ${term} ${atMoment(since)}`
     : `was the leader (term ${term})`;
 }
 
 /** Like `servingClause` for a leader that was not deposed, as an aside between commas. */
 export function leaderAside({ term, since }: Serving, at: number): string {
   return at - since < freshNs
-    ? `leader of term ${term} since ${formatMoment(since)}`
+    ? `leader of term ${term} since ${formatStart(since)}`
     : `the leader of term ${term}`;
 }
 

@@ -1,7 +1,7 @@
 import type { Anomaly } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
-import { capitalized, formatMoment, plural, truncated } from "../../wording/describe.ts";
+import { atMoment, capitalized, formatMoment, plural, truncated } from "../../wording/describe.ts";
 import { endOf } from "../anomaly-analysis.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
@@ -96,19 +96,19 @@ export function isInside(check: CheckerResult): boolean {
 /** `at 8.52 s, n1 started in term 0, but had term 2 on disk`. */
 export function insideClaim(anomaly: Anomaly): string {
   const { observed = "a Raft invariant was violated", time = 0 } = anomaly;
-  return `at ${formatMoment(time)}, ${inPast(observed)}`;
+  return `${atMoment(time)}, ${inPast(observed)}`;
 }
 
 /** A clause with the time of an unexpected exit, the node and the reason. */
 export function exitClaim({ observed = "a node crashed", time = 0 }: Anomaly): string {
-  return `at ${formatMoment(time)}, ${observed.replace(/\.\s*$/, "")}`;
+  return `${atMoment(time)}, ${observed.replace(/\.\s*$/, "")}`;
 }
 
 /** Describes a violation relative to what a client saw: which came first, and when on the run's clock. */
 export function insideClause(anomaly: InvariantViolation, culprit: PairedOperation): string {
   const { observed = "", time = 0 } = anomaly;
   const order = time <= endOf(culprit) ? "earlier" : "later";
-  return `the traces show that ${order}, at ${formatMoment(time)}, ${inPast(observed)}${ofMany(anomaly)}`;
+  return `the traces show that ${order}, ${atMoment(time)}, ${inPast(observed)}${ofMany(anomaly)}`;
 }
 
 const past: Readonly<Record<string, string>> = {

@@ -7,6 +7,7 @@ import {
 } from "../../operations/request-attempts.ts";
 import type { AnomalyAnalysis } from "../anomaly-analysis.ts";
 import type { Serving } from "../nodes/serving-role.ts";
+import { insideClaim } from "./broken-invariant.ts";
 import { ruleOf } from "./rules.ts";
 
 const known = { inside: null, raftHeld: false };
@@ -117,4 +118,9 @@ t.test("a disagreement between two nodes suggests no rule about a single put", a
   t.equal(twice({ ...put, node: "n2" }), null);
   const unheard = { class: "phantom", text: "", culprit: get, rival: null } as const;
   t.equal(ruleOf(unheard, null, known), null, "no client ever wrote that");
+});
+
+t.test("a violation before the load has no negative time", async (t) => {
+  const anomaly = { kind: "broken-invariant", time: -3e8, related: [] } as const;
+  t.match(insideClaim(anomaly), /^during startup, /);
 });

@@ -2,7 +2,7 @@ import type { Anomaly } from "porcupine-ts";
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
 import { type FaultBand, heldDuring } from "../../nodes/fault-bands.ts";
 import type { TraceLine } from "../../result.ts";
-import { formatMoment, plural } from "../../wording/describe.ts";
+import { atMoment, formatMoment, formatStart, plural } from "../../wording/describe.ts";
 import { detailOf } from "../anomaly-detail.ts";
 import { absences } from "../nodes/absences.ts";
 import type { Traces } from "../nodes/serving-role.ts";
@@ -64,7 +64,7 @@ function ruleOfHeldUp(
 
 function during({ from, to }: TimeWindow): string {
   const until = to === Number.POSITIVE_INFINITY ? "onward" : `to ${formatMoment(to)}`;
-  return `from ${formatMoment(from)} ${until}`;
+  return `from ${formatStart(from)} ${until}`;
 }
 
 /** Returns null unless the traces show that a node outside the core ran against a leader that the core could hear. */
@@ -89,7 +89,7 @@ export function deposalOf(
   const stood = later.find(({ role }) => role === "candidate");
   const gaveWay = later.find((line) => line.node === leader);
   if (stood === undefined || gaveWay === undefined || stood.mono > gaveWay.mono) return null;
-  const clause = `${stood.node} started an election for term ${stood.term} at ${formatMoment(stood.mono, 3)}, and ${leader}, leader of term ${term}, stepped down at ${formatMoment(gaveWay.mono, 3)}`;
+  const clause = `${stood.node} started an election for term ${stood.term} ${atMoment(stood.mono, 3)}, and ${leader}, leader of term ${term}, stepped down ${atMoment(gaveWay.mono, 3)}`;
   return { clause, at: gaveWay.mono, isByOutsider: !core.includes(stood.node) };
 }
 

@@ -120,6 +120,8 @@ t.test("a campaign can be navigated by keyboard alone", { skip }, async (t) => {
     await page.keyboard.press("Space");
   }
   t.equal(await page.locator("#comparison").count(), 1);
+  await tabTo(page, "#statistics > summary");
+  await page.keyboard.press("Enter");
   await tabTo(page, "#trend summary");
   await page.keyboard.press("Enter");
   t.ok(await page.isVisible("table.history"));

@@ -1,12 +1,12 @@
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { type CampaignRun, outcomeOf } from "../../campaign/campaign.ts";
-import { scheduleName } from "../../campaign/cells.ts";
+import { runInWords } from "../../campaign/cells.ts";
 import { type ComparedRow, compareRuns } from "../../campaign/compare-runs.ts";
 import type { CompareData } from "../../campaign/page-data.ts";
 import { fileHref } from "../../wording/campaign-format.ts";
 import { plural } from "../../wording/describe.ts";
-import { OutcomeChip } from "./marks.tsx";
+import { OutcomeChip, prose } from "./marks.tsx";
 
 type Side = { readonly run: CampaignRun; readonly report: string | null };
 
@@ -105,7 +105,7 @@ function Comparison(props: {
 }
 
 function SideTitle({ side: { run, report } }: { side: Side }): VNode {
-  const text = `${run.workload}, ${scheduleName(run.schedule)}, seed ${run.seed}`;
+  const text = runInWords(run);
   return (
     <>
       <OutcomeChip outcome={outcomeOf(run)} />{" "}
@@ -124,9 +124,9 @@ function Row({ row }: { row: ComparedRow }): VNode {
         {row.differs && <span class="unseen">differs: </span>}
         {row.name}
       </th>
-      <td>{row.left ?? "–"}</td>
+      <td>{prose(row.left ?? "–")}</td>
       <td>
-        {row.right ?? "–"}
+        {prose(row.right ?? "–")}
         {row.ratio !== null && <small class="ratio"> {formatRatio(row.ratio)}</small>}
       </td>
     </tr>

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { scheduleName, subjectName } from "../../campaign/cells.ts";
+import { cellInWords } from "../../campaign/cells.ts";
 import type { CampaignStatus, RunStatus } from "../../campaign/files/status-file.ts";
 import { plural } from "../../wording/describe.ts";
 import type { Connection } from "./news.ts";
@@ -64,8 +64,8 @@ export function StatusPanel({
 function RunLine({ run }: { run: RunStatus }): VNode {
   return (
     <>
-      <b>{run.workload}</b>, {scheduleName(run.schedule)}, {subjectName(run)}, seed {run.seed},{" "}
-      {run.driver}: <span class="progress-line">{run.progress || "starting"}</span>
+      {cellInWords(run, run.seed)}, {run.driver}:{" "}
+      <span class="progress-line">{run.progress || "starting"}</span>
     </>
   );
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import t from "tap";
 import { summaryOf } from "../../campaign/campaign-summary.ts";
+import { writeHeader } from "../../campaign/files/header.ts";
 import { openStatusFile, statusFile } from "../../campaign/files/status-file.ts";
 import { renderCampaignPage } from "../../html/campaign-page.ts";
 import { serveStore } from "../../server/server.ts";
@@ -42,10 +43,8 @@ t.test("grid, search, sort and comparison work from disk without requests", { sk
   const rows = page.locator("#runs tbody tr");
   const found = () => page.textContent("#runs h2 small");
 
-  t.match(
-    await page.textContent("h1"),
-    /^Campaign nightly: 8 of 99 runs invalid, .*, 51 not run\.$/,
-  );
+  t.match(await page.textContent("h1"), /^Action needed: 1 known finding is not in the baseline/);
+  t.notOk(await page.isVisible("#runs"), "the runs are folded");
   t.equal(await found(), "48");
   await page.click(".cell-button:has-text('6') >> nth=1");
   t.equal(await found(), "6 of 48", "a cell of the grid chooses its runs");
@@ -80,13 +79,17 @@ t.test("grid, search, sort and comparison work from disk without requests", { sk
 t.test("a page shows findings, trend, flaky cells and coverage gaps", { skip }, async (t) => {
   const { page, troubles } = await openCampaign();
 
-  const finding = page.locator("#findings tbody tr");
-  t.match(await finding.first().textContent(), /Stale read.*2 of 2/);
+  const finding = page.locator("#known-findings .finding");
+  t.match(await finding.first().textContent(), /Stale read.*stale value\.33%8 of 24 runs/);
+  t.match(await finding.getByRole("img").getAttribute("aria-label"), /: 50%, 33%$/);
+  t.equal(await finding.getByRole("link").count(), 1);
+  t.match(await page.textContent("#not-tested"), /Unknown 2 runs.*seed 2.*Vacuous 2 runs.*seed 3/);
+  await finding.locator("summary").click();
   const links = await finding
-    .locator("a")
+    .locator("details a")
     .evaluateAll((all) => all.map((link) => link.getAttribute("href")));
   t.same(links, ["../before/runs/kv-own-M28-1/report.html", "./runs/kv-own-M28-1/report.html"]);
-  await finding.locator("button.finding").click();
+  await finding.locator("button").click();
   t.equal(await page.textContent("#runs h2 small"), "8 of 48");
   t.equal(await page.locator(".nights li").count(), 2);
   t.equal(
@@ -116,12 +119,20 @@ t.test("markup in any campaign string is shown as text", { skip }, async (t) => 
   const { page, troubles } = await openCampaign({ text: hostileText, hash: "#compare=0,1" });
   t.equal(await page.evaluate(() => "harmed" in window), false);
   t.equal(await page.locator("img").count(), 0);
-  t.match(await page.textContent("h1"), hostileText);
+  t.match(await page.textContent("header"), hostileText);
   t.match(await page.textContent("#comparison"), hostileText);
   for (const link of await page.locator("#runs tbody a").all()) {
     t.match(await link.getAttribute("href"), /^\.\/runs\//);
   }
   t.same(troubles, []);
+  await page.close();
+});
+
+t.test("a setting between backticks is shown as code", { skip }, async (t) => {
+  const { page } = await openCampaign({ text: "Raise `rate`" });
+  for (const part of ["#new-findings h3 + p", "#not-tested", "#runs .sentence"]) {
+    t.equal(await page.locator(`${part} code`).first().textContent(), "rate", part);
+  }
   await page.close();
 });
 
@@ -218,10 +229,11 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
   for (const run of result.runs.slice(0, 3)) {
     appendFileSync(join(night, "progress.jsonl"), `${JSON.stringify(run)}\n`);
   }
+  await page.click("#all-runs > summary");
   await page.waitForSelector("#runs tbody tr >> nth=2");
   t.match(
     await page.textContent("h1"),
-    /^Campaign nightly: .* of 99 runs .*, 96 not run\.$/,
+    /^Action needed: 1 new finding.*3 of 99 runs done/,
     "the headline follows",
   );
   const executed = result.runs
@@ -229,6 +241,8 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
     .map(({ operations: { ok, fail, info } }) => ok + fail + info);
   const operations = executed.reduce((sum, count) => sum + count).toLocaleString("en-US");
   t.match(await page.textContent("#head .facts"), `${operations} operations`, "and the figures do");
+  await writeHeader(night, { ...result, canaries: [{ name: "M1", runs: [] }] });
+  await page.waitForSelector("h1 >> text=the canary M1 was missed");
   t.equal(await page.evaluate(() => "harmed" in window), false);
   t.same(troubles, []);
   await page.close();

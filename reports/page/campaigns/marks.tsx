@@ -1,16 +1,23 @@
 import type { VNode } from "preact";
 import { type Outcome, outcomes } from "../../campaign/campaign.ts";
 import type { OutcomeCounts } from "../../campaign/cells.ts";
-import type { Finding } from "../../campaign/findings/findings-over.ts";
-import { capitalized, formatCount } from "../../wording/describe.ts";
+import { type Finding, isSeen } from "../../campaign/findings/findings-over.ts";
+import { stateNames } from "../../campaign/findings/list-findings.ts";
+import { capitalized, formatCount, splitCode } from "../../wording/describe.ts";
 import { verdictMarks } from "../../wording/verdict-mark.ts";
 
 /** A symbol for each outcome, so that none is identified by colour alone. */
 export const outcomeMarks: Readonly<Record<Outcome, string>> = {
   ...verdictMarks,
   environment: "!",
-  skipped: "–",
+  // A dash before a count would read as a minus sign.
+  skipped: "⊘",
 };
+
+/** A message, with the parts between backticks as code. */
+export function prose(text: string): (string | VNode)[] {
+  return splitCode(text).map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>));
+}
 
 /** Mark and word. */
 export function OutcomeChip({ outcome }: { outcome: Outcome }): VNode {
@@ -64,19 +71,10 @@ export function titleOfFinding({ name }: Finding): string {
   return capitalized(name.slice(name.indexOf(", ") + 2));
 }
 
-const tags = {
-  new: ["tag", "new"],
-  back: ["tag", "regression"],
-  worse: ["tag", "more frequent"],
-  known: null,
-  missing: ["tag quiet", "not seen, too few runs to rule out"],
-  gone: ["tag quiet", "gone"],
-} as const;
-
 /** A finding's state in the latest campaign. Renders nothing if it is unchanged. */
 export function StateTag({ finding }: { finding: Finding }): VNode | null {
-  const tag = tags[finding.state];
-  return tag === null ? null : <span class={tag[0]}>{tag[1]}</span>;
+  const name = stateNames[finding.state];
+  return name && <span class={isSeen(finding) ? "tag" : "tag quiet"}>{name}</span>;
 }
 
 export function present(counts: OutcomeCounts): Outcome[] {

@@ -3,9 +3,11 @@ import { useState } from "preact/hooks";
 import { type CampaignRun, type Outcome, outcomeOf, outcomes } from "../../campaign/campaign.ts";
 import {
   anomalyClassOf,
+  cellInWords,
   cellKey,
   cellName,
   findingsIn,
+  runInWords,
   scheduleName,
   subjectName,
 } from "../../campaign/cells.ts";
@@ -19,7 +21,7 @@ import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { withVariantName } from "../../wording/variant.ts";
 import type { HashProps, HashState } from "./hash-state.ts";
-import { OutcomeChip, outcomeMarks } from "./marks.tsx";
+import { OutcomeChip, outcomeMarks, prose } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
 
 /** A run with its position in the campaign. */
@@ -172,9 +174,11 @@ export function OutcomeFilter(props: HashProps & { readonly outcomes: readonly O
 
 function describeCell(key: string): string {
   try {
-    const [workload, schedule = "", subject = "", bug = null, image] = JSON.parse(key) as string[];
+    const [workload = "", schedule = "", subject = "", bug = null, image] = JSON.parse(
+      key,
+    ) as string[];
     const tested = { subject, bug, ...(image === undefined ? {} : { image }) };
-    return `${workload}, ${scheduleName(schedule)}, ${subjectName(tested)}`;
+    return cellInWords({ workload, schedule, ...tested });
   } catch {
     // The URL was edited by hand.
     return key;
@@ -192,7 +196,7 @@ function columnsOf(options: {
       show: ({ at, run }) => (
         <input
           type="checkbox"
-          aria-label={`compare ${run.workload} ${run.schedule} seed ${run.seed}`}
+          aria-label={`compare ${runInWords(run)}`}
           checked={options.compared.includes(at)}
           onChange={() => options.onCompare(at)}
         />
@@ -282,7 +286,7 @@ export function Summary(props: { anomaly: AnomalyClass | null; sentence: string 
   return (
     <span class="sentence" title={text}>
       <b>{title}</b>
-      {text.slice(title.length)}
+      {prose(text.slice(title.length))}
     </span>
   );
 }

@@ -1,20 +1,23 @@
 import type { VNode } from "preact";
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
+import { gapsOf } from "../../../campaign/alerts.ts";
 import { compareBuilds } from "../../../campaign/builds/compare-builds.ts";
-import { type CampaignRun, campaignVerdict } from "../../../campaign/campaign.ts";
+import type { CampaignResult } from "../../../campaign/campaign.ts";
 import { cellsOverCampaigns, summaryOf } from "../../../campaign/campaign-summary.ts";
 import { cellsOf, gridOf } from "../../../campaign/cells.ts";
 import { coverageGrid } from "../../../campaign/coverage-grid.ts";
 import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
-import { campaignFindings } from "../../../campaign/findings/campaign-findings.ts";
+import { findingsByCampaign } from "../../../campaign/findings/findings-over.ts";
+import { listFindings } from "../../../campaign/findings/list-findings.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
 import { eventsBySystem } from "../../../campaign/unreached-events.ts";
 import { untestedAssertions } from "../../../campaign/untested-assertions.ts";
+import { untestedRuns } from "../../../campaign/untested-runs.ts";
 import { variantValues } from "../../../campaign/variants.ts";
-import { campaignHeader } from "../../../html/campaign-header.ts";
+import { campaignHead } from "../../../html/campaign-header.ts";
 import { formatDuration } from "../../../wording/campaign-format.ts";
 import { ComparisonSection } from "../comparison.tsx";
-import { useHashState } from "../hash-state.ts";
+import { type HashState, useHashState } from "../hash-state.ts";
 import { ConnectionMark, StatusPanel } from "../live.tsx";
 import { type Connection, useNews } from "../news.ts";
 import { comparedRuns, RunsSection } from "../runs.tsx";
@@ -25,45 +28,37 @@ import { FlakySection, SlowSection } from "./cells.tsx";
 import { CoverageSection, EventsSection } from "./coverage.tsx";
 import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
+import { NotTestedSection } from "./not-tested.tsx";
 import { VariantsSection } from "./variants.tsx";
 
 /** The page of a campaign. */
 export function CampaignApp({ data }: { data: CampaignData }): VNode {
-  const { runs, now, connection } = useLive(data);
+  const { result, now, connection } = useLive(data);
+  const { runs } = result;
   const durationMs = useDuration(data.result.durationMs, now);
   const [state, change] = useHashState();
-  const analysis = useMemo(() => {
-    const result = { ...data.result, runs };
-    const nights = [...data.earlier, summaryOf(result, "")];
-    const findings = campaignFindings(result, data.earlier);
-    return {
-      nights,
-      grid: gridOf(data.result.planned ?? [], runs),
-      cells: cellsOf(runs),
-      findings: findings.filter((finding) => finding.runs > 0),
-      overNights: [...cellsOverCampaigns(nights).values()],
-      coverage: coverageGrid(runs),
-      events: eventsBySystem(result),
-      assertions: untestedAssertions(result),
-      variants: variantValues(result),
-      builds: compareBuilds(result),
-    };
-  }, [runs]);
-  const chooseCell = (key: string | null) => {
-    change({ cell: key ?? "" });
-    if (key !== null) document.querySelector("#runs")?.scrollIntoView({ block: "nearest" });
+  const analysis = useMemo(() => analyse(result, data.earlier), [result]);
+  const runsFold = useRef<HTMLDetailsElement>(null);
+  useLayoutEffect(() => {
+    // The URL's fields all describe the list of runs. Clearing them must not fold the list away.
+    if (runsFold.current && Object.keys(state).length > 0) runsFold.current.open = true;
+  }, [state]);
+  useLayoutEffect(() => addEventListener("beforeprint", unfold), []);
+  const showRuns = (filter: HashState) => {
+    change({ cell: "", finding: "", ...filter });
+    requestAnimationFrame(() => runsFold.current?.scrollIntoView({ block: "nearest" }));
   };
+  const chooseCell = (key: string | null) => showRuns({ cell: key ?? "" });
   const elapsed = formatDuration(durationMs);
   useLayoutEffect(() => {
     // The header is in the static markup for the first paint, and updates in the same frame as the runs below it.
-    const isAsWritten = runs === data.result.runs && durationMs === data.result.durationMs;
+    const isAsWritten = result === data.result && durationMs === data.result.durationMs;
     const head = document.querySelector("#head");
     if (isAsWritten || head === null) return;
-    const result = { ...data.result, runs, durationMs };
-    head.innerHTML = campaignHeader(result, data.earlier);
-    document.title = `${campaignVerdict(result)}: campaign ${result.name}`;
-    // Update only when the text changes, because a link that is replaced during a click does nothing.
-  }, [runs, elapsed]);
+    const { title, header } = campaignHead({ ...result, durationMs }, data.earlier);
+    head.innerHTML = header;
+    document.title = title;
+  }, [result, elapsed]);
   const [left, right] = comparedRuns(state).map((at) => runs[at]);
   return (
     <main>
@@ -74,31 +69,65 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
         </nav>
       )}
       {now !== null && <StatusPanel now={now} connection={connection} />}
-      <FindingsSection
-        findings={analysis.findings}
-        place={data.place}
-        variants={analysis.variants}
-        nights={analysis.nights.length}
-        chosen={state["finding"] ?? null}
-        onChoose={(name) => change({ finding: name ?? "" })}
-      />
-      <VariantsSection values={analysis.variants} />
-      <BuildsSection comparisons={analysis.builds} />
+      {(["new", "known", "absent"] as const).map((list) => (
+        <FindingsSection
+          key={list}
+          {...analysis}
+          list={list}
+          baseline={result.baseline}
+          place={data.place}
+          onChoose={(finding) => showRuns({ finding })}
+        />
+      ))}
+      <NotTestedSection runs={analysis.untested} gaps={analysis.gaps} />
       <GridSection grid={analysis.grid} chosen={state["cell"] ?? null} onChoose={chooseCell} />
-      <RunsSection runs={runs} state={state} onChange={change} />
-      {left !== undefined && right !== undefined && (
-        <ComparisonSection left={left} right={right} onClose={() => change({ compare: "" })} />
-      )}
-      <TrendSection nights={analysis.nights} />
-      <div class="pair">
-        <FlakySection cells={analysis.overNights} onChoose={chooseCell} />
-        <SlowSection cells={analysis.cells} onChoose={chooseCell} />
-      </div>
-      <AssertionsSection systems={analysis.assertions} />
-      <EventsSection systems={analysis.events} />
-      <CoverageSection grid={analysis.coverage} />
+      <details class="fold" id="all-runs" ref={runsFold}>
+        <summary>List of runs</summary>
+        <RunsSection runs={runs} state={state} onChange={change} />
+        {left !== undefined && right !== undefined && (
+          <ComparisonSection left={left} right={right} onClose={() => change({ compare: "" })} />
+        )}
+      </details>
+      <details class="fold" id="statistics">
+        <summary>Comparisons, trends and coverage</summary>
+        <BuildsSection comparisons={analysis.builds} />
+        <VariantsSection values={analysis.variants} />
+        <TrendSection nights={analysis.nights} />
+        <div class="pair">
+          <FlakySection cells={analysis.overNights} onChoose={chooseCell} />
+          <SlowSection cells={analysis.cells} onChoose={chooseCell} />
+        </div>
+        <AssertionsSection systems={analysis.assertions} />
+        <EventsSection systems={analysis.events} />
+        <CoverageSection grid={analysis.coverage} />
+      </details>
     </main>
   );
+}
+
+function analyse(result: CampaignResult, earlier: CampaignData["earlier"]) {
+  const { runs, planned = [] } = result;
+  const nights = [...earlier, summaryOf(result, "")];
+  return {
+    nights,
+    lists: listFindings(result, earlier),
+    history: findingsByCampaign(nights),
+    untested: untestedRuns(result),
+    gaps: gapsOf(result, earlier),
+    grid: gridOf(planned, runs),
+    cells: cellsOf(runs),
+    overNights: [...cellsOverCampaigns(nights).values()],
+    coverage: coverageGrid(runs),
+    events: eventsBySystem(result),
+    assertions: untestedAssertions(result),
+    variants: variantValues(result),
+    builds: compareBuilds(result),
+  };
+}
+
+/** A printout would omit the folded parts. */
+function unfold(): void {
+  for (const fold of document.querySelectorAll<HTMLDetailsElement>(".fold")) fold.open = true;
 }
 
 /** The campaign's elapsed milliseconds. The live status takes precedence over the last written duration. */
@@ -111,18 +140,23 @@ function useDuration(writtenMs: number, now: CampaignStatus | null): number {
   return longest.current;
 }
 
-/** The runs so far, with those that end while the page is open. */
+/** The result so far, with the runs that end while the page is open. */
 function useLive(data: CampaignData): {
-  runs: readonly CampaignRun[];
+  result: CampaignResult;
   now: CampaignStatus | null;
   connection: Connection;
 } {
-  const [runs, setRuns] = useState(data.result.runs);
+  const [result, setResult] = useState(data.result);
+  const lastHeader = useRef("");
   const [now, setNow] = useState(data.now);
-  const address = data.server && `${data.server.news}&from=${runs.length}`;
+  const address = data.server && `${data.server.news}&from=${result.runs.length}`;
   const connection = useNews<CampaignNews>(address, (news) => {
-    if (news.runs.length > 0) setRuns([...runs, ...news.runs]);
+    const header = JSON.stringify(news.header);
+    if (news.runs.length > 0 || header !== lastHeader.current) {
+      setResult({ ...(news.header ?? result), runs: [...result.runs, ...news.runs] });
+    }
+    lastHeader.current = header;
     setNow(news.now);
   });
-  return { runs, now, connection };
+  return { result, now, connection };
 }

@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import type { OverCampaigns } from "../../../campaign/campaign-summary.ts";
-import { type Cell, scheduleName, subjectName } from "../../../campaign/cells.ts";
+import { type Cell, cellInWords } from "../../../campaign/cells.ts";
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
 import { formatDuration, formatShare } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
@@ -114,8 +114,7 @@ function CellLink(props: {
   const { name, key } = props.cell;
   return (
     <button type="button" class="link" onClick={() => props.onChoose(key)}>
-      {name.workload} <small>{scheduleName(name.schedule)}</small>{" "}
-      <small>{subjectName(name)}</small>
+      {cellInWords(name)}
     </button>
   );
 }

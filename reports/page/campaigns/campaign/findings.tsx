@@ -1,155 +1,109 @@
 import type { VNode } from "preact";
+import { formatShareOf } from "../../../campaign/builds/comparison-in-words.ts";
+import type { Share } from "../../../campaign/builds/significance.ts";
+import type { Notes } from "../../../campaign/campaign.ts";
 import type { CampaignFinding } from "../../../campaign/findings/campaign-findings.ts";
-import type { CampaignPlace } from "../../../campaign/findings/finding-steps.ts";
-import { isSeen, rateOf, type SeenAt } from "../../../campaign/findings/findings-over.ts";
-import type { NotedFinding } from "../../../campaign/findings/notes.ts";
-import { type VariantValue, variantsOfFinding } from "../../../campaign/variants.ts";
-import { type AnomalyClass, classNamed } from "../../../explanation/anomaly-classes.ts";
-import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
-import { formatCount, plural } from "../../../wording/describe.ts";
-import { numeric, Section, Table } from "../../shared/table.tsx";
-import { StateTag, titleOfFinding } from "../marks.tsx";
-import { FindingDiagnosis } from "./finding-diagnosis.tsx";
+import { type Finding, isSeen, rateOf } from "../../../campaign/findings/findings-over.ts";
+import { type FindingLists, listTitles } from "../../../campaign/findings/list-findings.ts";
+import { isKnown } from "../../../campaign/findings/notes.ts";
+import { fileHref, formatShare } from "../../../wording/campaign-format.ts";
+import { formatCount, plural, splitClause } from "../../../wording/describe.ts";
+import { Section } from "../../shared/table.tsx";
+import { prose, StateTag, titleOfFinding } from "../marks.tsx";
+import { Cause, type DetailsProps, FindingDetails } from "./finding-diagnosis.tsx";
 
-/** The main findings of runs, across all campaigns that the page knows. */
-export function FindingsSection(props: {
-  readonly findings: readonly CampaignFinding[];
-  readonly place: CampaignPlace | undefined;
-  readonly variants: readonly VariantValue[];
-  readonly nights: number;
-  readonly chosen: string | null;
-  readonly onChoose: (name: string | null) => void;
-}): VNode | null {
-  const { findings, nights, chosen, onChoose } = props;
-  if (findings.length === 0) return null;
+type ListProps = DetailsProps & {
+  readonly list: keyof FindingLists;
+  readonly baseline: Notes | undefined;
+  /** The findings after each campaign, oldest first. */
+  readonly history: readonly (readonly Finding[])[];
+};
+
+const shownMax = { new: 20, known: 5, absent: 3 };
+const barsMax = 14;
+
+/** One list of findings. The end of a long list is folded, so that the next list stays in view. */
+export function FindingsSection(props: ListProps & { readonly lists: FindingLists }): VNode | null {
+  const { list, lists } = props;
+  const rows = lists[list].map((one) => <FindingRow key={one.name} {...props} finding={one} />);
+  const rest = rows.slice(shownMax[list]);
+  if (rows.length === 0) return null;
   return (
-    <Section
-      id="findings"
-      title={findings.some(isSeen) ? "Findings" : "Earlier findings"}
-      note={formatCount(findings.length)}
-    >
-      <Table
-        head={[
-          "Finding",
-          "System",
-          numeric("Runs", "in this campaign"),
-          numeric("Rate", "where it occurs"),
-          numeric("Campaigns"),
-          "First seen",
-          "Last seen",
-        ]}
-      >
-        {findings.map((finding) => (
-          <tr key={finding.name} class={isSeen(finding) ? undefined : "past"}>
-            <th scope="row">
-              <FindingCell finding={finding} chosen={chosen} onChoose={onChoose} />
-              {variantsOfFinding(props.variants, finding.name).map((rates) => (
-                <p key={rates} class="hint">
-                  {rates}
-                </p>
-              ))}
-              {finding.state !== "gone" && (
-                <FindingDiagnosis finding={finding} place={props.place} />
-              )}
-            </th>
-            <td>{finding.name.split(", ", 1)[0]}</td>
-            <td class="number">{formatCount(finding.runsNow)}</td>
-            <td class="number">
-              <Rate finding={finding} />
-            </td>
-            <td class="number">
-              {formatCount(finding.nights)} of {formatCount(nights)}
-            </td>
-            <td>
-              <Seen seen={finding.first} />
-            </td>
-            <td>
-              <Seen seen={finding.last} />
-            </td>
-          </tr>
-        ))}
-      </Table>
-      <p class="hint">
-        The rate counts only the cells (workload, schedule and build) in which the finding has
-        occurred, over all campaigns since then. It excludes inconclusive runs and runs with other
-        findings.
-      </p>
+    <Section id={`${list}-findings`} title={listTitles[list]} note={formatCount(rows.length)}>
+      <ul class="rows">{rows.slice(0, shownMax[list])}</ul>
+      {rest.length > 0 && (
+        <details class="fold">
+          <summary>{plural(rest.length, "more finding")}</summary>
+          <ul class="rows">{rest}</ul>
+        </details>
+      )}
     </Section>
   );
 }
 
-function FindingCell(props: {
-  readonly finding: NotedFinding;
-  readonly chosen: string | null;
-  readonly onChoose: (name: string | null) => void;
-}): VNode {
-  const { finding, chosen, onChoose } = props;
-  const { name, note, last } = finding;
-  const isChosen = chosen === name;
-  const otherNames = otherNamesOf(finding);
+function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): VNode {
+  const { finding, list, history } = props;
+  const { name, note, state, last } = finding;
+  const { base, run } = last;
+  const rates = ratesByCampaign(name, history);
+  const now = rates.at(-1);
+  const cells = plural(Object.keys(finding.cells).length, "cell");
+  const title = prose(titleOfFinding(finding));
   return (
-    <>
-      <button
-        type="button"
-        class="link finding"
-        aria-pressed={isChosen}
-        disabled={finding.runsNow === 0}
-        title={`${name}: show its runs`}
-        onClick={() => onChoose(isChosen ? null : name)}
-      >
-        {titleOfFinding(finding)}
-      </button>{" "}
-      <StateTag finding={finding} />
-      {note !== null && <p class="note">{note || "known"}</p>}
-      <p class="sentence">{last.run.sentence}</p>
-      {otherNames.length > 0 && <p class="hint">also seen as {otherNames.join(", ")}</p>}
-    </>
+    <li class={`finding ${list}`}>
+      <div>
+        <h3>
+          {base === null || run.runDir === null ? (
+            title
+          ) : (
+            <a href={fileHref(base, run.runDir, "report.html")}>{title}</a>
+          )}{" "}
+          <small>in {name.split(", ", 1)[0]}</small>{" "}
+          {state !== "new" && <StateTag finding={finding} />}
+          {list === "known" && !isKnown(name, props.baseline) && (
+            <span class="tag">not in the baseline</span>
+          )}
+        </h3>
+        <p>{prose(splitClause(run.sentence)[0].replace(/[.…]?$/, (end) => end || "."))}</p>
+        {note && <p class="hint">Your note: {prose(note)}</p>}
+      </div>
+      <p class="rate">
+        <b>{now?.runs ? formatShare(now.seen / now.runs) : "–"}</b>
+        <small>{now?.runs ? `${formatShareOf(now)} in ${cells}` : "not tested"}</small>
+      </p>
+      <Trend finding={finding} rates={rates.slice(-barsMax)} />
+      {list === "new" && <Cause finding={finding} />}
+      <FindingDetails {...props}>{list !== "new" && <Cause finding={finding} />}</FindingDetails>
+    </li>
   );
 }
 
-/** A finding's anomaly classes and its runs' other findings. Those first seen in this campaign are marked. */
-function otherNamesOf({ classes: shown, beside, first, last }: NotedFinding): string[] {
-  const shapes = Object.entries(shown) as [AnomalyClass, string][];
-  const isNewShape = (since: string) => since === last.startedAt && since !== first.startedAt;
-  return [
-    ...(shapes.length < 2 ? [] : shapes).map(
-      ([one, since]) =>
-        `${classNamed(one).title.toLowerCase()}${isNewShape(since) ? " (new)" : ""}`,
-    ),
-    // The last part of a finding's name is enough here.
-    ...Object.keys(beside).map((other) => other.slice(other.lastIndexOf(", ") + 2)),
-  ];
+/** A finding has only running totals, so a campaign's share is what it added to them. */
+function ratesByCampaign(name: string, history: ListProps["history"]): Share[] {
+  const totals = history.map((all) =>
+    rateOf(all.find((one) => one.name === name) ?? { cells: {} }),
+  );
+  return totals.map(({ seen, runs }, at) => ({
+    seen: seen - (totals[at - 1]?.seen ?? 0),
+    runs: runs - (totals[at - 1]?.runs ?? 0),
+  }));
 }
 
-function Rate({ finding }: { finding: NotedFinding }): VNode {
-  const { seen, runs } = rateOf(finding);
+function Trend({ finding, rates }: { finding: Finding; rates: readonly Share[] }): VNode {
+  const shares = rates.map(({ seen, runs }) => seen / Math.max(1, runs));
+  const most = Math.max(...shares) || 1;
+  const label = `Rate in each campaign, oldest first: ${shares.map(formatShare).join(", ")}`;
+  const end = isSeen(finding) ? "first" : "last";
   return (
-    <span>
-      {Math.round((100 * seen) / Math.max(1, runs))}%<br />
+    <p class="rate">
+      <span class="spark" role="img" aria-label={label} title={label}>
+        {shares.map((share, at) => (
+          <span key={at} style={{ height: `${(100 * share) / most}%` }} />
+        ))}
+      </span>
       <small>
-        {formatCount(seen)} of {plural(runs, "run")}
-        <br />
-        in {plural(Object.keys(finding.cells).length, "cell")}
+        {end} seen {finding[end].startedAt.slice(0, 10)}
       </small>
-    </span>
-  );
-}
-
-function Seen({ seen }: { seen: SeenAt }): VNode {
-  const { base, startedAt, run, version } = seen;
-  const text = `${run.cell.workload}, seed ${run.seed}`;
-  return (
-    <>
-      {formatDay(startedAt)}
-      <br />
-      {run.runDir === null || base === null ? (
-        <small>{text}</small>
-      ) : (
-        <a href={fileHref(base, run.runDir, "report.html")}>
-          <small>{text}</small>
-        </a>
-      )}
-      {version !== null && <small class="version">{version}</small>}
-    </>
+    </p>
   );
 }
