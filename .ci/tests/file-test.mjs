@@ -9,7 +9,9 @@ export { current as default };
 
 /** Resolves when all tests that `load` declares have finished. */
 export async function runFile(name, load) {
-  await root.test(name, { timeout: fileTimeoutMs }, async (t) => {
+  // The runner ends a slow test that is stuck.
+  const timeout = name.includes(".slow.") ? 0 : fileTimeoutMs;
+  await root.test(name, { timeout }, async (t) => {
     current = t;
     await load();
   });

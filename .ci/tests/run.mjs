@@ -10,8 +10,8 @@ import { Reporter } from "./reporter.mjs";
 
 const folders = [".ci", "checker", "cluster", "nemesis", "reports", "workloads"];
 const ignored = new Set(["dist", "node_modules", "runs"]);
-/** A process that prints nothing for this long is stuck. */
-const silenceMaxMs = 15 * 60_000;
+/** A process that prints nothing for this long is stuck. One slow test can take an hour on a busy machine. */
+const silenceMaxMs = (process.argv[2] === "slow" ? 120 : 15) * 60_000;
 /** A file that has this comment gets its own process. */
 const isolatedMark = "// Runs in its own process";
 

@@ -7,7 +7,7 @@ import {
   writeTable,
 } from "../simulator/testing/proof/proof.ts";
 
-// npm run proof -- [--update] [--seeds N] [PART-OF-A-NAME...]
+// npm run proof -- [--update] [--seeds N] [NAME-OR-PART-OF-A-NAME...]
 // Compares the history and the verdict of each seed with outcomes.tsv. A refactoring changes neither.
 
 const { values, positionals } = parseArgs({
@@ -16,7 +16,9 @@ const { values, positionals } = parseArgs({
 });
 const length = Number(values.seeds ?? seedCount);
 const chosen = suites.filter(
-  (suite) => positionals.length === 0 || positionals.some((part) => suite.includes(part)),
+  (suite) =>
+    positionals.length === 0 ||
+    positionals.some((part) => (suites.includes(part) ? suite === part : suite.includes(part))),
 );
 if (chosen.length === 0 || !(length >= 1 && length <= seedCount)) {
   console.error(`Choose 1 to ${seedCount} seeds, and suites from: ${suites.join(", ")}.`);

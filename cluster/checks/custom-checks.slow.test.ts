@@ -6,7 +6,6 @@ import { splitWords } from "../interfaces/split-words.ts";
 import { startCli } from "../testing/cli.ts";
 import { runExamples } from "../testing/manual.ts";
 
-t.setTimeout(1_200_000);
 const folder = t.testdir();
 process.env["XDG_STATE_HOME"] = join(folder, "state");
 const start = (command: string) => startCli(splitWords(command), folder);

@@ -5,8 +5,6 @@ import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { startCli } from "../testing/cli.ts";
 
-// cluster/bench/system-truths.ts checks the verdicts of these workloads. These tests also check the explanations.
-
 t.test(
   "a PostgreSQL promotion that loses acknowledged writes is found, and reported with the admin command",
   await requireDocker(),

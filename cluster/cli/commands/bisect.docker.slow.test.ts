@@ -12,7 +12,6 @@ import { gatedStore, gatedSystem } from "../../systems/testing/gated-store.ts";
 import { startCli } from "../../testing/cli.ts";
 
 const docker = { ...(await requireDocker()), timeout: 3_600_000 };
-t.setTimeout(2 * docker.timeout);
 const quietly = { signal: new AbortController().signal, onProgress: () => undefined };
 
 /** From version 4 on, seven starts in ten lead to a store that ignores all writes after the tenth. */

@@ -9,7 +9,6 @@ import type { ShrinkRecord } from "../../run/diagnose/shrink/store-shrunk.ts";
 import { runCli, startCli } from "../../testing/cli.ts";
 
 const docker = { ...(await requireDocker()), timeout: 3_600_000 };
-t.setTimeout(docker.timeout);
 
 t.test("the default run of Redis with Sentinel shrinks to one fault", docker, async (t) => {
   const out = join(t.testdir(), "run");

@@ -4,8 +4,6 @@ import t from "tap";
 import { projectRoot } from "../../interfaces/project.ts";
 import { runCli } from "../../testing/cli.ts";
 
-t.setTimeout(900_000);
-
 await runCli("--help");
 
 t.test("one simulated hour at 50 operations a second takes at most 500 MB", async (t) => {

@@ -1,8 +1,6 @@
 import t from "tap";
 import { firstDifference, run, type Setup, schedules } from "./testing/replay.ts";
 
-t.setTimeout(900_000);
-
 const seeds = 10;
 /** Workloads that have their own schedule or subject. */
 const workloads = [

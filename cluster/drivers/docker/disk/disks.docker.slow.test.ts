@@ -12,7 +12,6 @@ import { findLabelled } from "../testing/find-labelled.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 
 const docker = { ...(await requireDocker()), timeout: 3_600_000 };
-t.setTimeout(docker.timeout);
 
 for (const [survives, rounds] of [
   ["none", 200],

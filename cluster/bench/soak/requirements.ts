@@ -1,5 +1,9 @@
-import type { RunResult } from "../../reports/result.ts";
-import { runCli } from "../testing/cli.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { exitCodes } from "../../cli/terminal/exit-code.ts";
+import { runCli } from "../../testing/cli.ts";
+
+/** The parts of the soak test that are functions, by name. Each writes its runs into the given folder. */
+export type Checks = readonly (readonly [name: string, run: (folder: string) => Promise<void>])[];
 
 /** Prints one requirement of a soak test. An unmet requirement sets exit code 1. */
 export function check(line: string, isMet: boolean): void {
@@ -10,7 +14,8 @@ export function check(line: string, isMet: boolean): void {
 /** Runs the CLI, prints the verdict under `name`, and returns the result. */
 export async function runAndPrint(name: string, args: readonly string[]): Promise<RunResult> {
   const { code, stdout, stderr } = await runCli(...args, "--json");
-  if (stdout === "") throw new Error(`${name} exited with code ${code} and no result:\n${stderr}`);
+  if (code === null || code > exitCodes.vacuous)
+    throw new Error(`${name} exited with code ${code}:\n${stderr}`);
   const result: RunResult = JSON.parse(stdout);
   console.log(`${name}: ${result.verdict}: ${result.sentence}`);
   return result;

@@ -1,10 +1,10 @@
-import { join } from "node:path";
-import { check, runAndPrint } from "./soak-checks.ts";
+import { basename } from "node:path";
+import { type Checks, check, runAndPrint } from "./requirements.ts";
 
 /** The known behavior of third-party stores: in each of these runs, the store either meets or violates its guarantee. */
 const truths: readonly (readonly [truth: string, run: readonly string[], begins: string])[] = [
   ["PostgreSQL keeps committed writes after kill -9", ["postgres/kills.yaml"], "valid"],
-  ["promoting an asynchronous replica loses writes", ["postgres/failover.yaml"], "invalid"],
+  // postgres.docker.slow.test.ts promotes an asynchronous replica.
   [
     "promoting a synchronous replica loses no writes",
     ["postgres/failover.yaml", "--system", "workloads/systems/postgres/synchronous.yaml"],
@@ -49,12 +49,14 @@ function writeSkewAt(level: string): string[] {
   ];
 }
 
-/** Runs each case, and reports whether it has the known result. */
-export async function checkSystemTruths(folder: string): Promise<void> {
-  for (const [at, [truth, [file = "", ...flags], expected]] of truths.entries()) {
-    const out = ["--driver", "docker", "--out", join(folder, `truth-${at}`)];
-    const run = ["run", `workloads/systems/${file}`, ...flags, ...out];
-    const { verdict, sentence } = await runAndPrint(truth, run);
+/** Each case is named after its file and the value of its first flag. */
+export const systemChecks: Checks = truths.map(([truth, [file = "", ...flags], expected]) => [
+  ["system", file, ...flags.slice(1, 2).map((value) => basename(value))]
+    .join("/")
+    .replaceAll(".yaml", ""),
+  async (folder) => {
+    const run = ["run", `workloads/systems/${file}`, ...flags, "--driver", "docker"];
+    const { verdict, sentence } = await runAndPrint(truth, [...run, "--out", `${folder}/run`]);
     check(truth, `${verdict}: ${sentence}`.startsWith(expected));
-  }
-}
+  },
+]);
