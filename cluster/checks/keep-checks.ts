@@ -42,13 +42,13 @@ export async function trustChecks(workload: Workload, runDir: string): Promise<v
   if (hasCustomCode(workload)) await trustRun(runDir);
 }
 
-/** A module, and all files that it imports by a relative path. */
+/** A module, and all files that it names by a relative path in an import or in `new URL`. */
 function withImports(module: string): string[] {
   const files = new Set([module]);
   for (const file of files) {
     // A file may have been removed since the workload was loaded. The check then reports that.
-    if (!existsSync(file)) continue;
-    const imports = /\b(?:from|import|require)[\s(]*["'](\.\.?\/[^"']+)["']/g;
+    if (!existsSync(file) || !/\.[cm]?[jt]s$/.test(file)) continue;
+    const imports = /\b(?:from|import|require|URL)[\s(]*["'](\.\.?\/[^"']+)["']/g;
     for (const [, path = ""] of readFileSync(file, "utf8").matchAll(imports)) {
       const imported = resolve(dirname(file), path);
       if (existsSync(imported) && statSync(imported).isFile()) files.add(imported);

@@ -7,6 +7,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { splitWords } from "../interfaces/split-words.ts";
+import { notStoredAdvice } from "../systems/archive/not-stored.ts";
 import type { ModuleJob } from "./module-process.ts";
 import { malformed, readResult } from "./read-result.ts";
 import { type ProcessEnd, type ProcessJob, runProcess } from "./run-process.ts";
@@ -44,10 +45,10 @@ export async function loadCustomCode(
   workloads: readonly Pick<Workload, "check">[],
   signal?: AbortSignal,
 ): Promise<void> {
-  const loaders = new Map<string, () => Promise<ProcessEnd>>();
+  const loaders = new Map<string, [file: string, load: () => Promise<ProcessEnd>]>();
   for (const check of workloads.flatMap(({ check }) => check.map(customCheckOf))) {
     if (check !== null && check.kind !== "program")
-      loaders.set(`${check.kind} ${check.file}`, () => execute(check, null, signal));
+      loaders.set(`${check.kind} ${check.file}`, [check.file, () => execute(check, null, signal)]);
   }
   for (const { file } of faultFilesIn(workloads)) {
     const job = {
@@ -56,14 +57,15 @@ export async function loadCustomCode(
       timeoutMs: 60_000,
       signal,
     };
-    loaders.set(`fault ${file}`, () => runProcess(job));
+    loaders.set(`fault ${file}`, [file, () => runProcess(job)]);
   }
-  for (const [what, load] of loaders) {
+  for (const [what, [file, load]] of loaders) {
     try {
       replyOf(await load());
     } catch (error) {
       if (signal?.aborted === true) return;
-      throw new InputError(`cannot load the ${what}: ${messageOf(error)}`);
+      const problem = `cannot load the ${what}: ${messageOf(error)}`;
+      throw new InputError(problem + notStoredAdvice(file, problem));
     }
   }
 }
@@ -100,7 +102,8 @@ function resultOf(check: CustomCheck, end: ProcessEnd, ops: readonly Op[]): Chec
     return { verdict: "vacuous", summary: "no operation succeeded", anomalies: [] };
   } catch (error) {
     const summary = `the ${check.kind} gave no verdict: ${messageOf(error)}`;
-    return { verdict: "unknown", summary, anomalies: [] };
+    const advice = notStoredAdvice(check.kind === "program" ? check.cwd : check.file, summary);
+    return { verdict: "unknown", summary: summary + advice, anomalies: [] };
   }
 }
 

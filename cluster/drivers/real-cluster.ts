@@ -40,6 +40,7 @@ export type RealCluster = {
   /** Absent or null: the run collects no assertions. */
   readonly assertions?: AssertionCollector | null;
   readonly provenance: Readonly<Record<string, string>>;
+  readonly starts?: Cluster["starts"];
   /** See `Cluster.clockErrorNs`. Absent: there is no clock error. */
   readonly clockErrorNs?: () => number;
   /** Adds the faults that only this driver has. */
@@ -110,6 +111,7 @@ export async function bootCluster(
       addresses,
       ...launcher,
       provenance,
+      starts: cluster.starts ?? [],
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
       programEnv: cluster.assertions?.programEnv,

@@ -5,6 +5,7 @@ import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts";
+import type { NodeStart } from "./node-start.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbe } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
@@ -236,6 +237,7 @@ export type Cluster = {
   readonly programEnv?: (() => Readonly<Record<string, string>>) | undefined;
   /** Facts for `result.json`: image digest, base, how clients reach nodes, ... */
   readonly provenance: Readonly<Record<string, string>>;
+  readonly starts?: readonly NodeStart[];
   /** Makes all data so far durable, so that the first power loss does not undo the setup. Absent without disk faults. */
   readonly syncDisks?: () => Promise<void>;
   /** Returns the unexpected exits since the last call. */

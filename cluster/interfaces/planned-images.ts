@@ -15,6 +15,11 @@ export function imageFact(user: string): string {
   return `image of ${user}`;
 }
 
+/** The key of the name of an image that Whitewater did not build. */
+export function tagFact(user: string): string {
+  return `tag of ${user}`;
+}
+
 /** All images of a system, keyed by their user. */
 export function plannedImages(plan: ContainerPlan): Map<string, readonly ImageSource[]> {
   const { images, ownImages = {}, versions = {}, topology, client } = plan;

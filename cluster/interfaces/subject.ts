@@ -180,6 +180,11 @@ type Source = {
   readonly text: string;
   /** The path that a workload uses: the copy in the run's folder, or the original if it needs other files. */
   readonly path: string;
+  /** The file that was read, which may be the copy of an earlier run. */
+  readonly file: string;
+  /** The variables of its Compose file, including secrets. */
+  readonly variables: ReadonlyMap<string, string>;
+  readonly environment: UsedEnvironment;
   /** The image from `--image`, which overrides the file's image. */
   readonly otherImage?: string;
   /** The chosen value of each dimension in the file's `variants`. */
@@ -187,6 +192,9 @@ type Source = {
   /** Copies any other files that the system needs into a run's folder. Rejects if a write fails. */
   readonly keepFiles: (runDir: string, otherImage: string | undefined) => Promise<void>;
 };
+
+/** The environment variables that a system's files used. A value is null unless it is safe to print. */
+export type UsedEnvironment = Readonly<Record<string, string | null>>;
 
 /** A system under test: what runs on its nodes, what it guarantees, and how a client talks to it. */
 export type Subject = {

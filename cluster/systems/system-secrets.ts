@@ -29,7 +29,7 @@ export const secrets: Readonly<Record<string, unknown>> = new Proxy(
 );
 
 /** The names of the environment variables that a template uses as secrets. */
-function* secretsUsedIn(text: string): Generator<string> {
+export function* secretsUsedIn(text: string): Generator<string> {
   for (const [, code = ""] of text.matchAll(expression))
     for (const [, name = ""] of code.matchAll(secretUse)) yield name;
 }

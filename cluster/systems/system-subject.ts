@@ -5,7 +5,7 @@ import { plainText } from "../interfaces/plain-text.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { StatusProbe, Subject } from "../interfaces/subject.ts";
 import { oneGroup } from "../interfaces/topology.ts";
-import { keepSystem } from "./archive/archived-system.ts";
+import { environmentOf, keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
@@ -92,6 +92,9 @@ export function systemSubject(system: System): Subject {
 function sourceOf(system: System): Subject["source"] {
   return {
     text: system.text,
+    file: system.file,
+    variables: system.variables,
+    environment: environmentOf(system),
     path: system.needsFiles ? system.file : "./system.yaml",
     ...(system.variants && { variant: system.variants.chosen }),
     keepFiles: async (runDir, otherImage) => {

@@ -25,6 +25,18 @@ export type YamlSource = {
   locate(finding: Diagnostic): Problem;
 };
 
+/** A command reads a file several times to find its kind and its system, and parsing a megabyte takes seconds. */
+let latest: ReturnType<typeof parseText> | undefined;
+
+function parseText(text: string, merge: boolean) {
+  const deep = findDeepText(text);
+  const lines = new LineCounter();
+  const options = { lineCounter: lines, prettyErrors: false, merge };
+  const document = parseDocument(text.slice(0, deep?.offset), options);
+  const odd = deep ?? oddSpace(document, text) ?? findDeepValue(document);
+  return { text, merge, document, lines, odd };
+}
+
 /** `merge` enables the `<<` key, which merges one mapping into another as defaults. */
 export function parseYamlSource(
   file: string,
@@ -33,13 +45,8 @@ export function parseYamlSource(
 ): YamlSource {
   // In YAML, a lone carriage return ends a line, but the parser does not implement that.
   const text = written.replace(/\r(?!\n)/g, "\n");
-  const deep = findDeepText(text);
-  const lines = new LineCounter();
-  const document = parseDocument(text.slice(0, deep?.offset), {
-    lineCounter: lines,
-    prettyErrors: false,
-    merge,
-  });
+  if (latest?.text !== text || latest.merge !== merge) latest = parseText(text, merge);
+  const { document, lines, odd } = latest;
 
   function problem(offset: number, message: string): Problem {
     const { line, col } = lines.linePos(offset);
@@ -68,7 +75,6 @@ export function parseYamlSource(
     return offset;
   }
 
-  const odd = deep ?? oddSpace(document, text) ?? findDeepValue(document);
   const problems =
     odd === null
       ? document.errors.map(({ code, pos, message }) =>

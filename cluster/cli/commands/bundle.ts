@@ -19,6 +19,9 @@ type BundleFlags = OutputFlags & {
   readonly allowUnknownSecrets?: boolean;
 };
 
+const leftOutAdvice =
+  "To include what was left out, restore it to its original place, or raise --context-limit. Private files are never included.";
+
 export function declareBundle(command: Command): void {
   command
     .argument("<run-dir>", "the folder of an invalid run")
@@ -82,10 +85,15 @@ function announce(output: Output, run: string, bundle: Bundle): void {
   ]);
   if (changed.length > 0)
     output.warn(`warning: these files changed after the run: ${changed.join(", ")}`);
+  for (const tag of bundle.missingImages)
+    output.warn(
+      `warning: the local image ${tag} is missing from the bundle. Send the output of \`docker save\` too, or repeat the run with \`image: { build: FOLDER }\``,
+    );
   const again = (command: string) => `run \`${typedCommand(command, run)}\` and bundle again.`;
   const advice = [
     ...(bundle.isShrunk ? [] : [`The steps are not minimal. To reduce them, ${again("shrink")}`]),
     ...(bundle.hasRate ? [] : [`The rate is not measured. To measure it, ${again("repro")}`]),
+    ...(lists["Left out"].length === 0 ? [] : [leftOutAdvice]),
     "Review the files before you publish them: Whitewater cannot recognize every secret.",
   ];
   output.say("");

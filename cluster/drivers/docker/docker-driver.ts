@@ -176,6 +176,7 @@ async function createContainers(
     clientContainer,
     assertions,
     keep: () => keepPods(engine, { holders, containers, clients: clients.addresses }),
+    starts: await Promise.all(pods.map(software.describeStart)),
     provenance: {
       driver: "docker",
       engine: engineVersion,

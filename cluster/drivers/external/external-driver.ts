@@ -70,6 +70,7 @@ function connect(
     clients: addresses,
     ready: { addresses: mapValues(addresses, (at) => ({ ...at, port: readyPort ?? at.port })) },
     provenance: { driver: "running", clients: "the addresses of the system file" },
+    starts: Object.entries(places).map(([node, address]) => ({ node, address })),
     keep: async () =>
       Object.entries(places).map(([node, address]) => ({ node, address, look: `curl ${address}` })),
   };

@@ -1,5 +1,6 @@
 import { launcher } from "../../../reports/store/runs-folder.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
+import type { UsedEnvironment } from "../../interfaces/subject.ts";
 
 /** Flags that define a run, and therefore appear in its reproduce command. */
 export type PlanFlags = {
@@ -25,6 +26,7 @@ export function repeatCommand(options: {
   readonly flags: PlanFlags;
   readonly driver: { readonly name: string };
   readonly seed: number;
+  readonly environment?: UsedEnvironment | undefined;
 }): string {
   const { flags } = options;
   const words = ["run", options.source];
@@ -37,7 +39,15 @@ export function repeatCommand(options: {
   }
   if (flags.skipUnsupported === true) words.push("--skip-unsupported");
   if (flags.keepGoing === true) words.push("--keep-going");
-  return typedCommand(...words, "--seed", String(options.seed));
+  return assignments(options.environment) + typedCommand(...words, "--seed", String(options.seed));
+}
+
+/** The start of a command that needs these variables. The shell takes a null value from its own environment, or stops and names it. */
+export function assignments(environment: UsedEnvironment = {}): string {
+  return Object.entries(environment)
+    .filter(([name]) => /^[a-z_]\w*$/i.test(name))
+    .map(([name, value]) => `${name}=${value === null ? `"\${${name}?}"` : shellCommand([value])} `)
+    .join("");
 }
 
 /** Formats a Whitewater command for a POSIX shell in the user's current folder. */

@@ -52,13 +52,14 @@ export async function readStoredRun(
   const { system: original } = mappingIn(parseYamlSource(file, text).value);
   if (typeof original !== "string") return { file, text, registries, flags };
 
-  const own = isAbsolute(original) ? findOwnSystem(original, name, runDir) : undefined;
+  const recorded = resolve(runDir, original);
+  const own = isOutsideRun(original) ? findOwnSystem(recorded, name, runDir) : undefined;
   const { system, otherImage } =
-    isCurrent && isAbsolute(original)
+    isCurrent && isOutsideRun(original)
       ? {
           ...findArchivedSystem(runDir),
           system: readSystem(
-            own ?? missing(original),
+            own ?? missing(recorded),
             registries.models,
             undefined,
             undefined,
@@ -70,7 +71,7 @@ export async function readStoredRun(
   for (const { path } of isCurrent ? [] : system.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
     onNote(
-      `warning: the run refers to ${path} by its absolute path, so Whitewater reads its current contents`,
+      `warning: the run refers to ${path} by its absolute path, so Whitewater reads its current contents. To use the run's copy, write a relative path in the system's files`,
     );
   }
   const subject = { ...withImage(systemSubject(system), otherImage ?? undefined) };
@@ -79,7 +80,7 @@ export async function readStoredRun(
   const containers = containersOf(subject);
   if (containers) subject.deployment = withImagesOfRun(containers, isCurrent ? {} : provenance);
   const subjects = new Map([...registries.subjects, [system.name, subject]]);
-  const systemFiles = new Map([[resolve(runDir, original), system.name]]);
+  const systemFiles = new Map([[recorded, system.name]]);
   const hasStoppedEarly = exercised?.stoppedEarly !== undefined;
   return {
     file,
@@ -90,11 +91,16 @@ export async function readStoredRun(
   };
 }
 
+/** Whether a run's workload names the user's system file instead of the run's copy. A shrunk workload has a relative path. */
+export function isOutsideRun(system: string): boolean {
+  return isAbsolute(system) || system.startsWith("..");
+}
+
 /**
  * The user's copy of a run's system file. The run may come from another checkout, such as CI's, so each tail of the recorded
  * path is tried in the working directory first.
  */
-function findOwnSystem(recorded: string, name: string, runDir: string): string | undefined {
+export function findOwnSystem(recorded: string, name: string, runDir: string): string | undefined {
   const parts = recorded.split(sep).slice(1);
   return [...parts.map((_, at) => resolve(...parts.slice(at))), recorded].find((file) => {
     if (file.startsWith(resolve(runDir) + sep)) return false;

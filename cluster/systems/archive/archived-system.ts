@@ -5,9 +5,11 @@ import { dirname, isAbsolute, join, relative } from "node:path";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { plannedImages } from "../../interfaces/planned-images.ts";
+import type { UsedEnvironment } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
+import { hideDeclaredSecrets, secretsUsedIn } from "../system-secrets.ts";
 import { copySystem, type SystemCopy } from "./copy-system.ts";
 import { isSecret } from "./redact.ts";
 
@@ -25,6 +27,8 @@ export type Contents = {
   readonly otherImage: string | null;
   /** The variables of a Compose file. A secret's value is null. */
   readonly variables: Readonly<Record<string, string | null>>;
+  /** Absent in older files. */
+  readonly environment?: UsedEnvironment;
   /** Files in which secrets were replaced with `***`, and their hashes after the replacement. */
   readonly hidden: Readonly<Record<string, string>>;
   /** What is left out, and why. */
@@ -47,10 +51,28 @@ export async function keepSystem(
     otherImage: otherImage ?? null,
     hidden,
     variables: mapValues(variables, (value, name) => (isSecret(name, value) ? null : value)),
+    environment: environmentOf(system),
     lacks: Object.fromEntries(copy.lacks),
     builds: buildsOf(system, copy.root),
   };
   await writeFile(join(runDir, contentsFile), `${JSON.stringify(contents, null, 2)}\n`);
+}
+
+/** Any name may hold a secret, so only switches, small numbers and versions keep their values. */
+export function environmentOf({ variables, text }: System): UsedEnvironment {
+  const isPlain = (name: string, value: string): boolean =>
+    /^(|yes|no|true|false|v?\d{1,3}(\.\d{1,3}){0,2})$/.test(value) && !isSecret(name, value);
+  return Object.fromEntries([
+    ...[...variables]
+      .filter(([name]) => name in process.env)
+      .map(([name, value]) => [name, isPlain(name, value) ? value : null]),
+    ...[...secretsUsedIn(text)].map((name) => [name, null]),
+  ]);
+}
+
+export function environmentOfRun(runDir: string): UsedEnvironment {
+  const declared = hideDeclaredSecrets(runDir).map((name) => [name, null]);
+  return readContents(runDir)?.environment ?? Object.fromEntries(declared);
 }
 
 function buildsOf({ deployment }: System, root: string): NonNullable<Contents["builds"]> {
@@ -118,10 +140,10 @@ export function readContents(runDir: string): Contents | null {
   if (!existsSync(file)) return null;
   try {
     const text = readFileSync(file, "utf8");
-    const { systemFile, otherImage = null, variables, hidden, lacks, builds } = JSON.parse(text);
+    const { systemFile, otherImage = null, variables, hidden, lacks, ...newer } = JSON.parse(text);
     if (typeof systemFile !== "string" || !(variables && hidden && lacks))
       throw new Error("a field is missing");
-    return { systemFile, otherImage, variables, hidden, lacks, builds };
+    return { systemFile, otherImage, variables, hidden, lacks, ...newer };
   } catch (error) {
     throw new InputError(`${file} is damaged, or was not written by Whitewater`, { cause: error });
   }

@@ -17,7 +17,8 @@ import { hideByName, learnSecret, redactFile } from "./redact.ts";
 import { entriesIn, listSystemFiles, type SharedFiles } from "./shared-files.ts";
 
 /** The reports are not copied: they embed compressed data, so the caller writes them again from the copy. */
-const recordings = "result.json repro.json history.jsonl logs trace messages assertions".split(" ");
+const recordings =
+  "result.json repro.json nodes.json history.jsonl logs trace messages assertions".split(" ");
 const inputs = ["workload.yaml", "schedule.yaml", "checks"];
 /** The limit for what is searched for secrets in one piece: a file, or one line of a history or trace. */
 const pieceMebibytesMax = 64;

@@ -1,3 +1,4 @@
+import type { NodeStart } from "../../../interfaces/node-start.ts";
 import type { CommandProbe } from "../../../interfaces/ready.ts";
 import type { CommandEnd } from "../../command-end.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -32,6 +33,7 @@ export type PodSoftware = {
   ): Promise<Container>;
   /** Creates the container that replaces the pod's current one with another version, without starting it. */
   recreate(pod: Pod, version: string): Promise<Container>;
+  describeStart(pod: Pod): Promise<NodeStart>;
   /** See `RunOrder`. */
   runOrder(pod: Pod, order: string): Promise<void>;
   /** Runs the command of a `ready` probe. Absent: the nodes have no such probe. */

@@ -21,6 +21,7 @@ export async function programSoftware(
     port: ports.client,
     code,
     logs: [],
+    describeStart: async ({ node, address }) => ({ node, address }),
     provenance: { program: `sha256:${hash}` },
     runOrder: async ({ node }) => {
       throw new Error(`${node} runs a built-in system, which has no admin commands`);

@@ -1,6 +1,6 @@
 import type { ContainerPlan } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
-import { imageFact } from "../../../interfaces/planned-images.ts";
+import { imageFact, plannedImages, tagFact } from "../../../interfaces/planned-images.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
 import type { Engine } from "../engine/engine.ts";
 import { runScript } from "../engine/run-script.ts";
@@ -31,10 +31,17 @@ export function thirdPartySoftware(
     logs: containers.logs,
     provenance: {
       system: [...new Set(described)].join(", "),
-      ...Object.fromEntries(digests),
+      ...Object.fromEntries([...digests, ...tagsOf(containers, images)]),
       ...(topology === undefined ? {} : { nodes: names.join(", ") }),
     },
     ...describedNodes(engine, boot, images),
+    async describeStart(pod) {
+      const [{ node, address }, place] = [pod, placeOf(pod)];
+      const { Entrypoint, Cmd } = (await pod.container.inspect()).Config;
+      const words = [Entrypoint ?? [], Cmd ?? []].flat();
+      const setup = node === nodes[0] ? containers.setup(place).map(({ script }) => script) : [];
+      return { node, address, words, env: containers.containerOf(place).env, setup };
+    },
     async runOrder(pod, name) {
       const order = containers.orders?.[name];
       if (order === undefined) throw new RangeError(`unknown admin command ${name}`);
@@ -57,6 +64,16 @@ export function thirdPartySoftware(
       return { version: shown, ...packages };
     },
   };
+}
+
+/** A repeated run finds its images by their ids, so their tags come from the plan. */
+function tagsOf(plan: ContainerPlan, images: SystemImages): string[][] {
+  return [...plannedImages(plan)].flatMap(([user, sources]) => {
+    const names = sources.map((source) => ("name" in source ? source.name : undefined));
+    const used = images.get(user)?.name;
+    const tag = used?.includes("sha256:") ? names.at(-1) : names.find((name) => name === used);
+    return tag === undefined ? [] : [[tagFact(user), tag]];
+  });
 }
 
 /** Empty if the node runs another image than that of the Debian packages. */

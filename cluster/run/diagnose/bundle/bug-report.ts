@@ -1,4 +1,5 @@
 import { checkers } from "porcupine-ts";
+import { lostWritesClause } from "../../../../reports/explanation/totals.ts";
 import { anomalyBlocks } from "../../../../reports/exports/anomaly-blocks.ts";
 import {
   type Block,
@@ -17,7 +18,9 @@ import type { RunFiles } from "../../../../reports/run-files.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
 import { asSentence } from "../../../../reports/wording/describe.ts";
 import { withVariantName } from "../../../../reports/wording/variant.ts";
+import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import type { SharedRun } from "../../../interfaces/shared-run.ts";
+import type { ImageNeed } from "./image-needs.ts";
 import { logExcerpts } from "./log-excerpts.ts";
 
 export type BugFacts = {
@@ -32,9 +35,13 @@ export type BugFacts = {
   /** The files that configure the system and the test. */
   readonly configuration: readonly (readonly [file: string, text: string])[];
   readonly shared: SharedRun;
+  readonly images: readonly ImageNeed[];
+  /** The entries of the run's `nodes.json`. */
+  readonly starts: readonly Mapping[];
 };
 
 const listedMax = 10;
+const commandsMax = 5;
 const aboutTimes =
   "These are the recorded times. The workload below has the planned times, which count from the start of the load. A fault starts later if it waits for its target or trigger, and it ends with the load at the latest.";
 const versionLabels: readonly (readonly [RegExp, string])[] = [
@@ -69,11 +76,12 @@ export function formatBugReport(facts: BugFacts): string {
   // The heading and the meaning are already at the top.
   const context = { bands, headline: focus?.sentence ?? "", again: "" };
   const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);
-  const numbered = { ...list(steps.map((step) => [text(short(step))])), ordered: true };
+  const numbered = { ...list(steps.map((step) => inline(short(step, 600)))), ordered: true };
+  const lost = lostWritesClause(result.checks);
   const sections = [
     [
       heading(1, text(title)),
-      say(`${focus?.meaning ?? ""} ${rate}`.trim()),
+      say(`${focus?.meaning ?? ""} ${lost && `This run had ${lost}. `}${rate}`.trim()),
       say(
         "Whitewater found this. It is a Jepsen-style test tool: it runs concurrent clients against a cluster, injects faults, records every request and response, and checks that record. Times are in seconds since the start of the run, and ◆ marks the operation whose result is wrong.",
       ),
@@ -88,9 +96,12 @@ export function formatBugReport(facts: BugFacts): string {
     section("Observed result", say(short(observed, 1200)), ...evidence),
     section("Versions", versions(view)),
     section("Run the test", ...howToRun(facts)),
+    addresses(facts),
     section("Log lines", ...logExcerpts(facts.files, view)),
     // One section each, so that a long file does not displace the others.
     section("Configuration"),
+    ...commands(facts, "command", "Start command"),
+    ...commands(facts, "setup", "Setup, repeated until it succeeds,"),
     ...facts.configuration.map(([title, value]) => [
       paragraph(code(title)),
       verbatim(value.trimEnd(), /\.ya?ml$/.test(title) ? "yaml" : null),
@@ -98,6 +109,22 @@ export function formatBugReport(facts: BugFacts): string {
   ];
   // GitHub accepts 65,536 characters.
   return compose(sections, { bytesMax: 60_000, leftOut: "The rest is in the archive." });
+}
+
+function addresses({ starts }: BugFacts): Block[] {
+  const rows = starts.map(({ address, node }) => [code(String(address)), text(String(node))]);
+  return rows.length === 0 ? [] : section("Nodes", table([["Address", "Node"].map(text), ...rows]));
+}
+
+/** The commands as they ran, without templates. Nodes with the same command share a section. */
+function commands({ starts }: BugFacts, field: string, title: string): Block[][] {
+  const scripts = [...new Set(starts.flatMap((start) => start[field] ?? []))];
+  const sections = scripts.slice(0, commandsMax).map((script) => {
+    const nodes = starts.filter((start) => start[field] === script).map(({ node }) => node);
+    return [say(`${title} on ${nodes.join(", ")}:`), verbatim(String(script), "sh")];
+  });
+  const rest = paragraph(...inline("The commands of the other nodes are in `run/nodes.json`."));
+  return scripts.length > commandsMax ? [...sections, [rest]] : sections;
 }
 
 function versions({ result: { provenance, seed } }: ViewModel): Block {
@@ -111,7 +138,7 @@ function versions({ result: { provenance, seed } }: ViewModel): Block {
   return table([["Component", "Version"].map(text), ...rows, ["Whitewater", own].map(text)]);
 }
 
-function howToRun({ name, view: { result }, shared }: BugFacts): Block[] {
+function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[] {
   const { driver, provenance } = result;
   const version = provenance["whitewater"];
   const variable = (name: string) =>
@@ -120,9 +147,12 @@ function howToRun({ name, view: { result }, shared }: BugFacts): Block[] {
     `A secret of your choice in place of each \`***\` in \`run/${path}\`.`;
   const file = ([path, why]: [string, string]) =>
     `Your own \`run/${path}\`, if the test uses it. It is not included (${why}).`;
+  const image = ({ tag, isLocal }: ImageNeed) =>
+    `The image \`${tag}\`. ${isLocal ? "It is a local tag, and" : "If no registry has it, it"} is missing from the archive. Ask the reporter for its Dockerfile, or for the output of \`docker save\`.`;
   const needs = [
     `Node.js 20.12 or later${driver === "docker" ? ", Docker," : ""} and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
     ...(driver === "running" ? ["A running cluster, with its addresses in the system file."] : []),
+    ...images.map(image),
     ...shared.variables.map(variable),
     ...shared.masked.slice(0, listedMax).map(secret),
     ...Object.entries(shared.omitted).slice(0, listedMax).map(file),
@@ -134,7 +164,7 @@ function howToRun({ name, view: { result }, shared }: BugFacts): Block[] {
   return [
     paragraph(...inline(intro)),
     list(needs.map(inline)),
-    verbatim(`tar -xzf ${name}.tar.gz\ncd ${name}\nwhitewater run ./run`, "sh"),
+    verbatim(`tar -xzf ${name}.tar.gz\ncd ${name}\n${result.repeat}`, "sh"),
     paragraph(...inline(exit)),
   ];
 }

@@ -1,3 +1,4 @@
+import { stringify } from "yaml";
 import type { FaultBand } from "../../../../reports/nodes/fault-bands.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
@@ -82,6 +83,11 @@ function faultStep(band: FaultBand, { result }: ViewModel, summary: string, from
     return `At ${from}, freeze ${targets}, as with SIGSTOP. Resume at ${to}.`;
   if (band.kind === "partition")
     return `At ${from}, partition the network between the nodes: ${effects}. Clients still reach all nodes. Heal it at ${to}.`;
-  const settings = Object.keys(detail).length === 0 ? "" : ` Settings: ${JSON.stringify(detail)}.`;
+  const settings = Object.keys(detail).length === 0 ? "" : ` Settings: ${asYaml(detail)}.`;
   return `From ${from} to ${to}: ${summary[0]?.toLowerCase()}${summary.slice(1)}. In this run, ${effects || `it targeted ${targets}`}.${settings}`;
+}
+
+function asYaml(value: object): string {
+  const options = { collectionStyle: "flow", lineWidth: 0 } as const;
+  return `\`${stringify(value, options).trim()}\``;
 }

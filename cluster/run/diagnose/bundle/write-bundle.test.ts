@@ -6,11 +6,17 @@ import { formatHeader, formatOp, models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { writeResult } from "../../../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../../../reports/testing/synthetic-run.ts";
-import { keepSystem, readArchivedSystem } from "../../../systems/archive/archived-system.ts";
+import {
+  environmentOfRun,
+  keepSystem,
+  readArchivedSystem,
+} from "../../../systems/archive/archived-system.ts";
 import { redactFile } from "../../../systems/archive/redact.ts";
 import { shareRun } from "../../../systems/archive/share-run.ts";
 import { entriesIn } from "../../../systems/archive/shared-files.ts";
 import { readSystem } from "../../../systems/read-system.ts";
+import { saveStarts } from "../../lifecycle/saved-starts.ts";
+import { assignments } from "../../planning/repeat-command.ts";
 import { writeBundle } from "./write-bundle.ts";
 
 const known = new Map(Object.entries(models));
@@ -169,8 +175,9 @@ t.test(
   "a Compose service keeps its build context, and a variable with a password must be set",
   async (t) => {
     process.env["DB_URL"] = "db://me:LEAK-in-compose@db";
+    Object.assign(process.env, { DB_TAG: "7.2", DB_PIN: "hunter2", DB_PASS: "123" });
     const services = `services:
-  db: { build: { context: ../store, dockerfile: db.Dockerfile }, environment: [DB_URL] }
+  db: { build: { context: ../store, dockerfile: db.Dockerfile }, environment: [DB_URL, DB_TAG, DB_PIN, DB_PASS] }
   app: { build: ../app }`;
     const ofCompose = system.replace(
       /image.*/,
@@ -181,12 +188,57 @@ t.test(
 
     const { top, variables, contexts, report } = await bundle(run);
 
-    t.same({ variables, contexts }, { variables: ["DB_URL"], contexts: ["system/store"] });
+    t.same(
+      { variables, contexts },
+      { variables: ["DB_URL", "DB_PASS"], contexts: ["system/store"] },
+    );
     t.match(report, "FROM scratch");
+    const named = (name: string) => `${name}="\${${name}?}"`;
+    t.match(report, `${named("DB_URL")} ${named("DB_PASS")} whitewater run ./run`);
+    t.equal(
+      assignments(environmentOfRun(run)),
+      `${named("DB_URL")} DB_TAG=7.2 ${named("DB_PIN")} ${named("DB_PASS")} `,
+    );
     t.notMatch(readFileSync(join(top, "run/system.json"), "utf8"), "LEAK");
     await t.rejects(bundle(run, 1, join(run, "notes.txt")), /Choose another folder/);
   },
 );
+
+t.test("the report has the commands, addresses, lost writes and missing images", async (t) => {
+  const run = await storeRun(t, { test: { "system.yaml": system, "client.py": "" }, store: {} });
+  const env = { MODE: "a b", DB_PASSWORD: "LE'AK" };
+  const starts = [
+    { node: "n1", address: "10.0.0.3", words: ["sh", "-c", "cd /\ntiny"], setup: ["join n2"] },
+    { node: "n2", address: "10.0.0.2", words: ["tiny", "-a", "LE'AK", "-pLEAK"], env },
+  ];
+  await saveStarts(run, starts, new Map([["ROOT_PASSWORD", "LEAK"]]));
+  const stats = { totals: { lostWrites: { count: 471, keys: 10, isExact: true } } };
+  const detail = { delayMs: 80, links: ["n1"] };
+  await writeResult(run, {
+    ...result,
+    checks: result.checks.map((check) => ({ ...check, stats: { ...check.stats, ...stats } })),
+    faults: result.faults.map((one) => ({ ...one, fault: "custom.mjs", detail })),
+    provenance: {
+      ...{ system: "tiny:dev sha256:1", "image of the nodes": "sha256:1" },
+      ...{ "tag of the clients": "client:dev", "image of the clients": "sha256:2" },
+      ...{
+        "tag of etcd": "etcd:3",
+        "image of etcd": "etcd@sha256:3",
+        "image of built": "sha256:4",
+      },
+    },
+  });
+
+  const { report, missingImages } = await bundle(run);
+
+  t.match(report, "471 acknowledged writes lost on 10 keys");
+  t.match(report, "Settings: `{ delayMs: 80, links: [ n1 ] }`");
+  t.match(report, "| `10.0.0.3` | n1 |\n| `10.0.0.2` | n2 |");
+  t.match(report, /on n1:\n\n```sh\ncd \/\ntiny\n.*Setup.*join n2/s);
+  t.match(report, "export MODE='a b'\nexport DB_PASSWORD='***'\ntiny -a '***' '-p***'");
+  t.match(report, "`tiny:dev`. It is a local tag, and is missing from the archive.");
+  t.same(missingImages, ["tiny:dev", "client:dev"]);
+});
 
 t.test("a trace is streamed, and a file or line over the limit is refused", async (t) => {
   const run = await storeRun(t, { test: { "system.yaml": system, "client.py": "" }, store: {} });

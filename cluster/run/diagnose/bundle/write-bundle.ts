@@ -12,8 +12,11 @@ import { shownHistory } from "../../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../../reports/view-model.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { SharedRun, ShareOptions } from "../../../interfaces/shared-run.ts";
+import { readStarts } from "../../lifecycle/saved-starts.ts";
+import { assignments } from "../../planning/repeat-command.ts";
 import { openFailure, openOriginal } from "../failure.ts";
 import { formatBugReport } from "./bug-report.ts";
+import { imageNeeds } from "./image-needs.ts";
 import { type FaultSummaries, faultSteps, plainSteps } from "./plain-steps.ts";
 
 export type Bundle = SharedRun & {
@@ -22,6 +25,8 @@ export type Bundle = SharedRun & {
   /** The archive holds the shrunk run instead of the original. */
   readonly isShrunk: boolean;
   readonly hasRate: boolean;
+  /** The local images that the recipient can neither pull nor build. */
+  readonly missingImages: readonly string[];
 };
 
 type BundleOptions = Pick<ShareOptions, "mebibytesMax" | "signal" | "allowUnknownSecrets"> & {
@@ -56,23 +61,25 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
     const shared = await options.share({ ...options, ...source, into: copy, startedMs });
     // Everything below reads only the copy, so no secret can reach the reports.
     const { result, workload } = await openFailure(copy);
-    await writeResult(copy, { ...result, repeat: "whitewater run ./run" });
+    const variables = assignments(Object.fromEntries(shared.variables.map((one) => [one, null])));
+    await writeResult(copy, { ...result, repeat: `${variables}whitewater run ./run` });
     const done = { shrink: shrunk !== null, bundle: true };
     await writeReport(copy, undefined, { launcher: ["whitewater"], runDir: "./run", done });
     const files = await readRun(copy);
     const view = viewModel(files);
     const steps = plainSteps(result, workload, faultSteps(files, view, options.faults));
-    const unmeasured = "It occurred once; how often it recurs was not measured.";
+    const unmeasured = "The failure occurred in one run; how often it recurs was not measured.";
     const rate =
       (await readDiagnosis(copy, result))?.rate ??
-      (driver === "sim" ? "It occurred in a deterministic simulation." : unmeasured);
+      (driver === "sim" ? "The failure occurred in a deterministic simulation." : unmeasured);
     const minimal =
       shrunk === null
         ? "These steps are not minimal, so some of them may be unnecessary."
         : `Whitewater searched for the smallest test that fails. ${shrunk}`;
     const configuration = await readConfiguration(copy, shared);
     const facts = { name, files, view, steps, minimal, rate, configuration, shared };
-    const report = formatBugReport(facts);
+    const images = imageNeeds(result.provenance);
+    const report = formatBugReport({ ...facts, images, starts: await readStarts(copy) });
     await writeFile(join(staging, name, "README.md"), report);
     const tar = pack(staging, { entries: [name], map: (one) => ({ ...one, uid: 0, gid: 0 }) });
     await pipeline(tar, createGzip(), createWriteStream(partial), { signal: options.signal });
@@ -83,6 +90,7 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
       bugReport,
       isShrunk: shrunk !== null,
       hasRate: rate !== unmeasured,
+      missingImages: images.filter(({ isLocal }) => isLocal).map(({ tag }) => tag),
       ...shared,
     };
   } finally {

@@ -230,3 +230,17 @@ t.test("only a smaller result that failed again replaces an earlier one", async 
   t.same(readdirSync(runDir), ["shrink.json", "shrunk"]);
   t.same(readdirSync(join(runDir, "shrunk")), ["repro.json", "workload.yaml"]);
 });
+
+t.test("the regression test has a relative path, and names its variables", async (t) => {
+  const text = `system: store\nenv: { A: "\${secret.STORE_LOGIN}" }`;
+  const folder = t.testdir({ "store.yaml": text, run: { "system.yaml": text } });
+  const workload = { ...failure.workload, system: join(folder, "store.yaml") };
+  const own = { ...failure, runDir: join(folder, "run"), workload };
+
+  const { command } = await shrinkAndStore({ ...options, failure: own, storedTrial: trial });
+
+  const written = readFileSync(join(folder, "run/shrunk/workload.yaml"), "utf8");
+  t.equal(parse(written).system, "../../store.yaml");
+  t.notMatch(written, folder);
+  for (const one of [written, command]) t.match(one, /STORE_LOGIN="\$\{STORE_LOGIN\?\}" /);
+});

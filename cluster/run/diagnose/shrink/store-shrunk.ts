@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { parse } from "yaml";
 import { type ShrinkSummary, shrinkFile } from "../../../../reports/store/diagnosis.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
@@ -8,8 +8,10 @@ import { formatVariant } from "../../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../../reports/write-whole.ts";
 import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import { ClusterError, InputError } from "../../../interfaces/errors.ts";
+import { environmentOfRun } from "../../../systems/archive/archived-system.ts";
 import { range, runMany } from "../../execute/run-many.ts";
-import { repeatCommand } from "../../planning/repeat-command.ts";
+import { assignments, repeatCommand } from "../../planning/repeat-command.ts";
+import { findOwnSystem, isOutsideRun } from "../../prepare/read-stored-run.ts";
 import { type Failure, readMapping } from "../failure.ts";
 import { addToRate, allRuns, describeRate, noRuns, type Tally, withOutcome } from "../rate.ts";
 import type { Trial, TrialResult } from "../trial.ts";
@@ -67,7 +69,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   const [workload, isSmaller] = [trimmed(found), found !== start.workload];
   const candidate = { workload: parse(formatShrunk(workload, [])), seed };
   let rate = noRuns;
-  let error: unknown;
+  let last: TrialResult | undefined;
   // A simulated run is short enough to finish after Ctrl-C.
   const limits = driver === "sim" ? {} : { signal };
   await runMany(range(1, policy.finalRuns), limits, async (run) => {
@@ -75,22 +77,18 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     const trial = await (isStored
       ? storedTrial(candidate)
       : replaceIfFailed(folder, () => storedTrial({ ...candidate, keepIn: folder })));
-    [rate, error] = [withOutcome(rate, trial.outcome), trial.error];
+    [rate, last] = [withOutcome(rate, trial.outcome), trial];
     options.onProgress?.({ ...trial, runs: runs + run, change: "the finished file", best });
   });
   const verified = rate.same > 0;
   if (!verified && tally.same === 0) {
     const others = `Neither did it recur in ${plural(runs, "other run")} of the search`;
-    throw error ?? new InputError(`the failure did not recur: ${describeRate(rate)}. ${others}`);
+    const why = last?.outcome === "undecided" ? `. The last run was undecided: ${last.reason}` : "";
+    const message = `the failure did not recur: ${describeRate(rate)}. ${others}${why}`;
+    throw last?.error ?? new InputError(message);
   }
   const file = verified ? "shrunk/workload.yaml" : "shrunk.yaml";
-  const header = [
-    `Shrunk from the run ${failure.result.run}. Finding: ${kind}.`,
-    verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
-    // The file may be committed, so it must not name this machine's launcher.
-    commandOf(failure, "THIS_FILE", seed).replace(/^.*(?= run THIS_FILE)/, "  npx whitewater"),
-  ];
-  await writeWhole(join(runDir, file), formatShrunk(workload, header));
+  const command = await writeTest(failure, join(runDir, file), { workload, seed, verified });
   if (verified) rate = await addToRate(folder, rate);
   if (verified && isSmaller) await rm(unconfirmedFile, { force: true });
   const record: ShrinkRecord = {
@@ -101,11 +99,35 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     schedule: scheduleLines(workload),
     workload: file,
     report: verified ? "shrunk/report.html" : null,
-    command: commandOf(failure, relative(".", join(runDir, file)), seed),
+    command,
   };
   if (verified || !earlier)
     await writeWhole(join(runDir, shrinkFile), `${JSON.stringify(record, null, 2)}\n`);
   return record;
+}
+
+/** The file may be committed, so it names neither this machine's launcher nor an absolute path. Returns the command that runs it. */
+async function writeTest(
+  failure: Failure,
+  file: string,
+  { workload, seed, verified }: { workload: Mapping; seed: number; verified: boolean },
+): Promise<string> {
+  const { runDir, result, kind } = failure;
+  let { system } = workload;
+  if (typeof system === "string" && isOutsideRun(system)) {
+    const recorded = resolve(runDir, system);
+    system = relative(dirname(file), findOwnSystem(recorded, result.subject, runDir) ?? recorded);
+  }
+  const variables = assignments(environmentOfRun(runDir));
+  const words = commandOf(failure, "THIS_FILE", seed).replace(/^.*(?=run THIS_FILE)/, "");
+  const header = [
+    `Shrunk from the run ${result.run}. Finding: ${kind}.`,
+    verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
+    `  ${variables}npx whitewater ${words}`,
+    ...(system === undefined ? [] : ["If you move this file, update its relative paths."]),
+  ];
+  await writeWhole(file, formatShrunk({ ...workload, system }, header));
+  return variables + commandOf(failure, relative(".", file), seed);
 }
 
 /** The user has reviewed only the code that the original run names. `storedTrial` checks the faults. */
