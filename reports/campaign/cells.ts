@@ -58,7 +58,9 @@ export function scheduleName(schedule: string): string {
 export function cellInWords(cell: CellName, seed?: number): string {
   const faults = cell.schedule === "own" ? scheduleName("own") : `${cell.schedule} schedule`;
   const details = seed === undefined ? faults : `${faults}, seed ${seed}`;
-  return `${cell.workload} on ${subjectName(cell)} (${details})`;
+  // The default workload of a system file has the name of its system.
+  const workload = cell.workload === cell.subject ? "" : `${cell.workload} on `;
+  return `${workload}${subjectName(cell)} (${details})`;
 }
 
 export function runInWords(run: CampaignRun): string {

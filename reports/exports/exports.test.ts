@@ -224,7 +224,7 @@ t.test("annotations are limited to ten per kind, and values cannot inject comman
   t.equal(lines.length, 10);
   t.match(lines.at(-1), "16 more");
   for (const line of lines) t.notMatch(line, /[\r\n]/);
-  t.match(lines[0], "title=invalid%3A nightly.a%2Cb%3Ac%2C storm%2C seed 0::");
+  t.match(lines[0], /title=invalid%3A a%2Cb%3Ac on \S+ \(storm schedule%2C seed 0\)::/);
   t.match(lines[0], "%0A::error::forged %25");
   t.same(annotations(suiteOfCampaign(campaign([{ ...run, verdict: "valid" }]))), []);
 });

@@ -22,10 +22,12 @@ export function annotations({ cases }: Suite): string[] {
 
 function commands(kind: "error" | "warning", cases: Suite["cases"]): string[] {
   const shown = cases.length > annotationsMax ? cases.slice(0, annotationsMax - 1) : cases;
-  const lines = shown.map(({ group, name, outcome, anomaly, message }) => {
-    const found = anomaly === null ? outcome : classNamed(anomaly).title;
-    return command(kind, `${found}: ${group}, ${name}`, message);
-  });
+  const lines = shown.map(
+    ({ group, name, title = `${group}, ${name}`, outcome, anomaly, message }) => {
+      const found = anomaly === null ? outcome : classNamed(anomaly).title;
+      return command(kind, `${found}: ${title}`, message);
+    },
+  );
   const rest = cases.length - shown.length;
   if (rest > 0) lines.push(command(kind, `${rest} more`, "The summary lists them all."));
   return lines;

@@ -1,7 +1,13 @@
 import type { CampaignResult, CampaignRun, CanaryResult, Outcome } from "../campaign/campaign.ts";
 import { isCaught, outcomeOf, vacuousRuns } from "../campaign/campaign.ts";
 import { canaryInWords } from "../campaign/canary-in-words.ts";
-import { anomalyClassOf, cellName, findingsIn, subjectName } from "../campaign/cells.ts";
+import {
+  anomalyClassOf,
+  cellName,
+  findingsIn,
+  runInWords,
+  subjectName,
+} from "../campaign/cells.ts";
 import { incompleteInWords } from "../campaign/evidence-gaps.ts";
 import { isKnownRun } from "../campaign/findings/notes.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
@@ -24,6 +30,8 @@ export type Case = {
   readonly group: string;
   /** Unique within its group. */
   readonly name: string;
+  /** Names a campaign's run for people. `group` and `name` identify it in test histories, so they must not change. */
+  readonly title?: string;
   readonly outcome: Outcome;
   /** The main finding of a campaign's run. Absent if nothing was found. */
   readonly finding?: string;
@@ -136,6 +144,7 @@ function caseOf(campaign: string, run: CampaignRun, isMixed: boolean): Case {
   return {
     group: `${campaign}.${run.workload}`,
     name: `${subject}${run.schedule}, seed ${run.seed}`,
+    title: runInWords(run),
     outcome,
     anomaly: anomalyClassOf(run),
     message: (outcome in messages ? messages[outcome as "skipped"] : undefined) ?? run.sentence,

@@ -1,5 +1,4 @@
 import type { ComponentChildren, VNode } from "preact";
-import { formatShareOf } from "../../../campaign/builds/comparison-in-words.ts";
 import { cellInWords } from "../../../campaign/cells.ts";
 import type { CampaignFinding } from "../../../campaign/findings/campaign-findings.ts";
 import { type CampaignPlace, findingSteps } from "../../../campaign/findings/finding-steps.ts";
@@ -40,7 +39,7 @@ export function FindingDetails(
   props: DetailsProps & { readonly finding: CampaignFinding; readonly children: ComponentChildren },
 ): VNode {
   const { finding, place, variants, onChoose } = props;
-  const { name, state, nights, cells, first, last } = finding;
+  const { name, state, nights, first, last } = finding;
   const { shrunk, base = null, runDir = null } = finding.shrink ?? {};
   const steps = place === undefined || state === "gone" ? [] : findingSteps(finding, place);
   const otherNames = otherNamesOf(finding);
@@ -49,8 +48,7 @@ export function FindingDetails(
       <summary>Details</summary>
       {props.children}
       <p>
-        Seen in {formatShareOf(rateOf(finding))} over {plural(nights, "campaign")}, counting only
-        the {plural(Object.keys(cells).length, "cell")} in which it occurs.{" "}
+        Seen in {plural(rateOf(finding).seen, "run")} over {plural(nights, "campaign")}.{" "}
         {isSeen(finding) && (
           <button type="button" class="link" onClick={() => onChoose(name)}>
             List its runs

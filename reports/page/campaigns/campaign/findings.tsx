@@ -2,6 +2,8 @@ import type { VNode } from "preact";
 import { formatShareOf } from "../../../campaign/builds/comparison-in-words.ts";
 import type { Share } from "../../../campaign/builds/significance.ts";
 import type { Notes } from "../../../campaign/campaign.ts";
+import type { CampaignSummary } from "../../../campaign/campaign-summary.ts";
+import { addCounts, cellKey } from "../../../campaign/cells.ts";
 import type { CampaignFinding } from "../../../campaign/findings/campaign-findings.ts";
 import { type Finding, isSeen, rateOf } from "../../../campaign/findings/findings-over.ts";
 import { type FindingLists, listTitles } from "../../../campaign/findings/list-findings.ts";
@@ -15,6 +17,7 @@ import { Cause, type DetailsProps, FindingDetails } from "./finding-diagnosis.ts
 type ListProps = DetailsProps & {
   readonly list: keyof FindingLists;
   readonly baseline: Notes | undefined;
+  readonly nights: readonly CampaignSummary[];
   /** The findings after each campaign, oldest first. */
   readonly history: readonly (readonly Finding[])[];
 };
@@ -42,10 +45,10 @@ export function FindingsSection(props: ListProps & { readonly lists: FindingList
 }
 
 function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): VNode {
-  const { finding, list, history } = props;
+  const { finding, list } = props;
   const { name, note, state, last } = finding;
   const { base, run } = last;
-  const rates = ratesByCampaign(name, history);
+  const rates = ratesByCampaign(finding, props);
   const now = rates.at(-1);
   const cells = plural(Object.keys(finding.cells).length, "cell");
   const title = prose(titleOfFinding(finding));
@@ -79,14 +82,19 @@ function FindingRow(props: ListProps & { readonly finding: CampaignFinding }): V
 }
 
 /** A finding has only running totals, so a campaign's share is what it added to them. */
-function ratesByCampaign(name: string, history: ListProps["history"]): Share[] {
+function ratesByCampaign({ name, cells }: Finding, { history, nights }: ListProps): Share[] {
   const totals = history.map((all) =>
     rateOf(all.find((one) => one.name === name) ?? { cells: {} }),
   );
-  return totals.map(({ seen, runs }, at) => ({
-    seen: seen - (totals[at - 1]?.seen ?? 0),
-    runs: runs - (totals[at - 1]?.runs ?? 0),
-  }));
+  return totals.map((total, at) => {
+    const before = totals[at - 1] ?? { seen: 0, runs: 0 };
+    const seen = total.seen - before.seen;
+    if (seen === 0) return { seen, runs: total.runs - before.runs };
+    // The totals omit runs with other findings, which would give two findings of one cell 100% each.
+    const own = nights[at]?.cells.filter((cell) => cellKey(cell.name) in cells) ?? [];
+    const { valid = 0, invalid = 0 } = own.map(({ counts }) => counts).reduce(addCounts, {});
+    return { seen, runs: valid + invalid };
+  });
 }
 
 function Trend({ finding, rates }: { finding: Finding; rates: readonly Share[] }): VNode {

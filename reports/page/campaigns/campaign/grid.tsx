@@ -18,7 +18,8 @@ export function GridSection(props: {
         {grid.rows.map((row) => (
           <tr key={`${row.workload} ${row.subject} ${row.bug}`}>
             <th scope="row">
-              {row.workload} <small>{subjectName(row)}</small>
+              {row.workload}{" "}
+              {subjectName(row) !== row.workload && <small>{subjectName(row)}</small>}
             </th>
             {row.cells.map((cell, at) => (
               <td key={grid.schedules[at]} class="cell">
