@@ -27,6 +27,7 @@ export function customFault(name: string, callModule: CallModule = notLoaded): F
     name,
     summary: "A custom fault",
     needs: "exec",
+    isUnrepeatable: true,
     failsBySetup: true,
     hasOpaqueProbe: true,
     parameters: {

@@ -136,6 +136,8 @@ export type FaultTraits = {
   readonly cutsPower?: true;
   /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */
   readonly failsBySetup?: true;
+  /** Set if it may change the system for good, so that a schedule with it must not run twice. */
+  readonly isUnrepeatable?: true;
   /** Set if the probe may mistake the effect of any other fault for its own. */
   readonly hasOpaqueProbe?: true;
   /** How an entry depends on the leader, apart from its selectors. */

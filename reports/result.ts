@@ -194,10 +194,29 @@ export type RunResult = {
   /** Environment failures during the run, such as effects that outlasted their heal or nodes that the host killed. */
   readonly environment: readonly string[];
   readonly interrupted: boolean;
+  /** Present if the machine was short of CPU during the load. */
+  readonly overload?: CpuShortage & {
+    /** How much longer than planned the load ran, in order to reach the minimum of evidence. */
+    readonly extendedMs?: Duration;
+    /** Whether the overload explains a `vacuous` or `unknown` verdict. */
+    readonly isCause: boolean;
+  };
   /** The maximum offset between the nodes' times and the history's. Absent if both use the same clock. */
   readonly clockErrorNs?: Count;
   /** Facts about the environment, such as the Git commit, image digest, kernel, versions and event-loop delay. */
   readonly provenance: Readonly<Record<string, string>>;
+};
+
+/** How short of CPU a machine was. The percentages are shares of the time. */
+export type CpuShortage = {
+  /** At least one task waited for a core. Absent if the kernel does not report it. */
+  readonly pressurePercent?: Count;
+  /** The hypervisor ran other guests. */
+  readonly stealPercent: Count;
+  /** The mean delay of Whitewater's timers. */
+  readonly lagMs: Count;
+  /** Whitewater or a node had almost no CPU. */
+  readonly stalledPercent: Count;
 };
 
 /** One trace line of a node; `mono` is nanoseconds since the run began. */

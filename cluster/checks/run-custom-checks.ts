@@ -7,6 +7,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { splitWords } from "../interfaces/split-words.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
 import { notStoredAdvice } from "../systems/archive/not-stored.ts";
 import type { ModuleJob } from "./module-process.ts";
 import { malformed, readResult } from "./read-result.ts";
@@ -54,7 +55,7 @@ export async function loadCustomCode(
     const job = {
       ...moduleCommand("fault-process", { file }),
       input: "",
-      timeoutMs: 60_000,
+      timeoutMs: scaled(60_000),
       signal,
     };
     loaders.set(`fault ${file}`, [file, () => runProcess(job)]);

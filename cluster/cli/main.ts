@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { Command, CommanderError } from "commander";
 import { projectRoot, projectVersion } from "../interfaces/project.ts";
+import { checkTimeoutScale } from "../interfaces/timeout-scale.ts";
 import { commands } from "./command-table.ts";
 import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
 import { acceptFormerFlags, withTypedFlags } from "./terminal/former-flags.ts";
@@ -41,6 +42,7 @@ export async function runArguments(args: readonly string[]): Promise<void> {
     .showHelpAfterError("Run `whitewater --help` for usage.")
     .addHelpText("after", exitCodeHelp)
     .addHelpText("after", manualHelp("cluster/docs/cli-reference.md"))
+    .hook("preAction", checkTimeoutScale)
     .exitOverride();
   for (const { call, description, manual, load } of commands) {
     const [name = "", ...usage] = call.split(" ");

@@ -1,8 +1,9 @@
 import type { NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
 
 /** How long a command of a system file may take before it is stopped. */
-export const commandWithinMs = 30_000;
+export const commandWithinMs: number = scaled(30_000);
 
 const linesShownMax = 5;
 

@@ -2,8 +2,9 @@ import type { Control } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
 import type { NodeName, Requester } from "../interfaces/node-env.ts";
 import { crashLine, crashPath } from "../interfaces/node-launch.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
 
-const answerWithinMs = 2000;
+const answerWithinMs = scaled(2000);
 
 /** Crashes real nodes at protocol steps. A built-in program receives the step, and exits when it gets there. */
 export class RealCrashes {

@@ -1,8 +1,9 @@
 import type { ClockSetting } from "../interfaces/control.ts";
 import type { NodeFile } from "../interfaces/node-launch.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
 
 /** How long a node has to exit after SIGTERM, as with `docker stop`. */
-export const terminateWithinMs = 10_000;
+export const terminateWithinMs: number = scaled(10_000);
 
 /** One node's process across restarts, on any driver. Methods are idempotent, as `Control` requires. */
 export type RealNode = {

@@ -1,11 +1,12 @@
 import { EventEmitter, once } from "node:events";
 import { createInterface, type Interface } from "node:readline";
+import { scaled } from "../interfaces/timeout-scale.ts";
 
 /** A request from one process to another. Responses may arrive out of order. */
 export type RpcRequest<Command> = { readonly id: number; readonly command: Command };
 export type Answer = { readonly id: number; readonly value?: unknown; readonly error?: string };
 
-const answerWithinMs = 20_000;
+const answerWithinMs = scaled(20_000);
 
 export type RpcClient<Command> = {
   /** Rejects if the command fails, the other process is gone, or it does not respond in time (default: 20 s). */

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
+import { scaled } from "../interfaces/timeout-scale.ts";
 
 /** The process that owns a run's resources. A field is empty if the platform does not provide it. */
 export type Owner = {
@@ -95,7 +96,11 @@ function startTimeFromPs(pid: number): string | null {
 /** Empty when the program fails. The fixed locale and time zone make dates comparable between runs. */
 function outputOf(program: string, ...args: string[]): string {
   const env = { LC_ALL: "C", TZ: "UTC0" };
-  const { status, stdout } = spawnSync(program, args, { env, encoding: "utf8", timeout: 5000 });
+  const { status, stdout } = spawnSync(program, args, {
+    env,
+    encoding: "utf8",
+    timeout: scaled(5000),
+  });
   return status === 0 ? stdout.trim() : "";
 }
 

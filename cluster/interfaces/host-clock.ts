@@ -1,4 +1,5 @@
 import type { Clock, Timer } from "./node-env.ts";
+import { timeoutScale } from "./timeout-scale.ts";
 
 /** The host's clocks, for clients and nodes. `now` counts nanoseconds from `originNs`, which is a `process.hrtime` value. */
 export function createHostClock(originNs: number): Clock {
@@ -6,6 +7,7 @@ export function createHostClock(originNs: number): Clock {
   return {
     now,
     wallMs: Date.now,
+    timeoutScale: timeoutScale(),
     setTimer: (delayMs, onTimer) => setTimer(now, delayMs, onTimer),
   };
 }

@@ -34,6 +34,8 @@ export type Clock = {
   wallMs(): number;
   /** Calls back once, not before `delayMs` milliseconds (>= 0, fractions allowed) have passed. */
   setTimer(delayMs: number, onTimer: () => void): Timer;
+  /** The factor for Whitewater's own time limits. Absent in virtual time. */
+  readonly timeoutScale?: number;
 };
 
 /** Carries frames between nodes. Delivery is unordered, lossy and at most once. */

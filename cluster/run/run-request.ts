@@ -2,7 +2,7 @@ import type { HistoryHeader, Op } from "porcupine-ts";
 import type { Shortened } from "../../nemesis/actor/injector.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { type FaultRecord, faultRecords } from "../../nemesis/verdict/fault-records.ts";
-import type { CheckerResult } from "../../reports/result.ts";
+import type { CheckerResult, CpuShortage } from "../../reports/result.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Capability, Driver, KeptNode } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
@@ -25,6 +25,8 @@ export type RunRequest = {
   /** The absolute path of an existing, empty folder. */
   readonly runDir: string;
   readonly repeat: string;
+  /** Whether the load keeps its length on an overloaded machine. */
+  readonly isDurationFixed?: boolean;
   /** Fault kinds that were requested but skipped. */
   readonly skippedFaults: readonly string[];
   /** Why each of them was skipped. */
@@ -96,6 +98,12 @@ export type Load = {
   readonly exits: readonly ProcessExit[];
   /** Present if the live check stopped the load: when, and for which anomaly. */
   readonly stoppedEarly?: { readonly atNs: number; readonly anomaly: string } | undefined;
+  /** Whether the live check has proven an anomaly. */
+  readonly hasLiveAnomaly?: boolean;
+  /** Absent in the simulator. */
+  readonly shortage?: CpuShortage;
+  /** How long the rounds lasted that were added because of the shortage. */
+  readonly extendedMs?: number | undefined;
   /** Figures about this machine, for provenance. */
   readonly machine: Readonly<Record<string, string>>;
 };

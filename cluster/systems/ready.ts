@@ -3,6 +3,7 @@ import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/dia
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import type { CommandConfig, NodePlace } from "../interfaces/container.ts";
 import type { Readiness, ReadyProbe } from "../interfaces/ready.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
 import { durationText } from "../interfaces/timeouts.ts";
 import { Connections } from "./clients/connections.ts";
 import type { TextOutcome } from "./clients/exchange-text.ts";
@@ -74,8 +75,10 @@ type Context = Pick<System, "deployment" | "tls" | "placeOf"> & {
 export function convertReady({ ready, port }: SystemConfig, context: Context): ReadyProbe | null {
   if (ready === undefined || ready === false) return null;
   const { compile, placeOf, report } = context;
-  const { command, log, timeout = readyTimeoutDefault } = ready;
-  const common = { place: placeOf(["ready"]), withinMs: parseDurationMs(timeout) };
+  const { command, log, timeout } = ready;
+  const withinMs =
+    timeout === undefined ? scaled(parseDurationMs(readyTimeoutDefault)) : parseDurationMs(timeout);
+  const common = { place: placeOf(["ready"]), withinMs };
   if (log !== undefined) {
     try {
       return { ...common, kind: "log", pattern: new RegExp(log) };

@@ -1,6 +1,7 @@
 import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
 import { defaultStartMs, durationText, type Timeouts } from "../interfaces/timeouts.ts";
 
 type WithDefault = Record<"setup" | "restart" | "failover", string>;
@@ -45,17 +46,20 @@ export function parseTimeouts(
   written: TimeoutsConfig = {},
   compose: { readonly healthyWithinMs: number } | null = null,
 ): Timeouts {
-  const { setup, restart, failover } = withDefaults<WithDefault>(written, keys);
+  const filled = withDefaults<WithDefault>(written, keys);
+  const waitMs = (name: "setup" | "restart"): number =>
+    name in written ? parseDurationMs(filled[name]) : scaled(parseDurationMs(filled[name]));
   const { start, operation, recovery } = written;
   const startDefaultMs =
     compose === null
       ? defaultStartMs.plain
-      : Math.min(longestMs, Math.max(defaultStartMs.compose, Math.ceil(compose.healthyWithinMs)));
+      : Math.max(defaultStartMs.compose, Math.ceil(compose.healthyWithinMs));
   return {
-    startMs: start === undefined ? startDefaultMs : parseDurationMs(start),
-    setupMs: parseDurationMs(setup),
-    restartMs: parseDurationMs(restart),
-    failoverMs: parseDurationMs(failover),
+    startMs:
+      start === undefined ? Math.min(longestMs, scaled(startDefaultMs)) : parseDurationMs(start),
+    setupMs: waitMs("setup"),
+    restartMs: waitMs("restart"),
+    failoverMs: parseDurationMs(filled.failover),
     ...(operation !== undefined && { operationMs: parseDurationMs(operation) }),
     ...(recovery !== undefined && { recoveryMs: parseDurationMs(recovery) }),
   };

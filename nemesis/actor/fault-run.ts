@@ -8,16 +8,11 @@ import { hasStateProof } from "../probes/state-probe.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
+import { healLimitMs } from "./heal-limit.ts";
 import { atMoment, type Routine, resultOf } from "./interpreter.ts";
 
 /** The interval between probes, and between all other retries. */
 export const againMs = 250;
-/** How long an effect may take to go away after its heal. */
-const outliveMs = 20_000;
-/** The same limit for nodes that were down. They restart under load, and may have to catch up before they respond. */
-const restartDefaultMs = 60_000;
-/** How long to wait for a node with damaged files, which may refuse to start. */
-const damagedRestartMs = 5000;
 const probesBeforeMax = 3;
 /** The retry interval of the baseline probe while another fault hides the targets. */
 const hiddenMs = 1;
@@ -363,11 +358,9 @@ export class FaultRun {
   }
 
   #deadlineNs(): number {
-    const { restartMs = restartDefaultMs } = this.#options;
-    const { down, damaged } = this.instance.effect;
-    const isDamaged = damaged !== undefined && this.phase === "verifying";
-    const withinMs = isDamaged ? damagedRestartMs : down === undefined ? outliveMs : restartMs;
-    return this.#options.context.clock.now() + withinMs * 1e6;
+    const { restartMs, context } = this.#options;
+    const step = { isVerifying: this.phase === "verifying", restartMs };
+    return context.clock.now() + healLimitMs(this.instance.effect, step, context.clock) * 1e6;
   }
 
   /** Restarts the time limit while other faults may leave no leader, no node to run a command in, or no way to catch up. */

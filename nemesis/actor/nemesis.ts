@@ -24,8 +24,9 @@ const replayMarginMs = 3000;
 export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #injector: Injector;
-  /** The schedule that spans the whole load. */
-  readonly #whole: Schedule;
+  /** The schedule that spans the whole load, or its latest round. */
+  #whole: Schedule;
+  #rounds = 1;
   readonly #phases = new Map<string, Schedule>();
   /** The callbacks to run when the faults of these schedules are healed. */
   readonly #waiting = new Set<{ schedules: readonly Schedule[]; done: () => void }>();
@@ -34,6 +35,7 @@ export class Nemesis {
   #endMs: number | undefined;
   #quietTimer: Timer | undefined;
   #isStopping = false;
+  #isSkipping = false;
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -85,11 +87,26 @@ export class Nemesis {
 
   /** Skips the remaining faults, heals the active ones shortly afterwards, and ends the load after its final quiet period. */
   skipToEnd(): void {
+    this.#isSkipping = true;
+    this.#quietTimer?.cancel();
     const { clock, spec } = this.#options;
     this.#whole.scope.stop(this.#whole.tree, replayMarginMs);
     this.#stopAll([this.#whole], () => {
       if (this.#isStopping) return;
       this.#quietTimer = clock.setTimer(quietOf(spec).lastMs, () => this.#endLoad());
+    });
+  }
+
+  /** Runs the schedule again with new random choices, as soon as its faults are healed. The end of that round ends the load. */
+  repeat(): void {
+    const { clock, spec, durationMs, rng } = this.#options;
+    this.#endMs = undefined;
+    this.#rounds += 1;
+    this.#stopAll([this.#whole], () => {
+      if (this.#isStopping || this.#isSkipping) return;
+      this.#whole = this.#run(spec, durationMs, rng.fork(`round/${this.#rounds}`));
+      if (Number.isFinite(durationMs))
+        this.#quietTimer = clock.setTimer(durationMs, () => this.#endLoad());
     });
   }
 

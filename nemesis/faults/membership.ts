@@ -27,6 +27,7 @@ export const fault: Fault = {
   summary: "Remove voters or demote them to learners, and restore them later",
   examples: ["{ fault: membership, nodes: [leader, random], as: removed, every: 8s, for: 3s }"],
   needs: "orders",
+  isUnrepeatable: true,
   parameters: {
     nodes: nodesSchema,
     as: {

@@ -15,6 +15,7 @@ export const fault: Fault = {
   summary: "Run an admin command from the system file on nodes, such as a promotion",
   examples: ["{ fault: admin, order: promote, nodes: n2, for: 1s }"],
   needs: "written-orders",
+  isUnrepeatable: true,
   failsBySetup: true,
   isMomentary: true,
   display: () => ({ name: currentName("faults", "order") }),

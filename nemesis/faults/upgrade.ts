@@ -41,6 +41,7 @@ export const fault: Fault = {
     "{ fault: upgrade, to: next, nodes: minority, rollback: false, for: 10s }",
   ],
   needs: "upgrade",
+  isUnrepeatable: true,
   hasOwnTo: true,
   display: ({ to = defaultVersion }) => ({ shape: `${to}`, clause: `was upgraded to ${to}` }),
   adviceIfIneffective: ifTooMild("The nodes already ran that version. Set another `to`"),

@@ -87,6 +87,8 @@ export type CampaignRun = {
   readonly failedBefore?: string;
   /** Why the first attempt lacked the CPU for a verdict. This record describes the rerun. */
   readonly disturbedBefore?: string;
+  /** Set if an overloaded machine explains why the run is vacuous or unknown. */
+  readonly overload?: true;
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */
   readonly durabilityNotTested?: string;
   /** The live check stopped the run before the end of its schedule. Such a run is never `valid`. */

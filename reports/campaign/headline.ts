@@ -47,7 +47,7 @@ export function campaignHeadline(
   const isUnfinished = result.runs.length < planned;
   const progress = `${formatCount(result.runs.length)} of ${plural(planned, "run")} done`;
   const gap = isUnfinished ? `the campaign is unfinished (${progress})` : gapOf(result);
-  const starved = result.runs.filter((run) => "overload" in run).length;
+  const starved = result.runs.filter((run) => run.overload).length;
   const cause = starved > 0 ? ` (the machine was overloaded in ${plural(starved, "run")})` : "";
   const doubt = failure ?? gap?.concat(cause);
   if (outcome === "invalid") {

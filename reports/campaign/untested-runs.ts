@@ -19,7 +19,7 @@ type ReasonOf = (run: CampaignRun, outcome: Outcome) => string | false | undefin
 
 /** In the order of display. A run counts under the first title that has a reason for it. */
 const reasons: Readonly<Record<string, ReasonOf>> = {
-  "Overloaded machine": (run) => "overload" in run && (run.environment ?? run.sentence),
+  "Overloaded machine": (run) => !!run.overload && (run.environment ?? run.sentence),
   "Environment failure": (run) => run.environment,
   Unknown: (run, outcome) => outcome === "unknown" && run.sentence,
   Vacuous: (run, outcome) => outcome === "vacuous" && run.sentence,

@@ -16,6 +16,7 @@ import {
   printable,
   withClients,
 } from "../wording/describe.ts";
+import { overloadSentence } from "../wording/overload.ts";
 import { lookupOf } from "./anomaly-analysis.ts";
 import { headlineOf } from "./anomaly-classes.ts";
 import {
@@ -64,6 +65,7 @@ type ResultPieces = Pick<
       | "notJudged"
       | "exercised"
       | "checkedUntilNs"
+      | "overload"
     >
   >;
 
@@ -92,7 +94,8 @@ export function sentenceFor(pieces: SentencePieces): string {
 
 /** Like `sentenceFor`, for a stored run. It calls `facts` only if something is wrong. */
 export function sentenceOf(pieces: ResultPieces, facts: () => RunFacts): string {
-  return printable(summaryOf(pieces, facts));
+  const first = pieces.overload?.isCause ? `${overloadSentence(pieces.overload)} ` : "";
+  return printable(first + summaryOf(pieces, facts));
 }
 
 function summaryOf(pieces: ResultPieces, facts: () => RunFacts): string {

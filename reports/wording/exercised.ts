@@ -2,6 +2,7 @@ import { faultBands } from "../nodes/fault-bands.ts";
 import type { Exercised, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";
 import { formatCount, formatMoment, plural } from "./describe.ts";
+import { shortageFigures } from "./overload.ts";
 
 const shownMax = 6;
 
@@ -25,6 +26,7 @@ export function exercisedLines(result: RunResult): Line[] {
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
+    ...describeOverload(result),
     ...describePowerLosses(result),
     ...describeShortened(result),
     ...reasons,
@@ -53,6 +55,13 @@ function describeShortened({ faults }: RunResult): Line[] {
   return [
     ["Shortened", `${plural(all.length, "fault")} started late or ran out of time: ${shown}`],
   ];
+}
+
+function describeOverload({ overload }: RunResult): Line[] {
+  if (overload === undefined) return [];
+  const { extendedMs: ms } = overload;
+  const longer = ms === undefined ? "" : `; the load was extended by ${Math.round(ms / 1000)} s`;
+  return [["Overload", shortageFigures(overload) + longer]];
 }
 
 function describeStayedDown(nodes: readonly string[]): Line {

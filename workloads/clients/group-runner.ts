@@ -19,7 +19,11 @@ export type GroupRunnerOptions = {
 };
 
 /** A load with its start on the clock. It ends after `durationMs`, or earlier when it is replaced. */
-export type TimedLoad = GroupLoad & { readonly startNs: number; readonly durationMs: number };
+export type TimedLoad = GroupLoad & {
+  readonly startNs: number;
+  readonly durationMs: number;
+  readonly backsOff: boolean;
+};
 
 /**
  * Runs the load of one group of clients. The load of the next phase starts at once, and takes over each thread when its
@@ -60,7 +64,7 @@ export class GroupRunner {
 
   #start(load: TimedLoad): JoinableLoop {
     const { team, workers, generator, clock, rng, onDropped } = this.#options;
-    const { rate, operations, startNs, durationMs } = load;
+    const { rate, operations, startNs, durationMs, backsOff } = load;
     const next = (worker: Worker) => generator.next(worker, operations);
     const end = (): undefined => void (this.#load === load && this.run(null));
     const common = { workers, clock, onFree: this.#release };
@@ -80,7 +84,7 @@ export class GroupRunner {
       this.#threadCount += 1;
       return workers.add(team);
     };
-    const arrivals = { rate, startNs, durationMs, rng, onDropped, draw: next };
+    const arrivals = { rate, startNs, durationMs, backsOff, rng, onDropped, draw: next };
     return runOpenLoop({
       ...common,
       ...arrivals,

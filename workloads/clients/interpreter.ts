@@ -21,6 +21,8 @@ type OperationCounts = {
 export type Interpreter = {
   /** Runs the load. Calls `onEnd` once, after the duration or `stop`, when no operation is in flight. */
   start(onEnd: () => void): void;
+  /** After the load: runs it again until `stop`, but lets no requests pile up behind a slow system. */
+  extend(onEnd: () => void): void;
   /** If the workload has phases, the clients wait for this call, and the load lasts until `stop`. */
   enterPhase(phase: LoadPhase): void;
   /** Moves the groups that follow a role. They start when the first leader is known. */
@@ -113,6 +115,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
 
   return {
     start: (onEnd) => load.start(onEnd),
+    extend: (onEnd) => load.extend(onEnd),
     enterPhase: (phase) => load.enter(phase),
     setLeader: (leader) => load.setLeader(leader),
     stop: () => running.stop(),

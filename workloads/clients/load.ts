@@ -34,6 +34,7 @@ export class Load {
   #onEnd: (() => void) | null = null;
   #deadline: Timer | null = null;
   #isStopped = false;
+  #isExtended = false;
 
   constructor(options: LoadOptions) {
     const { workload, rng } = options;
@@ -68,6 +69,13 @@ export class Load {
     const limitMs = loadLimitMs(workload);
     if (isWaiting && Number.isFinite(limitMs))
       this.#deadline = clock.setTimer(limitMs, () => this.stop());
+  }
+
+  extend(onEnd: () => void): void {
+    this.#onEnd = onEnd;
+    this.#isStopped = false;
+    this.#isExtended = true;
+    this.enter(undefined);
   }
 
   enter(phase: LoadPhase | undefined): void {
@@ -111,8 +119,9 @@ export class Load {
     const passedMs = (startNs - this.#current.startNs) / 1e6;
     const leftMs = (phase?.durationMs ?? loadLimitMs(this.#options.workload)) - passedMs;
     // A closed loop continues until the next phase replaces it, even if that phase starts late.
-    const durationMs = phase !== undefined && load?.rate === undefined ? Infinity : leftMs;
-    this.#runners.get(team)?.run(load && { ...load, startNs, durationMs });
+    const isOpenEnded = this.#isExtended || (phase !== undefined && load?.rate === undefined);
+    const timing = { startNs, durationMs: isOpenEnded ? Infinity : leftMs };
+    this.#runners.get(team)?.run(load && { ...load, ...timing, backsOff: this.#isExtended });
   }
 
   readonly #endIfIdle = (): void => {

@@ -17,6 +17,8 @@ export type OpenLoopOptions = {
   readonly rate: Range;
   readonly startNs: number;
   readonly durationMs: number;
+  /** Whether extra threads take only a few arrivals. On a starved machine, more requests in flight would all time out. */
+  readonly backsOff?: boolean;
   /** The random source for the jitter of arrivals. */
   readonly rng: Rng;
   /** Called when an arrival finds all threads busy. */
@@ -26,6 +28,9 @@ export type OpenLoopOptions = {
   /** Called once and never synchronously from the start, when the duration has passed and nothing is in flight any more. */
   readonly onEnd: () => void;
 };
+
+/** Even a loop that backs off sends this often, so that every fault meets requests. */
+const backOffNs = 250e6;
 
 /**
  * Starts operations at a given rate, regardless of responses: one at a random time in each interval.
@@ -46,6 +51,7 @@ export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
   let active = 0;
   let timer: Timer | null = null;
   let hasEnded = false;
+  let sentNs = startNs;
 
   /** Returns the clock time of the next interval's arrival, or null if there are no more. */
   function drawArrival(): number | null {
@@ -70,12 +76,15 @@ export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
   }
 
   function begin(atNs: number): void {
-    const worker = idle.shift() ?? idleBeyond.shift() ?? options.addThread();
+    const isHeldBack = options.backsOff === true && atNs - sentNs < backOffNs;
+    const worker =
+      idle.shift() ?? (isHeldBack ? null : (idleBeyond.shift() ?? options.addThread()));
     if (worker === null) {
       options.onDropped();
       return;
     }
     active += 1;
+    if (options.backsOff === true) sentNs = clock.now();
     workers.perform(worker, options.draw(worker), onDone, atNs);
   }
 

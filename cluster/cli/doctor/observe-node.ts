@@ -2,12 +2,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Capability, Cluster, Done } from "../../interfaces/control.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 
 /** Injects and heals a fault on one running node. Throws if its effect does not appear, or does not disappear. */
 export type NodeTrial = readonly [Capability, (cluster: Cluster, node: NodeName) => Promise<void>];
 
 /** How long an effect may take to appear, and a node to respond again. */
-export const showsWithinMs = 20_000;
+export const showsWithinMs: number = scaled(20_000);
 const silentForMs = 300;
 
 export function call(work: (done: Done) => void): Promise<void> {
@@ -44,7 +45,7 @@ export async function untilWall(
 ): Promise<void> {
   const untilMs = performance.now() + showsWithinMs;
   for (;;) {
-    const wallMs = await wallOf(cluster, node, 1_000);
+    const wallMs = await wallOf(cluster, node, scaled(1_000));
     if (wallMs !== null && isExpected(wallMs)) return;
     if (performance.now() > untilMs) {
       throw new Error(

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { InputError } from "../../interfaces/errors.ts";
 import { type ProcessExit, processExit } from "../../interfaces/exits.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { floodIn } from "./find-flood.ts";
 import type { Lab } from "./labs.ts";
 
@@ -10,7 +11,7 @@ type Progress = { readonly stage: "leader" | "put" | "get" | "done"; readonly sa
 
 /** In characters. It is large because a crash prints its cause before the stacks of all goroutines. */
 const tailLength = 2 ** 18;
-const withinMs = 60_000;
+const withinMs = scaled(60_000);
 
 /** The result of a lab's first operations. `why` is a clause about the lab. */
 export type Trial =

@@ -29,6 +29,7 @@ import {
 } from "../../../reports/wording/describe.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
+import { overloadFirst } from "../../../reports/wording/overload.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { models } from "../../../workloads/models.ts";
 import { currentName } from "../../interfaces/aliases.ts";
@@ -53,6 +54,7 @@ export async function announceRun(
     bug === null ? withVariantName(subject, result.variant) : `${subject} with planted bug ${bug}`;
   const size = plural(nodes.length, "node");
   output.paragraph(`${workload} · ${system} · ${size} · ${driver} driver · seed ${seed}`);
+  for (const text of overloadFirst(result)) output.paragraph(`\n${text}`, "  ");
   // After a disk error the files may be incomplete, and that must not hide the verdict.
   const focus = await firstAnomaly(runDir, result).catch(() => undefined);
   const rejections = await expectedRejections(runDir, result).catch(() => "");

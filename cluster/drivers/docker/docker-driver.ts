@@ -4,6 +4,7 @@ import type { BootOptions, Driver } from "../../interfaces/control.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError, interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
 import { allSettled } from "../all-settled.ts";
 import { bundleModule } from "../bundle-program.ts";
@@ -236,7 +237,10 @@ async function startPods(
   const containers = new Map(
     pods.map((pod) => [pod.node, createNodeContainer(pod, { ...creation, onExit, isRestarted })]),
   );
-  const limits = { signal: boot.signal, startMs: boot.timeouts?.startMs ?? defaultStartMs.plain };
+  const limits = {
+    signal: boot.signal,
+    startMs: boot.timeouts?.startMs ?? scaled(defaultStartMs.plain),
+  };
   const [clients, others] = await Promise.all([
     findClientAddresses(pods, { ...plan, engine: engine.endpoint }),
     startContainers(engine, plan, {

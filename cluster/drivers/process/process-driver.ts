@@ -7,6 +7,7 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { nodeFiles } from "../../interfaces/node-launch.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { createCollector, openLocalOutput } from "../assertions/collector.ts";
 import { startLinkProxy } from "../proxy/link-proxy.ts";
 import { bootCluster, type Creation, pidsOf, type RealCluster } from "../real-cluster.ts";
@@ -151,7 +152,7 @@ function asClusterError(error: unknown): unknown {
 /** The outcome of a probe: an echo, silence, or a refused or closed connection. */
 type ProbeAnswer = "echo" | "silence" | "closed";
 
-const silenceMs = 1000;
+const silenceMs = scaled(1000);
 
 /**
  * Sends a probe frame to a node's peer port and waits up to 1 s for its echo. A third-party program would not understand the

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address } from "../../interfaces/node-env.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { bundleModule } from "../bundle-program.ts";
 import { type Answer, createRpcClient, type RpcClient } from "../rpc.ts";
 
@@ -21,7 +22,7 @@ export type StartProxy = <Command extends { readonly kind: string }>(
   start: Command,
 ) => Promise<Omit<ProxyProcess<Command>, "leave">>;
 
-const exitWithinMs = 1000;
+const exitWithinMs = scaled(1000);
 
 /**
  * Starts a module as a separate process. It is bundled, so that it starts quickly and the same way from sources and from a

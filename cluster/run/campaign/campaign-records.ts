@@ -19,6 +19,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
     ...(durabilityNotTested !== undefined && { durabilityNotTested }),
     ...(stoppedEarly && { stoppedEarly: true as const }),
+    ...(result.overload?.isCause && { overload: true as const }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
 }

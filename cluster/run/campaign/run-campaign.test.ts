@@ -14,7 +14,7 @@ import t from "tap";
 import type { CampaignResult, CampaignRun } from "../../../reports/campaign/campaign.ts";
 import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
 import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
-import { newLine } from "../../../workloads/clients/recorder.ts";
+import { nemesisLine, newLine } from "../../../workloads/clients/recorder.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
@@ -158,13 +158,15 @@ for (const jobs of [1, 2])
       await setImmediate();
       const isDisturbed = executed.length < jobs;
       executed.push(`${seed} ${isDisturbed ? "beside another one" : `alone: ${going === 1}`}`);
-      const stall = { index: 0, time: 1, process: "nemesis", type: "info", f: "stall" };
+      const stall = { ...nemesisLine("stall", { ms: 900 }), index: 0, time: 1 } as never;
       writeFileSync(join(runDir, "history.jsonl"), isDisturbed ? `${JSON.stringify(stall)}\n` : "");
       going--;
       const verdict = isDisturbed ? "unknown" : "valid";
       return {
         load: {
-          ...{ ops: [], records: [], nodes: ["n1"], schedule: "", droppedArrivals: 0, exits: [] },
+          ...{ records: [], nodes: ["n1"], schedule: "", droppedArrivals: 0, exits: [] },
+          ops: isDisturbed ? [stall] : [],
+          shortage: { stealPercent: 0, lagMs: 3, stalledPercent: 4 },
           machine: {},
         },
         ...{ provenance: {}, durationMs: 1 },
@@ -197,7 +199,7 @@ for (const jobs of [1, 2])
     );
     t.equal(result.runs.length, 3);
     for (const { disturbedBefore, digest } of result.runs.slice(0, jobs)) {
-      t.type(disturbedBefore, "string");
+      t.match(disturbedBefore, /^The machine was overloaded/);
       t.notOk(digest?.hasStalled);
     }
   });

@@ -172,9 +172,9 @@ async function runJobs(
   }
 }
 
-function isDisturbed({ verdict, environment, interrupted, digest }: CampaignRun): boolean {
-  const isOver = environment === undefined && interrupted === undefined;
-  return verdict === "unknown" && isOver && digest?.hasStalled === true;
+/** `runJob` has already retried an environment failure. */
+function isDisturbed({ overload, environment }: CampaignRun): boolean {
+  return overload === true && environment === undefined;
 }
 
 type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;

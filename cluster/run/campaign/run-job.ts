@@ -8,6 +8,7 @@ import { readDigest } from "../../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../../reports/campaign/files/status-file.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { codeOf, isDiskFull } from "../execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../execute/executor.ts";
 import { keepResult } from "../execute/salvage-finding.ts";
@@ -31,7 +32,7 @@ export type JobRequest = CampaignRunOptions &
 /** The campaign's record of a run, and the error that ended the run without a result. */
 export type JobResult = { readonly run: CampaignRun; readonly error?: unknown };
 
-const availableWithinMs = 600_000;
+const availableWithinMs = scaled(600_000);
 const pollMs = 2000;
 
 /** Executes one run of a campaign, and retries it once after an environment failure. */

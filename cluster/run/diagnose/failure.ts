@@ -10,6 +10,7 @@ import { readTable } from "../../../reports/operations/read-table.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { originalOf } from "../../../reports/store/diagnosis.ts";
 import { readResult } from "../../../reports/store/run-folder.ts";
+import { durationIn } from "../../../workloads/yaml/units.ts";
 import { throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { type Mapping, mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -58,7 +59,7 @@ export async function openFailure(run: string): Promise<Failure> {
   const hasPhases = "phases" in workload && existsSync(history);
   const phases = hasPhases ? (await readNemesisLines(history)).load.phases : [];
   return {
-    ...{ runDir, result, workload, seed, driver, bug, kind },
+    ...{ runDir, result, workload: withExtension(workload, result), seed, driver, bug, kind },
     ...(hasPhases && {
       phasesMs: phases.reduce((sum, { from, to }) => sum + (to - from) / 1e6, 0),
     }),
@@ -66,6 +67,13 @@ export async function openFailure(run: string): Promise<Failure> {
     image: provenance[imageFact(theNodes)] ?? null,
     anomalyNs: await readAnomalyNs(runDir, result),
   };
+}
+
+/** The anomaly may have needed the rounds that were added to a starved run. */
+function withExtension(workload: Mapping, { overload }: RunResult): Mapping {
+  const plannedMs = durationIn(workload["duration"]);
+  if (plannedMs === undefined || overload?.extendedMs === undefined) return workload;
+  return { ...workload, duration: `${plannedMs + overload.extendedMs}ms` };
 }
 
 /** Like `openFailure`, but a shrunk run stands for the run that it was shrunk from. */

@@ -28,7 +28,9 @@ export function storedTrial(failure: Failure, testbed: Testbed): Trial {
       checkReviewed(candidate.workload, failure);
       const settings = { driver: "auto", ...candidate };
       const plan = await prepareRun(pathOf(failure), settings, { ...testbed, onNote });
-      const result = await executeRun(await withFolder(plan, testbed, out));
+      // An added round would inject faults that the candidate does not list.
+      const fixed = { ...plan, isDurationFixed: true };
+      const result = await executeRun(await withFolder(fixed, testbed, out));
       const trial = classifyTrial(failure, result);
       await onFinished?.(out, trial);
       if (trial.outcome !== "same") return trial;

@@ -4,6 +4,7 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { StatusProbe, Subject } from "../../interfaces/subject.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
@@ -13,7 +14,7 @@ const pollMs = 40;
 const pollOthersMs = 500;
 const probeTimeoutMs = 500;
 /** The start limit of built-in subjects. A system file has `timeouts.start`. */
-const ownStartMs = 30_000;
+const ownStartMs = scaled(30_000);
 
 export type HealthOptions = {
   readonly nodes: readonly NodeName[];
@@ -69,7 +70,7 @@ export async function untilHealthy(options: {
   const { cluster, subject, env, signal } = options;
   const { timeouts, source } = subject;
   const { withinMs = timeouts?.startMs ?? ownStartMs } = options;
-  const probeMs = Math.max(probeTimeoutMs, timeouts?.operationMs ?? 0);
+  const probeMs = Math.max(scaled(probeTimeoutMs), timeouts?.operationMs ?? 0);
   const exits: ProcessExit[] = [];
   const giveUp = (): ClusterError | null => {
     exits.push(...cluster.unexpectedExits());
@@ -121,7 +122,7 @@ export function probeAll(
   options: Pick<HealthOptions, "nodes" | "subject" | "env" | "probeMs">,
   done: (probes: readonly StatusProbe[]) => void,
 ): void {
-  const { nodes, subject, env, probeMs = probeTimeoutMs } = options;
+  const { nodes, subject, env, probeMs = probeTimeoutMs * (env.clock.timeoutScale ?? 1) } = options;
   collect<NodeName, StatusProbe>(
     nodes,
     (node, next) => subject.status(env, node, probeMs, (probe) => next(null, probe)),

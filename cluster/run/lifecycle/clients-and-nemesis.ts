@@ -189,13 +189,17 @@ function requestsOf(
   env: ClientEnv,
   runOrder?: RunScript,
 ): Requests {
+  const { timeoutScale = 1 } = env.clock;
   return {
-    status: (node, done) => subject.status(env, node, probeTimeoutMs, done),
+    status: (node, done) => subject.status(env, node, probeTimeoutMs * timeoutScale, done),
     order: (node, order, done) => {
-      if (subject.order !== null) subject.order(env, node, order, orderTimeoutMs, done);
+      if (subject.order !== null)
+        subject.order(env, node, order, orderTimeoutMs * timeoutScale, done);
       else done({ kind: "refused", reason: "the system does not support admin commands" });
     },
-    runOrder: (subject.protocol === undefined && runOrder) || postOrders(env),
+    runOrder:
+      (subject.protocol === undefined && runOrder) ||
+      postOrders(env, orderTimeoutMs * timeoutScale),
   };
 }
 
@@ -209,10 +213,10 @@ function alsoTo(observer: Pick<Leadership, "push">, journal: Journal): Journal {
 }
 
 /** Built-in subjects receive admin commands as requests. */
-function postOrders({ requester }: ClientEnv): RunScript {
+function postOrders({ requester }: ClientEnv, timeoutMs: number): RunScript {
   return (node, order, done) => {
     const request = { method: "POST", path: `/orders/${order}` } as const;
-    requester.request(node, request, orderTimeoutMs, (outcome) => {
+    requester.request(node, request, timeoutMs, (outcome) => {
       if (outcome.kind !== "response") done(new Error(`${node} did not respond: ${outcome.error}`));
       else if (outcome.status === 200) done(null);
       else done(new Error(`${node} responded with ${JSON.stringify(outcome.body)}`));

@@ -70,7 +70,10 @@ export function stopOnAnomaly(
   { onViolation, shouldStop }: Pick<RunRequest, "onViolation" | "shouldStop">,
   clock: Clock,
   nemesis: () => Nemesis,
-): Pick<LiveCheckOptions, "onAnomaly"> & { stoppedEarly(): Load["stoppedEarly"] } {
+): Pick<LiveCheckOptions, "onAnomaly"> & {
+  stoppedEarly(): Load["stoppedEarly"];
+  hasAnomaly(): boolean;
+} {
   let stoppedEarly: Load["stoppedEarly"];
   let isFirst = true;
   const decide = (anomaly: string): void => {
@@ -80,6 +83,7 @@ export function stopOnAnomaly(
   };
   return {
     stoppedEarly: () => stoppedEarly,
+    hasAnomaly: () => !isFirst,
     onAnomaly: (found) => {
       const anomaly = describeAnomaly(maskResult(found));
       onViolation(anomaly);

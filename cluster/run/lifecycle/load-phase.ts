@@ -10,24 +10,28 @@ import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { noteSecrets } from "../../interfaces/history-secrets.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/failed-restarts.ts";
+import { isStarved } from "../verdict/overload.ts";
+import { termsOf } from "../verdict/run-terms.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
   withTimestamps,
 } from "./clients-and-nemesis.ts";
 import { demandLiveness } from "./demand-liveness.ts";
+import { extendIfStarved } from "./extend-load.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 import { writeMaskedHistory } from "./masked-history.ts";
 import { type PhasesOptions, runPhases } from "./run-phases.ts";
-import { watchHost } from "./watch-host.ts";
+import { type HostWatch, watchHost } from "./watch-host.ts";
 import { watchRoles } from "./watch-roles.ts";
 
-const statusTimeoutMs = 500;
+const statusTimeoutMs = scaled(500);
 
 export type LoadOptions = {
   readonly request: RunRequest;
@@ -44,8 +48,7 @@ export type LoadOptions = {
  */
 export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   const { request, cluster, header } = options;
-  const historyFile = join(request.runDir, "history.jsonl");
-  const journal = openJournalFile(historyFile, header);
+  const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
   const live = watchJournal({ workload: request.workload, journal, onAnomaly: stopper.onAnomaly });
   const actors: ClientsAndNemesis = createClientsAndNemesis({
@@ -65,16 +68,17 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     isPaused: () => actors.nemesis.needsQuiet(),
     onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
   });
-  let machine = {};
+  let extendedMs: number | undefined;
+  let host: Pick<Load, "machine" | "shortage">;
   const exits: ProcessExit[] = [];
   try {
-    await runUntilEnd(options, actors, exits);
+    extendedMs = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
     roles.stop();
     actors.events.stop();
     actors.interpreter.close();
-    machine = watch.stop();
+    host = { shortage: watch.shortage(), machine: watch.stop() };
     live.stop();
     journal.close();
     try {
@@ -86,8 +90,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   }
   if (actors.failure.error !== null) throw actors.failure.error;
 
-  const { ops } = await readHistory(historyFile);
-  const load = loadOf(ops, cluster.control.nodes);
+  const load = await readLoad(options);
   const lastExits = cluster
     .unexpectedExits()
     .map((exit) => withPowerLoss(exit, load.records, options.env.clock.now()));
@@ -98,7 +101,9 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     shortened: actors.nemesis.shortened(),
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...lastExits],
-    machine,
+    hasLiveAnomaly: stopper.hasAnomaly(),
+    extendedMs,
+    ...host,
   };
 }
 
@@ -127,25 +132,25 @@ function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
 
 /**
  * Adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
- * nothing.
+ * nothing. Resolves with the time by which the load was extended.
  */
 async function runUntilEnd(
-  { request, cluster, env }: LoadOptions,
+  options: LoadOptions,
   actors: ClientsAndNemesis,
   exits: ProcessExit[],
-): Promise<void> {
+  observed: Observed,
+): Promise<number | undefined> {
+  const { request, cluster, env } = options;
   const { workload, drainSignal } = request;
   const onProgress = withTimestamps(env.clock, request.onProgress);
-  const { interpreter } = actors;
   let isDeserted = false;
   const isOver = (): boolean =>
     drainSignal.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
-  const length =
-    workload.endsWithSchedule === true ? "" : ` (load ends at ${workload.durationMs / 1000}s)`;
-  const ticker = setInterval(
-    () => onProgress(describeOutcomes(interpreter.counts()) + length),
-    process.stderr.isTTY === true ? 500 : 10_000,
-  );
+  // After a failed restart, each further fault would only wait for the node to time out. The final reads still run.
+  const mustEnd = (): boolean =>
+    isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
+  const tickMs = process.stderr.isTTY === true ? 500 : 10_000;
+  const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
   let end = (): void => undefined;
   let endLoad = end;
   let areOutOfReach = false;
@@ -167,11 +172,16 @@ async function runUntilEnd(
       onProgress("all nodes have exited; stopping the load");
     }
     if (isOver()) end();
-    // Each further fault would only wait for the node to time out. The final reads still run.
-    else if (failedRestarts({ records, exits }).length > 0) endLoad();
+    else if (mustEnd()) endLoad();
   }, 500);
+  let extendedMs: number | undefined;
   const phases: PhasesOptions = {
     actors,
+    extendLoad: (done) =>
+      extendIfStarved(extensionOf(options, actors, observed, mustEnd), (ms) => {
+        extendedMs = ms;
+        done();
+      }),
     workload,
     subject: request.subject,
     clock: env.clock,
@@ -185,11 +195,46 @@ async function runUntilEnd(
       drainSignal.addEventListener("abort", end, { once: true });
       if (drainSignal.aborted) end();
     });
+    return extendedMs;
   } finally {
     clearInterval(ticker);
     clearInterval(watcher);
     drainSignal.removeEventListener("abort", end);
   }
+}
+
+async function readLoad({ request, cluster }: LoadOptions): Promise<Load> {
+  const { ops } = await readHistory(join(request.runDir, "history.jsonl"));
+  return loadOf(ops, cluster.control.nodes);
+}
+
+type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean };
+
+function extensionOf(
+  options: LoadOptions,
+  actors: ClientsAndNemesis,
+  { shortage, hasAnomaly }: Observed,
+  mustEnd: () => boolean,
+): Parameters<typeof extendIfStarved>[0] {
+  const { request, env } = options;
+  const { workload, isDurationFixed } = request;
+  return {
+    ...{ ...termsOf(request), workload, isDurationFixed, actors, clock: env.clock },
+    onProgress: withTimestamps(env.clock, request.onProgress),
+    isStarved: () => isStarved(shortage()),
+    readLoad: async (done) => {
+      // The read after the load reports this error.
+      const load = await readLoad(options).catch(() => null);
+      done(mustEnd() || hasAnomaly() || actors.failure.error !== null ? null : load);
+    },
+  };
+}
+
+function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAndNemesis): void {
+  const { endsWithSchedule, durationMs } = request.workload;
+  const isOpen = endsWithSchedule === true || env.clock.now() > durationMs * 1e6;
+  const length = isOpen ? "" : ` (load ends at ${durationMs / 1000}s)`;
+  withTimestamps(env.clock, request.onProgress)(describeOutcomes(interpreter.counts()) + length);
 }
 
 /** A node with damaged files may stay away, so the liveness check leaves it out. */

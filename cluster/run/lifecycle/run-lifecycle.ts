@@ -30,6 +30,7 @@ import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { resultOf } from "./result-of.ts";
 import { evidenceOf } from "./saved-evidence.ts";
 import { withSavedLogs } from "./saved-logs.ts";
+import { namingOverload } from "./watch-host.ts";
 
 /**
  * One run from boot to report: up, healthy, workload and nemesis, heal, final reads, down, check.
@@ -49,7 +50,7 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   const { driver } = request;
   const driverResult =
     "boot" in driver
-      ? await withCluster(request, driver).catch((error: unknown) =>
+      ? await namingOverload(withCluster(request, driver)).catch((error: unknown) =>
           Promise.reject(withSavedLogs(error, runDir)),
         )
       : await driver.drive(request);

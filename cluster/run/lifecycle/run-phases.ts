@@ -14,6 +14,8 @@ export type PhasesOptions = {
   readonly workload: Workload;
   readonly subject: Subject;
   readonly clock: Clock;
+  /** Called at the planned end of the load. It may run more load before it calls back. */
+  readonly extendLoad?: (done: () => void) => void;
   /** Called when the load has ended, before the faults are healed. */
   readonly onLoadEnd?: () => void;
   /** The second phase of a run: the healed nodes must serve requests. */
@@ -36,7 +38,7 @@ export type Phases = {
  * `done` once, when nothing is in flight. The caller closes the actors.
  */
 export function runPhases(options: PhasesOptions, done: () => void): Phases {
-  const { actors, workload, clock } = options;
+  const { actors, workload, clock, extendLoad = (next) => next() } = options;
   const onProgress = options.onProgress && withTimestamps(clock, options.onProgress);
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
@@ -113,7 +115,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
     done();
   }
 
-  interpreter.start(heal);
+  interpreter.start(() => extendLoad(heal));
   const { phases } = workload;
   if (phases !== undefined) endPhases = runLoadPhases({ actors, phases, clock, onProgress });
   return {

@@ -7,6 +7,7 @@ import { customCheckOf, isCustomCheck } from "../../../workloads/custom-check.ts
 import type { CheckSpec } from "../../../workloads/workload.ts";
 import { runCustomCheck } from "../../checks/run-custom-checks.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 import type { DriverResult, RunRequest } from "../run-request.ts";
 import { checkProtocol } from "../verdict/check-protocol.ts";
@@ -17,7 +18,7 @@ import { readAssertions } from "./saved-assertions.ts";
 import { readSavedLogs } from "./saved-logs.ts";
 
 export const checkLimits: { timeoutMs: number; memoryBytes: number } = {
-  timeoutMs: 60_000,
+  timeoutMs: scaled(60_000),
   memoryBytes: 2 * 2 ** 30,
 };
 

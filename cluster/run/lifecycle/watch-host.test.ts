@@ -1,5 +1,6 @@
 import t from "tap";
-import { type Stall, watchHost } from "./watch-host.ts";
+import { ClusterError } from "../../interfaces/errors.ts";
+import { namingOverload, type Stall, watchHost } from "./watch-host.ts";
 
 t.test(
   "a node that waited most of a second for a core has stalled, but a node that shared a core has not",
@@ -10,7 +11,7 @@ t.test(
     ]);
     const waits = {
       look: (asked: ReadonlyMap<string, number>) => {
-        t.same(asked, pids);
+        t.same([...asked.values()], [11, 12, process.pid]);
         return new Map([
           ["n1", 900.4],
           ["n2", 700],
@@ -37,3 +38,18 @@ t.test(
     t.same(stalls, [{ ms: 900, node: "n1" }]);
   },
 );
+
+t.test("a missed time limit names the overload, and other errors do not", async (t) => {
+  const messageOf = (code: ClusterError["code"], lagMs: number) => {
+    const read = () => ({ pressurePercent: 99, stealPercent: 0, lagMs, stalledPercent: 0 });
+    const failing = Promise.reject(new ClusterError(code, "failed"));
+    const meter = { read, addStall: () => undefined, stop: () => undefined };
+    return namingOverload(failing, meter).catch(({ message }) => message);
+  };
+  t.match(
+    await messageOf("E_NODE_UNHEALTHY", 300),
+    /overloaded .*300 ms.*WHITEWATER_TIMEOUT_SCALE/,
+  );
+  t.equal(await messageOf("E_NODE_UNHEALTHY", 2), "failed");
+  t.equal(await messageOf("E_IMAGE_MISSING", 300), "failed");
+});

@@ -1,11 +1,15 @@
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { cpus, release, totalmem, type } from "node:os";
 import { dirname } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { promisify } from "node:util";
+import { overloadSentence, shortageFigures } from "../../../reports/wording/overload.ts";
+import { ClusterError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { projectRoot, projectVersion } from "../../interfaces/project.ts";
+import { timeoutScale, timeoutScaleVariable } from "../../interfaces/timeout-scale.ts";
+import { isStarved } from "../verdict/overload.ts";
+import { type CpuMeter, measureCpuShortage, readStealMs } from "./cpu-shortage.ts";
 import { type CpuWaits, createCpuWaits } from "./cpu-waits.ts";
 
 let provenance: Promise<Record<string, string>> | undefined;
@@ -36,12 +40,22 @@ async function describeHost(): Promise<Record<string, string>> {
 }
 
 export type HostWatch = {
+  shortage: CpuMeter["read"];
   /** Stops watching, and returns statistics for the whole period. */
   stop(): Record<string, string>;
 };
 
-const sampleMs = 100;
-const samplesPerCheck = 10;
+/** The errors that a missed time limit can cause. */
+const timedCodes = new Set([
+  "E_AGENT",
+  "E_DOCKER",
+  "E_DOCKER_UNAVAILABLE",
+  "E_NODE_UNHEALTHY",
+  "E_PROXY",
+]);
+/** Stands for this process among the nodes. Many short waits slow its clients as much as one long wait. */
+const ownName = "";
+const ticksPerCheck = 10;
 /** Shorter stalls are normal on a busy machine. */
 const stallMsMin = 500;
 /** Nodes that saturate two cores occasionally wait half a second, and still recover. */
@@ -52,7 +66,7 @@ export type Stall = { readonly ms: number; readonly node?: NodeName };
 
 /**
  * Watches the host, because stalls and CPU starvation make every node look slow. `onStall` receives the milliseconds by which
- * this process was late, as soon as it runs again, and the milliseconds that a node's process waited for a core.
+ * this process was late, as soon as it runs again, and the milliseconds that it or a node waited for a core.
  */
 export function watchHost(
   pids: () => ReadonlyMap<NodeName, number>,
@@ -62,38 +76,56 @@ export function watchHost(
   const delay = monitorEventLoopDelay({ resolution: 10 });
   delay.enable();
   const stealAtStart = readStealMs();
-  let expectedAt = performance.now() + sampleMs;
-  let samples = 0;
-  const timer = setInterval(() => {
-    const lateMs = performance.now() - expectedAt;
-    expectedAt = performance.now() + sampleMs;
-    if (lateMs > stallMsMin) onStall({ ms: Math.round(lateMs) });
-    samples += 1;
-    if (samples % samplesPerCheck !== 0) return;
-    for (const [node, ms] of waits.look(pids())) {
-      if (ms > waitMsMin) onStall({ ms: Math.round(ms), node });
+  let ticks = 0;
+  const stall = (ms: number, node = ownName): void => {
+    meter.addStall(ms);
+    onStall({ ms: Math.round(ms), ...(node !== ownName && { node }) });
+  };
+  let lateStallsMs = 0;
+  const meter = measureCpuShortage((lateMs) => {
+    if (lateMs > stallMsMin) {
+      stall(lateMs);
+      lateStallsMs += lateMs;
     }
-  }, sampleMs);
+    ticks += 1;
+    if (ticks % ticksPerCheck !== 0) return;
+    for (const [node, ms] of waits.look(new Map([...pids(), [ownName, process.pid]]))) {
+      const newMs = node === ownName ? ms - lateStallsMs : ms;
+      if (newMs > waitMsMin) stall(newMs, node);
+    }
+    lateStallsMs = 0;
+  });
   return {
+    shortage: meter.read,
     stop() {
-      clearInterval(timer);
+      meter.stop();
       delay.disable();
-      const stealMs = readStealMs() - stealAtStart;
       return {
         "event-loop delay p99": `${(delay.percentile(99) / 1e6).toFixed(1)} ms`,
         "event-loop delay max": `${(delay.max / 1e6).toFixed(1)} ms`,
-        "cpu steal": `${stealMs} ms`,
+        "cpu steal": `${readStealMs() - stealAtStart} ms`,
+        "cpu shortage": shortageFigures(meter.read()),
       };
     },
   };
 }
 
-/** Steal time (taken by the hypervisor), summed over all cores. 0 if the kernel does not report it. */
-function readStealMs(): number {
+/** Adds a line about the overload to an environment error, if the machine was starved during `work`. */
+export async function namingOverload<Result>(
+  work: Promise<Result>,
+  meter: CpuMeter = measureCpuShortage(),
+): Promise<Result> {
   try {
-    const fields = readFileSync("/proc/stat", "utf8").split("\n", 1)[0]?.trim().split(/\s+/) ?? [];
-    return Number(fields[8] ?? 0) * 10; // in ticks of 10 ms (USER_HZ is 100 wherever Node runs)
-  } catch {
-    return 0; // no /proc outside Linux
+    return await work;
+  } catch (error) {
+    const cause = error instanceof AggregateError ? error.errors[0] : error;
+    if (cause instanceof ClusterError && timedCodes.has(cause.code) && isStarved(meter.read())) {
+      const advice = `If a time limit was missed, raise ${timeoutScaleVariable} (now ${timeoutScale()}).`;
+      for (const one of new Set([cause, error as Error]))
+        one.message += `\n  ${overloadSentence(meter.read())} ${advice}`;
+    }
+    throw error;
+  } finally {
+    meter.stop();
   }
 }

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 
-const timeoutMs = 10_000;
+const timeoutMs = scaled(10_000);
 const redirectsMax = 5;
 
 /**

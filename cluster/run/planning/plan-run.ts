@@ -94,6 +94,7 @@ export function planRun(options: {
     bug,
     ...(mayStop && !keepGoing && { shouldStop: () => true }),
     repeat: repeatCommand({ source, flags: { ...flags, keepGoing }, driver, seed }),
+    isDurationFixed: flags.duration !== undefined,
     skippedFaults: [...unsupported.keys()],
     skipReasons: Object.fromEntries([...unsupported].map(([name, { reason }]) => [name, reason])),
     keep: flags.keep === "failed" ? "failed" : flags.keep === true ? "always" : "never",

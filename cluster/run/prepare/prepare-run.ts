@@ -9,6 +9,7 @@ import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import { loadCustomCode } from "../../checks/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { seedMax } from "../../interfaces/rng.ts";
+import { checkTimeoutScale } from "../../interfaces/timeout-scale.ts";
 import { planRun, type RunPlan } from "../planning/plan-run.ts";
 import { type PlanFlags, typedCommand } from "../planning/repeat-command.ts";
 import { whyBeyondLimits } from "../planning/supported-faults.ts";
@@ -49,6 +50,7 @@ export async function prepareRun(
   testbed: Testbed,
 ): Promise<RunPlan> {
   const { drainSignal, onNote } = testbed;
+  checkTimeoutScale();
   const read = await readWorkload(name, settings, testbed);
   const { file, text, registries, flags, isWritten } = withVariant(name, read);
   const { subject, nemesis, duration, nodes, seed = randomInt(seedMax) } = flags;

@@ -1,5 +1,6 @@
 import type { Redis as Client } from "ioredis";
 import { ClusterError } from "../../interfaces/errors.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { parseRedisAddress, type RedisAddress } from "./redis-address.ts";
 
 /** An open connection to Redis. */
@@ -15,7 +16,7 @@ export type Redis = {
   close(): void;
 };
 
-const connectTimeoutMs = 5000;
+const connectTimeoutMs = scaled(5000);
 const triedEveryMs = 1000;
 const triesMax = 60;
 

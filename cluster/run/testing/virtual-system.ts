@@ -15,8 +15,9 @@ import type { System } from "../../systems/system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
 import { createClientsAndNemesis } from "../lifecycle/clients-and-nemesis.ts";
+import { extendIfStarved } from "../lifecycle/extend-load.ts";
 import { stopOnAnomaly } from "../lifecycle/live-check.ts";
-import { runPhases } from "../lifecycle/run-phases.ts";
+import { type PhasesOptions, runPhases } from "../lifecycle/run-phases.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/availability.ts";
@@ -45,6 +46,8 @@ export type Behavior = {
   readonly bypassesProxy?: boolean;
   /** How long it takes to inject a partition. */
   readonly cutMs?: number;
+  readonly isStarved?: boolean;
+  readonly isDurationFixed?: boolean;
   /** When the machine stalls. */
   readonly stallAtMs?: number;
   /** When the live check reports an anomaly, which no final check confirms. */
@@ -97,12 +100,14 @@ export function runVirtualSystem(
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;
   const phases = { actors, workload, subject, clock, isOver: () => false, onProgress: null };
-  runPhases({ ...phases, demandLiveness: (done) => done() }, () => {
+  const { figures, extendLoad } = createHost(behavior, ops, phases);
+  runPhases({ ...phases, extendLoad, demandLiveness: (done) => done() }, () => {
     isDone = true;
   });
   while (!isDone && clock.now() < 3600e9) clock.run(100);
   const load = {
     ...loadOf(ops, fiveNodes),
+    ...figures,
     stoppedEarly: stoppedEarly(),
     shortened: actors.nemesis.shortened(),
   };
@@ -121,6 +126,27 @@ export function runVirtualSystem(
     { durationMs },
   );
   return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };
+}
+
+function createHost(
+  { isStarved = false, isDurationFixed }: Behavior,
+  ops: readonly Op[],
+  run: Pick<PhasesOptions, "workload" | "clock" | "actors">,
+) {
+  const lagMs = isStarved ? 200 : 1;
+  const shortage = { pressurePercent: 95, stealPercent: 0, lagMs, stalledPercent: 0 };
+  const figures = { shortage };
+  const options: Parameters<typeof extendIfStarved>[0] = {
+    ...{ ...run, topology: oneGroup(fiveNodes), isDurationFixed, onProgress: () => undefined },
+    isStarved: () => isStarved,
+    readLoad: (done) => done(loadOf(ops, fiveNodes)),
+  };
+  const extendLoad = (done: () => void): void =>
+    extendIfStarved(options, (extendedMs) => {
+      Object.assign(figures, { extendedMs });
+      done();
+    });
+  return { figures, extendLoad };
 }
 
 function plantAnomaly({ anomalyAtMs }: Behavior, clock: ClientEnv["clock"], nemesis: Nemesis) {

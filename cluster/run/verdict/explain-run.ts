@@ -21,6 +21,7 @@ import { testsDurability, unsyncedLostIn } from "./durability.ts";
 import type { Evaluation } from "./evaluate-run.ts";
 import { damagedNodes } from "./failed-restarts.ts";
 import type { Judged } from "./judged.ts";
+import { overloadOf } from "./overload.ts";
 import { uncheckedResults } from "./unchecked.ts";
 import { describeWhichCameFirst } from "./which-came-first.ts";
 
@@ -73,6 +74,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     ...(notJudged.length > 0 && { notJudged }),
     operations: countOutcomes(ops),
     ...countArrivals(load),
+    ...overloadOf(evaluation),
     environment: [
       ...endedByMachine(load),
       ...outlivedHeal(load, checks),

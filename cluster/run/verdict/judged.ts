@@ -17,6 +17,7 @@ export type Judged = Pick<
   | "checkedUntilNs"
   | "checks"
   | "environment"
+  | "overload"
 > & {
   /** A stable code for each reason in `vacuous`, in the same order. Sweeps group runs by it. */
   readonly vacuousCodes?: readonly string[];

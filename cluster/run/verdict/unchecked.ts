@@ -23,13 +23,17 @@ export function customReasons(workload: Workload, ops: readonly Op[]): VacuousRe
   const served = new Set(ops.filter(isServed).map(({ f }) => f));
   const reasons = custom
     .filter((f) => !served.has(f))
-    .map((f) => {
+    .map((f): VacuousReason => {
       const last = ops.findLast((op) => op.f === f && op.error !== undefined);
       const why =
         last === undefined
           ? "It was never sent. Raise its `weight`, and check that the values that it takes `from` other operations exist"
           : `The last error was "${last.error?.slice(0, 100)}"`;
-      return { code: `never-served:${f}`, text: `no ${f} operation was served. ${why}` };
+      return {
+        code: `never-served:${f}`,
+        text: `no ${f} operation was served. ${why}`,
+        speed: "too-little",
+      };
     });
   const isUnchecked =
     modelOf(workload) === customModel &&

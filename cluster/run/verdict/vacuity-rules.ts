@@ -28,35 +28,50 @@ import {
 /** `ops` and `records` hold only the checked range. */
 type Input = RunEvidence & VacuousOptions & Pick<CheckedRange, "isWhole">;
 type Facts = Input & Run & { readonly promisesEachFault: boolean };
-type Rule = {
+type Rule = Pick<VacuousReason, "speed"> & {
   readonly needs?: "isWhole" | "isRealCluster" | "promisesEachFault";
   readonly find: (run: Facts, earlier: readonly VacuousReason[]) => readonly VacuousReason[];
 };
 
 /** Every reason for `vacuous`. The first reason is printed with the verdict, so causes go before their consequences. */
 const rules: readonly Rule[] = [
-  { find: notHealed },
-  { needs: "isWhole", find: ({ workload, load }) => incompleteLoad(workload, load) },
-  { find: (run) => (failedWithoutFaults(run) ? tooFewOk(run) : []) },
-  { find: ({ noFailover = [] }) => noFailover.map((text) => ({ code: "no-failover", text })) },
+  { speed: "missed", find: notHealed },
   {
+    needs: "isWhole",
+    speed: "missed",
+    find: ({ workload, load }) => incompleteLoad(workload, load),
+  },
+  { speed: "too-little", find: (run) => (failedWithoutFaults(run) ? tooFewOk(run) : []) },
+  {
+    speed: "too-little",
+    find: ({ noFailover = [] }) => noFailover.map((text) => ({ code: "no-failover", text })),
+  },
+  {
+    speed: "missed",
     find: ({ records, promisesEachFault }) =>
       neverHappened(records.filter(({ unmet }) => promisesEachFault || unmet !== "trigger")),
   },
-  { needs: "promisesEachFault", find: neverBegun },
-  { needs: "promisesEachFault", find: neverEffective },
-  { find: notSeen },
-  { needs: "promisesEachFault", find: ({ records }) => triggeredInVain(records) },
-  { find: noOperations },
-  { find: tooFewUnderKind },
-  { find: noneAfterOutage },
-  { find: tooFewOk },
+  { needs: "promisesEachFault", speed: "too-little", find: neverBegun },
+  { needs: "promisesEachFault", speed: "too-little", find: neverEffective },
+  { speed: "missed", find: notSeen },
+  {
+    needs: "promisesEachFault",
+    speed: "too-little",
+    find: ({ records }) => triggeredInVain(records),
+  },
+  { speed: "missed", find: noOperations },
+  { speed: "too-little", find: tooFewUnderKind },
+  { speed: "missed", find: noneAfterOutage },
+  { speed: "too-little", find: tooFewOk },
   { needs: "isWhole", find: (run) => unreadAfterPowerLoss(run.workload, run.ops, run.records) },
   // A simulated run is one of many, and its summary says where its claim ends.
   { needs: "isRealCluster", find: nothingChecked },
   { find: ({ workload, load }) => customReasons(workload, load.ops) },
   // Any other reason also explains why a check had nothing to examine.
-  { find: ({ checks = [] }, earlier) => (earlier.length > 0 ? [] : checks.flatMap(provedNothing)) },
+  {
+    speed: "too-little",
+    find: ({ checks = [] }, earlier) => (earlier.length > 0 ? [] : checks.flatMap(provedNothing)),
+  },
 ];
 
 /** Why the run is vacuous. Empty if it is not vacuous. */
@@ -69,8 +84,9 @@ export function vacuousReasons(input: Input): VacuousReason[] {
     input.records.some(({ trigger, effective }) => trigger?.kind !== undefined && effective);
   const run = { ...input, ...timelineOf(input), promisesEachFault: !isMixed };
   const reasons: VacuousReason[] = [];
-  for (const { needs, find } of rules) {
-    if (needs === undefined || run[needs]) reasons.push(...find(run, reasons));
+  for (const { needs, speed, find } of rules) {
+    if (needs !== undefined && !run[needs]) continue;
+    reasons.push(...find(run, reasons).map((reason) => ({ speed, ...reason })));
   }
   if (input.isInterrupted && reasons.length > 0) {
     return [{ code: "interrupted", text: "the run was interrupted before it had tested enough" }];

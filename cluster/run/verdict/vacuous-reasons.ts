@@ -32,7 +32,12 @@ const windowMinNs = 1e9;
 const okPerKindMin = 10;
 
 /** `text` says why a run is vacuous and what to change. `code` is the same for all runs with that cause. */
-export type VacuousReason = { readonly code: string; readonly text: string };
+export type VacuousReason = {
+  readonly code: string;
+  readonly text: string;
+  /** Present if a slow machine can be the cause. More load makes up for `too-little` evidence, but not for a `missed` event. */
+  readonly speed?: "too-little" | "missed" | undefined;
+};
 
 function reason(code: string, text: string): VacuousReason {
   return { code, text };

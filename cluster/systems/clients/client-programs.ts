@@ -4,6 +4,7 @@ import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import type { SystemClient } from "../system.ts";
 import { type ProgramAnswer, ProgramProcess } from "./program-process.ts";
@@ -34,14 +35,14 @@ export type ProgramUser = {
 };
 
 /** A process that is known to run gets this long to respond to `status`. A shared one that stays silent is hung. */
-const silenceMaxMs = 10_000;
+const silenceMaxMs = scaled(10_000);
 /** How much of one client program's standard error is kept. */
 const logLengthMax = 2 ** 20;
 /** This many processes exiting without a response indicates a broken program. */
 const muteMax = 10;
 /** Far above the number of any client of the load, and still a 32-bit integer. */
 const firstReservedNumber = 1_000_000_000;
-const startSlackMs = 5_000;
+const startSlackMs = scaled(5_000);
 const hung = "did not respond in time";
 
 const notSent: ProgramAnswer = {

@@ -1,12 +1,13 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../interfaces/subject.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";
 
 /** After this many useless responses and no useful one, assume that the program does not implement `status`. */
 const unhelpfulMax = 5;
 /** Allows for a program that is starting. The caller's own timeout may be shorter. */
-const answersWithinMs = 5_000;
+const answersWithinMs = scaled(5_000);
 
 /**
  * Gets node status from client programs, which may implement the operation `status` and return `{leader, term, clock}`. Each

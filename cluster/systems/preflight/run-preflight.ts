@@ -9,6 +9,7 @@ import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { operationsOf, type System } from "../system.ts";
 
@@ -40,12 +41,12 @@ export type FirstCheck = {
 };
 
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
-const showsWithinMs = 5_000;
+const showsWithinMs = scaled(5_000);
 const pauseMs = 200;
 
 /** The limit of one operation. It is longer than under load, because the system or a client may still be warming up. */
 export function operationLimitMs({ client, timeouts }: System): number {
-  return Math.max(client.kind === "program" ? 10_000 : 2_000, timeouts.operationMs ?? 0);
+  return Math.max(scaled(client.kind === "program" ? 10_000 : 2_000), timeouts.operationMs ?? 0);
 }
 
 /**

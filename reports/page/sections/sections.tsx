@@ -6,6 +6,7 @@ import { checkName } from "../../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
 import { exercisedLines } from "../../wording/exercised.ts";
 import { faultEvidence } from "../../wording/fault-evidence.ts";
+import { overloadFirst } from "../../wording/overload.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 import { Figures } from "./figures.tsx";
@@ -33,7 +34,7 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
     <Section id="nothing" title="Why this run is inconclusive">
       <p class="meaning">{isVacuous ? meanings.vacuous : meanings.unknown}</p>
       <ul>
-        {[...reasons, ...result.environment].map((reason) => (
+        {[...overloadFirst(result), ...reasons, ...result.environment].map((reason) => (
           <li key={reason}>{reason}</li>
         ))}
       </ul>

@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 
 // The kernel passes packets that match an NFQUEUE rule to a netlink socket, and holds each until it gets a verdict
 // (linux/netfilter/nfnetlink_queue.h). Node cannot open such a socket, so Perl, which Debian always has, relays the messages.
@@ -67,7 +68,7 @@ export async function openPacketQueue(onPacket: (packet: Packet) => void): Promi
     attributeOf(3, [0, packetsMax >> 16, (packetsMax >> 8) & 255, packetsMax & 255]),
   ];
   for (const setting of settings) {
-    const answer = once(stdout, "answer", { signal: AbortSignal.timeout(10_000) });
+    const answer = once(stdout, "answer", { signal: AbortSignal.timeout(scaled(10_000)) });
     const ended = once(stdout, "close").then(() => Promise.reject(new Error("perl exited")));
     send(kinds.config, setting, 5);
     const [error] = (await Promise.race([answer, ended])) as [number];

@@ -1,5 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { readFileSync, writeSync } from "node:fs";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 
 export type Patch = { readonly from: number; readonly code: Buffer };
 
@@ -16,7 +17,7 @@ while (my ($from, $code) = each %patches) {
 }`;
 
 /** With cgroup v1, the attach blocks if the process was frozen after it stopped. */
-const traceWithinMs = 5_000;
+const traceWithinMs = scaled(5_000);
 
 /**
  * Returns a function that writes to read-only pages through `memory`, the open /proc/PID/mem. New kernels let only the

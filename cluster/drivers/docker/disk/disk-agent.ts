@@ -1,5 +1,6 @@
 import type Docker from "dockerode";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { rpcOverStream } from "../agent/agent-client.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -8,7 +9,7 @@ import type { Labels } from "../run-labels.ts";
 import type { DiskCommand } from "./disk-protocol.ts";
 
 /** Formatting, copying and syncing take a while on a busy machine. */
-const callWithinMs = 120_000;
+const callWithinMs = scaled(120_000);
 
 type AnyCalls = Readonly<Record<string, (args: never) => Promise<unknown>>>;
 

@@ -9,6 +9,7 @@ import {
   type Unsynced,
 } from "../../../interfaces/disks.ts";
 import type { Rng } from "../../../interfaces/rng.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Engine } from "../engine/engine.ts";
 import { accepting } from "../engine/engine-error.ts";
@@ -18,7 +19,7 @@ import { diskLabels } from "./disk-labels.ts";
 
 const blockedAfterMs = 300;
 /** After I/O errors, the kernel may need a while to fail a write. */
-const recoveredWithinMs = 30_000;
+const recoveredWithinMs = scaled(30_000);
 
 export type DiskUser = Pick<NodeContainer, "kill" | "allowExit">;
 

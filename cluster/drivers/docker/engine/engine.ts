@@ -2,6 +2,7 @@ import type { Agent as HttpAgent } from "node:http";
 import { Agent } from "node:https";
 import Docker from "dockerode";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { type Endpoint, findEndpoint } from "../settings/find-endpoint.ts";
 import { createSshAgent } from "../settings/ssh-agent.ts";
 import { reasonOf } from "./engine-error.ts";
@@ -35,7 +36,7 @@ function connectionTo({ address, tls }: Endpoint): Connection {
   return { host, port: port || 2376, protocol: "https", agent: new Agent(tls) };
 }
 
-const answerWithinMs = 10_000;
+const answerWithinMs = scaled(10_000);
 
 /** The engine once it has responded, or a description of what was tried and why it failed. */
 export async function tryEngine(): Promise<Engine | string> {

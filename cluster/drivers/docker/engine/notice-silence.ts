@@ -2,6 +2,7 @@ import { Readable } from "node:stream";
 import { finished } from "node:stream/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { statusOf } from "./engine-error.ts";
 
 /** Timeouts for an engine. */
@@ -15,9 +16,9 @@ export type Patience = {
 };
 
 const patient: Patience = {
-  answerWithinMs: 25_000,
-  ping: { everyMs: 5_000, withinMs: 10_000 },
-  pingOfMute: { everyMs: 0, withinMs: 2_000 },
+  answerWithinMs: scaled(25_000),
+  ping: { everyMs: 5_000, withinMs: scaled(10_000) },
+  pingOfMute: { everyMs: 0, withinMs: scaled(2_000) },
 };
 
 /** Calls without a time limit: building and pulling images, and waiting for a container to exit. */
@@ -27,7 +28,7 @@ const lasting = /^\/(?:build|images\/create|containers\/[^/]+\/wait)\b/;
 export type WhileAnswering = <Result>(work: Promise<Result>) => Promise<Result>;
 
 /**
- * Guarantees that every call to this engine settles: with its response, or within half a minute with an error that says that
+ * Guarantees that every call to this engine settles: with its response, or after its time limit with an error that says that
  * the engine is unresponsive. `where` names the engine in that error.
  */
 export function noticeSilence(

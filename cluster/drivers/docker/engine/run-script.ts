@@ -1,5 +1,6 @@
 import { PassThrough } from "node:stream";
 import { plainText } from "../../../interfaces/plain-text.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";
 
@@ -15,7 +16,7 @@ export type ScriptEnd = {
 };
 
 /** How long to wait after a kill. No process exits in a frozen container. */
-const endWithinMs = 5_000;
+const endWithinMs = scaled(5_000);
 /** How many output chunks are kept in addition to the first. Each has up to 64 KiB. */
 const chunksMax = 1_000;
 
@@ -50,7 +51,7 @@ export async function runScript(
 async function runCommand(
   container: Container,
   command: readonly string[],
-  { withinMs = 30_000, signal }: Limits,
+  { withinMs = scaled(30_000), signal }: Limits,
 ): Promise<ScriptEnd> {
   const printsPid = command[0] === "sh";
   const started = await start(container, command);

@@ -3,6 +3,7 @@ import type { NodeContainer } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import {
   type AssertionOutput,
   createCollector,
@@ -20,7 +21,7 @@ import { allStreams, attachedProgram, confined, type PodPlan, volumeOf } from ".
 const folder = "/whitewater-assertions";
 /** It is separate from the data directory, so no disk fault reaches it. No Compose volume has a space in its name. */
 const disks = { [folder]: { name: "assertion output", isEmpty: true } };
-const finishWithinMs = 120_000;
+const finishWithinMs = scaled(120_000);
 
 function envOf(name: string): Readonly<Record<string, string>> {
   return { [assertionVariable]: `${folder}/${name}.jsonl` };

@@ -2,6 +2,7 @@ import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { Address, NodeName } from "../../../interfaces/node-env.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { agentPort } from "../agent/agent-protocol.ts";
 import { type Endpoint, remoteHost } from "../settings/find-endpoint.ts";
 import type { Pod } from "./pod.ts";
@@ -23,8 +24,8 @@ type Way = {
 };
 
 /** An unroutable network may stay silent, but a busy machine responds late. */
-const routedWithinMs = 1_000;
-const answerWithinMs = 10_000;
+const routedWithinMs = scaled(1_000);
+const answerWithinMs = scaled(10_000);
 const retryEveryMs = 100;
 
 /**

@@ -1,6 +1,7 @@
 import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { commandError } from "../../command-end.ts";
 import type { Creation, RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
@@ -21,7 +22,7 @@ export const engineCapabilities: readonly Capability[] = [
   "exec",
 ];
 
-const restartDefaultMs = 60_000;
+const restartDefaultMs = scaled(60_000);
 
 type Parts = {
   readonly boot: BootOptions;

@@ -6,6 +6,7 @@ import type { ClockSetting } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
 import { type NodeFile, nodeFiles } from "../../../interfaces/node-launch.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Creation } from "../../real-cluster.ts";
 import { type RealNode, terminateWithinMs } from "../../real-node.ts";
@@ -18,7 +19,7 @@ import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
 import { readLogs } from "./read-logs.ts";
 
-const readWithinMs = 120_000;
+const readWithinMs = scaled(120_000);
 const restartPauseMs = 500;
 /** A process may notice a fault only after its heal. A later exit is a finding again. */
 const exitGraceMs = 10_000;

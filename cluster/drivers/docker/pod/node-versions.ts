@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { initialVersion, type VersionState } from "../../../interfaces/versions.ts";
 import type { FileSource } from "../../save-files.ts";
 import { accepting, engineError } from "../engine/engine-error.ts";
@@ -86,7 +87,7 @@ export class NodeVersions {
     if (script === null) return null;
     if (this.#output?.container === container.id) return this.#output.line;
     // The node may exit meanwhile, and the output only adds to the proof.
-    const end = await runScript(container, script, { withinMs: 10_000 }).catch(() => null);
+    const end = await runScript(container, script, { withinMs: scaled(10_000) }).catch(() => null);
     if (end?.code !== 0) return null;
     this.#output = { container: container.id, line: end.said.split("\n", 1)[0] ?? "" };
     return this.#output.line;

@@ -6,11 +6,12 @@ import {
   noCounters,
 } from "../../../interfaces/counters.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { memberOf, type RealLinks } from "../../real-control.ts";
 import type { Pod } from "./pod.ts";
 
 /** How long beacons are sent, and waited for, before a link counts as cut. */
-const probeForMs = 1_000;
+const probeForMs = scaled(1_000);
 
 /** Cuts links in their receiving pods, and probes them from agent to agent. */
 export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {

@@ -3,6 +3,7 @@ import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
 import type { ComposeTopology } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import { scaled, timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
 import { type Agent, openAgent } from "../agent/agent-client.ts";
 import { agentPort, clockCapabilities } from "../agent/agent-protocol.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -126,7 +127,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
   }
 }
 
-const portsWithinMs = 15_000;
+const portsWithinMs = scaled(15_000);
 const portsEveryMs = 50;
 
 /**
@@ -174,7 +175,7 @@ function createHolder(engine: Engine, plan: PodPlan, node: string) {
     Labels: plan.labels,
     User: "0:0",
     ...attachedProgram(plan.agentCode),
-    Env: [`WHITEWATER_BOOT=${plan.boot}`],
+    Env: [`WHITEWATER_BOOT=${plan.boot}`, `${timeoutScaleVariable}=${timeoutScale()}`],
     ExposedPorts: Object.fromEntries(ports.map((port) => [port, {}])),
     // Containers in this namespace find each other by node name.
     NetworkingConfig: { EndpointsConfig: { [plan.network]: endpoint } },

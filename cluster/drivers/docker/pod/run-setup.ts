@@ -4,6 +4,7 @@ import type { SetupStep } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import type { Address, NodeName } from "../../../interfaces/node-env.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
 import { lastLinesOf } from "../../command-end.ts";
 import { readLastLines } from "../engine/container-log.ts";
@@ -12,7 +13,7 @@ import { runScript, type ScriptEnd } from "../engine/run-script.ts";
 import type { Pod } from "./pod.ts";
 
 const pauseMs = 250;
-const connectWithinMs = 1000;
+const connectWithinMs = scaled(1000);
 const linesQuoted = 5;
 /** The engine's error for an image without a shell. Retrying does not help. */
 const noShell = 'exec: "sh": executable file not found';

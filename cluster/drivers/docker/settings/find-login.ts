@@ -1,11 +1,12 @@
 import type { AuthConfig, RegistryConfig } from "dockerode";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { readDockerConfig } from "./docker-config.ts";
 
 /** The key for Docker Hub in the stored credentials. */
 const dockerHub = "https://index.docker.io/v1/";
 /** Every `docker-credential-NAME` prints this for a registry without stored credentials. */
 const notFound = /credentials not found/;
-const helperWithinMs = 10_000;
+const helperWithinMs = scaled(10_000);
 
 /**
  * The user's `docker login` credentials for an image's registry, or null. A failure to get them only goes to `onProblem`, because

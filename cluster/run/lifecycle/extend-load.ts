@@ -1,0 +1,76 @@
+import { checkers } from "porcupine-ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
+import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import { lastingOf, staysImpaired } from "../../../nemesis/verdict/survivable.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import type { Clock } from "../../interfaces/node-env.ts";
+import type { Load } from "../run-request.ts";
+import { exercisedIn } from "../verdict/exercised.ts";
+import { checkedRange } from "../verdict/run-evidence.ts";
+import type { RunTerms } from "../verdict/run-terms.ts";
+import { vacuityInput, vacuousReasons } from "../verdict/vacuity-rules.ts";
+import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
+
+/** No round starts after this many, or after the extension has lasted this long. */
+const limits = { rounds: 10, ms: 300_000 };
+
+type Options = RunTerms & {
+  readonly workload: Workload;
+  readonly isDurationFixed?: boolean | undefined;
+  readonly actors: ClientsAndNemesis;
+  readonly clock: Clock;
+  readonly isStarved: () => boolean;
+  /** Passes the history so far, or null if the load must end. */
+  readonly readLoad: (done: (load: Load | null) => void) => void;
+  readonly onProgress: (line: string) => void;
+};
+
+/**
+ * Call it when the load has ended. A starved run then repeats its load and its schedule until it has its minimum of evidence.
+ * `done` receives the length of the added rounds, if there were any.
+ */
+export function extendIfStarved(options: Options, done: (extendedMs?: number) => void): void {
+  const { workload, clock, actors } = options;
+  const startNs = clock.now();
+  const elapsedMs = (): number => Math.round((clock.now() - startNs) / 1e6);
+
+  function consider(round: number): void {
+    options.readLoad((load) => {
+      const isWithin =
+        round <= limits.rounds && elapsedMs() < limits.ms * (clock.timeoutScale ?? 1);
+      if (!isWithin || load === null || !lacksOnlyEvidence(options, load)) {
+        done(round === 1 ? undefined : elapsedMs());
+        return;
+      }
+      const count = `round ${round} of at most ${limits.rounds}`;
+      options.onProgress(`the machine is overloaded; extending the load (${count})`);
+      actors.interpreter.extend(() => consider(round + 1));
+      actors.nemesis.repeat();
+    });
+  }
+
+  // Only the planned load is measured, because the lighter load of an added round may hide the shortage.
+  if (options.isDurationFixed !== true && isRepeatable(workload) && options.isStarved())
+    consider(1);
+  else done();
+}
+
+/** Phases and recorded scripts have fixed times, and a lighter load would flatter a check of performance. */
+function isRepeatable({ phases, nemesis, check }: Workload): boolean {
+  return (
+    (phases ?? nemesis.script) === undefined &&
+    !faultKinds(nemesis).some((kind) => traitsOf(kind).isUnrepeatable) &&
+    !check.some(({ checker }) => checkers[checker]?.needsWholeLoad)
+  );
+}
+
+function lacksOnlyEvidence(options: Options, load: Load): boolean {
+  // A second loss of data could exceed what the system promises.
+  if (load.records.some(({ effect }) => lastingOf(effect) !== null)) return false;
+  // A fault that is still active at this point is healed next.
+  const records = load.records.filter((record) => !staysImpaired(record));
+  const input = vacuityInput({ ...options, load, ...checkedRange(options, { ...load, records }) });
+  const { vacuous: noFailover } = exercisedIn(options.workload, load);
+  const speeds = vacuousReasons({ ...input, noFailover }).map(({ speed }) => speed);
+  return speeds.includes("too-little") && !speeds.includes("missed");
+}

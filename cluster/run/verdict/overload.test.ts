@@ -1,0 +1,33 @@
+import t from "tap";
+import { isStarved, overloadOf } from "./overload.ts";
+
+const idle = { pressurePercent: 5, stealPercent: 0, lagMs: 1, stalledPercent: 0 };
+const starved = { ...idle, pressurePercent: 98, lagMs: 150 };
+
+t.test("starvation needs contention and an effect on the run", async (t) => {
+  for (const [figures, expected, why] of [
+    [{ pressurePercent: 99 }, false, "the run itself uses all cores"],
+    [{ lagMs: 80 }, false, "this process is busy with its own work"],
+    [starved, true, "late timers under pressure"],
+    [{ pressurePercent: 99, stalledPercent: 30 }, true, "only the nodes wait"],
+    [{ pressurePercent: undefined, lagMs: 80 }, true, "a kernel without pressure figures"],
+    [{ stealPercent: 60 }, true, "a busy hypervisor"],
+  ] as const)
+    t.equal(isStarved({ ...idle, ...figures } as never), expected, why);
+});
+
+t.test("overload explains only what a faster machine would change, and no anomaly", async (t) => {
+  const ops = [{ process: "nemesis", f: "stall", time: 2e9, value: { ms: 900 } }];
+  const isCause = (verdict: string, load: object, rest = {}) => {
+    const run = { load: { ops: [], shortage: starved, ...load } };
+    const evaluation = { run, verdict, checks: [], vacuous: [], ...rest };
+    return overloadOf(evaluation as never).overload?.isCause;
+  };
+  const timedOut = { checks: [{ verdict: "unknown", tookMs: 60_000 }] };
+  t.ok(isCause("unknown", { ops, shortage: idle }));
+  t.ok(isCause("unknown", {}, timedOut));
+  t.notOk(isCause("unknown", {}, { checks: [{ verdict: "unknown", tookMs: 2 }] }));
+  t.notOk(isCause("unknown", { ops, hasLiveAnomaly: true }, timedOut));
+  t.notOk(isCause("invalid", { ops }, { vacuous: [{ speed: "too-little" }] }));
+  t.notOk(isCause("vacuous", { ops }, { vacuous: [{ code: "no-check" }] }));
+});

@@ -1,0 +1,23 @@
+import type { Clock } from "../../cluster/interfaces/node-env.ts";
+import type { Effect } from "../effect.ts";
+
+/** How long an effect may take to go away after its heal. */
+const outliveMs = 20_000;
+/** The same limit for nodes that were down. They restart under load, and may have to catch up before they respond. */
+const restartDefaultMs = 60_000;
+/** How long to wait for a node with damaged files, which may refuse to start. */
+const damagedRestartMs = 5000;
+
+/** The time limit of a heal, or of its verification. `restartMs` is the `timeouts.restart` of a system file. */
+export function healLimitMs(
+  { down, damaged }: Effect,
+  {
+    isVerifying,
+    restartMs,
+  }: { readonly isVerifying: boolean; readonly restartMs: number | undefined },
+  { timeoutScale = 1 }: Clock,
+): number {
+  if (damaged !== undefined && isVerifying) return damagedRestartMs * timeoutScale;
+  if (down === undefined) return outliveMs * timeoutScale;
+  return restartMs ?? restartDefaultMs * timeoutScale;
+}
