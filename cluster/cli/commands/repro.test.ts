@@ -35,6 +35,11 @@ t.test("a simulated failure is exact only if it gives the stored history", async
   const missing = await callCli("shrink", "nope");
   t.match(missing, { code: 64, stderr: /nope, but it does not exist or is not a folder\n$/ });
   const result = JSON.parse(readFileSync("moved/result.json", "utf8"));
+  writeFileSync("moved/result.json", JSON.stringify({ ...result, driver: "process" }));
+  // A shrunk run names the user's system file by a relative path.
+  writeFileSync("moved/workload.yaml", "system: ../store.yaml\n", { flag: "a" });
+  const current = await callCli("repro", "moved", "--current", "--runs", "1");
+  t.match(current.stderr, /cannot find the run's system file \S+store\.yaml/);
   writeFileSync("moved/result.json", JSON.stringify({ ...result, verdict: "valid" }));
   t.match(await callCli("repro", "moved"), { code: 64, stderr: /its verdict is valid/ });
 });

@@ -1,4 +1,3 @@
-import { isAbsolute } from "node:path";
 import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
 import { writeReport } from "../../../reports/store/run-folder.ts";
@@ -28,6 +27,7 @@ import {
   type VersionVerdict,
   versionVerdict,
 } from "../../run/diagnose/repro.ts";
+import { isOutsideRun } from "../../run/prepare/read-stored-run.ts";
 import { bisectCodes, guardExitCode, isBisecting } from "../git-bisect.ts";
 import {
   addSessionFlags,
@@ -109,7 +109,7 @@ async function reproduce(repro: Repro): Promise<number> {
   const isSystem = typeof failure.workload["system"] === "string";
   if (flags.image !== undefined && failure.driver !== "docker")
     throw new InputError(`--image needs a run in Docker, but this run used ${failure.driver}`);
-  const hasOwnFiles = isAbsolute(String(failure.workload["system"]));
+  const hasOwnFiles = isOutsideRun(String(failure.workload["system"]));
   if (isSystem && !hasOwnFiles && flags.image === undefined && (isInGit || flags.current)) {
     throw new InputError(
       "the run's system has no `build` and no files, so it does not depend on your checkout. Name the image to test with --image",
