@@ -146,6 +146,8 @@ export type FaultTraits = {
   losesUnsynced?(detail: Observation): boolean;
   /** Whether an instance fails its targets' I/O or changes their files, so that they may refuse to start. */
   damagesFiles?(detail: Observation): boolean;
+  /** The targets that the heal had to start again, if the effect does not say. */
+  restarted?(targets: readonly string[], looks: Partial<Observations>): string[];
   /** Why an injected instance had no effect and what to change. Null if more attempts may help. */
   adviceIfIneffective?(
     record: Instance & { readonly effective: boolean | null; readonly evidence: string },

@@ -13,6 +13,8 @@ export type NemesisOptions = Requests & {
   readonly spec: NemesisSpec;
   /** The remaining length of the run. If infinite, a sequential schedule ends the run. */
   readonly durationMs: number;
+  /** Whether an earlier round has already done all that the schedule asks for. */
+  readonly isRepeat?: boolean;
   /** The `timeouts.restart` of a system file. With it, a killed node counts as down until it is ready again. */
   readonly restartMs?: number | undefined;
   /** Additional options for a sequential schedule. */

@@ -97,17 +97,21 @@ export class Nemesis {
     });
   }
 
-  /** Runs the schedule again with new random choices, as soon as its faults are healed. The end of that round ends the load. */
-  repeat(): void {
+  /**
+   * Heals the faults, and runs the schedule again with new random choices if `confirm` then agrees. Ends the load after that
+   * round, or in its place.
+   */
+  repeat(confirm: (done: (isConfirmed: boolean) => void) => void): void {
     const { clock, spec, durationMs, rng } = this.#options;
-    this.#endMs = undefined;
-    this.#rounds += 1;
-    this.#stopAll([this.#whole], () => {
+    const begin = (isConfirmed: boolean): void => {
       if (this.#isStopping || this.#isSkipping) return;
-      this.#whole = this.#run(spec, durationMs, rng.fork(`round/${this.#rounds}`));
-      if (Number.isFinite(durationMs))
-        this.#quietTimer = clock.setTimer(durationMs, () => this.#endLoad());
-    });
+      this.#rounds += 1;
+      if (isConfirmed) this.#whole = this.#run(spec, durationMs, rng.fork(`round/${this.#rounds}`));
+      const leftMs = isConfirmed ? durationMs : 0;
+      if (Number.isFinite(leftMs)) this.#quietTimer = clock.setTimer(leftMs, () => this.#endLoad());
+    };
+    this.#endMs = undefined;
+    this.#stopAll([this.#whole], () => confirm(begin));
   }
 
   /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
@@ -144,7 +148,7 @@ export class Nemesis {
 
   #run({ phases: _, ...own }: NemesisSpec, durationMs: number, rng: Rng): Schedule {
     const spec = varySchedule(own, rng.fork("swarm"));
-    const options = { ...this.#options, spec, durationMs, rng };
+    const options = { ...this.#options, spec, durationMs, rng, isRepeat: this.#rounds > 1 };
     const scope = new Scope(options, this.#injector, () => this.#notify());
     const tree = compileSchedule(scope, () => this.#endLoad());
     scope.interpreter.spawn(tree.run());

@@ -117,6 +117,7 @@ export class Scope {
 
   /** Records a part of the schedule that never happened. */
   unmet(fault: string, unmet: Unmet, reason: string): void {
+    if (this.options.isRepeat === true) return;
     this.#accounted.add(fault);
     this.injector.emit("skip", { id: this.injector.ids.next(fault), fault, reason, unmet });
   }

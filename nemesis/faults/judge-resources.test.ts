@@ -1,7 +1,7 @@
 import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { healthyView } from "../testing/healthy-view.ts";
-import { fault as limitMemory, restartedUnderLimit } from "./limit-memory.ts";
+import { fault as limitMemory } from "./limit-memory.ts";
 import { fault as throttleCpu } from "./throttle-cpu.ts";
 
 const plain = {
@@ -52,7 +52,7 @@ t.test("only a node with a new process was restarted under a memory limit", asyn
   const [first, second] = [{ startedAt: "first" }, { startedAt: "second" }];
   const before = { states: { n1: first, n2: first } };
   const after = { states: { n1: first, n2: second, n3: second } };
-  t.same(restartedUnderLimit(["n1", "n2", "n3"], { before, during: {}, after }), ["n2"]);
+  t.same(limitMemory.restarted?.(["n1", "n2", "n3"], { before, during: {}, after }), ["n2"]);
 });
 
 t.test("a memory limit is a size or a share", async (t) => {

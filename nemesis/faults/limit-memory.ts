@@ -40,6 +40,7 @@ export const fault: Fault = {
     "{ fault: limit-memory, to: 64MiB, every: 20s, for: 10s }",
   ],
   needs: "limit-memory",
+  restarted: restartedUnderLimit,
   hasOwnTo: true,
   adviceIfIneffective: ifTooMild(
     "The nodes never came near the limit. Set a lower `to`; Docker's lowest limit is 6 MiB",
@@ -115,7 +116,7 @@ function statesIn(look: Observation): Observation {
 }
 
 /** The targets that exited under the limit, so that the heal started them again. */
-export function restartedUnderLimit(
+function restartedUnderLimit(
   targets: readonly string[],
   { before = {}, after = {} }: Partial<Observations>,
 ): string[] {

@@ -20,6 +20,8 @@ const broken = { ...unknown, environment: "no space left" };
 const skipped = { ...unknown, skipped: skipReasons.budget };
 const assertion = { checker: "assertions", class: "failed-assertion", rule: "sorted" } as const;
 const asserted = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, assertion] } };
+const crash = { checker: "exits", class: "gave-up", rule: null } as const;
+const crashed = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, crash] } };
 const name = "raft-kv with M28, stale read";
 const baseline = { [name]: "ticket 7" };
 const canaries = [{ name: "M1", runs: [valid] }];
@@ -48,6 +50,11 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["Action needed: nothing was tested.", { runs: [skipped] }],
   ["passed, but only 1 of 3 runs tested anything.", { runs: [valid, skipped, skipped] }],
   ["passed, but 1 of 2 cells", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
+  ["passed, but a node crashed", { runs: [crashed], baseline }, yesterday],
+  [
+    "unnoticed (the machine was overloaded in 1 run).",
+    { runs: [valid], canaries: [{ name: "M1", runs: [starved] }] },
+  ],
   ["Not finished: 1 of 99 runs done.", { runs: [valid], planned: sample.planned ?? [] }],
 ];
 

@@ -1,4 +1,5 @@
 import type { Verdict } from "porcupine-ts";
+import { isOfExits } from "../explanation/nodes/node-checks.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { compareBuilds } from "./builds/compare-builds.ts";
 import {
@@ -9,8 +10,10 @@ import {
   vacuousRuns,
 } from "./campaign.ts";
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
-import { cellsOf } from "./cells.ts";
+import { cellsOf, namesIn } from "./cells.ts";
 import { countRuns } from "./count-runs.ts";
+import { campaignFindings } from "./findings/campaign-findings.ts";
+import { isSeen } from "./findings/findings-over.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -47,11 +50,13 @@ export function campaignHeadline(
   const isUnfinished = result.runs.length < planned;
   const progress = `${formatCount(result.runs.length)} of ${plural(planned, "run")} done`;
   const gap = isUnfinished ? `the campaign is unfinished (${progress})` : gapOf(result);
-  const starved = result.runs.filter((run) => run.overload).length;
+  const missed = result.canaries?.flatMap((one) => (isCaught(one) ? [] : one.runs)) ?? [];
+  const starved = [...result.runs, ...missed].filter((run) => run.overload).length;
   const cause = starved > 0 ? ` (the machine was overloaded in ${plural(starved, "run")})` : "";
-  const doubt = failure ?? gap?.concat(cause);
+  const doubt = (failure ?? gap)?.concat(cause);
   if (outcome === "invalid") {
-    const isOld = lists.new.length === 0 && lists.known.length > 0;
+    const isOld =
+      lists.new.length === 0 && lists.known.some(({ name }) => !isKnown(name, result.baseline));
     const end = doubt ? `, and ${doubt}.` : isOld ? ". No new findings." : ".";
     return { level: "act", text: `Action needed: ${failingFindings(result, lists)}${end}` };
   }
@@ -110,6 +115,17 @@ function gapOf(result: CampaignResult): string | undefined {
   return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
 }
 
+/** The baseline covers a whole run by its main finding, although a crash may have another cause. */
+function hasNewCrash(result: CampaignResult, earlier: readonly CampaignSummary[]): boolean {
+  return campaignFindings(result, earlier).some(
+    (one) =>
+      isSeen(one) &&
+      one.nights === 1 &&
+      !isKnown(one.name, { ...result.notes, ...result.baseline }) &&
+      namesIn(one.last.run.cell, one.last.run.symptoms.filter(isOfExits)).includes(one.name),
+  );
+}
+
 /** A change for the worse that does not affect the exit code. */
 function changeOf(
   result: CampaignResult,
@@ -118,6 +134,7 @@ function changeOf(
 ): string | undefined {
   if (lists.new.length > 0) return "a finding that was gone is back";
   if (lists.known.some(({ state }) => state === "worse")) return "a known finding is more frequent";
+  if (hasNewCrash(result, earlier)) return "a node crashed in a run with a known finding";
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);
   if (slower) return `${slower.subject} became slower`;
   const worse = compareBuilds(result).find((one) => one.figures.some((f) => f.worth === "worse"));

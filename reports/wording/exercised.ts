@@ -38,7 +38,7 @@ function describeEarlyStop({ stoppedEarly }: Exercised): Line[] {
   if (stoppedEarly === undefined) return [];
   const { atNs, notTested } = stoppedEarly;
   const why = `early, because the live check found an anomaly at ${formatMoment(atNs, 1)}`;
-  const remaining = `${plural(notTested.length, "remaining fault")} (${notTested.join(", ")})`;
+  const remaining = `${plural(notTested.length, "remaining fault")} (${[...new Set(notTested)].join(", ")})`;
   return [
     ["Stopped", `${why}. To run the whole schedule, pass --keep-going`],
     ...(notTested.length === 0 ? [] : [["Not tested", remaining] as const]),

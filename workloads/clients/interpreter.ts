@@ -51,6 +51,8 @@ export type Interpreter = {
     onEnd: (outcome: FinalReadsOutcome) => void,
     context?: ReadBackContext,
   ): void;
+  /** When the system last served a write, or a read if the workload has no writes. */
+  servedNs(): number;
   counts(): OperationCounts;
   /** Closes all clients. Must be the last call. */
   close(): void;
@@ -142,6 +144,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
       const plan = { ...context, reads: generator.finalReads(), timeoutMs, withinMs };
       running = readBack({ ...plan, workers, threads, clock, onEnd });
     },
+    servedNs: () => servedNs,
     counts: () => ({ ...workers.counts(), droppedArrivals: load.droppedArrivals }),
     close: workers.close,
   };

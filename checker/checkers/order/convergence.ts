@@ -115,7 +115,10 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Check
         ? `data was still missing${when}: ${contents.summary}`
         : `the replicas of ${formatCount(diverged.length)} of ${plural(keys.length, "key")} still differed${when}`;
     const excuse = end === undefined ? "the run ended before the time limit" : excuseOf(ops, end);
-    if (excuse !== undefined) return undecided(`${summary}, but ${excuse}`);
+    if (excuse !== undefined) {
+      const limit = end && { withinMs: end.withinMs };
+      return { ...undecided(`${summary}, but ${excuse}`), stats: { ...stats, ...limit } };
+    }
     const { anomalies, totals } = describeLag({ ops, keys, diverged, contents, checkContents });
     return { ...result, verdict: "invalid", summary, anomalies, stats: { ...stats, totals } };
   }

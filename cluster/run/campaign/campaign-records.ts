@@ -4,6 +4,7 @@ import { groupBy } from "../../../reports/group-by.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
+import { isOfService } from "../verdict/overload.ts";
 
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
@@ -22,6 +23,15 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     ...(result.overload?.isCause && { overload: true as const }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
+}
+
+/**
+ * Whether a campaign repeats the run because of overload. A rerun replaces the history, so every check of its data must have
+ * reached a verdict. An environment failure has had its own retry.
+ */
+export function isDisturbed({ overload, environment, digest }: CampaignRun): boolean {
+  const undecided = digest?.checks.filter(({ verdict }) => verdict === "unknown");
+  return overload === true && environment === undefined && undecided?.every(isOfService) === true;
 }
 
 /** The record of a run that never started, with the reason. */

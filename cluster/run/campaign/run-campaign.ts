@@ -12,7 +12,7 @@ import { plural } from "../../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { runMany, stopReason } from "../execute/run-many.ts";
 import type { RemoteExecutor } from "../queue/remote-executor.ts";
-import { cellNameOf, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
+import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./campaign-records.ts";
 import { earlyStops } from "./early-stops.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
@@ -156,7 +156,9 @@ async function runJobs(
     const rerun = async (): Promise<void> => {
       const { run, error } = await execute(cell, isSample);
       const disturbedBefore = first.run.sentence;
-      await keep(run.skipped === undefined ? { run: { ...run, disturbedBefore }, error } : first);
+      // An interrupted rerun may have deleted the first run's files, so a resumed campaign repeats it.
+      if (run.skipped === skipReasons.interrupted) await keep({ run });
+      else await keep(run.skipped ? first : { run: { ...run, disturbedBefore }, error });
     };
     if (!isDisturbed(first.run)) await keep(first);
     // One busy worker is no reason to pause the others.
@@ -170,11 +172,6 @@ async function runJobs(
     for (const rerun of reruns.splice(0)) await rerun();
     await pauses.shrink();
   }
-}
-
-/** `runJob` has already retried an environment failure. */
-function isDisturbed({ overload, environment }: CampaignRun): boolean {
-  return overload === true && environment === undefined;
 }
 
 type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;

@@ -34,7 +34,7 @@ export function measureCpuShortage(onTick?: (lateMs: number) => void): CpuMeter 
         ...(!Number.isNaN(pressurePercent) && { pressurePercent }),
         stealPercent: percent((readStealMs() - start.stealMs) / Math.max(1, cpus().length)),
         lagMs: Math.round(totals.lateMs / Math.max(1, totals.ticks)),
-        stalledPercent: percent(totals.stalledMs),
+        stalledPercent: totals.stalledMs > 0 ? Math.max(1, percent(totals.stalledMs)) : 0,
       };
     },
     addStall(ms) {

@@ -13,6 +13,7 @@ import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 
 /** No round starts after this many, or after the extension has lasted this long. */
 const limits = { rounds: 10, ms: 300_000 };
+const pollMs = 100;
 
 type Options = RunTerms & {
   readonly workload: Workload;
@@ -38,14 +39,40 @@ export function extendIfStarved(options: Options, done: (extendedMs?: number) =>
     options.readLoad((load) => {
       const isWithin =
         round <= limits.rounds && elapsedMs() < limits.ms * (clock.timeoutScale ?? 1);
-      if (!isWithin || load === null || !lacksOnlyEvidence(options, load)) {
+      if (
+        !isWithin ||
+        load === null ||
+        !lacksOnlyEvidence(options, { ...load, extendedMs: elapsedMs() })
+      ) {
         done(round === 1 ? undefined : elapsedMs());
         return;
       }
       const count = `round ${round} of at most ${limits.rounds}`;
       options.onProgress(`the machine is overloaded; extending the load (${count})`);
-      actors.interpreter.extend(() => consider(round + 1));
-      actors.nemesis.repeat();
+      run(round);
+    });
+  }
+
+  function run(round: number): void {
+    const { interpreter, nemesis, recoveryMs } = actors;
+    let hasBegun = false;
+    let hasEnded = false;
+    interpreter.extend(() => {
+      hasEnded = true;
+      if (hasBegun) consider(round + 1);
+      else done(elapsedMs());
+    });
+    // The next fault could free a system that is stuck, and so hide its failure.
+    nemesis.repeat((begin) => {
+      const healedNs = clock.now();
+      const isMet = nemesis.records().every(({ unmet }) => unmet === undefined);
+      const poll = (): void => {
+        if (hasEnded) return;
+        hasBegun = isMet && interpreter.servedNs() > healedNs;
+        if (hasBegun || !isMet || clock.now() - healedNs > recoveryMs * 1e6) begin(hasBegun);
+        else clock.setTimer(pollMs, poll);
+      };
+      poll();
     });
   }
 

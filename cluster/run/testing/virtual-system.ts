@@ -40,8 +40,8 @@ export type Behavior = {
   /** From the end of a pause until the node serves requests again. */
   readonly rejoinMs?: number;
   readonly lacksReadyProbe?: boolean;
-  /** Whether this operation gets no response, at this time of the run. */
-  readonly hangs?: (operation: Invocation, nowMs: number) => boolean;
+  /** Whether this operation gets no response, at this time of the run and after this many kills. */
+  readonly hangs?: (operation: Invocation, nowMs: number, kills: number) => boolean;
   /** The clients reach the nodes without passing the proxy. */
   readonly bypassesProxy?: boolean;
   /** How long it takes to inject a partition. */
@@ -168,6 +168,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
   let isolated: readonly NodeName[] = [];
   let leader = "n1";
   let heardMs = 0;
+  let kills = 0;
   const elect = (): void => {
     const able = fiveNodes.filter((node) => isUp(node) && !isolated.includes(node));
     if (able.includes(leader) || able.length === 0) heardMs = nowMs();
@@ -181,6 +182,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
       if (forMs === Infinity || stoppedUntil.get(node) === Infinity) {
         stoppedUntil.set(node, nowMs() + forMs);
       }
+      if (call === cluster.control.kill) kills += 1;
       call(node, done);
     };
   const control: Control = {
@@ -206,6 +208,9 @@ function createStore(behavior: Behavior, file: Partial<System>) {
   const system = {
     name: "own",
     summary: "",
+    text: "",
+    parts: [],
+    variables: new Map(),
     model: "register",
     models: ["register"],
     checkOptions: {},
@@ -235,7 +240,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
       close: () => undefined,
       invoke: (operation, done) => {
         const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;
-        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs()) !== true;
+        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills) !== true;
         const ok: Completion = { type: "ok", ...(reveals !== "nothing" && { node }) };
         if (isServed) clock.setTimer(200, () => done(ok));
         else clock.setTimer(timeoutMs, () => done({ type: "info", error: "timeout" }));

@@ -1,4 +1,4 @@
-import { restartedUnderLimit } from "../../../nemesis/faults/limit-memory.ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import {
   failoverLimitMs,
   failoverNeedsMs,
@@ -21,11 +21,12 @@ export function exercisedIn(
   const leadership = new Leadership(nodes.length);
   for (const op of ops) leadership.push(op);
   const stayedDown = nodes.filter((node) => hasStayedDown(node, load));
-  const restarted = records.flatMap(({ effect, effective, healed, looks }) => {
-    const { down, stalled, memoryLimited, upgraded = [] } = effect;
+  const restarted = records.flatMap(({ fault, targets, effect, effective, healed, looks }) => {
+    const { down, stalled, upgraded = [] } = effect;
     if (effective !== true || healed !== true) return [];
-    // Under a stall or a memory limit, `down` means only that the node may stop.
-    if (memoryLimited !== undefined) return [restartedUnderLimit(memoryLimited, looks)];
+    const own = traitsOf(fault).restarted?.(targets, looks);
+    if (own !== undefined) return [own];
+    // Under a stall, `down` means only that the node may stop.
     if (down === undefined || stalled !== undefined) return upgraded.map((node) => [node]);
     const silent = effect.damaged === undefined ? [] : silentIn(looks.after);
     return [down.filter((node) => !silent.includes(node))];

@@ -11,7 +11,7 @@ import type { VacuousReason } from "./vacuous-reasons.ts";
 export function incompleteLoad(workload: Workload, load: Load): VacuousReason[] {
   return [
     ...missedPhases(workload, load.ops),
-    ...unservedGroups(workload, load.ops),
+    ...unservedGroups(workload, load),
     ...mostlyDropped(workload, load),
   ];
 }
@@ -49,14 +49,16 @@ function missedPhases({ phases }: Workload, ops: readonly Op[]): VacuousReason[]
 /** Only the load counts, because every group helps with the final reads. */
 function unservedGroups(
   { groups, durationMs, endsWithSchedule }: Workload,
-  ops: readonly Op[],
+  { ops, extendedMs = 0 }: Load,
 ): VacuousReason[] {
   if (groups === undefined) return [];
   const groupOf = new Map<Op["process"], string>();
   const unserved = new Map(groups.map((group) => [group.name, group]));
   const errors = new Map<string, string | undefined>();
   const startNs = ops[0]?.time ?? 0;
-  let endNs = endsWithSchedule ? Number.POSITIVE_INFINITY : startNs + durationMs * 1e6;
+  let endNs = endsWithSchedule
+    ? Number.POSITIVE_INFINITY
+    : startNs + (durationMs + extendedMs) * 1e6;
   for (const op of ops) {
     if (op.time > endNs || unserved.size === 0) break;
     const { name, process } = op.process === "nemesis" ? (op.value as GroupLine) : {};
@@ -75,7 +77,8 @@ function unservedGroups(
       ? `No node reported that it leads, so no ${node} was known`
       : "Set a longer `duration` or a higher `rate`";
     const advice = error === undefined ? idle : `The last one ended with "${error.slice(0, 100)}"`;
-    return { code: `group:${name}`, text: `no request of group ${name} was served. ${advice}` };
+    const text = `no request of group ${name} was served. ${advice}`;
+    return { code: `group:${name}`, text, speed: "too-little" };
   });
 }
 

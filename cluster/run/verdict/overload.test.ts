@@ -23,10 +23,13 @@ t.test("overload explains only what a faster machine would change, and no anomal
     const evaluation = { run, verdict, checks: [], vacuous: [], ...rest };
     return overloadOf(evaluation as never).overload?.isCause;
   };
-  const timedOut = { checks: [{ verdict: "unknown", tookMs: 60_000 }] };
-  t.ok(isCause("unknown", { ops, shortage: idle }));
+  const timedOut = { checks: [{ verdict: "unknown", tookMs: 60_000, anomalies: [] }] };
+  const undecided = (checker: string) => ({
+    checks: [{ checker, verdict: "unknown", tookMs: 2, anomalies: [] }],
+  });
+  t.ok(isCause("unknown", { ops, shortage: idle }, undecided("recovery")));
   t.ok(isCause("unknown", {}, timedOut));
-  t.notOk(isCause("unknown", {}, { checks: [{ verdict: "unknown", tookMs: 2 }] }));
+  t.notOk(isCause("unknown", { ops }, undecided("throws.mjs")));
   t.notOk(isCause("unknown", { ops, hasLiveAnomaly: true }, timedOut));
   t.notOk(isCause("invalid", { ops }, { vacuous: [{ speed: "too-little" }] }));
   t.notOk(isCause("vacuous", { ops }, { vacuous: [{ code: "no-check" }] }));

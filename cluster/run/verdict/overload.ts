@@ -1,4 +1,5 @@
-import { stallsIn } from "porcupine-ts";
+import { checkers, stallsIn } from "porcupine-ts";
+import { isOfRestarts } from "../../../reports/explanation/nodes/node-checks.ts";
 import type { CpuShortage, RunResult } from "../../../reports/result.ts";
 import type { Evaluation } from "./evaluate-run.ts";
 
@@ -30,6 +31,15 @@ function explains({ run, verdict, vacuous, checks }: Evaluation, wasStarved: boo
   if (run.load.hasLiveAnomaly || run.isInterrupted) return false;
   if (verdict === "vacuous") return wasStarved && vacuous.some(({ speed }) => speed !== undefined);
   if (verdict !== "unknown") return false;
-  const isSlow = checks.some((one) => one.verdict === "unknown" && one.tookMs >= slowCheckMs);
-  return stallsIn(run.load.ops).length > 0 || (wasStarved && isSlow);
+  const hasStalled = stallsIn(run.load.ops).length > 0;
+  return checks.some((check) => {
+    const hasLimit = isOfService(check) || isOfRestarts(check) || "withinMs" in (check.stats ?? {});
+    const isSlow = wasStarved && check.tookMs >= slowCheckMs;
+    return check.verdict === "unknown" && ((hasLimit && hasStalled) || isSlow);
+  });
+}
+
+/** Whether a check is only about how soon the system responds, and not about its data. */
+export function isOfService({ checker }: { readonly checker: string }): boolean {
+  return checker === "availability" || checkers[checker]?.needsLiveness === true;
 }

@@ -43,7 +43,7 @@ const rules: readonly Rule[] = [
   },
   { speed: "too-little", find: (run) => (failedWithoutFaults(run) ? tooFewOk(run) : []) },
   {
-    speed: "too-little",
+    speed: "missed",
     find: ({ noFailover = [] }) => noFailover.map((text) => ({ code: "no-failover", text })),
   },
   {
