@@ -48,6 +48,9 @@ t.test("Redis loses writes again from its archive alone", await requireDocker(),
   const { report, stdout } = await sendAway(t, folder);
 
   t.match(report, /partition the network.*\(the leader\).*Debian packages \| redis-sentinel \d/s);
+  t.match(report, /\d acknowledged writes lost.*\| `[\d.]+` \| n2 \|/s);
+  t.match(report, /Start command on n2:.*announce-ip n2\nreplicaof n1 6379/s);
+  t.notMatch(report, "missing from the archive");
   // The headline names the first contradiction, which may be a stale read on the old primary.
   t.match(stdout, /Lost write|acknowledged writes? lost/);
 });

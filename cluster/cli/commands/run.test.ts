@@ -98,8 +98,8 @@ t.test("a run prints one JSON value, and writes its documented files", async (t)
     faults: [{ fault: "pause", effective: true }],
   });
   const left = readdirSync(join(folder, "out")).sort();
-  const machines = "ctrf.json history.jsonl junit.xml logs report.html report.md result.json";
-  t.same(left, `${machines} schedule.yaml trace workload.yaml`.split(" "));
+  const machines = "ctrf.json history.jsonl junit.xml logs nodes.json report.html report.md";
+  t.same(left, `${machines} result.json schedule.yaml trace workload.yaml`.split(" "));
   const written = JSON.parse(readFileSync(join(folder, "out", "result.json"), "utf8"));
   const ajv = new Ajv({ strict: true, allowUnionTypes: true });
   t.ok(ajv.validate(resultSchema, written), ajv.errorsText());

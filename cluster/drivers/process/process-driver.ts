@@ -7,6 +7,7 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { nodeFiles } from "../../interfaces/node-launch.ts";
+import type { NodeStart } from "../../interfaces/node-start.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { createCollector, openLocalOutput } from "../assertions/collector.ts";
 import { startLinkProxy } from "../proxy/link-proxy.ts";
@@ -57,6 +58,7 @@ async function createProcesses(
   signal.throwIfAborted();
 
   const processes = new Map<NodeName, NodeProcess>();
+  const starts: NodeStart[] = [];
   cleanUps.push(() => Promise.all([...processes.values()].map((each) => each.kill())));
   for (const [at, node] of nodes.entries()) {
     const folder = join(workspace, node);
@@ -77,6 +79,8 @@ async function createProcesses(
       proxy.guard([...pidsOf(processes).values()]).catch(() => undefined);
     };
     const described = programOf(launch);
+    const { PATH: _, ...env } = described.env;
+    starts.push({ node, address: `127.0.0.1:${ports[at]}`, ...(!isOurs && { ...described, env }) });
     const program = { ...described, env: { ...described.env, ...output?.envOf(node) } };
     const created = createNodeProcess({ launch, program, onChange, onExit, onStart, watchOutput });
     const start = (): Promise<void> => {
@@ -89,20 +93,9 @@ async function createProcesses(
   await Promise.all([...processes.values()].map((each) => each.start()));
   boot.onProgress(`started ${nodes.length} nodes as local processes on 127.0.0.1`);
 
-  async function keep(): Promise<KeptNode[]> {
-    const socket = keptSocket(workspace);
-    await proxy.stay(socket);
-    return nodes.map((node, at) => {
-      const process = memberOf(processes, node);
-      const { host, port } = addressAt(at);
-      const address = process.isRunning() ? `${host}:${port}` : null;
-      process.leave(socket);
-      return { node, address, look: `tail ${nodeFiles(join(workspace, node)).log}` };
-    });
-  }
-
   return {
-    keep,
+    keep: () => keepProcesses(workspace, proxy, processes, starts),
+    starts,
     assertions: output && createCollector({ nodes: output, clients: output }, originNs),
     nodes: processes,
     links: linksOf(proxy, processes, isOurs),
@@ -113,6 +106,22 @@ async function createProcesses(
       clients: boot.needs.has("lose-messages") ? "127.0.0.1, through a proxy" : "127.0.0.1",
     },
   };
+}
+
+async function keepProcesses(
+  workspace: string,
+  proxy: Awaited<ReturnType<typeof startLinkProxy>>,
+  processes: ReadonlyMap<NodeName, NodeProcess>,
+  starts: readonly NodeStart[],
+): Promise<KeptNode[]> {
+  const socket = keptSocket(workspace);
+  await proxy.stay(socket);
+  return starts.map(({ node, address: own }) => {
+    const process = memberOf(processes, node);
+    const address = process.isRunning() ? own : null;
+    process.leave(socket);
+    return { node, address, look: `tail ${nodeFiles(join(workspace, node)).log}` };
+  });
 }
 
 function linksOf(

@@ -15,6 +15,7 @@ import type { Cluster, Driver } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { notStoredAdvice } from "../../systems/archive/not-stored.ts";
 import { nodeNames } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
@@ -30,6 +31,7 @@ import { emptyLoad, runLoadPhase } from "./load-phase.ts";
 import { resultOf } from "./result-of.ts";
 import { evidenceOf } from "./saved-evidence.ts";
 import { withSavedLogs } from "./saved-logs.ts";
+import { saveStarts } from "./saved-starts.ts";
 import { namingOverload } from "./watch-host.ts";
 
 /**
@@ -50,9 +52,11 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   const { driver } = request;
   const driverResult =
     "boot" in driver
-      ? await namingOverload(withCluster(request, driver)).catch((error: unknown) =>
-          Promise.reject(withSavedLogs(error, runDir)),
-        )
+      ? await namingOverload(withCluster(request, driver)).catch((error: unknown) => {
+          if (error instanceof Error)
+            error.message += notStoredAdvice(request.subject.source?.file ?? "", error.message);
+          throw withSavedLogs(error, runDir);
+        })
       : await driver.drive(request);
   const { load } = driverResult;
 
@@ -228,6 +232,8 @@ async function collect(request: RunRequest, cluster: Cluster, env: ClientEnv): P
   subject.endClients?.(env);
   onProgress("collecting logs and traces");
   await cluster.collect(runDir);
+  // A full disk must not keep the cluster from being removed.
+  await saveStarts(runDir, cluster.starts ?? [], subject.source?.variables).catch(() => undefined);
 }
 
 /** Removes the cluster, or leaves it running if requested. Errors are returned, never thrown. */
