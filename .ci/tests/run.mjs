@@ -110,6 +110,8 @@ if (files.length === 0) {
 
 // Every Node process would parse these certificates as it starts, and tests connect only to their own servers.
 delete process.env.NODE_EXTRA_CA_CERTS;
+// These tests compare messages and expect short runs to be vacuous, whatever else the machine does.
+if (suite !== "slow") process.env.WHITEWATER_IGNORE_OVERLOAD = "1";
 
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
 const queue = batchesOf(files);

@@ -94,13 +94,20 @@ function search(
     ((options[name] ?? []) as readonly string[]).map((source) => new RegExp(source));
   const defaults = options["defaults"] === false ? [] : defaultPatterns;
   const texts = logs.flatMap(({ lines }) => lines.map(({ text }) => text));
+  let failure: unknown;
+  const linesOf = (pattern: RegExp): readonly string[] => {
+    if (defaults.includes(pattern)) return texts.filter((text) => pattern.test(text));
+    try {
+      return matchLines(pattern, texts);
+    } catch (error) {
+      failure ??= error;
+      return [];
+    }
+  };
   // The first pattern that matches each line.
   const matched = new Map<string, RegExp>();
   for (const pattern of [...compile("patterns"), ...defaults]) {
-    const lines = defaults.includes(pattern)
-      ? texts.filter((text) => pattern.test(text))
-      : matchLines(pattern, texts);
-    for (const text of lines) if (!matched.has(text)) matched.set(text, pattern);
+    for (const text of linesOf(pattern)) if (!matched.has(text)) matched.set(text, pattern);
   }
   const excused = new Set(compile("allow").flatMap((one) => matchLines(one, [...matched.keys()])));
   const first = new Map<string, Match>();
@@ -125,6 +132,8 @@ function search(
       });
     }
   }
+  // A pattern that is too slow must not hide what the others found.
+  if (failure !== undefined && first.size === 0) throw failure;
   return { found: [...first.values()].sort(byTime), allowed };
 }
 

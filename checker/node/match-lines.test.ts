@@ -14,10 +14,13 @@ t.test("a pattern that backtracks is stopped and named", async (t) => {
   t.throws(() => matchLines(/(a+)+b/, [text], { timeoutMs: 10 }), {
     message: "the log pattern /(a+)+b/ took more than 0.01 s",
   });
-  for (const key of ["patterns", "allow"]) {
-    const options = { [key]: ["(a+)+b"], logs: [{ node: "n1", lines: [{ text }] }] };
+  const check = (options: object) => {
+    const all = { ...options, logs: [{ node: "n1", lines: [{ text }] }] };
     const limits = { timeoutMs: 10, configurationsMax: 1 };
-    const { result } = checkSafely((budget) => checker.check([], options, budget), limits);
-    t.match(result, { verdict: "unknown", summary: "the log pattern /(a+)+b/" }, key);
-  }
+    return checkSafely((budget) => checker.check([], all, budget), limits).result;
+  };
+  const patterns = ["(a+)+b"];
+  for (const options of [{ patterns, defaults: false }, { allow: patterns }])
+    t.match(check(options), { verdict: "unknown", summary: "the log pattern /(a+)+b/" });
+  t.equal(check({ patterns }).verdict, "invalid", "it does not hide a panic");
 });

@@ -7,6 +7,7 @@ import { writeCopy } from "../systems/archive/archived-system.ts";
 import { copySystem } from "../systems/archive/copy-system.ts";
 import { checksFolder } from "../systems/archive/stored-checks.ts";
 import { trustRun } from "../systems/archive/trusted-runs.ts";
+import { isSecretName } from "../systems/system-secrets.ts";
 
 /** Copies the files of the custom checks into a run's folder. Returns the workload with the paths of the copies. */
 export async function keepChecks(workload: Workload, runDir: string): Promise<Workload> {
@@ -42,15 +43,18 @@ export async function trustChecks(workload: Workload, runDir: string): Promise<v
   if (hasCustomCode(workload)) await trustRun(runDir);
 }
 
-/** A module, and all files that it names by a relative path in an import or in `new URL`. */
+const moduleName = /\.[cm]?[jt]s$/;
+
+/** A module, and all files that it names by a relative path in an import or in `new URL`, except those named like a secret. */
 function withImports(module: string): string[] {
   const files = new Set([module]);
   for (const file of files) {
     // A file may have been removed since the workload was loaded. The check then reports that.
-    if (!existsSync(file) || !/\.[cm]?[jt]s$/.test(file)) continue;
+    if (!existsSync(file) || !moduleName.test(file)) continue;
     const imports = /\b(?:from|import|require|URL)[\s(]*["'](\.\.?\/[^"']+)["']/g;
     for (const [, path = ""] of readFileSync(file, "utf8").matchAll(imports)) {
       const imported = resolve(dirname(file), path);
+      if (!moduleName.test(path) && isSecretName(parse(path).name)) continue;
       if (existsSync(imported) && statSync(imported).isFile()) files.add(imported);
     }
   }

@@ -213,7 +213,8 @@ t.test("a run keeps its checks, and trusts them until they change", async (t) =>
 });
 
 t.test("a stored check that lacks a file says how to include it", async (t) => {
-  write("lib/reads.mjs", 'new URL("./data.txt", import.meta.url);');
+  write("lib/reads.mjs", 'new URL("./data.txt", import.meta.url); URL("./token.txt")');
+  write("lib/token.txt", "");
   write("lib/data.txt", "");
   await keepChecks(load("lib/w.yaml", workloadWith("checker: ./reads.mjs")), join(folder, "kept"));
   write("kept/result.json", "{}");

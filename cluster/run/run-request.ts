@@ -101,7 +101,7 @@ export type Load = {
   /** Whether the live check has proven an anomaly. */
   readonly hasLiveAnomaly?: boolean;
   /** Absent in the simulator. */
-  readonly shortage?: CpuShortage;
+  readonly shortage?: CpuShortage | undefined;
   /** How long the rounds lasted that were added because of the shortage. */
   readonly extendedMs?: number | undefined;
   /** Figures about this machine, for provenance. */

@@ -3,8 +3,8 @@ import { cpus } from "node:os";
 import type { CpuShortage } from "../../../reports/result.ts";
 
 export type CpuMeter = {
-  /** The figures since the start. */
-  read(): CpuShortage;
+  /** The figures since the start. Undefined if the user has turned the measurement off. */
+  read(): CpuShortage | undefined;
   /** Adds a period that ends now, in which a process had no CPU. */
   addStall(ms: number): void;
   stop(): void;
@@ -27,6 +27,7 @@ export function measureCpuShortage(onTick?: (lateMs: number) => void): CpuMeter 
   }, tickMs);
   return {
     read() {
+      if (process.env["WHITEWATER_IGNORE_OVERLOAD"] === "1") return undefined;
       const percent = (ms: number): number =>
         Math.min(100, Math.round((100 * ms) / Math.max(1, performance.now() - start.ms)));
       const pressurePercent = percent(readPressureMs() - start.pressureMs);

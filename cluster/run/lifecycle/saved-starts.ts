@@ -16,10 +16,13 @@ export async function saveStarts(
 ): Promise<void> {
   const saved = starts.map(({ node, address, words = [], env = {}, setup = [] }) => {
     // These include secrets that are too short to be masked everywhere.
-    const named = [...variables, ...Object.entries(env)].filter((one) => isSecret(...one));
+    const named = [...variables, ...Object.entries(env)]
+      .filter(([name, value]) => isSecret(name, value) && !/CLUSTER_TOKEN$/.test(name))
+      .sort(([, a], [, b]) => b.length - a.length);
     const hide = (text: string): string =>
       named.reduce((rest, [, value]) => rest.replaceAll(value, "***"), hideSecrets(text));
-    const quote = (text: string): string => shellWord(hide(text));
+    // The patterns of secrets do not match inside the quotes of a shell.
+    const quote = (text: string): string => shellWord(redactFile("", hide(text)));
     const isScript = words.length === 3 && words[0] === "sh" && words[1] === "-c";
     const lines = [
       ...Object.entries(env).map(([name, value]) => `export ${name}=${quote(value)}`),

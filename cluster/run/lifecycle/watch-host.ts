@@ -100,11 +100,12 @@ export function watchHost(
     stop() {
       meter.stop();
       delay.disable();
+      const shortage = meter.read();
       return {
         "event-loop delay p99": `${(delay.percentile(99) / 1e6).toFixed(1)} ms`,
         "event-loop delay max": `${(delay.max / 1e6).toFixed(1)} ms`,
         "cpu steal": `${readStealMs() - stealAtStart} ms`,
-        "cpu shortage": shortageFigures(meter.read()),
+        ...(shortage && { "cpu shortage": shortageFigures(shortage) }),
       };
     },
   };
@@ -119,10 +120,12 @@ export async function namingOverload<Result>(
     return await work;
   } catch (error) {
     const cause = error instanceof AggregateError ? error.errors[0] : error;
-    if (cause instanceof ClusterError && timedCodes.has(cause.code) && isStarved(meter.read())) {
+    const shortage = meter.read();
+    const isTimed = cause instanceof ClusterError && timedCodes.has(cause.code);
+    if (isTimed && shortage !== undefined && isStarved(shortage)) {
       const advice = `If a time limit was missed, raise ${timeoutScaleVariable} (now ${timeoutScale()}).`;
       for (const one of new Set([cause, error as Error]))
-        one.message += `\n  ${overloadSentence(meter.read())} ${advice}`;
+        one.message += `\n  ${overloadSentence(shortage)} ${advice}`;
     }
     throw error;
   } finally {

@@ -10,7 +10,8 @@ const slowCheckMs = 1000;
  * Pressure alone says little, because a run without a `rate` uses all cores. Late timers alone may be this process's own work.
  * A guest's kernel does not count steal time as pressure.
  */
-export function isStarved(shortage: CpuShortage): boolean {
+export function isStarved(shortage: CpuShortage | undefined): boolean {
+  if (shortage === undefined) return false;
   const { pressurePercent = 100, stealPercent, lagMs, stalledPercent } = shortage;
   const isContended = pressurePercent >= 50 || stealPercent >= 10;
   return stealPercent >= 40 || (isContended && (lagMs >= 20 || stalledPercent >= 10));

@@ -11,5 +11,5 @@ export function notStoredAdvice(path: string, error: string): string {
   const copies = /^.*\/(system|checks)(?=\/|$)/.exec(path)?.[0];
   if (copies === undefined || !missingFile.test(error)) return "";
   if (!existsSync(join(copies, "../result.json"))) return notStoredAdvice(dirname(copies), error);
-  return `. The run may not have stored that file: copy it to its place in ${copies}. To include it in later runs, add its relative path to the program's command, or in a custom module write new URL("./FILE", ...)`;
+  return `. The run may not have stored that file: copy it to its place in ${copies}. To include it in later runs, add its relative path to the program's command, or in a custom module write new URL("./FILE", ...). Private files are not stored`;
 }

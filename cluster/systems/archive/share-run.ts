@@ -65,7 +65,8 @@ export async function shareRun(options: ShareOptions): Promise<SharedRun> {
     const isStored = [runDir, systemDir].some((folder) => path.startsWith(join(folder, sep)));
     if (stats.mtimeMs > startedMs && !isStored) changed.push(name);
     const isUsed = shared.required.has(name) || shared.contexts.includes(dirname(name));
-    const isSetting = (isUsed && settingsName.test(name)) || name.startsWith("checks/");
+    const isSetting =
+      (isUsed && settingsName.test(name)) || /^checks\/.*\.([cm]?[jt]s|py|sh)$/.test(name);
     if (isSetting && bytes.length < 4096) settings.push(name);
   }
   for (const [name, path] of recorded)

@@ -9,6 +9,7 @@ import {
   heading,
   list,
   paragraph,
+  prose,
   short,
   table,
   text,
@@ -55,8 +56,6 @@ const versionLabels: readonly (readonly [RegExp, string])[] = [
 ];
 
 const say = (sentence: string): Block => paragraph(text(sentence));
-const inline = (sentence: string) =>
-  sentence.split("`").map((part, at) => (at % 2 === 0 ? text(part) : code(part)));
 const section = (title: string, ...blocks: Block[]) => [heading(2, text(title)), ...blocks];
 
 /** A GitHub issue for the maintainers of the system under test, who may never have heard of Whitewater. */
@@ -76,7 +75,7 @@ export function formatBugReport(facts: BugFacts): string {
   // The heading and the meaning are already at the top.
   const context = { bands, headline: focus?.sentence ?? "", again: "" };
   const evidence = focus === undefined ? [] : anomalyBlocks(focus, context).slice(2);
-  const numbered = { ...list(steps.map((step) => inline(short(step, 600)))), ordered: true };
+  const numbered = { ...list(steps.map((step) => prose(short(step, 600)))), ordered: true };
   const lost = lostWritesClause(result.checks);
   const sections = [
     [
@@ -123,7 +122,7 @@ function commands({ starts }: BugFacts, field: string, title: string): Block[][]
     const nodes = starts.filter((start) => start[field] === script).map(({ node }) => node);
     return [say(`${title} on ${nodes.join(", ")}:`), verbatim(String(script), "sh")];
   });
-  const rest = paragraph(...inline("The commands of the other nodes are in `run/nodes.json`."));
+  const rest = paragraph(...prose("The commands of the other nodes are in `run/nodes.json`."));
   return scripts.length > commandsMax ? [...sections, [rest]] : sections;
 }
 
@@ -162,9 +161,9 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
   const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
   const exit = `The command exits with code 1 if it finds an anomaly.${driver === "sim" ? "" : timing}`;
   return [
-    paragraph(...inline(intro)),
-    list(needs.map(inline)),
+    paragraph(...prose(intro)),
+    list(needs.map(prose)),
     verbatim(`tar -xzf ${name}.tar.gz\ncd ${name}\n${result.repeat}`, "sh"),
-    paragraph(...inline(exit)),
+    paragraph(...prose(exit)),
   ];
 }

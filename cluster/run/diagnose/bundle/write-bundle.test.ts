@@ -210,6 +210,7 @@ t.test("the report has the commands, addresses, lost writes and missing images",
   const starts = [
     { node: "n1", address: "10.0.0.3", words: ["sh", "-c", "cd /\ntiny"], setup: ["join n2"] },
     { node: "n2", address: "10.0.0.2", words: ["tiny", "-a", "LE'AK", "-pLEAK"], env },
+    { node: "n3", address: "10.0.0.4", words: ["bash", "-c", "tiny --requirepass 'swordfish'"] },
   ];
   await saveStarts(run, starts, new Map([["ROOT_PASSWORD", "LEAK"]]));
   const stats = { totals: { lostWrites: { count: 471, keys: 10, isExact: true } } };
@@ -237,6 +238,7 @@ t.test("the report has the commands, addresses, lost writes and missing images",
   t.match(report, /on n1:\n\n```sh\ncd \/\ntiny\n.*Setup.*join n2/s);
   t.match(report, "export MODE='a b'\nexport DB_PASSWORD='***'\ntiny -a '***' '-p***'");
   t.match(report, "`tiny:dev`. It is a local tag, and is missing from the archive.");
+  t.notMatch(readFileSync(join(run, "nodes.json"), "utf8"), "swordfish");
   t.same(missingImages, ["tiny:dev", "client:dev"]);
 });
 
