@@ -191,3 +191,13 @@ t.test("under a weak guarantee, replicas may lag and a queue may reorder", async
     );
   }
 });
+
+t.test("a list that a template creates equals the expected list", async (t) => {
+  const operations = `operations:
+  read: { http: "GET /\${key}", ok: "\${true}", value: "\${[]}" }
+  append: { http: "GET /\${key}/\${value}", ok: "\${true}" }
+`;
+  const begin = head.replace("versioned-kv", "append-list");
+  // The first read is right, and only the read after an append is wrong.
+  await t.rejects(check(t, operations, etagStore(), begin), /returned \[\], expected \[[^\]]/);
+});

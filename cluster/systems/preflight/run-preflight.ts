@@ -183,7 +183,7 @@ async function doStep(options: FirstCheck, planned: PlannedStep): Promise<string
   const { ask, system, onStep, signal } = options;
   const { f, value, ends } = step;
   const model: ModelEntry = models[system.model as ModelName];
-  const { matches = isDeepStrictEqual } = model;
+  const { matches = isSameData } = model;
   const refusals = new Set(Object.keys(model.operations[f]?.refusals ?? {}));
   const invocation = { f, ...(f !== "txn" && { key }), ...(value !== undefined && { value }) };
   const call = `after \`${before}\`, \`${f} ${JSON.stringify(value) ?? ""}\``;
@@ -263,4 +263,9 @@ function notServed(
     lines.push(`If an operation needs more than ${limit}, raise timeouts.operation.`);
   }
   return new ClusterError("E_NODE_UNHEALTHY", lines.join("\n  "));
+}
+
+/** A list or an object from a template has the prototype of another context, which the copy drops. */
+function isSameData(got: unknown, expected: unknown): boolean {
+  return isDeepStrictEqual(structuredClone(got), expected);
 }
