@@ -1,6 +1,7 @@
 import { statfs } from "node:fs/promises";
 import type { Command } from "commander";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
+import { openEngine } from "../../drivers/docker/engine/engine.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
 import type { Driver, MachineNeed } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
@@ -133,11 +134,17 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
   try {
     // The cluster below is a built-in system, whose clock faults use another mechanism.
     const retest = "foreign-clock";
-    const needs = new Set<MachineNeed>([...driver.capabilities, retest]);
+    const needs = new Set<MachineNeed>(driver.capabilities);
+    if (driver.hasContainers) {
+      // The user cannot fix the processor, so it does not fail the check.
+      const { Arch: processor } = await openEngine().version();
+      if (processor === "amd64") needs.add(retest);
+      else output.warn(`warning: clock faults for system files do not work on ${processor}`);
+    }
     const here = (await driver.onThisMachine?.(needs, { ...progress, retest })) ?? driver;
     const checked = [...needs]
       .map((fault) => ({ fault, problem: here.missing?.get(fault) ?? null }))
-      .filter(({ fault, problem }) => problem !== null || (fault === retest && here.hasContainers));
+      .filter(({ fault, problem }) => problem !== null || fault === retest);
     const cluster = await here.boot({
       run: `doctor-${timestamp(new Date())}`,
       subject: "doctor",

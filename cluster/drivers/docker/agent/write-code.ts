@@ -4,6 +4,9 @@ import { scaled } from "../../../interfaces/timeout-scale.ts";
 
 export type Patch = { readonly from: number; readonly code: Buffer };
 
+/** The kernel requires a tracer, and the write as a tracer failed. */
+export class TracerError extends Error {}
+
 /**
  * Node cannot call ptrace, so Perl does. PTRACE_SEIZE sends no signal and interrupts no system call. The tracer's exit
  * detaches it, even if it is killed, and a stopped process stays stopped.
@@ -35,7 +38,8 @@ export function codeWriter(
     return write;
   } catch (error) {
     // A process has at most one tracer. Throw now, before the caller stops the process in vain.
-    if (!/^TracerPid:\s0$/m.test(readFileSync(`/proc/${pid}/status`, "latin1"))) throw error;
+    if (!/^TracerPid:\s0$/m.test(readFileSync(`/proc/${pid}/status`, "latin1")))
+      throw new TracerError("the process already has a tracer", { cause: error });
   }
   return (patches) => {
     const args = patches.flatMap(({ from, code }) => [String(from), code.toString("hex")]);
@@ -44,6 +48,7 @@ export function codeWriter(
       timeout: traceWithinMs,
     });
     if (status === 0) return;
-    throw new Error(`cannot patch a process as its tracer (${String(error ?? stderr).trim()})`);
+    const reason = String(error ?? stderr).trim();
+    throw new TracerError(`cannot patch a process as its tracer (${reason})`);
   };
 }
