@@ -45,6 +45,8 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
           operations: Object.keys(operations),
           isShared: false,
         },
+        text: "",
+        variables: new Map(),
       } as Partial<System> as System;
       const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);
       const text = stringify(defaultWorkload(system));
@@ -88,6 +90,8 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     survives: null,
     deployment,
     ...changes,
+    text: "",
+    variables: new Map(),
   } as Partial<System> as System;
   const subjects = new Map<string, Subject>([[system.name, systemSubject(system)]]);
   return loadWorkload({
