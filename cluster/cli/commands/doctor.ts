@@ -162,7 +162,9 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
     try {
       output.progress("testing each fault");
       const order = Object.keys(faults);
-      return [...(await tryFaults(cluster)), ...checked]
+      // A cluster offers all resource faults or none, including those that the engine lacks.
+      const control = { ...cluster.control, capabilities: here.capabilities };
+      return [...(await tryFaults({ ...cluster, control })), ...checked]
         .sort((one, other) => order.indexOf(one.fault) - order.indexOf(other.fault))
         .map(describe);
     } finally {

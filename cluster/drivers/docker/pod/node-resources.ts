@@ -18,7 +18,7 @@ export async function findResourceProblems(
 ): Promise<Map<Capability, string>> {
   const info = await engine.info();
   const problem = (what: string, controller: string): string =>
-    `Docker cannot limit ${what}; it needs the cgroup controller "${controller}". A rootless engine needs cgroup v2 with that controller delegated to its user`;
+    `the engine reports that it cannot limit ${what}; it needs the cgroup controller "${controller}". A rootless engine needs cgroup v2 with that controller delegated to its user`;
   const problems = new Map<Capability, string>();
   if (info.CpuCfsQuota !== true) problems.set("throttle-cpu", problem("CPU time", "cpu"));
   if (info.MemoryLimit !== true) problems.set("limit-memory", problem("memory", "memory"));
