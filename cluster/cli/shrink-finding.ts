@@ -1,4 +1,5 @@
 import { join } from "node:path";
+import { messageOf } from "porcupine-ts";
 import type { ShrunkTest } from "../../reports/campaign/campaign.ts";
 import {
   readRate,
@@ -45,12 +46,10 @@ export const shrinkFinding: ShrinkRun = async (runDir, options) => {
     budgetMs,
     onProgress: ({ runs, best }) => onProgress(`run ${runs}, ${plural(best.faults, "fault")}`),
   }).catch((error: unknown) => {
-    // A failure that did not recur has its rate in the message.
-    if (!late.aborted || error instanceof InputError) throw error;
+    throw late.aborted ? new InputError(`the time ran out; ${messageOf(error)}`) : error;
   });
-  if (record?.verified) return describeShrunk(runDir, record);
-  if (record === undefined || (late.aborted && decidedRuns(record.rate) === 0))
-    throw new InputError("the time ran out");
+  if (record.verified) return describeShrunk(runDir, record);
+  if (late.aborted && decidedRuns(record.rate) === 0) throw new InputError("the time ran out");
   throw new InputError(`the shrunk test did not fail again: ${describeRate(record.rate)}`);
 };
 

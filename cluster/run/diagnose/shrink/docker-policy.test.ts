@@ -84,6 +84,15 @@ t.test("the closest fault comes first, and a cluster with faults keeps three nod
   t.same([sizes(1), sizes(0)], [[3], [1, 2, 3]]);
 });
 
+t.test("a group of close faults comes before the other small subsets", async (t) => {
+  const subsets = [0, 1, 1, 2, 3, 6, 8].map((faults) => candidate("faults", { faults }));
+  const chosen = dockerPolicy(null).choose?.(subsets);
+  t.same(
+    chosen?.map(({ size }) => size.faults),
+    [1, 6, 0, 1, 2, 3, 8],
+  );
+});
+
 t.test("the random round tries a few candidates, and none without faults", async (t) => {
   const random = [0, 1, 0, 2, 1, 2].map((faults) => candidate("faults", { faults }, 1));
   const chosen = dockerPolicy(null).choose?.(random);

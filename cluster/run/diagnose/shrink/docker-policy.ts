@@ -24,6 +24,8 @@ const randomCandidates = 3;
 const shortestMs = 10_000;
 /** A candidate is no use as a test once its undecided runs outnumber the others by this many. */
 const undecidedLead = 2;
+/** A run with more faults than this is rarely much shorter than the original. */
+const groupFaultsMax = 6;
 
 /** The policy for real clusters, where a run is slow and a failure recurs only at some rate. `measured` is from `repro`. */
 export function dockerPolicy(measured: Tally | null): Policy {
@@ -68,8 +70,12 @@ function choose(candidates: readonly Candidate[]): readonly Candidate[] {
   });
   const [first, second, ...rest] = worthwhile;
   if (first !== undefined && first.round > 0) return worthwhile.slice(0, randomCandidates);
-  // Few failures need no fault, and ruling that out takes fewer runs once the closest fault has shown the rate.
-  return first?.pass === "faults" && first.size.faults === 0 && second !== undefined
-    ? [second, first, ...rest]
-    : worthwhile;
+  if (first?.pass !== "faults" || first.size.faults > 0 || second === undefined) return worthwhile;
+  // If the closest fault is not enough, the small subsets could use up the budget. A larger group secures a result first.
+  const group = rest
+    .filter(({ size }) => size.faults > 2 && size.faults <= groupFaultsMax)
+    .sort((one, other) => other.size.faults - one.size.faults)
+    .slice(0, 1);
+  // Few failures need no fault, and ruling that out takes fewer runs once a candidate has shown the rate.
+  return [...new Set([second, ...group, first, ...rest])];
 }

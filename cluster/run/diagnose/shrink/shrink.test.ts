@@ -21,7 +21,7 @@ const fault = (name: string, atMs: number, node: string, leader: string, more = 
   }) as unknown as FaultResult;
 const resultWith = (faults: FaultResult[], seed = 1) =>
   ({
-    ...{ run: "r", driver: "docker", seed, faults, checks: [] },
+    ...{ run: "r", driver: "docker", seed, faults, checks: [], durationMs: 60 },
     nodes: ["n1", "n2", "n3", "n4", "n5"],
   }) as unknown as RunResult;
 
@@ -108,6 +108,27 @@ t.test("an interrupt keeps the best result, and the budget ends the search", asy
   };
   const late = await shrink({ ...options, trial: slow, now: () => nowMs });
   t.match(late, { stopped: "budget", tally: { undecided: 8 }, after: { faults: 5 } });
+});
+
+t.test("a fruitless search leaves time for the rate of the original, and reports it", async (t) => {
+  let nowMs = 0;
+  const brief: Trial = async () => {
+    nowMs += 10;
+    return { outcome: "clean", reason: "" };
+  };
+  const stop = new AbortController();
+  let runs = 0;
+  const storedTrial: Trial = async () => {
+    if (++runs < 3) return { outcome: "clean", reason: "" };
+    stop.abort();
+    return { outcome: "undecided", reason: "", error: new Error("stopped while booting") };
+  };
+  const search = { ...options, policy: dockerPolicy(null), trial: brief, now: () => nowMs };
+  const stored = { failure: { ...failure, runDir: t.testdir() }, storedTrial, signal: stop.signal };
+
+  await t.rejects(shrinkAndStore({ ...search, ...stored }), { message: /did not recur: 0 of 2/ });
+
+  t.equal(options.budgetMs - nowMs, 5 * failure.result.durationMs);
 });
 
 t.test("a killed search continues without repeating or reusing a run", async (t) => {

@@ -45,6 +45,8 @@ const fewFaults = 3;
 const candidatesPerRound = 20;
 /** The rest of the budget is for the other passes. */
 const faultsShare = 0.8;
+/** Reserving all the final runs of a long test would leave no time to shorten it. */
+const rateShareMax = 1 / 3;
 
 /** Searches for the smallest workload that fails in the same way. Returns the original if it finds none. */
 export async function shrink(options: ShrinkOptions): Promise<Shrunk> {
@@ -190,7 +192,10 @@ class Search {
 
   #hasTime(share: number): boolean {
     const { budgetMs, policy } = this.#options;
-    const reservedMs = (policy.finalRuns + 1) * this.#lastRunMs;
+    // A rate is measured on the best test, which may take much longer than the rejected candidates.
+    const rateMs = policy.finalRuns > 1 ? policy.finalRuns * this.best.result.durationMs : 0;
+    const leastMs = Math.min(rateMs, budgetMs * rateShareMax);
+    const reservedMs = Math.max(leastMs, (policy.finalRuns + 1) * this.#lastRunMs);
     return this.#now() - this.#startedMs < (budgetMs - reservedMs) * share;
   }
 

@@ -65,7 +65,10 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   const { workload: found, tally, ...shrunk } = search;
   const [{ seed, after: best }, runs] = [shrunk, allRuns(tally)];
   if (signal?.aborted && tally.same === 0)
-    throw new ClusterError("E_INTERRUPTED", "interrupted before the failure recurred");
+    throw new ClusterError(
+      "E_INTERRUPTED",
+      `stopped before the failure recurred, after ${plural(runs, "run")}`,
+    );
   const [workload, isSmaller] = [trimmed(found), found !== start.workload];
   const candidate = { workload: parse(formatShrunk(workload, [])), seed };
   let rate = noRuns;
@@ -85,6 +88,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     const others = `Neither did it recur in ${plural(runs, "other run")} of the search`;
     const why = last?.outcome === "undecided" ? `. The last run was undecided: ${last.reason}` : "";
     const message = `the failure did not recur: ${describeRate(rate)}. ${others}${why}`;
+    if (signal?.aborted) throw new ClusterError("E_INTERRUPTED", message);
     throw last?.error ?? new InputError(message);
   }
   const file = verified ? "shrunk/workload.yaml" : "shrunk.yaml";
