@@ -65,9 +65,11 @@ async function runPart({ command, folder }: Part, signal: AbortSignal): Promise<
     if (code !== 0) return "failed";
     return /^skipped: /m.test(readFileSync(join(folder, "log"), "utf8")) ? "skipped" : "passed";
   } catch (error) {
-    if (child.pid === undefined) throw error;
-    await endGroup(child.pid);
+    if (!signal.aborted) throw error;
     return "failed";
+  } finally {
+    // A failed part can also leave processes, which would slow down the later parts.
+    if (child.pid !== undefined) await endGroup(child.pid);
   }
 }
 

@@ -50,9 +50,12 @@ command: |
   (etcd; kill $$) & # If etcd exits, the node exits.
   exec patroni /tmp/patroni.yaml
 
-setup: >-
-  psql "host=${nodes} user=postgres target_session_attrs=read-write"
-  -c 'CREATE TABLE IF NOT EXISTS lists (key text PRIMARY KEY, val text[])'
+setup:
+  - >-
+    psql "host=${nodes} user=postgres target_session_attrs=read-write"
+    -c 'CREATE TABLE IF NOT EXISTS lists (key text PRIMARY KEY, val text[])'
+  # In synchronous mode, no failover is possible until Patroni has registered a standby in etcd.
+  - test $MODE = off || curl -fsS ${node}:8008/cluster | grep -qE '(sync|quorum)_standby'
 ready:
   http: GET /health
   port: 8008

@@ -6,7 +6,7 @@ name: nats-4320
 summary: the NATS key-value store accepts several writes that replace the same version
 system: ./nats-2.9.10.yaml
 clients: 10
-duration: 15s
 keys: { count: 5, rotateAfterOps: 300 }
 operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
+phases: [{ name: load, until: { writes: 2000 }, duration: 3m }]
 check: [{ checker: linearizable, model: versioned-kv }]

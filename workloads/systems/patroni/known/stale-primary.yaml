@@ -5,18 +5,19 @@ summary: in strict synchronous mode, a deposed primary takes over again and disc
 system: ../system.yaml
 clients: 10
 clientsMax: 10
-duration: 50s
 rate: 50/s
 model: append-list
 keys: { count: 3 }
 operations: [{ f: append, weight: 4, value: unique }, { f: read }]
+phases:
+  - { name: failover, until: restart, duration: 3m }
+  - { name: recovery, until: { writes: 100 }, duration: 2m }
 nemesis:
-  quiet: { first: 2s, last: 1s }
   script:
-    - { fault: pause, nodes: leader }
+    - { until: { writes: 50 }, fault: pause, nodes: leader }
     - { until: { log: promoted self to leader } }
     # A clean shutdown releases the lock. No standby is registered as synchronous yet, so none takes it.
     - { until: { writes: 3 }, fault: kill, signal: SIGTERM, nodes: event-node }
     - { heal: pause }
-    - { after: 8s, heal: kill }
+    - { until: { log: the leader with the lock }, heal: kill }
 check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]

@@ -3,14 +3,16 @@
 name: zookeeper-stale-reads
 summary: an isolated ZooKeeper follower serves stale reads
 system: ../current.yaml
-clients: 6
-clientsMax: 6
-duration: 12s
-rate: 100/s
 keys: { count: 2 }
-operations: [{ f: get, weight: 12 }, { f: put, value: unique, version: latest }]
+# A write to the isolated server blocks its client, so the readers never write.
+groups:
+  - { name: readers, clients: 3, rate: 80/s, operations: [{ f: get }] }
+  - { name: writers, clients: 3, rate: 20/s, operations: [{ f: put, value: unique, version: latest }] }
+phases:
+  # The follower serves clients until it misses its leader.
+  - { name: isolation, until: { log: Exception when following the leader } }
+  - { name: majority, until: { writes: 30 } }
 nemesis:
-  quiet: { first: 2s, last: 2s }
-  script: [{ fault: partition, shape: isolate, nodes: follower }, { after: 5s, heal: partition }]
+  script: [{ until: { writes: 20 }, fault: partition, shape: isolate, nodes: follower }]
 after: { settle: 1s }
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 10 }]
