@@ -3,13 +3,15 @@ name: nats-power-loss
 system: ./register.yaml
 clients: 3
 clientsMax: 3
-duration: 12s
 rate: 100/s
 timeout: 2s
 keys: { count: 20 }
 operations: [{ f: write, weight: 2, value: unique }, { f: read }]
-nemesis:
-  quiet: { first: 2s, last: 2s }
-  faults: [{ fault: power-loss, nodes: all, survives: none, for: 1s }]
+phases:
+  - { name: before, until: { writes: 200 } }
+  - name: outage
+    until: restart
+    faults: [{ at: 0s, fault: power-loss, nodes: all, survives: none, for: 1s }]
+  - { name: after, until: { writes: 10 } }
 after: { settle: 1s, readEveryKey: true }
 check: [{ checker: linearizable, model: register }, { checker: stats, okAtLeast: 10 }]
