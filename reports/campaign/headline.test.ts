@@ -22,6 +22,8 @@ const assertion = { checker: "assertions", class: "failed-assertion", rule: "sor
 const asserted = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, assertion] } };
 const crash = { checker: "exits", class: "gave-up", rule: null } as const;
 const crashed = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, crash] } };
+const stuck = { checker: "recovery", class: "stuck", rule: null } as const;
+const hung = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, stuck] } };
 const name = "raft-kv with M28, stale read";
 const baseline = { [name]: "ticket 7" };
 const canaries = [{ name: "M1", runs: [valid] }];
@@ -50,7 +52,8 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["Action needed: nothing was tested.", { runs: [skipped] }],
   ["passed, but only 1 of 3 runs tested anything.", { runs: [valid, skipped, skipped] }],
   ["passed, but 1 of 2 cells", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
-  ["passed, but a node crashed", { runs: [crashed], baseline }, yesterday],
+  ["a crash or an outage", { runs: [crashed], baseline }, yesterday],
+  ["a crash or an outage", { runs: [hung], baseline }],
   [
     "unnoticed (the machine was overloaded in 1 run).",
     { runs: [valid], canaries: [{ name: "M1", runs: [starved] }] },

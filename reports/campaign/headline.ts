@@ -10,10 +10,8 @@ import {
   vacuousRuns,
 } from "./campaign.ts";
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
-import { cellsOf, namesIn } from "./cells.ts";
+import { cellName, cellsOf, namesIn } from "./cells.ts";
 import { countRuns } from "./count-runs.ts";
-import { campaignFindings } from "./findings/campaign-findings.ts";
-import { isSeen } from "./findings/findings-over.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -115,15 +113,13 @@ function gapOf(result: CampaignResult): string | undefined {
   return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
 }
 
-/** The baseline covers a whole run by its main finding, although a crash may have another cause. */
-function hasNewCrash(result: CampaignResult, earlier: readonly CampaignSummary[]): boolean {
-  return campaignFindings(result, earlier).some(
-    (one) =>
-      isSeen(one) &&
-      one.nights === 1 &&
-      !isKnown(one.name, { ...result.notes, ...result.baseline }) &&
-      namesIn(one.last.run.cell, one.last.run.symptoms.filter(isOfExits)).includes(one.name),
-  );
+/** The baseline covers a whole run by its main finding, although a crash or an outage may have another cause. */
+function hidesFailure({ runs, baseline }: CampaignResult): boolean {
+  return runs.some((run) => {
+    const own = run.digest?.symptoms.filter((one) => isOfExits(one) || one.class === "stuck");
+    const names = run.verdict === "invalid" ? namesIn(cellName(run), own ?? []) : [];
+    return names.some((name) => !isKnown(name, baseline));
+  });
 }
 
 /** A change for the worse that does not affect the exit code. */
@@ -134,7 +130,7 @@ function changeOf(
 ): string | undefined {
   if (lists.new.length > 0) return "a finding that was gone is back";
   if (lists.known.some(({ state }) => state === "worse")) return "a known finding is more frequent";
-  if (hasNewCrash(result, earlier)) return "a node crashed in a run with a known finding";
+  if (hidesFailure(result)) return "a run with a known finding also had a crash or an outage";
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);
   if (slower) return `${slower.subject} became slower`;
   const worse = compareBuilds(result).find((one) => one.figures.some((f) => f.worth === "worse"));

@@ -218,6 +218,6 @@ t.test("a merged campaign keeps what its shards have shrunk", async (t) => {
   );
   t.match(
     readFileSync(join(folder, "report.md"), "utf8"),
-    "stale read: It still fails. Kill the leader.",
+    /stale read \(1 run\): .* Shrunk: It still fails. Kill the leader./,
   );
 });
