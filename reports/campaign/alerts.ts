@@ -6,6 +6,7 @@ import {
   budgetInWords,
   durabilityInWords,
   incompleteInWords,
+  rerunsInWords,
   shortenedInWords,
   vacuousInWords,
 } from "./evidence-gaps.ts";
@@ -50,6 +51,7 @@ export function gapsOf(result: Current, earlier: Earlier): Gap[] {
       "Too little evidence": vacuousInWords(result).flatMap((one) => (one.isAlarm ? one.text : [])),
     }),
     ...titled(false, {
+      "Repeated runs": rerunsInWords(result),
       "Shortened runs": shortenedInWords(result),
       Durability: durabilityInWords(result),
       Assertions: untestedInWords(result),

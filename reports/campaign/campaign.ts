@@ -67,6 +67,9 @@ export type CellName = {
   readonly image?: string;
 };
 
+/** The subfolder in which a run that was repeated because of overload keeps its first attempt. */
+export const firstAttemptFolder = "first-attempt";
+
 export type CampaignRun = {
   readonly workload: string;
   readonly schedule: string;
@@ -87,6 +90,8 @@ export type CampaignRun = {
   readonly failedBefore?: string;
   /** Why the first attempt lacked the CPU for a verdict. This record describes the rerun. */
   readonly disturbedBefore?: string;
+  /** That attempt was `unknown`, because the system missed a time limit during a stall. */
+  readonly missedLimitBefore?: true;
   /** Set if an overloaded machine explains why the run is vacuous or unknown. */
   readonly overload?: true;
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */

@@ -1,6 +1,12 @@
 import { groupBy } from "../group-by.ts";
 import { formatCount, plural } from "../wording/describe.ts";
-import { type CampaignResult, type CampaignRun, skipReasons, vacuousRuns } from "./campaign.ts";
+import {
+  type CampaignResult,
+  type CampaignRun,
+  firstAttemptFolder,
+  skipReasons,
+  vacuousRuns,
+} from "./campaign.ts";
 import { cellInWords, cellName, cellsOf, runInWords, subjectName } from "./cells.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
@@ -87,4 +93,22 @@ export function runTitle(run: CampaignRun): string {
 export function some(titles: readonly string[], max = 5): string {
   const more = titles.length > max ? [`and ${formatCount(titles.length - max)} more`] : [];
   return [...titles.slice(0, max), ...more].join("; ");
+}
+
+const rerunsListedMax = 3;
+
+/** A rerun that passes does not show that the overload caused the first attempt's hang. */
+export function rerunsInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
+  const repeated = runs.filter((run) => run.disturbedBefore !== undefined);
+  if (repeated.length === 0) return [];
+  const count = `The machine was overloaded, so the campaign repeated ${plural(repeated.length, "run")}.`;
+  const missed = repeated.filter((run) => run.missedLimitBefore);
+  if (missed.length === 0) return [count];
+  const reports = missed
+    .flatMap(({ runDir }) => (runDir === null ? [] : `\`${runDir}/${firstAttemptFolder}\``))
+    .slice(0, rerunsListedMax);
+  const where = reports.length === 0 ? "" : ` See ${reports.join(", ")}.`;
+  return [
+    `${count} The system missed a time limit in ${plural(missed.length, "first attempt")}, which could also be a real hang.${where}`,
+  ];
 }

@@ -52,8 +52,13 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["Action needed: nothing was tested.", { runs: [skipped] }],
   ["passed, but only 1 of 3 runs tested anything.", { runs: [valid, skipped, skipped] }],
   ["passed, but 1 of 2 cells", { runs: [valid, { ...skipped, schedule: "clocks" }] }],
-  ["a crash or an outage", { runs: [crashed], baseline }, yesterday],
-  ["a crash or an outage", { runs: [hung], baseline }],
+  ["Action needed: 1 new finding.", { runs: [crashed], baseline }, yesterday],
+  ["Action needed: 1 new finding.", { runs: [hung], baseline }],
+  [
+    "No action needed",
+    { runs: [hung], baseline: { ...baseline, "raft-kv with M28, recovery": "" } },
+  ],
+  ["passed, but the system missed a time limit", { runs: [{ ...valid, missedLimitBefore: true }] }],
   [
     "unnoticed (the machine was overloaded in 1 run).",
     { runs: [valid], canaries: [{ name: "M1", runs: [starved] }] },

@@ -1,5 +1,4 @@
 import type { Verdict } from "porcupine-ts";
-import { isOfExits } from "../explanation/nodes/node-checks.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import { compareBuilds } from "./builds/compare-builds.ts";
 import {
@@ -10,7 +9,7 @@ import {
   vacuousRuns,
 } from "./campaign.ts";
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
-import { cellName, cellsOf, namesIn } from "./cells.ts";
+import { cellsOf } from "./cells.ts";
 import { countRuns } from "./count-runs.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
@@ -113,15 +112,6 @@ function gapOf(result: CampaignResult): string | undefined {
   return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
 }
 
-/** The baseline covers a whole run by its main finding, although a crash or an outage may have another cause. */
-function hidesFailure({ runs, baseline }: CampaignResult): boolean {
-  return runs.some((run) => {
-    const own = run.digest?.symptoms.filter((one) => isOfExits(one) || one.class === "stuck");
-    const names = run.verdict === "invalid" ? namesIn(cellName(run), own ?? []) : [];
-    return names.some((name) => !isKnown(name, baseline));
-  });
-}
-
 /** A change for the worse that does not affect the exit code. */
 function changeOf(
   result: CampaignResult,
@@ -130,7 +120,8 @@ function changeOf(
 ): string | undefined {
   if (lists.new.length > 0) return "a finding that was gone is back";
   if (lists.known.some(({ state }) => state === "worse")) return "a known finding is more frequent";
-  if (hidesFailure(result)) return "a run with a known finding also had a crash or an outage";
+  if (result.runs.some((run) => run.missedLimitBefore))
+    return "the system missed a time limit in a run that was repeated because of overload";
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);
   if (slower) return `${slower.subject} became slower`;
   const worse = compareBuilds(result).find((one) => one.figures.some((f) => f.worth === "worse"));

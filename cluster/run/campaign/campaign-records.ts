@@ -26,7 +26,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
 }
 
 /**
- * Whether a campaign repeats the run because of overload. A rerun replaces the history, so every check of its data must have
+ * Whether a campaign repeats the run because of overload. A rerun replaces the verdict, so every check of its data must have
  * reached a verdict. An environment failure has had its own retry.
  */
 export function isDisturbed({ overload, environment, digest }: CampaignRun): boolean {

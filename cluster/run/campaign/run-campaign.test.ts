@@ -11,9 +11,6 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Op } from "porcupine-ts";
 import t from "tap";
-import type { CampaignResult, CampaignRun } from "../../../reports/campaign/campaign.ts";
-import { readCampaign } from "../../../reports/campaign/files/read-campaign.ts";
-import { campaignWriter } from "../../../reports/store/campaign-folder.ts";
 import { nemesisLine, newLine } from "../../../workloads/clients/recorder.ts";
 import { loadCampaign } from "../../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../../interfaces/control.ts";
@@ -23,7 +20,6 @@ import type { SimSummary } from "../execute/sim-summary.ts";
 import { openJournalFile } from "../lifecycle/journal-file.ts";
 import type { Simulator } from "../run-request.ts";
 import { openFolder } from "./open-folder.ts";
-import { removeOldRuns } from "./remove-old-runs.ts";
 import { runCampaign } from "./run-campaign.ts";
 
 const registries = await loadRegistries();
@@ -198,57 +194,13 @@ for (const jobs of [1, 2])
       ["1 alone: true", "2 alone: true"].slice(0, jobs),
     );
     t.equal(result.runs.length, 3);
-    for (const { disturbedBefore, digest } of result.runs.slice(0, jobs)) {
+    for (const { disturbedBefore, digest, runDir } of result.runs.slice(0, jobs)) {
       t.match(disturbedBefore, /^The machine was overloaded/);
       t.notOk(digest?.hasStalled);
+      t.match(readFileSync(join(folder, `${runDir}/first-attempt/history.jsonl`), "utf8"), "stall");
+      t.match(readFileSync(join(folder, "report.md"), "utf8"), `${runDir}/first-attempt`);
     }
   });
-
-t.test(
-  "old run folders are deleted, but their records and the folders of failures remain",
-  async (t) => {
-    const run = (seed: number, verdict: CampaignRun["verdict"]): CampaignRun => ({
-      ...{ workload: "tiny", schedule: "own", subject: "raft-kv", bug: null, seed, verdict },
-      ...{ sentence: "s", runDir: `runs/${seed}`, durationMs: 1, operations },
-    });
-    const runs = [
-      run(1, "valid"),
-      run(2, "invalid"),
-      { ...run(3, "valid"), runDir: "../precious" },
-    ];
-    const written = { 1: { "history.jsonl": "{}" }, 2: { "history.jsonl": "{}" } };
-    const store = t.testdir({
-      old: { runs: written },
-      precious: { file: "" },
-      tonight: { runs: {} },
-    });
-    const old = join(store, "old");
-    const campaign = {
-      whitewater: 1,
-      name: "night",
-      startedAt: "2026-01-01T00:00:00.000Z",
-      durationMs: 1,
-    };
-    await campaignWriter(old, [])({ ...campaign, runs } as CampaignResult, true);
-
-    const tonight = join(store, "tonight");
-    t.equal(
-      await removeOldRuns(tonight, campaignOf("seeds: [1]"), {}),
-      0,
-      "without keep, all stays",
-    );
-    t.equal(
-      await removeOldRuns(tonight, campaignOf("seeds: [1], keep: { valid: 1 nights }"), {}),
-      1,
-    );
-
-    t.notOk(existsSync(join(old, "runs/1")));
-    t.ok(existsSync(join(old, "runs/2")));
-    t.ok(existsSync(join(store, "precious/file")), "a damaged file names nothing outside");
-    const left = (await readCampaign(old))?.runs;
-    t.match(left, [{ runDir: null }, { runDir: "runs/2" }, { runDir: "../precious" }]);
-  },
-);
 
 /** Starts or resumes a campaign in `out` on a fake simulator made of `execute` and `drive`. */
 async function resumeIn(

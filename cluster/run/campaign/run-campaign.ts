@@ -22,7 +22,7 @@ import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
 import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
-import { type JobRequest, type JobResult, runJob } from "./run-job.ts";
+import { type JobRequest, type JobResult, rerunJob, runJob } from "./run-job.ts";
 import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkPauses } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
@@ -153,13 +153,7 @@ async function runJobs(
   const reruns: (() => Promise<void>)[] = [];
   const runCell = async ({ cell, isSample }: CellLeft): Promise<void> => {
     const first = await execute(cell, isSample);
-    const rerun = async (): Promise<void> => {
-      const { run, error } = await execute(cell, isSample);
-      const disturbedBefore = first.run.sentence;
-      // An interrupted rerun may have deleted the first run's files, so a resumed campaign repeats it.
-      if (run.skipped === skipReasons.interrupted) await keep({ run });
-      else await keep(run.skipped ? first : { run: { ...run, disturbedBefore }, error });
-    };
+    const rerun = () => rerunJob(request.folder, first, () => execute(cell, isSample)).then(keep);
     if (!isDisturbed(first.run)) await keep(first);
     // One busy worker is no reason to pause the others.
     else if (elsewhere !== undefined) await rerun();

@@ -1,8 +1,13 @@
 import { rename, rm } from "node:fs/promises";
-import { join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "porcupine-ts";
-import { type CampaignRun, outcomeOf, skipReasons } from "../../../reports/campaign/campaign.ts";
+import {
+  type CampaignRun,
+  firstAttemptFolder,
+  outcomeOf,
+  skipReasons,
+} from "../../../reports/campaign/campaign.ts";
 import { digestOf } from "../../../reports/campaign/files/digest.ts";
 import { readDigest } from "../../../reports/campaign/files/read-digest.ts";
 import type { StatusFileWriter } from "../../../reports/campaign/files/status-file.ts";
@@ -43,14 +48,36 @@ export async function runJob(request: JobRequest, cell: Cell): Promise<JobResult
   request.onNote(`retrying after an environment failure: ${environment}`);
   await untilAvailable(request);
   if (request.drainSignal.aborted) return first;
-  // Only the first attempt's logs show why it failed. Either attempt may have ended without a folder.
-  const aside = `${request.runDir}.logs`;
-  await rename(join(request.runDir, "logs"), aside).catch(() => undefined);
+  // Only the first attempt's logs show why it failed.
+  const putBack = await setAside(request.runDir, "logs");
   const { run, error } = await attempt(request, cell);
-  await rename(aside, join(request.runDir, "first-attempt-logs")).catch(() =>
-    rm(aside, { recursive: true, force: true }),
-  );
+  await putBack("first-attempt-logs");
   return { run: { ...run, failedBefore: environment }, error };
+}
+
+/** Repeats a run that overload left without a verdict. Its files are kept, because it may show a hang that does not recur. */
+export async function rerunJob(
+  folder: string,
+  first: JobResult,
+  execute: () => Promise<JobResult>,
+): Promise<JobResult> {
+  const { runDir, sentence, verdict } = first.run;
+  const putBack = runDir === null ? null : await setAside(join(folder, runDir), ".");
+  const { run, error } = await execute();
+  await putBack?.(run.skipped === undefined ? firstAttemptFolder : ".");
+  // A resumed campaign repeats an interrupted run.
+  if (run.skipped !== undefined) return run.skipped === skipReasons.interrupted ? { run } : first;
+  const missed = verdict === "unknown" && { missedLimitBefore: true as const };
+  return { run: { ...run, disturbedBefore: sentence, ...missed }, error };
+}
+
+/** Saves a part of a run's folder from the next attempt. Either attempt may end without a folder. */
+async function setAside(runDir: string, part: string): Promise<(name: string) => Promise<void>> {
+  const aside = join(dirname(runDir), `.${basename(runDir)}-${part}`);
+  const discard = () => rm(aside, { recursive: true, force: true });
+  await discard();
+  await rename(join(runDir, part), aside).catch(() => undefined);
+  return (name) => rename(aside, join(runDir, name)).catch(discard);
 }
 
 /** A restarted Docker engine takes a while to become available. */

@@ -10,7 +10,7 @@ t.test(
       ["n2", 12],
     ]);
     const waits = {
-      look: (asked: ReadonlyMap<string, number>) => {
+      sample: (asked: ReadonlyMap<string, number>) => {
         t.same([...asked.values()], [11, 12, process.pid]);
         return new Map([
           ["n1", 900.4],

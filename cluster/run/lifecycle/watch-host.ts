@@ -89,7 +89,7 @@ export function watchHost(
     }
     ticks += 1;
     if (ticks % ticksPerCheck !== 0) return;
-    for (const [node, ms] of waits.look(new Map([...pids(), [ownName, process.pid]]))) {
+    for (const [node, ms] of waits.sample(new Map([...pids(), [ownName, process.pid]]))) {
       const newMs = node === ownName ? ms - lateStallsMs : ms;
       if (newMs > waitMsMin) stall(newMs, node);
     }

@@ -114,10 +114,15 @@ t.test("an unexplained missing order is merged with the more specific finding", 
   const unordered: Symptom = { checker: "linearizable", class: "unordered", rule: null };
   for (const nights of [
     [summary(1, 3, [stale]), summary(2, 3, [unordered])],
-    [summary(1, 3, [unordered]), summary(2, 3, [stale])],
+    [summary(1, 3, [unordered], [stale])],
   ]) {
-    t.match(findingsOver(nights), [{ name: staleName, state: "known", runs: 2, nights: 2 }]);
+    t.match(findingsOver(nights), [{ name: staleName, state: "known", runs: 2 }]);
   }
+  t.match(
+    findingsOver([summary(1, 3, [unordered]), summary(2, 3, [stale])]),
+    [{ name: staleName, state: "new", runs: 1 }],
+    "but it does not make a later finding known",
+  );
   t.match(findingsOver([summary(1, 3, [unordered])]), [{ name: "raft-kv, consistency violation" }]);
 });
 

@@ -1,4 +1,5 @@
 import type { AnomalyClass } from "../../explanation/anomaly-classes.ts";
+import { groupBy } from "../../group-by.ts";
 import { type CampaignSummary, cleanRuns, type Occurrence } from "../campaign-summary.ts";
 import { cellKey, namesIn } from "../cells.ts";
 import { wilsonInterval } from "../scorecard.ts";
@@ -72,23 +73,30 @@ export function findingsByCampaign(nights: readonly CampaignSummary[]): Finding[
 
 /**
  * The name under which each `findingId` is listed. A finding keeps the name with which it first occurred. A less specific
- * finding joins the most frequent one that refines it.
+ * finding joins the most frequent one that refines it, except one from a later campaign, which may be a new bug.
  */
 function fullNamesIn(nights: readonly CampaignSummary[]): Map<string, string> {
   // Sort by seed, because parallel runs finish in any order.
-  const all = nights
-    .flatMap(({ sightings }) => [...sightings].sort((a, b) => a.seed - b.seed))
-    .flatMap(({ cell, symptoms, count }) =>
-      namesIn(cell, symptoms).map((name) => ({ name, count })),
-    );
+  const all = nights.flatMap(({ sightings }, night) =>
+    [...sightings]
+      .sort((a, b) => a.seed - b.seed)
+      .flatMap(({ cell, symptoms, count }) =>
+        namesIn(cell, symptoms).map((name) => ({ name, count, night })),
+      ),
+  );
   const names = namesById(all.map(({ name }) => name));
-  const runs = new Map<string, number>();
-  for (const { name, count } of all)
-    runs.set(findingId(name), (runs.get(findingId(name)) ?? 0) + count);
-  const mostFirst = [...runs].sort(([, a], [, b]) => b - a).map(([id]) => id);
+  const mostFirst = groupBy(all, ({ name }) => findingId(name))
+    .map((same) => ({
+      id: findingId(same[0].name),
+      night: same[0].night,
+      runs: same.reduce((sum, { count }) => sum + count, 0),
+    }))
+    .sort((a, b) => b.runs - a.runs);
   return new Map(
-    mostFirst.map((id) => {
-      const full = mostFirst.find((other) => other !== id && mayBe(id, other)) ?? id;
+    mostFirst.map(({ id, night }) => {
+      const full =
+        mostFirst.find((other) => other.id !== id && other.night <= night && mayBe(id, other.id))
+          ?.id ?? id;
       return [id, names.get(full) ?? full];
     }),
   );

@@ -1,11 +1,10 @@
-import { isOfOutput } from "../../explanation/nodes/node-checks.ts";
 import { plural } from "../../wording/describe.ts";
 import type { CampaignResult } from "../campaign.ts";
 import type { CampaignSummary } from "../campaign-summary.ts";
 import { namesIn } from "../cells.ts";
 import { type CampaignFinding, campaignFindings } from "./campaign-findings.ts";
 import { isSeen } from "./findings-over.ts";
-import { mayBe } from "./name-finding.ts";
+import { independentSymptoms, mayBe } from "./name-finding.ts";
 import { isKnown } from "./notes.ts";
 
 /** `new` includes regressions. `absent` findings occurred only in earlier campaigns. */
@@ -26,9 +25,8 @@ export function listFindings(
   const isNew = ({ name, state, nights }: CampaignFinding): boolean =>
     state === "back" || (nights === 1 && !isKnown(name, { ...result.notes, ...result.baseline }));
   const newMain = all.filter((finding) => finding.runsNow > 0 && isNew(finding));
-  // A known finding must not hide an assertion or a logged error in the same run.
   const standsAlone = ({ name, last: { run } }: CampaignFinding): boolean =>
-    namesIn(run.cell, run.symptoms.filter(isOfOutput)).some((own) => mayBe(own, name)) &&
+    namesIn(run.cell, independentSymptoms(run.symptoms)).some((own) => mayBe(own, name)) &&
     !newMain.some(({ beside }) => name in beside);
   const seen = all.filter((one) => isSeen(one) && (one.runs > 0 || standsAlone(one)));
   return {

@@ -1,4 +1,5 @@
 import { type AnomalyClass, classes, classNamed } from "../../explanation/anomaly-classes.ts";
+import { isOfExits, isOfOutput } from "../../explanation/nodes/node-checks.ts";
 import { printable } from "../../wording/describe.ts";
 
 /** The first anomaly of one check in a run. */
@@ -122,6 +123,15 @@ export function mayBe(name: string, finding: string): boolean {
 /** The symptom that gives a run its name, or undefined if nothing was found. */
 export function leadingSymptom(symptoms: readonly Symptom[]): Symptom | undefined {
   return [...symptoms].sort((a, b) => rankOf(a) - rankOf(b))[0];
+}
+
+/**
+ * The symptoms that a known finding in the same run must not hide: each assertion and logged error, and the leading crash or
+ * outage. The remaining symptoms usually follow from these or from the run's main finding.
+ */
+export function independentSymptoms(symptoms: readonly Symptom[]): Symptom[] {
+  const outage = leadingSymptom(symptoms.filter((one) => isOfExits(one) || one.class === "stuck"));
+  return symptoms.filter((one) => isOfOutput(one) || one === outage);
 }
 
 function rankOf(symptom: Symptom): number {

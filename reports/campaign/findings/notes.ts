@@ -1,8 +1,7 @@
-import { isOfOutput } from "../../explanation/nodes/node-checks.ts";
 import type { CampaignRun, Notes } from "../campaign.ts";
 import { cellName, findingsIn, namesIn } from "../cells.ts";
 import type { Finding } from "./findings-over.ts";
-import { findingId, mayBe } from "./name-finding.ts";
+import { findingId, independentSymptoms, mayBe } from "./name-finding.ts";
 
 export type NotedFinding = Finding & {
   /** Null if the finding has no note. */
@@ -20,12 +19,9 @@ export function isKnown(name: string | undefined, notes: Notes = {}): boolean {
   return Object.entries(notes).some(([noted, note]) => mayBe(name, noted) && !isFixed(note));
 }
 
-/** Other symptoms usually follow from a run's main finding. But a known finding must not hide a new assertion or logged error. */
 export function isKnownRun(run: CampaignRun, notes?: Notes): boolean {
-  const own = run.digest?.symptoms.filter(isOfOutput);
-  return [findingsIn(run)[0], ...namesIn(cellName(run), own ?? [])].every((name) =>
-    isKnown(name, notes),
-  );
+  const own = independentSymptoms(run.digest?.symptoms ?? []);
+  return [findingsIn(run)[0], ...namesIn(cellName(run), own)].every((name) => isKnown(name, notes));
 }
 
 /** Adds the notes from before the latest campaign. A finding that recurs although noted as fixed becomes `back`. */
