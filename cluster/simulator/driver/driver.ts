@@ -34,6 +34,14 @@ async function drive(request: RunRequest): Promise<DriverResult> {
       else onViolation(describeAnomaly(event.anomaly));
     })
     .finally(() => drainSignal.removeEventListener("abort", interrupt));
+  return withHistory(driverResult, runDir);
+}
+
+/** Adds the history that the simulation wrote. */
+export async function withHistory(
+  driverResult: DriverResult,
+  runDir: string,
+): Promise<DriverResult> {
   const { ops } = await readHistory(join(runDir, "history.jsonl"));
   return { ...driverResult, load: { ...driverResult.load, ops } };
 }

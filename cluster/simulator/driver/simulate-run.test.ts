@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { formatOp } from "porcupine-ts";
+import { formatOp, type Op } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
@@ -37,7 +37,11 @@ const header = {
   model: "versioned-kv",
 } as const;
 
-type Ended = { readonly driven: DriverResult; readonly lines: readonly string[] };
+type Ended = {
+  readonly driven: DriverResult;
+  readonly ops: Op[];
+  readonly lines: readonly string[];
+};
 
 /** Runs a simulation that `when` interrupts, based on the number of polls and the latest progress line. */
 function play(
@@ -53,7 +57,10 @@ function play(
     isInterrupted: () => when(++asked, lines.at(-1) ?? ""),
     onProgress: (line) => lines.push(line),
   });
-  return { driven, lines };
+  const [, ...written] = readFileSync(join(t.testdirName, "history.jsonl"), "utf8")
+    .trim()
+    .split("\n");
+  return { driven, lines, ops: written.map((line) => JSON.parse(line)) };
 }
 
 const verdictsOf = ({ checks = [] }: DriverResult): Record<string, string> =>
@@ -98,14 +105,17 @@ t.test("a run is simulated twice, written and checked", async (t) => {
     .trim()
     .split("\n");
   t.match(JSON.parse(first ?? ""), header);
-  t.same(written, driven.load.ops.map(formatOp));
+  t.same(written, whole.load.ops.map(formatOp));
 });
 
 t.test("an interrupted run ends gracefully and keeps its results so far", async (t) => {
-  const { driven, lines } = play(t, { when: (asked) => asked > 1500 });
+  const { driven, lines, ops } = play(t, { when: (asked) => asked > 1500 });
 
-  const { ops } = driven.load;
-  t.same(ops.slice(0, 50), whole.load.ops.slice(0, 50), "a beginning of the same run");
+  t.same(
+    ops.slice(0, 50).map(formatOp),
+    whole.load.ops.slice(0, 50).map(formatOp),
+    "a beginning of the same run",
+  );
   t.ok(ops.length < whole.load.ops.length / 2);
   const open = new Set<unknown>();
   for (const { type, process } of ops) {
@@ -125,8 +135,8 @@ t.test("an interrupted liveness check reports no violation", async (t) => {
 });
 
 t.test("interrupting the repetition leaves the original run complete", async (t) => {
-  const { driven } = play(t, { when: (_, line) => line === "verifying determinism" });
-  t.same(driven.load.ops, whole.load.ops);
+  const { driven, ops } = play(t, { when: (_, line) => line === "verifying determinism" });
+  t.same(ops.map(formatOp), whole.load.ops.map(formatOp));
   t.match(verdictsOf(driven), { liveness: "valid" });
 });
 

@@ -28,11 +28,14 @@ export type SimRequest = {
 /** A longer history takes too long to check and report after an interrupt, which has to stop the process within 2 s. */
 const interruptedLinesMax = 10_000;
 
-/** Simulates, writes and checks one run. Throws a `DivergenceError` if a repetition of the run differs. */
+/**
+ * Simulates, writes and checks one run. The history is only on disk, and not in the result. Throws a `DivergenceError` if a
+ * repetition of the run differs.
+ */
 export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
   const { seed, isInterrupted } = order;
   const comparison = new Comparison(seed);
-  const simulated = simulateAndWrite(plan, order, comparison.next());
+  const { result, lines } = checkedRun(plan, order, comparison.next());
   // Verify determinism, because a run that cannot be reproduced exactly is useless.
   if (!isInterrupted()) {
     order.onProgress("verifying determinism");
@@ -40,14 +43,28 @@ export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
     // Comparing runs proves nothing unless both ran to the end.
     if (!isInterrupted()) again.assertSame();
   }
-  if (isInterrupted() && simulated.load.ops.length > interruptedLinesMax) {
-    throw stoppedError(order.runDir);
-  }
+  stopIfTooLong(order, lines);
+  return result;
+}
+
+/** Returns nothing that refers to the history or the nodes, so that the repetition can use their memory. */
+function checkedRun(
+  plan: SimPlan,
+  order: SimRequest,
+  compared: ComparedRun,
+): { result: DriverResult; lines: number } {
+  const simulated = simulateAndWrite(plan, order, compared);
+  const lines = simulated.load.ops.length;
+  stopIfTooLong(order, lines);
+  const { checks } = evaluateSimulated(plan, simulated);
   return {
-    load: simulated.load,
-    ...figuresOf(simulated),
-    checks: evaluateSimulated(plan, simulated).checks,
+    result: { load: { ...simulated.load, ops: [] }, ...figuresOf(simulated), checks },
+    lines,
   };
+}
+
+function stopIfTooLong({ isInterrupted, runDir }: SimRequest, lines: number): void {
+  if (isInterrupted() && lines > interruptedLinesMax) throw stoppedError(runDir);
 }
 
 /** Writes the history, traces, logs and messages while the run is simulated. */

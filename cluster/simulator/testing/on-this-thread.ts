@@ -1,6 +1,6 @@
 import { loadRegistries } from "../../registry/registry.ts";
 import { headerOf, type SimRun, type Simulator } from "../../run/run-request.ts";
-import { simDriver } from "../driver/driver.ts";
+import { simDriver, withHistory } from "../driver/driver.ts";
 import { simulateRun } from "../driver/simulate-run.ts";
 import { createPlans } from "../sim-plan.ts";
 import { runSeed } from "../sweep/run-seed.ts";
@@ -14,5 +14,8 @@ export const simulatorOnThisThread: Simulator = {
   ...simDriver(),
   simulate: async (run, options) => runSeed(planOf(run), run.seed, options),
   drive: async (run) =>
-    simulateRun(planOf(run), { ...run, header: headerOf(run), isInterrupted: () => false }),
+    withHistory(
+      simulateRun(planOf(run), { ...run, header: headerOf(run), isInterrupted: () => false }),
+      run.runDir,
+    ),
 };

@@ -33,12 +33,10 @@ async function importSubject(url: string): Promise<ProgramSubject> {
 function runJob(plan: SimPlan, job: Job): ResultOf<Job> {
   if (job.kind === "memory") return runSeed(plan, job.seed, job);
   const flag = new Int32Array(job.interrupted);
-  const driverResult = simulateRun(plan, {
+  return simulateRun(plan, {
     ...job,
     isInterrupted: () => Atomics.load(flag, 0) !== 0,
     onProgress: (progress) => send({ progress }),
     onAnomaly: (anomaly) => send({ anomaly }),
   });
-  // The history is on disk. A copy in the message would be in memory three times.
-  return { ...driverResult, load: { ...driverResult.load, ops: [] } };
 }
