@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Capability } from "../../../interfaces/control.ts";
 import type { MemoryLimit, ResourceState } from "../../../interfaces/resources.ts";
 import type { Engine } from "../engine/engine.ts";
@@ -109,13 +110,14 @@ export class NodeResources {
     const { cpu_stats: cpu, memory_stats: memory } = state.Running
       ? await readStats(this.#pod.container)
       : {};
+    const isRunning = Boolean(memory?.limit || cpu?.cpu_usage?.total_usage);
+    if (state.Running && !isRunning) await this.#untilExitIsRecorded();
     const { total_inactive_file: ofV1, inactive_file: ofV2 } = memory?.stats ?? {};
     const cachedBytes = ofV1 ?? ofV2 ?? 0;
     const quota = (host.CpuQuota ?? 0) > 0 ? (host.CpuQuota ?? 0) / periodUs : null;
     const { bytes = 0, requestedBytes = 0 } = this.#memory ?? {};
     return {
-      // The statistics are empty as soon as the process has exited, which the state shows only later.
-      isRunning: state.Running && Boolean(memory?.limit || cpu?.cpu_usage?.total_usage),
+      isRunning,
       startedAt: state.StartedAt,
       cpus: host.NanoCpus ? host.NanoCpus / 1e9 : quota,
       throttledPeriods: cpu?.throttling_data?.throttled_periods ?? 0,
@@ -126,6 +128,15 @@ export class NodeResources {
       oomKills: this.#oomKills.size,
       ...(bytes > requestedBytes && { requestedBytes }),
     };
+  }
+
+  /** The statistics are empty as soon as the process has exited. The state shows the exit and an OOM kill only later. */
+  async #untilExitIsRecorded(): Promise<void> {
+    for (let polls = 0; polls < 10; polls++) {
+      const { Running, OOMKilled } = (await this.#inspect()).State;
+      if (!Running || OOMKilled) return;
+      await sleep(100);
+    }
   }
 
   async #restoreMemory(): Promise<void> {
