@@ -1,3 +1,4 @@
+import { messageOf } from "../base/errors.ts";
 import { plural } from "../base/plural.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
@@ -53,7 +54,7 @@ const lineLengthMax = 500;
 function check(ops: readonly Op[], options: CheckOptions, budget?: Budget): CheckResult {
   pairOperations(ops);
   const logs = (options["logs"] ?? []) as readonly CheckedLog[];
-  const { found, allowed } = search(logs, options, budget?.matchLines);
+  const { found, allowed, failure } = search(logs, options, budget?.matchLines);
   const lines = logs.reduce((sum, log) => sum + log.lines.length, 0);
   const stats = { lines, allowed, matches: found.reduce((sum, { count }) => sum + count, 0) };
   const gaps = logs.flatMap(({ gap }) => gap ?? []);
@@ -70,6 +71,7 @@ function check(ops: readonly Op[], options: CheckOptions, budget?: Budget): Chec
     ...(allowed > 0 ? [`${plural(allowed, "matching line")} allowed`] : []),
     ...(silent.length > 0 ? [`no log of ${silent.map(({ node }) => node).join(", ")}`] : []),
     ...gaps,
+    ...(failure === undefined ? [] : [messageOf(failure)]),
   ].join("; ");
   return { verdict: found.length > 0 ? "invalid" : "valid", summary, anomalies, stats };
 }
@@ -89,7 +91,7 @@ function search(
   logs: readonly CheckedLog[],
   options: CheckOptions,
   matchLines: Budget["matchLines"] = (pattern, lines) => lines.filter((line) => pattern.test(line)),
-): { found: Match[]; allowed: number } {
+): { found: Match[]; allowed: number; failure: unknown } {
   const compile = (name: string): RegExp[] =>
     ((options[name] ?? []) as readonly string[]).map((source) => new RegExp(source));
   const defaults = options["defaults"] === false ? [] : defaultPatterns;
@@ -134,7 +136,7 @@ function search(
   }
   // A pattern that is too slow must not hide what the others found.
   if (failure !== undefined && first.size === 0) throw failure;
-  return { found: [...first.values()].sort(byTime), allowed };
+  return { found: [...first.values()].sort(byTime), allowed, failure };
 }
 
 function byTime(one: Match, other: Match): number {

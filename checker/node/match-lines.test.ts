@@ -22,5 +22,9 @@ t.test("a pattern that backtracks is stopped and named", async (t) => {
   const patterns = ["(a+)+b"];
   for (const options of [{ patterns, defaults: false }, { allow: patterns }])
     t.match(check(options), { verdict: "unknown", summary: "the log pattern /(a+)+b/" });
-  t.equal(check({ patterns }).verdict, "invalid", "it does not hide a panic");
+  t.match(
+    check({ patterns }),
+    { verdict: "invalid", summary: "the log pattern /(a+)+b/" },
+    "it does not hide a panic",
+  );
 });

@@ -45,16 +45,17 @@ export async function trustChecks(workload: Workload, runDir: string): Promise<v
 
 const moduleName = /\.[cm]?[jt]s$/;
 
-/** A module, and all files that it names by a relative path in an import or in `new URL`, except those named like a secret. */
+/** A module, and all files that it names by a relative path in an import or in `new URL`. The latter skips data named like a secret. */
 function withImports(module: string): string[] {
   const files = new Set([module]);
   for (const file of files) {
     // A file may have been removed since the workload was loaded. The check then reports that.
     if (!existsSync(file) || !moduleName.test(file)) continue;
     const imports = /\b(?:from|import|require|URL)[\s(]*["'](\.\.?\/[^"']+)["']/g;
-    for (const [, path = ""] of readFileSync(file, "utf8").matchAll(imports)) {
+    for (const [match, path = ""] of readFileSync(file, "utf8").matchAll(imports)) {
       const imported = resolve(dirname(file), path);
-      if (!moduleName.test(path) && isSecretName(parse(path).name)) continue;
+      if (match.startsWith("URL") && !moduleName.test(path) && isSecretName(parse(path).name))
+        continue;
       if (existsSync(imported) && statSync(imported).isFile()) files.add(imported);
     }
   }

@@ -213,13 +213,17 @@ t.test("a run keeps its checks, and trusts them until they change", async (t) =>
 });
 
 t.test("a stored check that lacks a file says how to include it", async (t) => {
-  write("lib/reads.mjs", 'new URL("./data.txt", import.meta.url); URL("./token.txt")');
+  write(
+    "lib/reads.mjs",
+    'new URL("./data.txt", import.meta.url); URL("./token.txt"); import("./by-key.json")',
+  );
+  write("lib/by-key.json", "{}");
   write("lib/token.txt", "");
   write("lib/data.txt", "");
   await keepChecks(load("lib/w.yaml", workloadWith("checker: ./reads.mjs")), join(folder, "kept"));
   write("kept/result.json", "{}");
   const copies = join(folder, "kept/checks");
-  t.same(readdirSync(copies).sort(), ["data.txt", "reads.mjs"]);
+  t.same(readdirSync(copies).sort(), ["by-key.json", "data.txt", "reads.mjs"]);
 
   const run = (cwd: string) => runCustomCheck(checkOf("program", { program: "cat no", cwd }), ops);
   t.match((await run(copies)).summary, `copy it to its place in ${copies}. To include it`);

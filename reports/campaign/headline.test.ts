@@ -55,6 +55,13 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["Action needed: 1 new finding.", { runs: [crashed], baseline }, yesterday],
   ["Action needed: 1 new finding.", { runs: [hung], baseline }],
   [
+    "Action needed: 1 new finding.",
+    {
+      runs: [{ ...found, digest: { ...digest, symptoms: [crash, stuck] } }],
+      baseline: { "raft-kv with M28, exits": "" },
+    },
+  ],
+  [
     "No action needed",
     { runs: [hung], baseline: { ...baseline, "raft-kv with M28, recovery": "" } },
   ],

@@ -12,7 +12,13 @@ const docker = { ...(await requireDocker()), timeout: 3_600_000 };
 
 t.test("the default run of Redis with Sentinel shrinks to one fault", docker, async (t) => {
   const out = join(t.testdir(), "run");
-  const run = await runCli("run", "workloads/systems/redis/system.yaml", "--out", out);
+  const run = await runCli(
+    "run",
+    "workloads/systems/redis/system.yaml",
+    "--keep-going",
+    "--out",
+    out,
+  );
   t.equal(run.code, 1, run.stderr);
 
   await t.test("Ctrl-C keeps the best result, and removes the cluster", docker, async (t) => {

@@ -35,5 +35,5 @@ export function oldRuns(
 
 function isFailure(run: CampaignRun): boolean {
   const outcome = outcomeOf(run);
-  return outcome === "invalid" || outcome === "unknown";
+  return outcome === "invalid" || outcome === "unknown" || run.missedLimitBefore === true;
 }

@@ -1,4 +1,5 @@
-import { rename, rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { mkdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "porcupine-ts";
@@ -63,7 +64,10 @@ export async function rerunJob(
 ): Promise<JobResult> {
   const { runDir, sentence, verdict } = first.run;
   const putBack = runDir === null ? null : await setAside(join(folder, runDir), ".");
-  const { run, error } = await execute();
+  const { run, error } = await execute().catch(async (thrown: unknown) => {
+    await putBack?.(".");
+    throw thrown;
+  });
   await putBack?.(run.skipped === undefined ? firstAttemptFolder : ".");
   // A resumed campaign repeats an interrupted run.
   if (run.skipped !== undefined) return run.skipped === skipReasons.interrupted ? { run } : first;
@@ -74,10 +78,18 @@ export async function rerunJob(
 /** Saves a part of a run's folder from the next attempt. Either attempt may end without a folder. */
 async function setAside(runDir: string, part: string): Promise<(name: string) => Promise<void>> {
   const aside = join(dirname(runDir), `.${basename(runDir)}-${part}`);
-  const discard = () => rm(aside, { recursive: true, force: true });
-  await discard();
+  const remove = (path: string) => rm(path, { recursive: true, force: true });
+  await remove(aside);
   await rename(join(runDir, part), aside).catch(() => undefined);
-  return (name) => rename(aside, join(runDir, name)).catch(discard);
+  return async (name) => {
+    if (!existsSync(aside)) return;
+    const target = join(runDir, name);
+    await remove(target);
+    // On a full disk, the files stay aside.
+    await mkdir(dirname(target), { recursive: true })
+      .then(() => rename(aside, target))
+      .catch(() => undefined);
+  };
 }
 
 /** A restarted Docker engine takes a while to become available. */

@@ -126,12 +126,17 @@ export function leadingSymptom(symptoms: readonly Symptom[]): Symptom | undefine
 }
 
 /**
- * The symptoms that a known finding in the same run must not hide: each assertion and logged error, and the leading crash or
- * outage. The remaining symptoms usually follow from these or from the run's main finding.
+ * The symptoms that a known finding in the same run must not hide: assertions, logged errors, crashes and outages. Several checks
+ * report the same failure to recover, so only the leading one counts.
  */
 export function independentSymptoms(symptoms: readonly Symptom[]): Symptom[] {
-  const outage = leadingSymptom(symptoms.filter((one) => isOfExits(one) || one.class === "stuck"));
-  return symptoms.filter((one) => isOfOutput(one) || one === outage);
+  const own = symptoms.filter(
+    (one) => isOfOutput(one) || isOfExits(one) || kindOf(one) === "service",
+  );
+  const outage = leadingSymptom(
+    symptoms.filter((one) => one.class === "stuck" && !own.includes(one)),
+  );
+  return outage === undefined ? own : [...own, outage];
 }
 
 function rankOf(symptom: Symptom): number {
