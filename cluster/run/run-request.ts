@@ -103,7 +103,9 @@ export type Load = {
   /** Absent in the simulator. */
   readonly shortage?: CpuShortage | undefined;
   /** How long the rounds lasted that were added because of the shortage. */
-  readonly extendedMs?: number | undefined;
+  readonly extendedMs?: number;
+  /** For each of those rounds, the number of `records` before it. */
+  readonly roundStarts?: readonly number[];
   /** Figures about this machine, for provenance. */
   readonly machine: Readonly<Record<string, string>>;
 };

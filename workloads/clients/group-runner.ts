@@ -22,7 +22,7 @@ export type GroupRunnerOptions = {
 export type TimedLoad = GroupLoad & {
   readonly startNs: number;
   readonly durationMs: number;
-  readonly backsOff: boolean;
+  readonly backsOff: () => boolean;
 };
 
 /**

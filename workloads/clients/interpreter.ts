@@ -21,7 +21,9 @@ type OperationCounts = {
 export type Interpreter = {
   /** Runs the load. Calls `onEnd` once, after the duration or `stop`, when no operation is in flight. */
   start(onEnd: () => void): void;
-  /** After the load: runs it again until `stop`, but lets no requests pile up behind a slow system. */
+  /** While this is on, no requests pile up behind a slow system. */
+  backOff(isOn: boolean): void;
+  /** After the load: runs it again until `stop`, and backs off throughout. */
   extend(onEnd: () => void): void;
   /** If the workload has phases, the clients wait for this call, and the load lasts until `stop`. */
   enterPhase(phase: LoadPhase): void;
@@ -117,6 +119,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
 
   return {
     start: (onEnd) => load.start(onEnd),
+    backOff: (isOn) => {
+      load.backsOff = isOn;
+    },
     extend: (onEnd) => load.extend(onEnd),
     enterPhase: (phase) => load.enter(phase),
     setLeader: (leader) => load.setLeader(leader),

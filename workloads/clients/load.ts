@@ -30,6 +30,7 @@ export class Load {
   /** The regular threads of all groups. */
   readonly threads: readonly Worker[];
   droppedArrivals = 0;
+  backsOff = false;
   #current: { readonly phase: LoadPhase | undefined; readonly startNs: number } | null = null;
   #onEnd: (() => void) | null = null;
   #deadline: Timer | null = null;
@@ -121,7 +122,8 @@ export class Load {
     // A closed loop continues until the next phase replaces it, even if that phase starts late.
     const isOpenEnded = this.#isExtended || (phase !== undefined && load?.rate === undefined);
     const timing = { startNs, durationMs: isOpenEnded ? Infinity : leftMs };
-    this.#runners.get(team)?.run(load && { ...load, ...timing, backsOff: this.#isExtended });
+    const backsOff = (): boolean => this.#isExtended || this.backsOff;
+    this.#runners.get(team)?.run(load && { ...load, ...timing, backsOff });
   }
 
   readonly #endIfIdle = (): void => {

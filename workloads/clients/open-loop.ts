@@ -18,7 +18,7 @@ export type OpenLoopOptions = {
   readonly startNs: number;
   readonly durationMs: number;
   /** Whether extra threads take only a few arrivals. On a starved machine, more requests in flight would all time out. */
-  readonly backsOff?: boolean;
+  readonly backsOff?: () => boolean;
   /** The random source for the jitter of arrivals. */
   readonly rng: Rng;
   /** Called when an arrival finds all threads busy. */
@@ -76,7 +76,8 @@ export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
   }
 
   function begin(atNs: number): void {
-    const isHeldBack = options.backsOff === true && atNs - sentNs < backOffNs;
+    const backsOff = options.backsOff?.() === true;
+    const isHeldBack = backsOff && atNs - sentNs < backOffNs;
     const worker =
       idle.shift() ?? (isHeldBack ? null : (idleBeyond.shift() ?? options.addThread()));
     if (worker === null) {
@@ -84,7 +85,7 @@ export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
       return;
     }
     active += 1;
-    if (options.backsOff === true) sentNs = clock.now();
+    if (backsOff) sentNs = clock.now();
     workers.perform(worker, options.draw(worker), onDone, atNs);
   }
 

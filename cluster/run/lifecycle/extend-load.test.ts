@@ -76,3 +76,23 @@ t.test("a group may be served in an added round", async (t) => {
   const keys = { ...timed, rate: undefined, clients: undefined, groups };
   t.equal(runVirtualSystem({ ...slowStart, isStarved: true }, {}, keys).verdict, "valid");
 });
+
+t.test("a later round makes up for a fault that met no request, but only in a stall", async (t) => {
+  const nemesis = { faults: [{ fault: "pause", nodes: ["n5"], at: "4s", for: "2s" }] };
+  const keys = { ...timed, nemesis, clients: 2, clientsMax: 2, timeout: "5s", rate: "100/s" };
+  const hangs = (_operation: unknown, nowMs: number) => nowMs > 3000 && nowMs < 7000;
+  const run = (more: object) => runVirtualSystem({ isStarved: true, hangs, ...more }, {}, keys);
+  t.match(run({ stallAtMs: 6000 }), { verdict: "valid", overload: { extendedMs: Number } });
+  const missed = { verdict: "vacuous", sentence: /no operation was invoked during pause-1/ };
+  t.match(run({ stallAtMs: 3000 }), missed);
+  t.match(run({ stallAtMs: 6000, isDurationFixed: true }), missed);
+});
+
+t.test("on a machine that mostly stalls, no requests pile up in the planned load", async (t) => {
+  const hangs = (_operation: unknown, nowMs: number) => nowMs < 3000;
+  const timeouts = (more: object) =>
+    runVirtualSystem({ isStarved: true, hangs, ...more }, {}, { ...timed, rate: "100/s" })
+      .operations.info;
+  t.ok(timeouts({ stalledPercent: 80 }) < timeouts({}) / 2);
+  t.equal(timeouts({ stalledPercent: 80, isDurationFixed: true }), timeouts({}));
+});

@@ -6,6 +6,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { Load } from "../run-request.ts";
 import { exercisedIn } from "../verdict/exercised.ts";
+import { isStarved } from "../verdict/overload.ts";
 import { checkedRange } from "../verdict/run-evidence.ts";
 import type { RunTerms } from "../verdict/run-terms.ts";
 import { vacuityInput, vacuousReasons } from "../verdict/vacuity-rules.ts";
@@ -14,6 +15,10 @@ import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 /** No round starts after this many, or after the extension has lasted this long. */
 const limits = { rounds: 10, ms: 300_000 };
 const pollMs = 100;
+const backOffAtStalledPercent = 30;
+
+/** Empty if no round was added. */
+export type Extension = Pick<Load, "extendedMs" | "roundStarts">;
 
 type Options = RunTerms & {
   readonly workload: Workload;
@@ -28,23 +33,21 @@ type Options = RunTerms & {
 
 /**
  * Call it when the load has ended. A starved run then repeats its load and its schedule until it has its minimum of evidence.
- * `done` receives the length of the added rounds, if there were any.
+ * `done` receives the added rounds.
  */
-export function extendIfStarved(options: Options, done: (extendedMs?: number) => void): void {
-  const { workload, clock, actors } = options;
+export function extendIfStarved(options: Options, done: (extension: Extension) => void): void {
+  const { clock, actors } = options;
   const startNs = clock.now();
   const elapsedMs = (): number => Math.round((clock.now() - startNs) / 1e6);
+  const roundStarts: number[] = [];
+  const extension = (): Extension => ({ extendedMs: elapsedMs(), roundStarts });
 
   function consider(round: number): void {
     options.readLoad((load) => {
       const isWithin =
         round <= limits.rounds && elapsedMs() < limits.ms * (clock.timeoutScale ?? 1);
-      if (
-        !isWithin ||
-        load === null ||
-        !lacksOnlyEvidence(options, { ...load, extendedMs: elapsedMs() })
-      ) {
-        done(round === 1 ? undefined : elapsedMs());
+      if (!isWithin || load === null || !lacksOnlyEvidence(options, { ...load, ...extension() })) {
+        done(round === 1 ? {} : extension());
         return;
       }
       const count = `round ${round} of at most ${limits.rounds}`;
@@ -60,11 +63,12 @@ export function extendIfStarved(options: Options, done: (extendedMs?: number) =>
     interpreter.extend(() => {
       hasEnded = true;
       if (hasBegun) consider(round + 1);
-      else done(elapsedMs());
+      else done(extension());
     });
     // The next fault could free a system that is stuck, and so hide its failure.
     nemesis.repeat((begin) => {
       const healedNs = clock.now();
+      roundStarts.push(nemesis.records().length);
       const isMet = nemesis.records().every(({ unmet }) => unmet === undefined);
       const poll = (): void => {
         if (hasEnded) return;
@@ -77,14 +81,26 @@ export function extendIfStarved(options: Options, done: (extendedMs?: number) =>
   }
 
   // Only the planned load is measured, because the lighter load of an added round may hide the shortage.
-  if (options.isDurationFixed !== true && isRepeatable(workload) && options.isStarved())
-    consider(1);
-  else done();
+  if (isExtensible(options) && options.isStarved()) consider(1);
+  else done({});
+}
+
+type Terms = Pick<Options, "workload" | "isDurationFixed">;
+
+/** Whether the planned load must already be lighter. Requests that pile up would delay the faults and their probes by seconds. */
+export function mustBackOff(terms: Terms, shortage: Load["shortage"]): boolean {
+  return (
+    isStarved(shortage) &&
+    (shortage?.stalledPercent ?? 0) >= backOffAtStalledPercent &&
+    isExtensible(terms)
+  );
 }
 
 /** Phases and recorded scripts have fixed times, and a lighter load would flatter a check of performance. */
-function isRepeatable({ phases, nemesis, check }: Workload): boolean {
+function isExtensible({ workload, isDurationFixed }: Terms): boolean {
+  const { phases, nemesis, check } = workload;
   return (
+    isDurationFixed !== true &&
     (phases ?? nemesis.script) === undefined &&
     !faultKinds(nemesis).some((kind) => traitsOf(kind).isUnrepeatable) &&
     !check.some(({ checker }) => checkers[checker]?.needsWholeLoad)

@@ -23,7 +23,7 @@ import {
   withTimestamps,
 } from "./clients-and-nemesis.ts";
 import { demandLiveness } from "./demand-liveness.ts";
-import { extendIfStarved } from "./extend-load.ts";
+import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 import { writeMaskedHistory } from "./masked-history.ts";
@@ -68,11 +68,11 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     isPaused: () => actors.nemesis.needsQuiet(),
     onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
   });
-  let extendedMs: number | undefined;
+  let extension: Extension;
   let host: Pick<Load, "machine" | "shortage">;
   const exits: ProcessExit[] = [];
   try {
-    extendedMs = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
+    extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
     roles.stop();
@@ -102,7 +102,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...lastExits],
     hasLiveAnomaly: stopper.hasAnomaly(),
-    extendedMs,
+    ...extension,
     ...host,
   };
 }
@@ -132,14 +132,14 @@ function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
 
 /**
  * Adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
- * nothing. Resolves with the time by which the load was extended.
+ * nothing.
  */
 async function runUntilEnd(
   options: LoadOptions,
   actors: ClientsAndNemesis,
   exits: ProcessExit[],
   observed: Observed,
-): Promise<number | undefined> {
+): Promise<Extension> {
   const { request, cluster, env } = options;
   const { workload, drainSignal } = request;
   const onProgress = withTimestamps(env.clock, request.onProgress);
@@ -155,6 +155,7 @@ async function runUntilEnd(
   let endLoad = end;
   let areOutOfReach = false;
   const watcher = setInterval(() => {
+    actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
     const records = actors.nemesis.records();
     const seen = cluster
       .unexpectedExits()
@@ -174,12 +175,12 @@ async function runUntilEnd(
     if (isOver()) end();
     else if (mustEnd()) endLoad();
   }, 500);
-  let extendedMs: number | undefined;
+  let extension: Extension = {};
   const phases: PhasesOptions = {
     actors,
     extendLoad: (done) =>
-      extendIfStarved(extensionOf(options, actors, observed, mustEnd), (ms) => {
-        extendedMs = ms;
+      extendIfStarved(extensionOf(options, actors, observed, mustEnd), (added) => {
+        extension = added;
         done();
       }),
     workload,
@@ -195,7 +196,7 @@ async function runUntilEnd(
       drainSignal.addEventListener("abort", end, { once: true });
       if (drainSignal.aborted) end();
     });
-    return extendedMs;
+    return extension;
   } finally {
     clearInterval(ticker);
     clearInterval(watcher);

@@ -15,7 +15,7 @@ import type { System } from "../../systems/system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import { parseTimeouts } from "../../systems/timeouts.ts";
 import { createClientsAndNemesis } from "../lifecycle/clients-and-nemesis.ts";
-import { extendIfStarved } from "../lifecycle/extend-load.ts";
+import { extendIfStarved, mustBackOff } from "../lifecycle/extend-load.ts";
 import { stopOnAnomaly } from "../lifecycle/live-check.ts";
 import { type PhasesOptions, runPhases } from "../lifecycle/run-phases.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
@@ -47,6 +47,7 @@ export type Behavior = {
   /** How long it takes to inject a partition. */
   readonly cutMs?: number;
   readonly isStarved?: boolean;
+  readonly stalledPercent?: number;
   readonly isDurationFixed?: boolean;
   /** When the machine stalls. */
   readonly stallAtMs?: number;
@@ -129,21 +130,22 @@ export function runVirtualSystem(
 }
 
 function createHost(
-  { isStarved = false, isDurationFixed }: Behavior,
+  { isStarved = false, isDurationFixed, stalledPercent = 0 }: Behavior,
   ops: readonly Op[],
   run: Pick<PhasesOptions, "workload" | "clock" | "actors">,
 ) {
   const lagMs = isStarved ? 200 : 1;
-  const shortage = { pressurePercent: 95, stealPercent: 0, lagMs, stalledPercent: 0 };
+  const shortage = { pressurePercent: 95, stealPercent: 0, lagMs, stalledPercent };
   const figures = { shortage };
   const options: Parameters<typeof extendIfStarved>[0] = {
     ...{ ...run, topology: oneGroup(fiveNodes), isDurationFixed, onProgress: () => undefined },
     isStarved: () => isStarved,
     readLoad: (done) => done(loadOf(ops, fiveNodes)),
   };
+  run.actors.interpreter.backOff(mustBackOff(options, shortage));
   const extendLoad = (done: () => void): void =>
-    extendIfStarved(options, (extendedMs) => {
-      Object.assign(figures, { extendedMs });
+    extendIfStarved(options, (extension) => {
+      Object.assign(figures, extension);
       done();
     });
   return { figures, extendLoad };

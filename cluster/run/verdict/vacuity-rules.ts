@@ -8,6 +8,7 @@ import { checkOption } from "../../../workloads/check-option.ts";
 import { unreadAfterPowerLoss } from "./durability.ts";
 import { incompleteLoad } from "./incomplete-load.ts";
 import type { CheckedRange, RunEvidence } from "./run-evidence.ts";
+import { unlessMadeUp } from "./stalled-faults.ts";
 import { customReasons } from "./unchecked.ts";
 import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
 import {
@@ -53,13 +54,13 @@ const rules: readonly Rule[] = [
   },
   { needs: "promisesEachFault", speed: "too-little", find: neverBegun },
   { needs: "promisesEachFault", speed: "too-little", find: neverEffective },
-  { speed: "missed", find: notSeen },
+  { speed: "missed", find: (run) => unlessMadeUp(notSeen, run, run.load.roundStarts) },
   {
     needs: "promisesEachFault",
     speed: "too-little",
     find: ({ records }) => triggeredInVain(records),
   },
-  { speed: "missed", find: noOperations },
+  { speed: "missed", find: (run) => unlessMadeUp(noOperations, run, run.load.roundStarts) },
   { speed: "too-little", find: tooFewUnderKind },
   { speed: "missed", find: noneAfterOutage },
   { speed: "too-little", find: tooFewOk },

@@ -158,8 +158,8 @@ function missedTraffic(
 }
 
 /** A fault was injected, its probe saw nothing, and no other fault at the time explains that. */
-export function notSeen({ windows }: Run): VacuousReason[] {
-  return windows.flatMap((window) => {
+export function notSeen({ windows }: Run, checked: readonly Window[]): VacuousReason[] {
+  return checked.flatMap((window) => {
     const { record } = window;
     if (record.effective !== false) return [];
     const isExplained = windows.some(
@@ -218,8 +218,8 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
 }
 
 /** No operation was invoked during a fault that lasted at least a second. */
-export function noOperations({ windows, calls }: Run): VacuousReason[] {
-  return windows
+export function noOperations({ calls }: Run, checked: readonly Window[]): VacuousReason[] {
+  return checked
     .filter(({ from, to }) => to - from >= windowMinNs)
     .filter((window) => !calls.some(({ at }) => isWithin(at, window)))
     .map(({ record, from, to }) => {
