@@ -102,6 +102,8 @@ export type Load = {
   readonly hasLiveAnomaly?: boolean;
   /** Absent in the simulator. */
   readonly shortage?: CpuShortage | undefined;
+  /** Whether the planned load was lighter for a while because of the shortage. */
+  readonly hasBackedOff?: boolean;
   /** How long the rounds lasted that were added because of the shortage. */
   readonly extendedMs?: number;
   /** For each of those rounds, the number of `records` before it. */

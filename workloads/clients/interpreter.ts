@@ -23,6 +23,7 @@ export type Interpreter = {
   start(onEnd: () => void): void;
   /** While this is on, no requests pile up behind a slow system. */
   backOff(isOn: boolean): void;
+  hasBackedOff(): boolean;
   /** After the load: runs it again until `stop`, and backs off throughout. */
   extend(onEnd: () => void): void;
   /** If the workload has phases, the clients wait for this call, and the load lasts until `stop`. */
@@ -77,6 +78,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   const { workload, generator, clock, rng, nodes = [] } = options;
   const { timeoutMs } = workload;
   let hasWrites = false;
+  let hasBackedOff = false;
   let servedNs = Number.NEGATIVE_INFINITY;
   const observe: typeof generator.observe = (caller, invocation, completion) => {
     const isWrite = !isReadOnly(invocation);
@@ -121,7 +123,9 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     start: (onEnd) => load.start(onEnd),
     backOff: (isOn) => {
       load.backsOff = isOn;
+      hasBackedOff ||= isOn;
     },
+    hasBackedOff: () => hasBackedOff,
     extend: (onEnd) => load.extend(onEnd),
     enterPhase: (phase) => load.enter(phase),
     setLeader: (leader) => load.setLeader(leader),

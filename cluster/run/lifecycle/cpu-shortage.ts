@@ -15,6 +15,7 @@ const tickMs = 100;
 /** Measures how short of CPU the machine is. `onTick` receives the milliseconds by which each timer was late. */
 export function measureCpuShortage(onTick?: (lateMs: number) => void): CpuMeter {
   const start = { ms: performance.now(), pressureMs: readPressureMs(), stealMs: readStealMs() };
+  const cores = Math.max(1, cpus().length);
   const totals = { ticks: 0, lateMs: 0, stalledMs: 0 };
   let tickAt = start.ms;
   let stalledUntil = start.ms;
@@ -33,7 +34,7 @@ export function measureCpuShortage(onTick?: (lateMs: number) => void): CpuMeter 
       const pressurePercent = percent(readPressureMs() - start.pressureMs);
       return {
         ...(!Number.isNaN(pressurePercent) && { pressurePercent }),
-        stealPercent: percent((readStealMs() - start.stealMs) / Math.max(1, cpus().length)),
+        stealPercent: percent((readStealMs() - start.stealMs) / cores),
         lagMs: Math.round(totals.lateMs / Math.max(1, totals.ticks)),
         stalledPercent: totals.stalledMs > 0 ? Math.max(1, percent(totals.stalledMs)) : 0,
       };

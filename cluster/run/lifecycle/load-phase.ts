@@ -103,6 +103,7 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     exits: [...exits, ...lastExits],
     hasLiveAnomaly: stopper.hasAnomaly(),
     ...extension,
+    hasBackedOff: actors.interpreter.hasBackedOff(),
     ...host,
   };
 }
@@ -222,7 +223,7 @@ function extensionOf(
   return {
     ...{ ...termsOf(request), workload, isDurationFixed, actors, clock: env.clock },
     onProgress: withTimestamps(env.clock, request.onProgress),
-    isStarved: () => isStarved(shortage()),
+    isStarved: () => actors.interpreter.hasBackedOff() || isStarved(shortage()),
     readLoad: async (done) => {
       // The read after the load reports this error.
       const load = await readLoad(options).catch(() => null);

@@ -19,9 +19,9 @@ export function isStarved(shortage: CpuShortage | undefined): boolean {
 
 /** Whether the run was short of CPU, and whether that explains its lack of a verdict. */
 export function overloadOf(evaluation: Evaluation): Pick<RunResult, "overload"> {
-  const { shortage, extendedMs } = evaluation.run.load;
+  const { shortage, extendedMs, hasBackedOff = false } = evaluation.run.load;
   if (shortage === undefined) return {};
-  const wasStarved = extendedMs !== undefined || isStarved(shortage);
+  const wasStarved = hasBackedOff || extendedMs !== undefined || isStarved(shortage);
   const isCause = explains(evaluation, wasStarved);
   if (!wasStarved && !isCause) return {};
   return { overload: { ...shortage, ...(extendedMs !== undefined && { extendedMs }), isCause } };

@@ -20,13 +20,22 @@ export function unlessMadeUp(
     const reasons = rule(run, [window]);
     const hasStalled = stalls.some(({ fromNs, toNs }) => fromNs <= to && from <= toNs);
     if (reasons.length === 0 || !hasStalled || record.failure !== undefined) return reasons;
-    const isMadeUp = rounds.some((round) => {
-      const own = run.windows.filter(
-        (one) => one.record.fault === record.fault && round.includes(one.record),
-      );
-      const isSpoiled = [notSeen, noOperations].some((find) => find(run, own).length > 0);
-      return !isSpoiled && own.some((one) => one.record.effective === true);
-    });
-    return isMadeUp ? [] : reasons.map((reason) => ({ ...reason, speed: "too-little" as const }));
+    if (hasCompleteRound(run, rounds, record.fault)) return [];
+    return reasons.map((reason) => ({ ...reason, speed: "too-little" as const }));
   });
+}
+
+/** A round with fewer faults than the planned one may lack the very fault that was spoiled. */
+function hasCompleteRound(run: Run, rounds: readonly Run["records"][], kind: string): boolean {
+  const byRound = rounds.map((round) =>
+    run.windows.filter(({ record }) => record.fault === kind && round.includes(record)),
+  );
+  const planned = byRound[0]?.length ?? 0;
+  return byRound.some(
+    (own) =>
+      own.length >= planned &&
+      own.every(({ record }) => record.effective !== null) &&
+      own.some(({ record }) => record.effective) &&
+      [notSeen, noOperations].every((rule) => rule(run, own).length === 0),
+  );
 }
