@@ -32,6 +32,8 @@ export async function openCanary(path: string, token: string): Promise<Canary> {
   }
   await write();
   await file.sync();
+  // A power loss before the first tick must also find an unsynced sector.
+  await write();
 
   let timer: NodeJS.Timeout | undefined;
   let writing: Promise<unknown> | null = null;
