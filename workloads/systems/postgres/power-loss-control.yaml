@@ -3,13 +3,12 @@ name: postgres-power-loss-control
 system: ./known/postgres-15.yaml
 clients: 3
 clientsMax: 3
-duration: 15s
 rate: 100/s
 timeout: 2s
 keys: { count: 5 }
 operations: [{ f: append, weight: 4, value: unique }, { f: read }]
+phases: [{ name: load, until: { writes: 750 }, duration: 3m }]
 nemesis:
-  quiet: { first: 2s, last: 2s }
-  faults: [{ fault: power-loss, nodes: all, survives: none, every: 5s, for: 1s }]
+  faults: [{ fault: power-loss, nodes: all, survives: none, when: { writes: 200 }, for: 1s }]
 after: { settle: 1s, readEveryKey: true }
 check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]

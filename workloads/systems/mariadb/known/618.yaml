@@ -6,8 +6,8 @@ name: mariadb-618
 summary: Galera commits transactions that replace the same version of a row on different nodes
 system: ./mariadb-10.11-unlocked.yaml
 clients: 3
-duration: 15s
 model: versioned-kv
 keys: { count: 1, rotateAfterOps: 300 }
 operations: [{ f: get }, { f: put, value: unique, version: latest }]
+phases: [{ name: load, until: { writes: 1500 }, duration: 3m }]
 check: [{ checker: conditional-writes }, { checker: stats }]

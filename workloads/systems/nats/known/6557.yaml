@@ -6,13 +6,13 @@ name: nats-6557
 summary: an isolated NATS server serves stale reads
 system: ./nats-2.9.10-direct.yaml
 clients: 12
-duration: 30s
-model: versioned-kv
+# The writes are unconditional, because this release has a bug in conditional ones (4320.yaml).
+model: register
 keys: { count: 5, rotateAfterOps: 100000 }
 operations:
-  - { f: get, weight: 9 }
-  - { f: put, weight: 1, value: unique, version: latest }
+  - { f: read, weight: 9 }
+  - { f: write, weight: 1, value: unique }
 nemesis:
-  quiet: { first: 2s, last: 2s }
-  faults: [{ fault: partition, shape: isolate-leader, every: 9s, for: 5s }]
+  sequential: true
+  faults: [{ fault: partition, shape: isolate-leader, until: failover, for: 30s }]
 check: [{ checker: staleness, within: 1s }, { checker: stats }]

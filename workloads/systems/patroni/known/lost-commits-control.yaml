@@ -4,10 +4,11 @@ summary: in strict synchronous mode, Patroni keeps acknowledged commits in a fai
 system: ../system.yaml
 clients: 3
 clientsMax: 3
-duration: 40s
 rate: 50/s
 model: append-list
 keys: { count: 3 }
 operations: [{ f: append, weight: 4, value: unique }, { f: read }]
-nemesis: { faults: [{ at: 4s, fault: partition, shape: isolate-leader, for: 33s }] }
+nemesis:
+  sequential: true
+  faults: [{ fault: partition, shape: isolate-leader, until: failover, for: 2m }]
 check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]

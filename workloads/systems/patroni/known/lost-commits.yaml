@@ -5,10 +5,11 @@ summary: in its default mode, Patroni loses acknowledged commits in a failover
 system: ../asynchronous.yaml
 clients: 3
 clientsMax: 3
-duration: 40s
 rate: 50/s
 model: append-list
 keys: { count: 3 }
 operations: [{ f: append, weight: 4, value: unique }, { f: read }]
-nemesis: { faults: [{ at: 4s, fault: partition, shape: isolate-leader, for: 33s }] }
+nemesis:
+  sequential: true
+  faults: [{ fault: partition, shape: isolate-leader, until: failover, for: 2m }]
 check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]
