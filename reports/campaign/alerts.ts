@@ -8,6 +8,8 @@ import {
   incompleteInWords,
   rerunsInWords,
   shortenedInWords,
+  shortfallsInWords,
+  undecidedInWords,
   vacuousInWords,
 } from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -25,7 +27,7 @@ export type Gap = CampaignAlerts & { readonly title: string };
 
 const datesMax = 4;
 
-type Current = Evidence & Pick<CampaignResult, "startedAt" | "variants">;
+type Current = Evidence & Pick<CampaignResult, "startedAt" | "variants" | "baseline">;
 /** In time order. */
 type Earlier = readonly Pick<CampaignSummary, "startedAt" | "counts" | "isBlind" | "verdict">[];
 
@@ -51,6 +53,8 @@ export function gapsOf(result: Current, earlier: Earlier): Gap[] {
       "Too little evidence": vacuousInWords(result).flatMap((one) => (one.isAlarm ? one.text : [])),
     }),
     ...titled(false, {
+      "Inconclusive checks": undecidedInWords(result),
+      "Partly tested": shortfallsInWords(result),
       "Repeated runs": rerunsInWords(result),
       "Shortened runs": shortenedInWords(result),
       Durability: durabilityInWords(result),

@@ -96,6 +96,8 @@ export type CampaignRun = {
   readonly overload?: true;
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */
   readonly durabilityNotTested?: string;
+  /** What the verdict does not show: faults that never began, or why an invalid run would otherwise be vacuous. */
+  readonly shortfall?: string;
   /** The live check stopped the run before the end of its schedule. Such a run is never `valid`. */
   readonly stoppedEarly?: true;
   /** The run was interrupted, and runs again when the campaign resumes. */

@@ -4,10 +4,12 @@ import {
   type CampaignResult,
   type CampaignRun,
   firstAttemptFolder,
+  outcomeOf,
   skipReasons,
   vacuousRuns,
 } from "./campaign.ts";
 import { cellInWords, cellName, cellsOf, runInWords, subjectName } from "./cells.ts";
+import { isKnownRun } from "./findings/notes.ts";
 
 // Sentences about the evidence that a campaign lacks, for the terminal, reports and notifications.
 
@@ -110,5 +112,32 @@ export function rerunsInWords({ runs }: Pick<CampaignResult, "runs">): string[] 
   const where = reports.length === 0 ? "" : ` See ${reports.join(", ")}.`;
   return [
     `${count} The system missed a time limit in ${plural(missed.length, "first attempt")}, which could also be a real hang.${where}`,
+  ];
+}
+
+type WithBaseline = Pick<CampaignResult, "runs" | "baseline">;
+
+/** Names the cells that pass, although each of their runs fell short of the workload. */
+export function shortfallsInWords({ runs, baseline }: WithBaseline): string[] {
+  const passing = runs.filter((run) => outcomeOf(run) === "valid" || isKnownRun(run, baseline));
+  return cellsOf(passing)
+    .filter((cell) => cell.runs.every(({ shortfall }) => shortfall !== undefined))
+    .map(
+      ({ name, runs: [first] }) =>
+        `No run of ${cellInWords(name)} was a complete test. With seed ${first?.seed}, ${first?.shortfall}.`,
+    );
+}
+
+/** `invalid` outranks `unknown`, so a known finding would hide a check that reached no verdict. */
+export function undecidedInWords({ runs, baseline }: WithBaseline): string[] {
+  const examples = runs.flatMap((run) => {
+    const check = run.digest?.checks.find(({ verdict }) => verdict === "unknown");
+    return check && isKnownRun(run, baseline)
+      ? `${check.checker} in ${runInWords(run)}: ${check.summary}`
+      : [];
+  });
+  if (examples.length === 0) return [];
+  return [
+    `${plural(examples.length, "run")} with a known finding also had an inconclusive check, such as ${examples[0]}.`,
   ];
 }

@@ -24,6 +24,9 @@ const crash = { checker: "exits", class: "gave-up", rule: null } as const;
 const crashed = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, crash] } };
 const stuck = { checker: "recovery", class: "stuck", rule: null } as const;
 const hung = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, stuck] } };
+const checks = [{ checker: "recovery", verdict: "unknown", summary: "stalled" }] as const;
+const undecided = { ...found, digest: { ...digest, checks } };
+const shortfall = "the load ended before kill-2 began";
 const name = "raft-kv with M28, stale read";
 const baseline = { [name]: "ticket 7" };
 const canaries = [{ name: "M1", runs: [valid] }];
@@ -70,6 +73,10 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
     "unnoticed (the machine was overloaded in 1 run).",
     { runs: [valid], canaries: [{ name: "M1", runs: [starved] }] },
   ],
+  ["also had an inconclusive check", { runs: [undecided, valid], baseline }],
+  ["1 cell was only partly tested", { runs: [{ ...found, shortfall }], baseline }],
+  ["1 cell was only partly tested", { runs: [{ ...valid, shortfall }] }],
+  ["No action needed", { runs: [{ ...valid, shortfall }, valid] }],
   ["Not finished: 1 of 99 runs done.", { runs: [valid], planned: sample.planned ?? [] }],
 ];
 

@@ -11,6 +11,7 @@ import {
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
 import { cellsOf } from "./cells.ts";
 import { countRuns } from "./count-runs.ts";
+import { shortfallsInWords, undecidedInWords } from "./evidence-gaps.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -112,7 +113,7 @@ function gapOf(result: CampaignResult): string | undefined {
   return idle > 0 ? `${idle} of ${cells.length} cells of the matrix went untested` : undefined;
 }
 
-/** A change for the worse that does not affect the exit code. */
+/** A doubt or a change for the worse that does not affect the exit code. */
 function changeOf(
   result: CampaignResult,
   earlier: readonly CampaignSummary[],
@@ -122,6 +123,10 @@ function changeOf(
   if (lists.known.some(({ state }) => state === "worse")) return "a known finding is more frequent";
   if (result.runs.some((run) => run.missedLimitBefore))
     return "the system missed a time limit in a run that was repeated because of overload";
+  if (undecidedInWords(result).length > 0)
+    return "a run with a known finding also had an inconclusive check";
+  const partial = shortfallsInWords(result).length;
+  if (partial > 0) return `${plural(partial, "cell was", "cells were")} only partly tested`;
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);
   if (slower) return `${slower.subject} became slower`;
   const worse = compareBuilds(result).find((one) => one.figures.some((f) => f.worth === "worse"));

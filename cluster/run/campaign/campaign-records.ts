@@ -1,3 +1,4 @@
+import { tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import type { CampaignRun, CellName, PlannedCell } from "../../../reports/campaign/campaign.ts";
 import { cellKey } from "../../../reports/campaign/cells.ts";
 import { groupBy } from "../../../reports/group-by.ts";
@@ -10,6 +11,7 @@ import { isOfService } from "../verdict/overload.ts";
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
   const { durabilityNotTested, stoppedEarly } = result.exercised ?? {};
+  const shortfall = stoppedEarly ? undefined : shortfallOf(result);
   return {
     ...emptyRun(cell, driver),
     verdict,
@@ -19,10 +21,21 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     startedAt,
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
     ...(durabilityNotTested !== undefined && { durabilityNotTested }),
+    ...(shortfall !== undefined && { shortfall }),
     ...(stoppedEarly && { stoppedEarly: true as const }),
     ...(result.overload?.isCause && { overload: true as const }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
+}
+
+function shortfallOf({ verdict, vacuous, faults, overload }: RunResult): string | undefined {
+  if (verdict === "invalid" && vacuous.length > 0) return vacuous[0];
+  // In an extended run, another round may have had the fault.
+  if (overload?.extendedMs !== undefined) return undefined;
+  const late = faults.flatMap(({ id, skipped }) => (skipped === tooLate ? id : []));
+  return late.length === 0
+    ? undefined
+    : `the load ended before ${late.join(", ")} began. Set a longer \`duration\``;
 }
 
 /**

@@ -9,8 +9,8 @@ export type CpuWaits = {
 
 type Thread = { readonly id: number; readonly ranMs: number; readonly waitedMs: number };
 
-/** Sampling blocks the clients, so it stops at this many threads of a node. */
-const threadsMax = 200;
+/** Sampling blocks the clients, so it has limits. One large process must not use up its node's share. */
+const threadsMax = { ofProcess: 150, ofNode: 300 };
 
 /** Measures how long nodes wait for CPU on a busy machine, which makes them slow through no fault of their own. */
 export function createCpuWaits(read: (pid: number) => Thread[] = readThreads): CpuWaits {
@@ -48,8 +48,11 @@ function readThreads(root: number): Thread[] {
   const threads: Thread[] = [];
   const pids = [root];
   for (const pid of pids) {
-    for (const id of unlessGone(() => readdirSync(`/proc/${pid}/task`))) {
-      if (threads.length === threadsMax) return threads;
+    for (const id of unlessGone(() => readdirSync(`/proc/${pid}/task`)).slice(
+      0,
+      threadsMax.ofProcess,
+    )) {
+      if (threads.length === threadsMax.ofNode) return threads;
       threads.push(...unlessGone(() => readThread(pid, Number(id))));
       pids.push(...unlessGone(() => readNumbers(`/proc/${pid}/task/${id}/children`)));
     }

@@ -11,6 +11,7 @@ const optionalTexts = [
   "failedBefore",
   "disturbedBefore",
   "durabilityNotTested",
+  "shortfall",
   "subject",
   "image",
   "driver",

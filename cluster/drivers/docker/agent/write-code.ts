@@ -37,7 +37,7 @@ export function codeWriter(
     write([{ from: vdso, code: Buffer.of(0x7f) }]);
     return write;
   } catch (error) {
-    // A process has at most one tracer. Throw now, before the caller stops the process in vain.
+    // A process has at most one tracer. Throw now, so that the caller does not stop the process.
     if (!/^TracerPid:\s0$/m.test(readFileSync(`/proc/${pid}/status`, "latin1")))
       throw new TracerError("the process already has a tracer", { cause: error });
   }
