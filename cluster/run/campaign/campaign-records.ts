@@ -1,3 +1,4 @@
+import { anotherActive } from "../../../nemesis/actor/admission.ts";
 import { tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import type { CampaignRun, CellName, PlannedCell } from "../../../reports/campaign/campaign.ts";
 import { cellKey } from "../../../reports/campaign/cells.ts";
@@ -32,10 +33,12 @@ function shortfallOf({ verdict, vacuous, faults, overload }: RunResult): string 
   if (verdict === "invalid" && vacuous.length > 0) return vacuous[0];
   // In an extended run, another round may have had the fault.
   if (overload?.extendedMs !== undefined) return undefined;
-  const late = faults.flatMap(({ id, skipped }) => (skipped === tooLate ? id : []));
+  const late = faults.flatMap(({ id, skipped }) =>
+    skipped === tooLate || skipped === anotherActive ? id : [],
+  );
   return late.length === 0
     ? undefined
-    : `the load ended before ${late.join(", ")} began. Set a longer \`duration\``;
+    : `the load had no time left for ${late.join(", ")}. Set a longer \`duration\``;
 }
 
 /**

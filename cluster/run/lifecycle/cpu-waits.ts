@@ -48,10 +48,10 @@ function readThreads(root: number): Thread[] {
   const threads: Thread[] = [];
   const pids = [root];
   for (const pid of pids) {
-    for (const id of unlessGone(() => readdirSync(`/proc/${pid}/task`)).slice(
-      0,
-      threadsMax.ofProcess,
-    )) {
+    const ids = unlessGone(() => readdirSync(`/proc/${pid}/task`));
+    // The oldest threads run the event loops, and the newest serve the current requests.
+    ids.splice(threadsMax.ofProcess / 2, ids.length - threadsMax.ofProcess);
+    for (const id of ids) {
       if (threads.length === threadsMax.ofNode) return threads;
       threads.push(...unlessGone(() => readThread(pid, Number(id))));
       pids.push(...unlessGone(() => readNumbers(`/proc/${pid}/task/${id}/children`)));
