@@ -59,6 +59,7 @@ export { operationsOf, toColumns } from "./history/operations-of.ts";
 export { pairOperations } from "./history/pairing.ts";
 // `onlyLooks` is the former name, which released programs use.
 export { isServed } from "./history/served.ts";
+export { type Electorate, electorateName, type RoleReport, ShardMap } from "./history/shards.ts";
 export { takeApart } from "./history/value-form.ts";
 export { ValueTable } from "./history/values.ts";
 export type { Certificate } from "./linearizability/certify.ts";

@@ -1,9 +1,16 @@
+import type { Electorate } from "porcupine-ts";
 import type { Capability, Control, Done } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
 import type { Rng } from "../cluster/interfaces/rng.ts";
 import type { AdminCommand, Membership, StatusProbe } from "../cluster/interfaces/subject.ts";
 import type { Topology } from "../cluster/interfaces/topology.ts";
 import type { Effect } from "./effect.ts";
+
+/** The current members and leader of a shard, or of another electorate. */
+export type ElectorateView = Electorate & {
+  readonly nodes: readonly NodeName[];
+  readonly leader: NodeName | null;
+};
 
 /** The nemesis's view of the cluster when it chooses targets. */
 export type ClusterView = {
@@ -13,6 +20,8 @@ export type ClusterView = {
   /** The voters according to that leader, or null if it does not report them. */
   readonly voters: readonly NodeName[] | null;
   readonly topology: Topology;
+  /** Empty unless the cluster has shards or several leaders. `leader` is then one of their leaders. */
+  readonly electorates: readonly ElectorateView[];
   /** The nodes that a fault has stopped, or that are down for any other reason. */
   readonly down: ReadonlySet<NodeName>;
   /** The effects of the other instances. Query them with `marked`. */

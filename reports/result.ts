@@ -127,7 +127,17 @@ export type Exercised = {
     readonly from: string;
     readonly to: string;
     readonly at: number;
+    /** The shard, or the role with its own leader, in which the failover happened. */
+    readonly shard?: string;
+    readonly group?: string;
   }[];
+  /** Present if several nodes of the healthy cluster claimed to lead, and named no shards: those nodes. */
+  readonly claimants?: readonly string[];
+  /** The shards without a failover, because they served no writes or exceeded `shards.failovers`. */
+  readonly shardsLeftOut?: {
+    readonly idle: readonly string[];
+    readonly overLimit: readonly string[];
+  };
   /** Present if the run was too short to wait for a failover: the minimum duration. */
   readonly failoverNeedsMs?: Count;
   /** How often a node was stopped and came back, and how often all nodes were at once. */
@@ -155,6 +165,9 @@ export type RunResult = {
   readonly subject: string;
   readonly driver: "docker" | "process" | "sim" | "running";
   readonly nodes: readonly string[];
+  /** The nodes of each role and of each zone, if the system declares them. */
+  readonly roles?: Readonly<Record<string, readonly string[]>>;
+  readonly zones?: Readonly<Record<string, readonly string[]>>;
   /** The subject's options, including all defaults. */
   readonly options: Readonly<Record<string, number | boolean>>;
   readonly seed: Count;

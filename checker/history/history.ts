@@ -23,6 +23,8 @@ export type Op = {
   readonly error?: string;
   /** The node that responded, or the last node that was tried. */
   readonly node?: string;
+  /** For a completion: the shard that the operation was sent to, if the client knows it. */
+  readonly shard?: string;
   /** For an invocation at a fixed rate: its scheduled start, on the same clock as `time`. */
   readonly intended?: number;
   /** For a completion: the notifications that its client received since the previous completion, in order. */

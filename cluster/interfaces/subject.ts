@@ -23,6 +23,7 @@ export type Completion = CustomFields & {
   readonly error?: string;
   /** The node that responded, or the last node that was tried. */
   readonly node?: NodeName;
+  readonly shard?: string;
   /** Each attempt of a request that was sent more than once. For a lock, every request that revealed something. */
   readonly wire?: readonly Attempt[];
   /** The events pushed to the client since its previous completion, in order. */
@@ -82,6 +83,10 @@ export type Client = {
 export type NodeStatus = {
   readonly role?: "leader" | "follower" | "candidate" | "single";
   readonly term?: number;
+  /** Set if `role` and `term` come from the `leader` request of one role of the topology: that role's name. */
+  readonly group?: string;
+  /** The shards that the node belongs to, by name. */
+  readonly shards?: Readonly<Record<string, { readonly leader: boolean; readonly term?: number }>>;
   readonly leader?: NodeName | null;
   readonly commitIndex?: number;
   readonly lastApplied?: number;

@@ -1,22 +1,47 @@
 import type { NodeName } from "./node-env.ts";
 
+/** How many nodes must be up and connected to one another. */
+export type Quorum = "majority" | "all" | number;
+
 /** Nodes that serve together, such as the voters of a Raft cluster. */
 export type Group = {
   readonly name: string;
   readonly nodes: readonly NodeName[];
-  /** How many of the nodes must be up and connected to one another for the group to serve. */
-  readonly quorum: "majority" | number;
+  readonly quorum: Quorum;
 };
 
-/**
- * The groups of a healthy cluster. The system must be available only while every group has its quorum. A node can be in
- * several groups. A node in no group, such as a learner, counts toward no quorum.
- */
-export type Topology = readonly Group[];
+type NodesByName = Readonly<Record<string, readonly NodeName[]>>;
+
+/** The declared shape of a healthy cluster. Its shards are not listed, because the nodes report them during a run. */
+export type Topology = {
+  /**
+   * The system must be available only while every group has its quorum. A node can be in several groups. A node in no group,
+   * such as a learner, counts toward no quorum.
+   */
+  readonly groups: readonly Group[];
+  /** Each node has exactly one role. */
+  readonly roles?: NodesByName;
+  /** Failure domains. Each node is in at most one. */
+  readonly zones?: NodesByName;
+  /** The constant one-way delay between nodes in different zones. */
+  readonly zoneLatencyMs?: number;
+  /** The nodes that clients talk to. Default: all. */
+  readonly entry?: readonly NodeName[];
+  /** The nodes that start outside the cluster. They are in no group. */
+  readonly spares?: readonly NodeName[];
+  readonly shards?: {
+    /** Of each shard's nodes. */
+    readonly needs?: Quorum;
+    /** Of the nodes that lead a shard. */
+    readonly leaders?: Quorum;
+    /** The most shards in which a sequential schedule forces a failover. */
+    readonly failovers?: number;
+  };
+};
 
 /** The default topology. */
 export function oneGroup(nodes: readonly NodeName[]): Topology {
-  return [{ name: "cluster", nodes, quorum: "majority" }];
+  return { groups: [{ name: "cluster", nodes, quorum: "majority" }] };
 }
 
 /** More than half of `count` nodes. */
@@ -25,6 +50,7 @@ export function majoritySize(count: number): number {
 }
 
 export function quorumSize({ nodes, quorum }: Group): number {
+  if (quorum === "all") return nodes.length;
   return quorum === "majority" ? majoritySize(nodes.length) : quorum;
 }
 
@@ -35,10 +61,10 @@ export function spareCount(group: Group, lost: readonly NodeName[] = []): number
 
 /** Whether every group has enough nodes for its quorum without those in `lost`. */
 export function tolerates(topology: Topology, lost: readonly NodeName[]): boolean {
-  return topology.every((group) => spareCount(group, lost) >= 0);
+  return topology.groups.every((group) => spareCount(group, lost) >= 0);
 }
 
 /** The nodes that are in at least one group. */
 export function membersOf(topology: Topology): NodeName[] {
-  return [...new Set(topology.flatMap(({ nodes }) => nodes))];
+  return [...new Set(topology.groups.flatMap(({ nodes }) => nodes))];
 }

@@ -113,10 +113,12 @@ t.test("nodes outside the core are stopped or cut off, as the plan specifies", a
 });
 
 t.test("a core has a quorum of every group", async (t) => {
-  const topology = [
-    ...oneGroup(["n1", "n2", "n3"]),
-    { name: "other", nodes: ["n4", "n5"], quorum: 1 },
-  ];
+  const topology = {
+    groups: [
+      ...oneGroup(["n1", "n2", "n3"]).groups,
+      { name: "other", nodes: ["n4", "n5"], quorum: 1 },
+    ],
+  };
   for (let seed = 0; seed < 20; seed++) {
     t.match(
       drawCore(topology, new Set(), createRng(seed)).core.join(""),

@@ -38,7 +38,7 @@ export function neverBack(records: readonly FaultRecord[]): Set<NodeName> {
  * in `lost` have lost their data and must never take part again.
  */
 export function drawCore(topology: Topology, lost: ReadonlySet<NodeName>, rng: Rng): CorePlan {
-  const drawn = topology.flatMap((group) => {
+  const drawn = topology.groups.flatMap((group) => {
     const able = group.nodes.filter((node) => !lost.has(node));
     const isSmall = able.length > quorumSize(group) && rng.chance(1, 2);
     const size = isSmall ? rng.int(quorumSize(group), able.length - 1) : able.length;
@@ -60,7 +60,7 @@ export function drawEarlyCore(
 ): CorePlan {
   const lost = new Set(records.flatMap(({ effect }) => effect.retired ?? []));
   const changing = [...neverBack(records)].filter((node) => !lost.has(node));
-  const drawn = topology.flatMap((group) => {
+  const drawn = topology.groups.flatMap((group) => {
     const stable = group.nodes.filter((node) => !changing.includes(node));
     const able = rng.shuffle(stable.filter((node) => !lost.has(node)));
     return able.slice(0, quorumSize({ ...group, nodes: stable }));

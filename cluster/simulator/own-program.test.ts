@@ -38,10 +38,10 @@ export const subject = defineSubject(import.meta.url, {
   program: { rules: {}, start },
   bugs: {},
   events: ["added"],
-  topology: ([first, ...others]) => [
+  topology: ([first, ...others]) => ({ groups: [
     { name: "front", nodes: [first], quorum: 1 },
     { name: "back", nodes: others, quorum: "majority" },
-  ],
+  ] }),
   status: (env, node, _ms, done) =>
     send(env, node, "/status", {}, ({ body }) => done(body ? { kind: "answers", status: body } : { kind: "silent" })),
   openClient: (_model, { env }) => ({

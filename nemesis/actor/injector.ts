@@ -63,6 +63,7 @@ export class Injector {
     this.known = {
       nodes: control.nodes,
       topology: options.topology ?? oneGroup(control.nodes),
+      electorates: options.electorates,
       faultLimits: "within",
       hasRealDisks: control.probeDisk !== undefined,
       effects: () => this.active.effects(),

@@ -3,7 +3,7 @@ import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
-import type { Fault } from "../fault.ts";
+import type { ElectorateView, Fault } from "../fault.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
@@ -35,6 +35,7 @@ export type NemesisOptions = Requests & {
   readonly control: Control;
   /** Default: one group of all nodes. */
   readonly topology?: Topology;
+  readonly electorates?: () => readonly ElectorateView[];
   /** Whether the system promises to survive a minority of nodes that forget what they acknowledged. */
   readonly survivesDataLoss?: boolean | undefined;
   readonly clock: Clock;

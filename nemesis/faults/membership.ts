@@ -84,7 +84,8 @@ export const fault: Fault = {
 
 /** How many more voters the leader's group can lose. Nodes that are permanently gone do not count as voters. */
 function removableCount({ topology, leader, voters, effects }: ClusterView): number {
-  const group = topology.find(({ nodes }) => nodes.includes(leader ?? "")) ?? topology[0];
+  const group =
+    topology.groups.find(({ nodes }) => nodes.includes(leader ?? "")) ?? topology.groups[0];
   if (group === undefined) return 0;
   const gone = [...marked(effects, "retired"), ...marked(effects, "away")];
   return (voters ?? group.nodes).filter((node) => !gone.includes(node)).length - quorumSize(group);

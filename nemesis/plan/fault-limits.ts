@@ -40,7 +40,7 @@ export function whyAlwaysBeyond(
   const isAllowed = (effect: Effect): boolean =>
     whyNotSurvivable(topology, [], effect, survivesDataLoss) === null;
   if (effects.length === 0 || effects.some(isAllowed)) return null;
-  if (topology.every((group) => spareCount(group) === 0)) {
+  if (topology.groups.every((group) => spareCount(group) === 0)) {
     return `only a minority of nodes may lose data, and a cluster of ${membersOf(topology).length} has no minority. Add nodes, or set \`faultLimits: beyond\``;
   }
   if (!survivesDataLoss && effects.some(({ forgets }) => forgets !== undefined)) {
@@ -49,7 +49,7 @@ export function whyAlwaysBeyond(
       "`survives` in its system file. Otherwise set `faultLimits: beyond`, which checks only the history before that fault"
     );
   }
-  const limits = topology.map((group) => describeSpare(group, topology)).join(" and ");
+  const limits = topology.groups.map((group) => describeSpare(group, topology)).join(" and ");
   return `at most ${limits} may lose data. Choose fewer \`nodes\`, or set \`faultLimits: beyond\``;
 }
 

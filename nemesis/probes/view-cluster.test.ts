@@ -23,7 +23,12 @@ function look(probes: Readonly<Record<string, StatusProbe>>, effects: Effect[] =
   const views: ClusterView[] = [];
   const clock = createVirtualClock();
   viewCluster(
-    { nodes: Object.keys(probes), topology: [], faultLimits: "within", effects: () => effects },
+    {
+      nodes: Object.keys(probes),
+      topology: { groups: [] },
+      faultLimits: "within",
+      effects: () => effects,
+    },
     { clock, status: (node, done) => done(probes[node] ?? { kind: "silent" }) },
     (view) => views.push(view),
   );

@@ -14,6 +14,8 @@ export type Known = {
   /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
   readonly topology: Topology;
+  /** According to the latest role reports. */
+  readonly electorates?: (() => ClusterView["electorates"]) | undefined;
 };
 
 /** The result of a status request to each node. */
@@ -88,6 +90,7 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
     nodes,
     leader: lead?.leader ?? null,
     topology: known.topology,
+    electorates: known.electorates?.() ?? [],
     voters: lead?.members?.voters ?? null,
     down: new Set([...refusing, ...broken, ...marked(effects, "down")]),
     effects,

@@ -114,7 +114,10 @@ t.test("minority and majority count voters only", async (t) => {
 
 t.test("minority and majority apply to each group", async (t) => {
   const drawn = (word: "minority" | "majority", ...groups: string[][]): string[] => {
-    const view = { ...healthyView, topology: groups.flatMap(oneGroup) };
+    const view = {
+      ...healthyView,
+      topology: { groups: groups.flatMap((nodes) => oneGroup(nodes).groups) },
+    };
     return [...new Set(selectOften(word, view).map(String))].sort();
   };
   const three = ["n1", "n2", "n3"];

@@ -60,13 +60,13 @@ export function selectNodes(
   excluded: (node: NodeName) => string | null,
 ): readonly NodeName[] | string {
   const candidates = view.nodes.filter((node) => excluded(node) === null);
-  const draw = (sizeOf: (count: number) => number, groups = oneGroup(view.nodes)) => {
-    const of = membersOf(groups);
+  const draw = (sizeOf: (count: number) => number, within = oneGroup(view.nodes)) => {
+    const of = membersOf(within);
     const drawn = new Set<NodeName>();
     const isFull = ({ nodes }: Group): boolean =>
       nodes.filter((node) => drawn.has(node)).length >= sizeOf(nodes.length);
     const fits = (node: NodeName): boolean =>
-      !groups.some((group) => group.nodes.includes(node) && isFull(group));
+      !within.groups.some((group) => group.nodes.includes(node) && isFull(group));
     if (!of.some(fits)) return `a cluster of ${of.length} has no ${selector.kind}`;
     const able = candidates.filter((node) => of.includes(node) && fits(node));
     if (able.length === 0) return whyNone(of.filter(fits), excluded);

@@ -8,6 +8,7 @@ export const healthyView: ClusterView = {
   leader: "n2",
   voters: fiveNodes,
   topology: oneGroup(fiveNodes),
+  electorates: [],
   down: new Set(),
   effects: [],
   faultLimits: "within",

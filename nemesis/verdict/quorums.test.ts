@@ -132,7 +132,7 @@ t.test("each group keeps or loses its own quorum", async (t) => {
   const meta = { name: "meta", nodes: three, quorum: "majority" } as const;
   const storage = { name: "storage", nodes: ["n4", "n5"], quorum: 1 };
   const quorums = (effect: Effect): boolean[] =>
-    [[meta], [storage], [meta, storage]].map((topology) => hasQuorums(topology, [effect]));
+    [[meta], [storage], [meta, storage]].map((groups) => hasQuorums({ groups }, [effect]));
   t.same(quorums({ down: ["n1", "n2"] }), [false, true, false]);
   t.same(quorums({ down: ["n4", "n5"] }), [true, false, false]);
   t.same(quorums({ down: ["n1", "n4"] }), [true, true, true]);

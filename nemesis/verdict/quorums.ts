@@ -27,7 +27,7 @@ export function hasQuorums(topology: Topology, effects: readonly Effect[]): bool
       return hasClique(size - 1, peers);
     });
   }
-  return topology.every((group) => {
+  return topology.groups.every((group) => {
     const alive = group.nodes.filter((node) => !missing.has(node));
     return hasClique(quorumSize(group), alive);
   });

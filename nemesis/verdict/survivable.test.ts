@@ -119,10 +119,12 @@ t.test("only voters count, so losing a non-voter does not affect the majority", 
 });
 
 t.test("each group has its own limit on lost nodes", async (t) => {
-  const topology: Topology = [
-    { name: "meta", nodes: ["n1", "n2", "n3"], quorum: "majority" },
-    { name: "storage", nodes: ["n4", "n5", "n6"], quorum: 1 },
-  ];
+  const topology: Topology = {
+    groups: [
+      { name: "meta", nodes: ["n1", "n2", "n3"], quorum: "majority" },
+      { name: "storage", nodes: ["n4", "n5", "n6"], quorum: 1 },
+    ],
+  };
   const isLive = (...retired: string[]): boolean =>
     expectationsOf(topology, [{ injectedAt: 1, effect: { retired } }]).liveness;
   t.equal(whyNotSurvivable(topology, [{ retired: ["n1"] }], { retired: ["n4", "n5"] }), null);

@@ -52,7 +52,7 @@ export function whyNotSurvivable(
   const missing = [...lostIn(effects), ...away];
   const lost = [...missing, ...lostIn([next]), ...(next.away ?? [])];
   // A group that is already beyond its limit objects only to losing another node.
-  const broken = topology.find(
+  const broken = topology.groups.find(
     (group) => spareCount(group, lost) < Math.min(0, spareCount(group, missing)),
   );
   if (broken !== undefined) {
@@ -131,7 +131,7 @@ export function staysImpaired({ effect, healedAt }: Injected): boolean {
 
 /** Such as `2 of 5 nodes`: how many nodes the group can lose. It is named if there are several. */
 export function describeSpare(group: Group, topology: Topology): string {
-  return `${spareCount(group)} of ${group.nodes.length} nodes${topology.length > 1 ? ` of ${group.name}` : ""}`;
+  return `${spareCount(group)} of ${group.nodes.length} nodes${topology.groups.length > 1 ? ` of ${group.name}` : ""}`;
 }
 
 function list(nodes: readonly NodeName[]): string {

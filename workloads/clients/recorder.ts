@@ -17,6 +17,7 @@ export type JournalLine = {
   readonly value: unknown;
   readonly error: string | undefined;
   readonly node: string | undefined;
+  readonly shard: string | undefined;
   /** When an open loop wanted the operation to start, nanoseconds since the run's origin. */
   readonly intended: number | undefined;
   readonly wire: readonly Attempt[] | undefined;
@@ -31,7 +32,7 @@ export function newLine(
   type: OpType,
   f: string,
   key?: string,
-  { value, error, node, wire, events, custom, rejected }: Partial<Completion> = {},
+  { value, error, node, shard, wire, events, custom, rejected }: Partial<Completion> = {},
   intended?: number,
 ): JournalLine {
   return {
@@ -44,6 +45,7 @@ export function newLine(
     value,
     error,
     node,
+    shard,
     intended,
     wire,
     events,

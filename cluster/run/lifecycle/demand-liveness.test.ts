@@ -110,7 +110,9 @@ t.test("with steadyMs, the leader must stay leader for that long", async (t) => 
 });
 
 t.test("each group needs its own leader, and has its own term", async (t) => {
-  const topology = [...oneGroup(["n1", "n2"]), { name: "other", nodes: ["n3"], quorum: 1 }];
+  const topology = {
+    groups: [...oneGroup(["n1", "n2"]).groups, { name: "other", nodes: ["n3"], quorum: 1 }],
+  };
   const bothLead: Says = (node, ms) => (node === "n3" ? { ...leads, term: 8 } : n1Leads(node, ms));
   t.match(demand(bothLead, 1500, 0, topology), alive);
   t.match(demand(n1Leads, 1500, 0, topology), { missing: "there was no leader" });

@@ -132,7 +132,9 @@ function inAnyGroup<Problem>(
   { core, topology }: LivenessOptions,
   find: (nodes: readonly NodeName[]) => Problem | null,
 ): Problem | null {
-  const problems = topology.map(({ nodes }) => find(core.filter((node) => nodes.includes(node))));
+  const problems = topology.groups.map(({ nodes }) =>
+    find(core.filter((node) => nodes.includes(node))),
+  );
   return problems.find((problem) => problem !== null) ?? null;
 }
 

@@ -1,6 +1,7 @@
 import type { Exercised, RunResult } from "../../../reports/result.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
+import { topologyOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { Judged } from "../verdict/judged.ts";
@@ -32,6 +33,7 @@ export async function resultOf(
 ): Promise<RunResult> {
   const { workload, subject } = plan;
   const { clockErrorNs: errorNs } = of;
+  const { roles, zones } = topologyOf(plan);
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   return {
@@ -44,6 +46,8 @@ export async function resultOf(
     ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
     driver: plan.driver.name,
     nodes: of.nodes,
+    ...(roles && { roles }),
+    ...(zones && { zones }),
     options: workload.options,
     seed: plan.seed,
     bug: plan.bug?.id ?? null,

@@ -1,0 +1,63 @@
+import type { Op } from "./history.ts";
+
+/**
+ * The nodes that have one leader among them: a shard, or the nodes of a role that has its own `leader` request (`group`). With
+ * neither field, it is the rest of the cluster.
+ */
+export type Electorate = { readonly shard?: string; readonly group?: string };
+
+/** The value of a history line `role`, written when a node reports another role or term in an electorate than before. */
+export type RoleReport = Electorate & {
+  readonly node: string;
+  /** `unknown`: the node stopped responding to status requests. `none`: it no longer belongs to the shard. */
+  readonly role: "leader" | "follower" | "unknown" | "none";
+  readonly term?: number;
+};
+
+/** Such as `shard a` or `meta`. It is unique, because the name of a role has no space. Empty for the rest of the cluster. */
+export function electorateName({ shard, group }: Electorate): string {
+  return shard === undefined ? (group ?? "") : `shard ${shard}`;
+}
+
+/** Follows a history line by line, and works out which shard each operation belongs to. */
+export class ShardMap {
+  readonly #byNode = new Map<string, Set<string>>();
+  readonly #byKey = new Map<string, string>();
+  #hasFaults = false;
+  /** Nodes of different shards served one key in a healthy cluster, so the responding node says nothing about the shard. */
+  #isForwarding = false;
+
+  push(op: Op): void {
+    if (op.process === "nemesis") {
+      if (op.f === "role") this.#onRole(op.value as RoleReport);
+      this.#hasFaults ||= op.f === "inject";
+      return;
+    }
+    const shard = this.#servedBy(op);
+    if (shard === undefined || op.key === undefined) return;
+    const hasMoved = (this.#byKey.get(op.key) ?? shard) !== shard;
+    this.#byKey.set(op.key, shard);
+    if (!hasMoved || op.shard !== undefined || this.#hasFaults) return;
+    this.#isForwarding = true;
+    this.#byKey.clear();
+  }
+
+  /** The shard that the response names, or the only shard of the node that served it, or the last known shard of its key. */
+  shardOf(op: Op): string | undefined {
+    return this.#servedBy(op) ?? (op.key === undefined ? undefined : this.#byKey.get(op.key));
+  }
+
+  #servedBy({ shard, type, node }: Op): string | undefined {
+    if (shard !== undefined || type !== "ok" || this.#isForwarding) return shard;
+    const own = node === undefined ? undefined : this.#byNode.get(node);
+    return own?.size === 1 ? [...own][0] : undefined;
+  }
+
+  #onRole({ node, shard, role }: RoleReport): void {
+    if (shard === undefined) return;
+    const own = this.#byNode.get(node) ?? new Set();
+    this.#byNode.set(node, own);
+    if (role === "none") own.delete(shard);
+    else own.add(shard);
+  }
+}
