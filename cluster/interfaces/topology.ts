@@ -8,6 +8,8 @@ export type Group = {
   readonly name: string;
   readonly nodes: readonly NodeName[];
   readonly quorum: Quorum;
+  /** Set if the system does not state this quorum with `needs`. */
+  readonly isDefault?: boolean;
 };
 
 type NodesByName = Readonly<Record<string, readonly NodeName[]>>;
@@ -41,7 +43,12 @@ export type Topology = {
 
 /** The default topology. */
 export function oneGroup(nodes: readonly NodeName[]): Topology {
-  return { groups: [{ name: "cluster", nodes, quorum: "majority" }] };
+  return { groups: [{ name: "cluster", nodes, quorum: "majority", isDefault: true }] };
+}
+
+/** Whether the system has no roles, shards or `needs` that replace the default majority. */
+export function isPlainMajority({ groups }: Topology): boolean {
+  return groups.every(({ isDefault, quorum }) => isDefault && quorum === "majority");
 }
 
 /** More than half of `count` nodes. */

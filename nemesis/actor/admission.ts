@@ -5,7 +5,7 @@ import type { ClusterView, Fault, Instance } from "../fault.ts";
 import { hasLimits } from "../plan/fault-limits.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { type Known, wholeView } from "../probes/view-cluster.ts";
-import { hasQuorums } from "../verdict/quorums.ts";
+import { hasQuorums, withShards } from "../verdict/quorums.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import type { ActiveFaults } from "./active-faults.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
@@ -46,7 +46,10 @@ export class Admission {
     if (typeof target === "string") return target;
     const { effect } = target.instance;
     // A schedule without overlap did not ask for two faults that together take a quorum away.
-    if (slow.length > 0 && !hasQuorums(this.#known.topology, [...slow, effect]))
+    if (
+      slow.length > 0 &&
+      !hasQuorums(withShards(view.topology, view.electorates), [...slow, effect])
+    )
       return `${marked(slow, "down").join(", ")} had not finished restarting`;
     return this.#known.faultLimits === "beyond" ? target : (this.#whyNot(effect) ?? target);
   }
@@ -87,7 +90,8 @@ export class Admission {
   }
 
   #whyNot(effect: Effect): string | null {
-    const { topology, effects } = this.#known;
-    return whyNotSurvivable(topology, effects(), effect, this.#options.survivesDataLoss);
+    const { topology, electorates, effects } = this.#known;
+    const current = withShards(topology, electorates?.());
+    return whyNotSurvivable(current, effects(), effect, this.#options.survivesDataLoss);
   }
 }

@@ -1,4 +1,4 @@
-import { oneGroup } from "../../cluster/interfaces/topology.ts";
+import { isPlainMajority, oneGroup } from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
 import type { Effect } from "../effect.ts";
 import type { Observation } from "../fault.ts";
@@ -9,7 +9,7 @@ import { provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
-import { hasQuorums } from "../verdict/quorums.ts";
+import { hasQuorums, withShards } from "../verdict/quorums.ts";
 import { ActiveFaults } from "./active-faults.ts";
 import type { Target } from "./admission.ts";
 import type { Recorded, Requests, Started } from "./exact-replay.ts";
@@ -133,7 +133,11 @@ export class Injector {
     }
   }
 
-  emit(f: NemesisLine["f"], value: Observation): void {
+  emit(f: NemesisLine["f"], fields: Observation): void {
+    // Shards move, so the verdict needs the groups of this moment.
+    const topology = f === "inject" && this.#topology();
+    const value =
+      topology && !isPlainMajority(topology) ? { ...fields, groups: topology.groups } : fields;
     const time = this.#options.clock.now() - this.startedNs;
     const line = { process: "nemesis", type: "info", f, value, time } as const;
     this.lines.push(line);
@@ -141,6 +145,10 @@ export class Injector {
     const { onProgress } = this.#options;
     const text = onProgress === null ? null : progressText(line, this.lines);
     if (text !== null) onProgress?.(text);
+  }
+
+  #topology(): Known["topology"] {
+    return withShards(this.known.topology, this.known.electorates?.());
   }
 
   #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {
@@ -165,7 +173,7 @@ export class Injector {
     if (started) this.started.set(run.id, { ...started, heal: "step" });
     const restarting = this.#options.restartMs === undefined ? [] : this.active.restarting();
     const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
-    const majority = hasQuorums(this.known.topology, effects);
+    const majority = hasQuorums(this.#topology(), effects);
     if (majority !== this.#hasMajority) this.emit("quorum", { majority });
     this.#hasMajority = majority;
   }

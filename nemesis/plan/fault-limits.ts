@@ -1,6 +1,11 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
-import { membersOf, spareCount, type Topology } from "../../cluster/interfaces/topology.ts";
+import {
+  isPlainMajority,
+  membersOf,
+  spareCount,
+  type Topology,
+} from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import type { Fault } from "../fault.ts";
 import { wholeView } from "../probes/view-cluster.ts";
@@ -35,22 +40,28 @@ export function whyAlwaysBeyond(
   cluster: LimitedCluster,
 ): string | null {
   if (fault.needs !== "disk" && fault.needs !== "wipe") return null;
-  const { topology, survivesDataLoss } = cluster;
+  const { survivesDataLoss } = cluster;
+  const { groups, shards } = cluster.topology;
+  // The shards' `needs` replaces the defaults, but the shards are not known before the run.
+  const topology = {
+    groups: groups.filter(({ isDefault }) => !isDefault || shards?.needs === undefined),
+  };
   const effects = possibleEffects(fault, entry, cluster);
   const isAllowed = (effect: Effect): boolean =>
     whyNotSurvivable(topology, [], effect, survivesDataLoss) === null;
   if (effects.length === 0 || effects.some(isAllowed)) return null;
-  if (topology.groups.every((group) => spareCount(group) === 0)) {
+  const isPlain = isPlainMajority(cluster.topology) && shards === undefined;
+  if (isPlain && topology.groups.every((group) => spareCount(group) === 0)) {
     return `only a minority of nodes may lose data, and a cluster of ${membersOf(topology).length} has no minority. Add nodes, or set \`faultLimits: beyond\``;
   }
   if (!survivesDataLoss && effects.some(({ forgets }) => forgets !== undefined)) {
     return (
-      "a node would forget what it acknowledged. If the system tolerates that on a minority of nodes, add `data-loss` to " +
+      "a node would forget what it acknowledged. If the system tolerates that on some nodes, add `data-loss` to " +
       "`survives` in its system file. Otherwise set `faultLimits: beyond`, which checks only the history before that fault"
     );
   }
   const limits = topology.groups.map((group) => describeSpare(group, topology)).join(" and ");
-  return `at most ${limits} may lose data. Choose fewer \`nodes\`, or set \`faultLimits: beyond\``;
+  return `at most ${limits} may lose data. Choose fewer \`nodes\`, ${isPlain ? "" : "state a lower `needs` in the system file, "}or set \`faultLimits: beyond\``;
 }
 
 function possibleEffects(

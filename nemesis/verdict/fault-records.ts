@@ -1,4 +1,5 @@
 import type { Op } from "porcupine-ts";
+import type { Group } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultDisplay, Observation, Observations } from "../fault.ts";
 import { traitsOf } from "../known-faults.ts";
@@ -14,6 +15,8 @@ export type FaultRecord = {
   readonly targets: readonly string[];
   readonly detail: Observation;
   readonly effect: Effect;
+  /** The groups at the injection, including those of the shards. Absent for the default majority. */
+  readonly groups?: readonly Group[];
   readonly display?: FaultDisplay;
   /** The leader when the targets were chosen. Script steps record it. */
   readonly leader?: string;
@@ -70,7 +73,7 @@ export const tooLate = "the run ended before it began";
  * - `healed` `{ id, error? }`: the heal is complete.
  * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: the last line of an instance.
  * - `skip` `{ id, fault, reason, unmet? }`: the only line of an instance that found no target.
- * - `quorum` `{ majority }`: whether a connected majority exists from now on. It exists at the start, is lost when an
+ * - `quorum` `{ majority }`: whether all groups have their quorums from now on. That holds at the start, is lost when an
  *   injection begins, and is regained when a heal is complete.
  */
 export type NemesisLine = {

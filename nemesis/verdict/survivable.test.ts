@@ -135,3 +135,10 @@ t.test("each group has its own limit on lost nodes", async (t) => {
   );
   t.notOk(isLive("n1", "n2"));
 });
+
+t.test("a loss is measured against the shards at its injection", async (t) => {
+  const loss = { injectedAt: 1, effect: { retired: ["n1"] } };
+  const groups = [{ name: "shard a", nodes: ["n1"], quorum: 1 }];
+  t.ok(expectationsOf(oneGroup(nodes), [loss]).liveness);
+  t.notOk(expectationsOf(oneGroup(nodes), [{ ...loss, groups }]).liveness);
+});

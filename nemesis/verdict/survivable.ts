@@ -109,20 +109,23 @@ export function expectationsOf(
     .sort((one, other) => (one.injectedAt ?? 0) - (other.injectedAt ?? 0));
   const lost: NodeName[] = [];
   let hasForgotten = false;
-  for (const { injectedAt, effect } of injected) {
+  let isTolerated = true;
+  for (const { injectedAt, effect, groups = topology.groups } of injected) {
     lost.push(...lostIn([effect]));
+    if (lostIn([effect]).length > 0) isTolerated &&= tolerates({ groups }, lost);
     hasForgotten ||= (effect.forgets ?? []).length > 0;
-    if (hasForgotten && (!survivesDataLoss || !tolerates(topology, lost))) {
+    if (hasForgotten && (!survivesDataLoss || !isTolerated)) {
       return { safeUntilNs: injectedAt ?? 0, liveness: false };
     }
   }
   return {
     safeUntilNs: Number.POSITIVE_INFINITY,
-    liveness: tolerates(topology, lost) && !records.some(staysImpaired),
+    liveness: isTolerated && !records.some(staysImpaired),
   };
 }
 
-type Injected = Pick<FaultRecord, "injectedAt" | "effect"> & Partial<Pick<FaultRecord, "healedAt">>;
+type Injected = Pick<FaultRecord, "injectedAt" | "effect" | "groups"> &
+  Partial<Pick<FaultRecord, "healedAt">>;
 
 /** Whether a failed heal left nodes in an unknown condition. The system then owes only safety. */
 export function staysImpaired({ effect, healedAt }: Injected): boolean {

@@ -121,7 +121,7 @@ function nothingChecked({ isWhole, records }: Facts): VacuousReason[] {
   if (isWhole || records.some(({ effective }) => effective === true)) return [];
   const text =
     "the first fault made a node forget what it had acknowledged, and nothing after that is checked. " +
-    "If the system tolerates this on a minority of nodes, add `data-loss` to `survives` in its system file";
+    "If the system tolerates this on some nodes, add `data-loss` to `survives` in its system file";
   return [{ code: "beyond-limits", text }];
 }
 

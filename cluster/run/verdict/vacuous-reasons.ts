@@ -17,7 +17,7 @@ export type VacuousOptions = {
   readonly kinds: readonly string[];
   readonly topology: Topology;
   readonly okAtLeast: number;
-  /** How long a majority must have been connected before a response is due. */
+  /** How long the quorums must have been connected before a response is due. */
   readonly withinMs: number;
   /** The reason, if the schedule waited for a failover and none happened. */
   readonly noFailover?: readonly string[];
@@ -232,8 +232,8 @@ export function noOperations({ calls }: Run, checked: readonly Window[]): Vacuou
 }
 
 /**
- * Too few operations succeeded under a fault kind. Checked only if some window kept a majority throughout. Successes in other
- * windows also count while those had a majority.
+ * Too few operations succeeded under a fault kind. Checked only if some window kept the quorums throughout. Successes in other
+ * windows also count while those had the quorums.
  */
 export function tooFewUnderKind({ windows, outages, calls, isSequential }: Run): VacuousReason[] {
   // No fault is to blame if nothing ever succeeded.
@@ -253,7 +253,7 @@ export function tooFewUnderKind({ windows, outages, calls, isSequential }: Run):
     const remedy = hasEnoughCalls ? longerFault(own) : "Add `clients` to send more requests";
     return reason(
       `too-few-ok:${kind}`,
-      `too few operations succeeded during ${currentName("faults", kind)} faults that left a connected majority: ` +
+      `too few operations succeeded during ${currentName("faults", kind)} faults that left enough nodes connected: ` +
         `${okCount} (minimum ${okPerKindMin}). ${remedy}`,
     );
   });
@@ -284,7 +284,7 @@ function countIn(
   return count;
 }
 
-/** A majority was connected again for long enough, and still nothing succeeded. */
+/** The quorums were back for long enough, and still nothing succeeded. */
 export function noneAfterOutage(run: Run): VacuousReason[] {
   const { outages } = run;
   return outages.flatMap(({ to }, at) => {
@@ -293,7 +293,7 @@ export function noneAfterOutage(run: Run): VacuousReason[] {
     if (isAnswered || next - to < run.withinMs * 1e6) return [];
     return reason(
       "no-recovery",
-      `no operation succeeded in the ${formatMoment(next - to, 1)} after a majority was connected ` +
+      `no operation succeeded in the ${formatMoment(next - to, 1)} after enough nodes were connected ` +
         `again at ${formatMoment(to, 1)}. The \`recovery\` check decides whether that is too long`,
     );
   });
@@ -312,7 +312,8 @@ function outagesOf({ topology, ops }: VacuousOptions, windows: readonly Window[]
     const effects = begun.flatMap(({ record: { effect }, to: healed }) =>
       healed >= to ? [effect] : (lastingOf(effect) ?? []),
     );
-    return hasQuorums(topology, effects) ? [] : [{ from, to }];
+    const { groups = topology.groups } = begun.at(-1)?.record ?? {};
+    return hasQuorums({ groups }, effects) ? [] : [{ from, to }];
   });
 }
 
