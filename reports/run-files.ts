@@ -4,6 +4,7 @@ import type { Messages } from "./nodes/messages.ts";
 import type { ReportedRoles } from "./nodes/reported-roles.ts";
 import type { NodeTrace } from "./nodes/trace-scan.ts";
 import type { LoadStructure } from "./operations/load-structure.ts";
+import type { KeyShards } from "./operations/locate.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
 import type { Attempts } from "./operations/request-attempts.ts";
 import type { RunResult, TraceLine } from "./result.ts";
@@ -22,6 +23,8 @@ export type RunFiles = {
   readonly omittedLogBytes?: Readonly<Record<string, number>>;
   /** For systems that leave no trace. */
   readonly reportedRoles?: ReportedRoles;
+  /** Read only for an invalid run. */
+  readonly keyShards?: KeyShards | undefined;
   /** The trace lines that lanes need (`role`, `start`, `status`), by node. */
   readonly trace: Readonly<Record<string, readonly TraceLine[]>>;
   /** The attempts of retried operations on keys with anomalies. */

@@ -8,6 +8,7 @@ import { type FaultBand, faultBands } from "./nodes/fault-bands.ts";
 import { asFelt, livesOf } from "./nodes/fault-holds.ts";
 import { type NodeLane, nodeLanes } from "./nodes/node-lanes.ts";
 import { type LoadStructure, plainLoad } from "./operations/load-structure.ts";
+import { locator } from "./operations/locate.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
 import { type Series, seriesOf } from "./operations/series.ts";
 import type { RunResult } from "./result.ts";
@@ -69,9 +70,10 @@ export function viewModel(files: RunFiles): ViewModel {
 /** The facts that the explanations of a stored run are built from. */
 export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts {
   const { result, table, trace, around } = files;
+  const locate = locator(result.roles, files.reportedRoles, files.keyShards);
   return {
-    lookup: { ...lookupOf(table), hasInitial: files.hasInitial === true },
-    bands: asFelt(faultBands(result.faults, endNs), {
+    lookup: { ...lookupOf(table, locate), hasInitial: files.hasInitial === true },
+    bands: asFelt(faultBands(result.faults, endNs, result), {
       table,
       lives: livesOf(around.traces),
       endNs,
@@ -79,6 +81,7 @@ export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts
     traces: trace,
     groups: files.load?.groups ?? {},
     reportedRoles: files.reportedRoles,
+    exercised: result.exercised,
     clockErrorNs: result.clockErrorNs ?? 0,
     lines: Object.fromEntries(
       Object.entries(around.traces).map(([node, { window }]) => [node, window]),

@@ -1,5 +1,4 @@
-import type { FaultBand } from "../nodes/fault-bands.ts";
-import { faultBands } from "../nodes/fault-bands.ts";
+import { type FaultBand, faultBands, nodesHit } from "../nodes/fault-bands.ts";
 import type { FaultResult } from "../result.ts";
 
 /**
@@ -67,13 +66,6 @@ export function sumCoverage(counts: readonly CoverageCount[]): CoverageCount[] {
       coverageRoles.indexOf(a.role) - coverageRoles.indexOf(b.role) ||
       phases.indexOf(a.phase) - phases.indexOf(b.phase),
   );
-}
-
-/** The targets. For a fault without targets, the nodes that it cut off, or failing that all affected nodes. */
-export function nodesHit({ targets, touched }: FaultBand): string[] {
-  if (targets.length > 0) return [...targets];
-  const cut = touched.filter(({ state }) => state === "cut");
-  return [...new Set((cut.length > 0 ? cut : touched).map(({ node }) => node))];
 }
 
 function roleAt(turns: readonly RoleTurn[] | undefined, at: number): CoverageRole {

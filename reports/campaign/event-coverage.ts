@@ -1,7 +1,6 @@
-import { faultBands } from "../nodes/fault-bands.ts";
+import { faultBands, nodesHit } from "../nodes/fault-bands.ts";
 import type { FaultResult } from "../result.ts";
 import { fieldsOf, isRecord, isText } from "../schema/shapes.ts";
-import { nodesHit } from "./coverage.ts";
 
 /**
  * An event meets a fault if it happens on an affected node while the fault is active, or at most this long before or after.

@@ -1,4 +1,5 @@
 import type { Anomaly } from "porcupine-ts";
+import type { Locate } from "../operations/locate.ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { Attempts, LockCopy } from "../operations/request-attempts.ts";
@@ -81,12 +82,15 @@ export function keysOf(table: OperationTable): string[] {
 }
 
 /** The operation objects for a key are created on first use. */
-export function lookupOf(table: OperationTable): Lookup {
+export function lookupOf(table: OperationTable, locate: Locate = (one) => one): Lookup {
   const byKey = new Map<string, readonly PairedOperation[]>();
   return {
-    at: (index) => table.find(index),
+    at: (index) => {
+      const found = table.find(index);
+      return found && locate(found);
+    },
     onKey: (key) => {
-      const found = byKey.get(key) ?? operationsOn(table, key);
+      const found = byKey.get(key) ?? operationsOn(table, key).map(locate);
       byKey.set(key, found);
       return found;
     },
@@ -125,8 +129,9 @@ export function who({ process }: PairedOperation): string {
   return `client ${process}`;
 }
 
-/** ` from n2`, or nothing. */
-export function fromNode({ node }: PairedOperation): string {
+/** ` from n2`, ` through n7` for a gateway, or nothing. */
+export function fromNode({ node, gateway }: PairedOperation): string {
+  if (gateway !== undefined) return ` through ${gateway}`;
   return node === null ? "" : ` from ${node}`;
 }
 
@@ -202,7 +207,7 @@ export function failureOf(write: PairedOperation, read: PairedOperation): string
 /** A clause for an operation's outcome: `was acknowledged by n2 at 12.38 s`. */
 export function outcomeOf(operation: PairedOperation, rival?: PairedOperation): string {
   const at = momentOf(operation, rival);
-  const by = operation.node === null ? "" : ` by ${operation.node}`;
+  const by = operation.node === null ? fromNode(operation) : ` by ${operation.node}`;
   if (operation.outcome === "ok") {
     return isRead(operation)
       ? `saw ${seenBy(operation)}${fromNode(operation)} at ${at}`

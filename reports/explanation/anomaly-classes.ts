@@ -199,9 +199,20 @@ export function isAnomalyClass(name: unknown): name is AnomalyClass {
 }
 
 /** `Stale read on k2`: the headline of an anomaly in the summary, the report and the terminal. */
-export function headlineOf(title: string, key: string | null, after?: string): string {
-  const name = key === null ? title : `${title} on ${formatKey(key)}`;
+export function headlineOf(
+  title: string,
+  key: string | null,
+  after?: string,
+  shards?: readonly string[],
+): string {
+  const name = key === null ? title : `${title} on ${formatKey(key)}${inShards(shards)}`;
   return after === undefined ? name : `${name} ${after}`;
+}
+
+/** ` in shard a`, which follows a key. */
+export function inShards(shards: readonly string[] = []): string {
+  if (shards.length === 0) return "";
+  return ` in ${shards.length === 1 ? "shard" : "shards"} ${shards.map(formatKey).join(" and ")}`;
 }
 
 /** Starts a run's summary with the name of its anomaly, which the summaries of earlier versions lack. */

@@ -18,6 +18,7 @@ import {
   describeLoggedError,
   lastDown,
 } from "./nodes/describe-invariant.ts";
+import { bandsFor, failoverOf } from "./nodes/electorate.ts";
 import { describeStall } from "./nodes/explain-stuck.ts";
 import { duringBand, faultNear, type NearFault } from "./nodes/nearest-fault.ts";
 import {
@@ -78,11 +79,9 @@ export function dataSoundIn(checks: readonly CheckerResult[]): boolean {
 }
 
 /** Explains one anomaly in one sentence of at most about 350 characters. */
-export function describeAnomaly(
-  check: CheckerResult,
-  anomaly: Anomaly,
-  facts: RunFacts,
-): Explained {
+export function describeAnomaly(check: CheckerResult, anomaly: Anomaly, all: RunFacts): Explained {
+  const plain = explainAnomaly(check, anomaly, all.lookup, all.copies);
+  const facts = { ...all, bands: bandsFor(plain, all) };
   const explained = withClock(describeWithoutGroups(check, anomaly, facts), anomaly, facts);
   const { culprit, rival, sentence, cause = "" } = explained;
   const groups = groupClause(facts.groups ?? {}, [culprit?.process, rival?.process]);
@@ -153,19 +152,20 @@ function describeWithoutPowerLoss(
     misled === null || node === null ? null : lastDown([node], inside?.time ?? 0, facts.bands);
   // If the node's role is known, it explains more than a kill does.
   const lost = serving === null ? lostAtKill(finding, facts) : null;
+  const failover = failoverOf(finding, facts);
   const found =
-    lost ?? lostAtOrder(finding, facts.bands) ?? down ?? faultDuring(anchor, facts.bands);
+    lost ??
+    failover?.fault ??
+    lostAtOrder(finding, facts.bands) ??
+    down ??
+    faultDuring(anchor, facts.bands);
   const fault = found?.effect === null && needsNoFault(finding, facts.copies) ? null : found;
   const sent = attemptsClause(finding, facts.copies);
   const isDecided = finding.class === "wrong-error" || (serving !== null && isDeposed(serving));
   const gap = near === null || isDecided ? "" : gapClause(facts.missing ?? [], node);
   const broke =
     inside === null || finding.culprit === null ? "" : insideClause(inside, finding.culprit);
-  // The responses to a request's attempts are more informative than the client's interpretation of them.
-  const claim =
-    sent !== "" && finding.class === "wrong-error"
-      ? finding.text.replace(/(effect|acknowledged) \([^)]*\)/, "$1")
-      : finding.text;
+  const claim = sent === "" ? finding.text : withoutInterpretation(finding);
   const clauses = [
     twoLeaders(served),
     claim,
@@ -178,11 +178,12 @@ function describeWithoutPowerLoss(
     lost === null
       ? nodeClause(near, serving, fault?.effect == null ? null : fault, facts.bands)
       : killClause(lost, finding),
+    failover?.clause ?? "",
     gap,
     misled === null ? broke : "",
     fault?.effect === null ? activeClause(fault.band) : "",
-    serving === null && near !== null
-      ? reportedRoleClause(facts.reportedRoles, node, near.call)
+    serving === null && near !== null && facts.exercised?.claimants === undefined
+      ? reportedRoleClause(facts.reportedRoles, near)
       : "",
   ];
   const rule =
@@ -198,6 +199,11 @@ function describeWithoutPowerLoss(
     ...(causes.length > 0 && { cause: joinClauses(causes) }),
     ...(gap !== "" && { gap }),
   };
+}
+
+/** The responses to a request's attempts are more informative than the client's interpretation of them. */
+function withoutInterpretation({ class: kind, text }: AnomalyAnalysis): string {
+  return kind === "wrong-error" ? text.replace(/(effect|acknowledged) \([^)]*\)/, "$1") : text;
 }
 
 /** The key in an anomaly's headline. The key of an operation that waited for a stalled cluster is irrelevant. */
@@ -221,6 +227,7 @@ function needsNoFault(finding: AnomalyAnalysis, copies: Attempts | undefined): b
   const { class: kind, culprit, rival } = finding;
   if (culprit === null || rival === null || culprit.node !== rival.node) return false;
   if (kind === "torn-read") return true;
+  if (culprit.gateway !== undefined) return false;
   if (kind === "stale-write") return attemptsClause(finding, copies) === "";
   return kind === "duplicate-version" && overlapOf(culprit, rival) > 0;
 }

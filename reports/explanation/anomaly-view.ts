@@ -28,6 +28,7 @@ import { inWords } from "./explain-any.ts";
 import { type LockChanges, lockChanges } from "./locks/lock-changes.ts";
 import { type Holding, holdingOf } from "./locks/lock-holding.ts";
 import { withRequest } from "./locks/lock-words.ts";
+import { shardsOf } from "./nodes/electorate.ts";
 import { assertionDetails } from "./nodes/failed-assertion.ts";
 import { lastWordsOf } from "./nodes/last-output.ts";
 import { type LoggedError, loggedErrorOf } from "./nodes/logged-error.ts";
@@ -65,6 +66,8 @@ export type Focus = {
   /** `index` of the operation that contradicts `operation` most directly. */
   readonly rival: number | null;
   readonly key: string | null;
+  /** The shard of the key, if known. Two if the key moved. */
+  readonly shards: readonly string[];
   readonly expected: string | null;
   readonly observed: string | null;
   /** Why the operations that contradict each other have no order, one sentence. */
@@ -169,6 +172,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     fault: explained.fault?.band.id ?? null,
     rival: explained.rival?.index ?? null,
     key,
+    shards: shardsOf(explained),
     expected: anomaly.expected === undefined ? null : inWords(anomaly.expected),
     observed: observedOf(anomaly),
     reason:

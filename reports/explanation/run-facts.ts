@@ -2,6 +2,7 @@ import type { FaultBand } from "../nodes/fault-bands.ts";
 import type { ReportedRoles } from "../nodes/reported-roles.ts";
 import type { Groups } from "../operations/load-structure.ts";
 import type { Attempts } from "../operations/request-attempts.ts";
+import type { Exercised } from "../result.ts";
 import type { AnomalyAnalysis, Lookup } from "./anomaly-analysis.ts";
 import type { NearFault } from "./nodes/nearest-fault.ts";
 import type { Serving, Traces } from "./nodes/serving-role.ts";
@@ -16,6 +17,7 @@ export type RunFacts = {
   /** Empty if no node left a trace. */
   readonly traces: Traces;
   readonly reportedRoles?: ReportedRoles | undefined;
+  readonly exercised?: Exercised | undefined;
   /** The maximum offset between trace times and operation times. Defaults to 0. */
   readonly clockErrorNs?: number;
   /** All trace lines around the anomalies. Absent if they were not read. */

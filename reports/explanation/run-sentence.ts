@@ -3,6 +3,7 @@ import { faultBands } from "../nodes/fault-bands.ts";
 import { asFelt, type Lives } from "../nodes/fault-holds.ts";
 import { reportedRoles } from "../nodes/reported-roles.ts";
 import { structureOf } from "../operations/load-structure.ts";
+import { locatorFor } from "../operations/locate.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import { type Attempts, attemptsIn } from "../operations/request-attempts.ts";
 import { tableOf } from "../operations/table-builder.ts";
@@ -16,6 +17,7 @@ import {
   printable,
   withClients,
 } from "../wording/describe.ts";
+import type { ClusterShape } from "../wording/node-list.ts";
 import { overloadSentence } from "../wording/overload.ts";
 import { lookupOf } from "./anomaly-analysis.ts";
 import { headlineOf } from "./anomaly-classes.ts";
@@ -30,6 +32,7 @@ import {
 import { headOf } from "./by-checker/explain-by-checker.ts";
 import { missingTraces } from "./missing-evidence.ts";
 import { type Crash, crashesOf, describeCrash } from "./nodes/crashes.ts";
+import { shardsOf } from "./nodes/electorate.ts";
 import { isOfExits, isOfOutput, isOfRestarts } from "./nodes/node-checks.ts";
 import type { Traces } from "./nodes/serving-role.ts";
 import { isInside } from "./raft/broken-invariant.ts";
@@ -37,20 +40,21 @@ import type { RunFacts } from "./run-facts.ts";
 import { keysClause, lostWritesClause } from "./totals.ts";
 
 /** The inputs of the summary: a result without its `sentence`, and the history. */
-export type SentencePieces = ResultPieces & {
-  readonly ops: readonly Op[];
-  /** Built from `ops` if absent. */
-  readonly table?: OperationTable;
-  /** Extracted from `ops` if absent. */
-  readonly copies?: Attempts;
-  /** The nodes' role and start lines. If absent, no role is named. */
-  readonly traces?: Traces;
-  /** When each node was up. If absent, faults are reported with their requested times. */
-  readonly lives?: Lives;
-  readonly clockErrorNs?: number;
-  /** All nodes of the run, for detecting missing traces. */
-  readonly nodes?: readonly string[];
-};
+export type SentencePieces = ResultPieces &
+  ClusterShape & {
+    readonly ops: readonly Op[];
+    /** Built from `ops` if absent. */
+    readonly table?: OperationTable;
+    /** Extracted from `ops` if absent. */
+    readonly copies?: Attempts;
+    /** The nodes' role and start lines. If absent, no role is named. */
+    readonly traces?: Traces;
+    /** When each node was up. If absent, faults are reported with their requested times. */
+    readonly lives?: Lives;
+    readonly clockErrorNs?: number;
+    /** All nodes of the run, for detecting missing traces. */
+    readonly nodes?: readonly string[];
+  };
 
 type ResultPieces = Pick<
   RunResult,
@@ -76,11 +80,12 @@ export function sentenceFor(pieces: SentencePieces): string {
     const table = pieces.table ?? tableOf(ops);
     const endNs = ops.at(-1)?.time ?? 0;
     return {
-      lookup: lookupOf(table),
-      bands: asFelt(faultBands(faults, endNs), { table, lives, endNs }),
+      lookup: lookupOf(table, locatorFor(ops, pieces.roles)),
+      bands: asFelt(faultBands(faults, endNs, pieces), { table, lives, endNs }),
       traces,
       groups: structureOf(ops).groups,
       reportedRoles: reportedRoles(ops),
+      exercised: pieces.exercised,
       clockErrorNs: pieces.clockErrorNs ?? 0,
       nodes,
       missing: missingTraces(nodes, traces),
@@ -230,7 +235,13 @@ function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): s
   if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary))) + total;
   const explained = describeAnomaly(check, anomaly, facts());
   const { title } = headOf(explained.class, anomaly.isolation, anomaly.nodes);
-  return `${headlineOf(title, keyOf(anomaly, explained), explained.after)}${total}: ${explained.sentence}`;
+  const headline = headlineOf(
+    title,
+    keyOf(anomaly, explained),
+    explained.after,
+    shardsOf(explained),
+  );
+  return `${headline}${total}: ${explained.sentence}`;
 }
 
 /** The crashes that the summary's example does not describe. */

@@ -1,5 +1,6 @@
 import type { PhrasingContent } from "mdast";
 import type { Dependency } from "porcupine-ts";
+import { inShards } from "../explanation/anomaly-classes.ts";
 import type { Focus, FocusOperation } from "../explanation/anomaly-view.ts";
 import type { Argument } from "../explanation/by-checker/isolation-argument.ts";
 import type { Side } from "../explanation/core/comparison.ts";
@@ -47,7 +48,8 @@ type Words = readonly PhrasingContent[];
 
 /** One anomaly as on the page: class, rule, expected value, fault, core, and the outcomes of its requests. */
 export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context): Block[] {
-  const key = focus.key === null ? [] : [text(" on "), code(short(focus.key))];
+  const key =
+    focus.key === null ? [] : [text(" on "), code(short(focus.key)), text(inShards(focus.shards))];
   const facts = [...rule(focus), ...against(focus), ...fault(focus, bands)];
   return [
     heading(2, text(focus.title), ...key),

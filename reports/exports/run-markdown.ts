@@ -10,6 +10,7 @@ import { formatCount, formatMoment, plural, withClients } from "../wording/descr
 import { exercisedLines } from "../wording/exercised.ts";
 import { faultEvidence } from "../wording/fault-evidence.ts";
 import { type Diagnosis, nextSteps } from "../wording/next-steps.ts";
+import { describeNodes } from "../wording/node-list.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -199,19 +200,19 @@ function faults(result: RunResult): Block[] {
   const blocks: Block[] = [heading(2, text("Faults")), ...lines.slice(0, reasonsMax)];
   if (all.length === 0) return [...blocks, paragraph(text("No faults were scheduled."))];
   const head = ["fault", "targets", "from", "to", "took effect", "probe evidence"].map(text);
-  blocks.push(table([head, ...all.slice(0, faultsMax).map(faultRow)]));
+  blocks.push(table([head, ...all.slice(0, faultsMax).map((fault) => faultRow(fault, result))]));
   if (all.length > faultsMax) {
     blocks.push(paragraph(text(`and ${formatCount(all.length - faultsMax)} more`)));
   }
   return blocks;
 }
 
-function faultRow(fault: FaultResult) {
+function faultRow(fault: FaultResult, result: RunResult) {
   const moment = (ns: number | null) => text(ns === null ? "–" : formatMoment(ns));
   const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return [
     text(fault.id),
-    text(short(fault.targets.join(" ")) || "–"),
+    text(short(describeNodes(fault.targets, result)) || "–"),
     moment(fault.injectedAt),
     moment(fault.healedAt),
     text(fault.skipped === null ? effect : "skipped"),

@@ -1,5 +1,6 @@
 import type { FaultResult, LinkResult } from "../result.ts";
 import { formatMoment, formatValue } from "../wording/describe.ts";
+import { type ClusterShape, describeNodes } from "../wording/node-list.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import { compareNodes } from "./node-order.ts";
 
@@ -78,8 +79,19 @@ export function formatTimes(band: FaultBand): string {
   return `${formatMoment(from)}${asked} to ${formatMoment(band.to)}`;
 }
 
+/** The targets. For a fault without targets, the nodes that it cut off, or failing that all affected nodes. */
+export function nodesHit({ targets, touched }: FaultBand): string[] {
+  if (targets.length > 0) return [...targets];
+  const cut = touched.filter(({ state }) => state === "cut");
+  return [...new Set((cut.length > 0 ? cut : touched).map(({ node }) => node))];
+}
+
 /** The injected faults, in time order. Skipped faults have no band. */
-export function faultBands(faults: readonly FaultResult[], endNs: number): FaultBand[] {
+export function faultBands(
+  faults: readonly FaultResult[],
+  endNs: number,
+  cluster: ClusterShape = {},
+): FaultBand[] {
   const bands: FaultBand[] = [];
   for (const fault of faults) {
     if (fault.injectedAt === null || fault.skipped !== null) continue;
@@ -87,7 +99,7 @@ export function faultBands(faults: readonly FaultResult[], endNs: number): Fault
     bands.push({
       id: fault.id,
       kind: fault.fault,
-      label: labelOf(fault),
+      label: labelOf(fault, cluster),
       shape: shapeOf(fault),
       targets: fault.targets,
       ...(fault.leader !== undefined && { leader: fault.leader }),
@@ -96,17 +108,17 @@ export function faultBands(faults: readonly FaultResult[], endNs: number): Fault
       effective: fault.effective,
       ...(lostMs.length > 0 && { unsyncedLostMs: Math.max(...lostMs) }),
       ...(fault.detail["survives"] === "all" && { keepsUnsynced: true }),
-      touched: touchedNodes(fault),
+      touched: touchedNodes(fault, cluster),
     });
   }
   return bands.sort((a, b) => a.from - b.from);
 }
 
-function labelOf(fault: FaultResult): string {
+function labelOf(fault: FaultResult, cluster: ClusterShape): string {
   const shape = shapeOf(fault);
   const words = [fault.display?.name ?? fault.fault];
   if (shape !== null && shape !== fault.fault) words.push(shape);
-  if (fault.targets.length > 0) words.push(fault.targets.join(" "));
+  if (fault.targets.length > 0) words.push(describeNodes(fault.targets, cluster));
   return words.join(" ");
 }
 
@@ -132,7 +144,7 @@ function shapeOf(fault: FaultResult): string | null {
   return typeof shape === "string" ? shape : null;
 }
 
-function touchedNodes(fault: FaultResult): NodeEffect[] {
+function touchedNodes(fault: FaultResult, cluster: ClusterShape): NodeEffect[] {
   const effect = fault.effect;
   const { state, clause = `had a ${fault.fault} fault` } = wordingOf(fault);
   if (effect === undefined)
@@ -150,7 +162,7 @@ function touchedNodes(fault: FaultResult): NodeEffect[] {
     ...upgraded.map((node) => touch(node, "upgraded", clause)),
     ...(effect.paused ?? []).map((node) => touch(node, "paused", "was paused")),
     ...(effect.away ?? []).map((node) => touch(node, "away", "was not a voter")),
-    ...cutNodes(effect.cut ?? []),
+    ...cutNodes(effect.cut ?? [], cluster),
     ...(effect.skewed ?? []).map(({ node, setting }) => ({
       ...touch(node, "skewed", `had clock skew (${formatSetting(setting)})`),
       skew: setting,
@@ -197,7 +209,8 @@ function ends(links: readonly LinkResult[] = []): string[] {
 }
 
 /** A node is isolated if it lost all other nodes that the cut links mention. Otherwise its lost peers are listed. */
-function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
+function cutNodes(links: readonly LinkResult[], cluster: ClusterShape): NodeEffect[] {
+  const list = (nodes: readonly string[]) => describeNodes(nodes, cluster, ", ");
   const all = new Set(links.flatMap((link) => [link.from, link.to]));
   return [...all].sort(compareNodes).map((node) => {
     const hears = others(links.filter((link) => link.to === node).map((link) => link.from));
@@ -208,9 +221,9 @@ function cutNodes(links: readonly LinkResult[]): NodeEffect[] {
     if (both.length === all.size - 1 && all.size > 2) {
       return { ...touch(node, state, "was isolated"), isIsolated: true };
     }
-    if (both.length > 0) return touch(node, state, `was cut off from ${both.join(", ")}`);
-    if (hears.length > 0) return touch(node, state, `could not receive from ${hears.join(", ")}`);
-    return touch(node, state, `could not reach ${reaches.join(", ")}`);
+    if (both.length > 0) return touch(node, state, `was cut off from ${list(both)}`);
+    if (hears.length > 0) return touch(node, state, `could not receive from ${list(hears)}`);
+    return touch(node, state, `could not reach ${list(reaches)}`);
   });
 }
 

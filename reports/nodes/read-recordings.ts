@@ -4,6 +4,7 @@ import { stripVTControlCharacters } from "node:util";
 import type { Op } from "porcupine-ts";
 import { hasCode } from "../errors.ts";
 import { LoadScan, type LoadStructure } from "../operations/load-structure.ts";
+import type { KeyShards } from "../operations/locate.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
 import type { RunFiles, TraceExcerpts } from "../run-files.ts";
@@ -51,20 +52,26 @@ export async function readTraces(folder: string): Promise<TraceExcerpts["traces"
 }
 
 const nemesisMark = Buffer.from('"nemesis"');
+const shardMark = Buffer.from('"shard":');
 
-/** The roles, phases and groups in a history file. Outside phases, only nemesis lines are parsed. */
+/** The roles, phases and groups in a history file. Operations are parsed only in phases, and to fill `shards` once a line has named one. */
 export async function readNemesisLines(
   history: string,
+  shards?: KeyShards,
 ): Promise<{ readonly roles: ReportedRoles; readonly load: LoadStructure }> {
   const lines: unknown[] = [];
   const scan = new LoadScan();
+  let hasShards = false;
   await eachLine(history, (bytes, from, end) => {
-    if (!scan.needsOperations && !bytes.subarray(from, end).includes(nemesisMark)) return;
+    const text = bytes.subarray(from, end);
+    hasShards ||= shards !== undefined && text.includes(shardMark);
+    if (!scan.needsOperations && !hasShards && !text.includes(nemesisMark)) return;
     const line = parseJsonLine(bytes.toString("utf8", from, end));
     // A recorder that was killed leaves an incomplete last line.
     if (!isRecord(line)) return;
     if (line["process"] === "nemesis") lines.push(line);
     scan.push(line as unknown as Op);
+    shards?.push(line as unknown as Op);
   });
   return { roles: reportedRoles(lines), load: scan.result() };
 }

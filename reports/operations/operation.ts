@@ -13,6 +13,10 @@ export type PairedOperation = {
   readonly outcome: Outcome;
   readonly error: string | null;
   readonly node: string | null;
+  /** For explanations: the node that responded, if it only passed the request on. `node` is then null. */
+  readonly gateway?: string;
+  /** For explanations: the shard of the key at that time. */
+  readonly shard?: string;
   /** Nanoseconds since the run began. */
   readonly call: number;
   /** Null when no completion was recorded. */

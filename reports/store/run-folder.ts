@@ -10,6 +10,7 @@ import { sentenceOf } from "../explanation/run-sentence.ts";
 import { renderReport } from "../html/render-run.ts";
 import { readLogs } from "../nodes/read-logs.ts";
 import { readInside, readNemesisLines } from "../nodes/read-recordings.ts";
+import { KeyShards } from "../operations/locate.ts";
 import { readTable } from "../operations/read-table.ts";
 import { readAttempts } from "../operations/request-attempts.ts";
 import type { RunResult } from "../result.ts";
@@ -148,7 +149,8 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
   const table = await readTable(history);
   const copies = await readAttempts(history, anomalyKeys(result.checks));
   const inside = await readInside(folder, result, table);
-  const { roles, load } = await readNemesisLines(history);
+  const keyShards = result.verdict === "invalid" ? new KeyShards() : undefined;
+  const { roles, load } = await readNemesisLines(history, keyShards);
   const hasTraces = Object.values(inside.trace).some((lines) => lines.length > 0);
   return {
     result,
@@ -156,7 +158,7 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
     ...(copies.size === 0 ? {} : { copies }),
     ...(await readLogs(folder)),
     ...inside,
-    ...(hasTraces ? {} : { reportedRoles: roles }),
+    ...(hasTraces ? {} : { reportedRoles: roles, keyShards }),
     ...(load.phases.length + Object.keys(load.groups).length > 0 && { load }),
   };
 }

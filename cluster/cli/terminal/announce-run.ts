@@ -111,7 +111,7 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   const pair = named.filter(({ index }) => index === focus.operation || index === focus.rival);
   const shown = named.length <= operationsShownMax ? named : pair;
   output.say("");
-  output.paragraph(anomalyHeading(headlineOf(title, key, focus.after), checks), "  ");
+  output.paragraph(anomalyHeading(headlineOf(title, key, focus.after, focus.shards), checks), "  ");
   output.rows(
     shown.map((one) => {
       const name = one.f === "txn" ? `  T${one.index}` : "";

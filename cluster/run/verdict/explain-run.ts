@@ -10,6 +10,7 @@ import { sentenceFor } from "../../../reports/explanation/run-sentence.ts";
 import { withRolledBack } from "../../../reports/explanation/values/rolled-back-writes.ts";
 import { faultBands } from "../../../reports/nodes/fault-bands.ts";
 import type { Lives } from "../../../reports/nodes/fault-holds.ts";
+import { locatorFor } from "../../../reports/operations/locate.ts";
 import { attemptsIn } from "../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../reports/operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../../../reports/result.ts";
@@ -44,6 +45,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   const { workload, load } = run;
   const notJudged = [...(options.notJudged ?? []), ...uncheckedResults(workload)];
   const { ops, records } = load;
+  const { roles, zones } = run.topology;
   const checks = evaluation.checks.map((check) =>
     describeWhichCameFirst(check, evaluation.checks, ops, options.clockErrorNs),
   );
@@ -62,10 +64,16 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
     checks:
       known === null
         ? checks
-        : classified(checks, lookupOf(known.table), options.traces, known.copies, {
-            bands,
-            nodes: load.nodes,
-          }).map((check) => withRolledBack(check, known.table, bands)),
+        : classified(
+            checks,
+            lookupOf(known.table, locatorFor(ops, roles)),
+            options.traces,
+            known.copies,
+            {
+              bands,
+              nodes: load.nodes,
+            },
+          ).map((check) => withRolledBack(check, known.table, bands)),
     faults,
     ...(hasForgotten && { checkedUntilNs }),
     vacuous: vacuous.map(({ text }) => text),
@@ -86,7 +94,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
   const result = { ...pieces, exercised: { ...exercised, ...leftOut(run, unpromisedFaults) } };
-  return { ...result, sentence: sentenceFor({ ...result, ...facts }) };
+  return { ...result, sentence: sentenceFor({ ...result, ...facts, roles, zones }) };
 }
 
 /** What the run did not test, and why. */

@@ -251,6 +251,8 @@ function byContents(finding: AnomalyAnalysis, { hasRoles, raftHeld }: Circumstan
   // If several nodes disagree, only their roles could show which was wrong.
   const seen = asVersioned(isRead(culprit) ? culprit.output : culprit.input);
   if (seen === null || hasRoles || areApart(culprit, rival)) return null;
+  if ((culprit.gateway ?? rival.gateway) !== undefined || culprit.shard !== rival.shard)
+    return null;
   if (finding.class === "phantom") return ruleOfPhantom(seen, rival);
   if (versionKnown(culprit) !== versionKnown(rival)) return null;
   return overlapOf(culprit, rival) > 0 && !isRead(culprit) && !isRead(rival)

@@ -57,8 +57,9 @@ export function isSameClientsRead(rival: PairedOperation, culprit: PairedOperati
   return isRead(rival) && isRead(culprit) && rival.process === culprit.process;
 }
 
-/** Whether different nodes served the two operations. */
+/** Whether different nodes of one shard served the two operations. */
 export function areApart(one: PairedOperation, other: PairedOperation): boolean {
+  if (one.shard !== other.shard) return false;
   return one.node !== null && other.node !== null && one.node !== other.node;
 }
 

@@ -1,4 +1,5 @@
 import type { VNode } from "preact";
+import { inShards } from "../../explanation/anomaly-classes.ts";
 import type { Focus } from "../../explanation/anomaly-view.ts";
 import type { Side } from "../../explanation/core/comparison.ts";
 import type { StruckOrders } from "../../explanation/core/core-orders.ts";
@@ -41,6 +42,7 @@ export function AnomalySection(props: Props): VNode | null {
             <>
               {" "}
               on <code>{formatKey(focus.key)}</code>
+              {inShards(focus.shards)}
             </>
           )}
         </h2>

@@ -48,10 +48,10 @@ export function Pager({ focuses, position, onPosition }: Props): VNode {
 }
 
 /** `Stale read on k3 at 8.3812 s, client 7`, which is enough to distinguish a run's anomalies. */
-function nameOf({ title, key, at, operation, operations }: Focus): string {
+function nameOf({ title, key, shards, at, operation, operations }: Focus): string {
   const culprit = operations.find(({ index }) => index === operation);
   const time = culprit === undefined ? at : endOf(culprit);
   const when = time === null ? "" : ` at ${formatMoment(time, 4)}`;
   const client = culprit === undefined ? "" : `, client ${clientName(culprit.process)}`;
-  return headlineOf(title, key) + when + client;
+  return headlineOf(title, key, undefined, shards) + when + client;
 }

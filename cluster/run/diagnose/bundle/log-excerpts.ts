@@ -21,10 +21,13 @@ export function logExcerpts(
 ): Block[] {
   const [focus] = focuses;
   const { from = Number.NaN, to = Number.NaN } = bands.find(({ id }) => id === focus?.fault) ?? {};
+  const failovers = (result.exercised?.failovers ?? []).filter(
+    ({ shard }) => shard === undefined || !focus?.shards.length || focus.shards.includes(shard),
+  );
   const moments = [
     ...[focus?.at ?? Number.NaN, from, to],
     ...(focus?.operations ?? []).flatMap(({ part, call }) => (part === "context" ? [] : call)),
-    ...(result.exercised?.failovers ?? []).flatMap(({ at }) => (from <= at && at <= to ? at : [])),
+    ...failovers.flatMap(({ at }) => (from <= at && at <= to ? at : [])),
   ].filter(Number.isFinite);
   const windows = moments.map((at) => ({ from: at - marginNs, to: at + marginNs }));
   const distance = ({ at }: { at: number }) =>

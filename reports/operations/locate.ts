@@ -1,0 +1,58 @@
+import { electorateName, type Op, ShardMap } from "porcupine-ts";
+import { type ReportedRoles, reportAt, reportedRoles } from "../nodes/reported-roles.ts";
+import type { RunResult } from "../result.ts";
+import type { PairedOperation } from "./operation.ts";
+
+/** Remembers what `ShardMap` said about each key over time, because keys move. */
+export class KeyShards {
+  readonly #map = new ShardMap();
+  readonly #moves = new Map<string | null, { at: number; shard: string | undefined }[]>();
+
+  push(op: Op): void {
+    if (op.process === "nemesis" && op.value == null) return;
+    this.#map.push(op);
+    if (op.key === undefined || op.type === "invoke") return;
+    const moves = this.#moves.get(op.key) ?? [];
+    const shard = this.#map.shardOf(op);
+    if (shard === moves.at(-1)?.shard) return;
+    moves.push({ at: op.time, shard });
+    this.#moves.set(op.key, moves);
+  }
+
+  shardAt(key: string | null, ns: number): string | undefined {
+    return this.#moves.get(key)?.findLast(({ at }) => at <= ns)?.shard;
+  }
+}
+
+export type Locate = (operation: PairedOperation) => PairedOperation;
+
+/**
+ * Adds an operation's shard, and replaces `node` with `gateway` if that node only passed the request on. Such a node is outside
+ * the shard, or takes part in no election of a system with roles.
+ */
+export function locator(
+  roles: RunResult["roles"],
+  reports: ReportedRoles = new Map(),
+  shards?: KeyShards,
+): Locate {
+  const known = new Set([...reports.values()].flat().map(({ electorate }) => electorate));
+  return (operation) => {
+    const { key, node, call } = operation;
+    const shard = shards?.shardAt(key, operation.return ?? call);
+    const located = shard === undefined ? operation : { ...operation, shard };
+    if (node === null || reports.size === 0) return located;
+    const name = electorateName(located);
+    // Roles are sampled, so a new member may serve before its first report.
+    const isGateway = known.has(name)
+      ? reportAt(reports, { node, electorate: name }, Infinity) === undefined
+      : roles !== undefined && !reports.has(node);
+    return isGateway ? { ...located, node: null, gateway: node } : located;
+  };
+}
+
+/** The locator for a history in memory. */
+export function locatorFor(ops: readonly Op[], roles: RunResult["roles"]): Locate {
+  const shards = new KeyShards();
+  for (const op of ops) shards.push(op);
+  return locator(roles, reportedRoles(ops), shards);
+}
