@@ -8,8 +8,12 @@ import type { Effect } from "./effect.ts";
 
 /** The current members and leader of a shard, or of another electorate. */
 export type ElectorateView = Electorate & {
+  /** Tells undeclared shards apart. */
+  readonly name?: string;
   readonly nodes: readonly NodeName[];
   readonly leader: NodeName | null;
+  /** False if it is known to have served no write. */
+  readonly isServing?: boolean;
 };
 
 /** The nemesis's view of the cluster when it chooses targets. */

@@ -35,7 +35,20 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
     const message = "tls: applies only to http requests. Whitewater does not encrypt tcp requests";
     yield { path: ["tls"], message, at: "key" };
   }
-  if (leader !== undefined) yield* checkRequest(leader, ["leader"]);
+  if (leader !== undefined) yield* checkLeader(leader, ["leader"]);
+}
+
+function* checkLeader(
+  leader: NonNullable<SystemConfig["leader"]>,
+  path: Path,
+): Generator<Diagnostic> {
+  yield* checkRequest(leader, path);
+  if ((leader.isLeader ?? leader.shards) === undefined)
+    yield {
+      path,
+      message: "leader: missing `isLeader`, or `shards` for a sharded system",
+      at: "key",
+    };
 }
 
 function* checkRequest(

@@ -348,7 +348,7 @@ class Converter {
   }
 
   operation(written: OperationConfig, path: Path): RequestOperation {
-    const reading = (key: "rejected" | "ok" | "value"): Template | null => {
+    const reading = (key: "rejected" | "ok" | "value" | "shard"): Template | null => {
       const { [key]: source } = written;
       return source === undefined ? null : this.text(source, answerNames, [...path, key]);
     };
@@ -357,6 +357,7 @@ class Converter {
       refused: reading("rejected"),
       ok: reading("ok"),
       value: reading("value"),
+      shard: reading("shard"),
     };
   }
 
@@ -372,12 +373,12 @@ class Converter {
   }
 
   leader(written: NonNullable<SystemConfig["leader"]>): LeaderRequest {
-    const { isLeader, term } = written;
-    return {
-      ...this.request(written, ["leader"]),
-      isLeader: this.text(isLeader, answerNames, ["leader", "isLeader"]),
-      term: term === undefined ? null : this.text(term, answerNames, ["leader", "term"]),
-    };
+    const [isLeader = null, term = null, shards = null] = (
+      ["isLeader", "term", "shards"] as const
+    ).map((key) =>
+      written[key] === undefined ? null : this.text(written[key], answerNames, ["leader", key]),
+    );
+    return { ...this.request(written, ["leader"]), isLeader, term, shards };
   }
 
   logIn(written: NonNullable<SystemConfig["auth"]>): LoginRequest {

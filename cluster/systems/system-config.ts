@@ -13,6 +13,7 @@ export type RequestConfig = {
 };
 export type OperationConfig = RequestConfig & {
   readonly rejected?: string;
+  readonly shard?: string;
   readonly ok?: string;
   readonly value?: string;
   readonly args?: Readonly<Record<string, unknown>>;
@@ -68,7 +69,11 @@ export type SystemConfig = {
   readonly setup?: string | readonly string[];
   readonly ready?: ReadyConfig | false;
   readonly restart?: "always";
-  readonly leader?: RequestConfig & { readonly isLeader: string; readonly term?: string };
+  readonly leader?: RequestConfig & {
+    readonly isLeader?: string;
+    readonly shards?: string;
+    readonly term?: string;
+  };
   readonly model?: string | readonly string[];
   readonly check?: readonly WrittenCheck[];
   /** A consistency model, or an isolation level. */

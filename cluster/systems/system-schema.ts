@@ -72,11 +72,12 @@ const operation = mapping("a mapping with a request or with arguments", {
     text,
     "An expression that extracts the result from the response, such as the value of a read.",
   ),
+  shard: key(text, "An expression for the shard that served a successful operation."),
   ...customKeys,
 });
 
 const leader = mapping(
-  "a request that identifies the leader: a mapping with http or tcp, and isLeader",
+  "a request that identifies the leader: a mapping with http or tcp, and isLeader or shards",
   {
     ...asked,
     isLeader: withAlias(
@@ -87,8 +88,8 @@ const leader = mapping(
       text,
       "An expression for the leader's term or epoch: a number that increases with each new leader.",
     ),
+    shards: key(text, "An expression for the node's shards, instead of `isLeader` and `term`."),
   },
-  "isLeader",
 );
 
 const auth = mapping(

@@ -9,6 +9,7 @@ import { environmentOf, keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
+import { ShardsError } from "./clients/read-shards.ts";
 import { RunClients } from "./clients/run-clients.ts";
 import { defaultSchedules, promises, unpromisedFaults } from "./default-workload.ts";
 import {
@@ -83,10 +84,14 @@ export function systemSubject(system: System): Subject {
     status: (env, node, timeoutMs, done) => {
       clientsOf(env)
         .status(node, timeoutMs)
-        .then(done, () => done({ kind: "silent" } satisfies StatusProbe));
+        .then(done, (error) => done(failedProbe(error)));
     },
     order: null,
   };
+}
+
+function failedProbe(error: unknown): StatusProbe {
+  return { kind: "silent", ...(error instanceof ShardsError && { unread: error.message }) };
 }
 
 function sourceOf(system: System): Subject["source"] {

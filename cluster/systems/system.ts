@@ -33,6 +33,7 @@ export type RequestOperation = RequestText & {
   readonly ok: Template | null;
   /** Extracts the value that was read. Null: the operation returns its own argument. */
   readonly value: Template | null;
+  readonly shard: Template | null;
 };
 
 /** How operations reach the store: through a table of requests, or through the user's program. */
@@ -57,7 +58,9 @@ export type SystemClient =
 
 /** The request that shows whether a node is the leader. */
 export type LeaderRequest = RequestText & {
-  readonly isLeader: Template;
+  readonly isLeader: Template | null;
+  /** Replaces `isLeader` and `term`. */
+  readonly shards: Template | null;
   readonly term: Template | null;
 };
 

@@ -1,4 +1,5 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { ClusterView } from "../fault.ts";
 import { faultKinds } from "../plan/fault-kinds.ts";
@@ -34,6 +35,7 @@ export class Scope {
   readonly #accounted = new Set<string>();
   readonly #unwatch: (() => void)[] = [];
   readonly #onFinished: () => void;
+  #leaderRng: Rng | undefined;
 
   constructor(options: NemesisOptions, injector: Injector, onFinished: () => void) {
     const { quiet, atlas: faultLimits = "within" } = options.spec;
@@ -94,14 +96,31 @@ export class Scope {
     return unwatch;
   }
 
-  view(): Routine<ClusterView> {
-    return resultOf((done) => viewCluster(this.known, this.options, done));
+  *view(): Routine<ClusterView> {
+    const view = yield* resultOf<ClusterView>((done) =>
+      viewCluster(this.known, this.options, done),
+    );
+    return view.electorates.length === 0 ? view : { ...view, leader: this.#drawLeader(null) };
   }
 
   /** Ignores the node `but`. */
-  findLeader(but: NodeName | null): Routine<NodeName | null> {
+  *findLeader(but: NodeName | null): Routine<NodeName | null> {
+    if (this.electorates().length > 0) return this.#drawLeader(but);
     const known = { ...this.known, effects: this.injector.begun };
-    return resultOf((done) => findLeader(known, this.options, but, done));
+    return yield* resultOf<NodeName | null>((done) => findLeader(known, this.options, but, done));
+  }
+
+  electorates(): ClusterView["electorates"] {
+    return this.known.electorates?.() ?? [];
+  }
+
+  /** A fault on the leader of an idle shard would test nothing. */
+  #drawLeader(but: NodeName | null): NodeName | null {
+    const leaders = this.electorates().flatMap(({ leader, isServing }) =>
+      leader === null || leader === but || isServing === false ? [] : leader,
+    );
+    this.#leaderRng ??= this.options.rng.fork("leaders");
+    return leaders.length === 0 ? null : this.#leaderRng.pick(leaders);
   }
 
   /** Whether this fault needs no baseline when it follows a trigger. An admin command is proven by its result. */

@@ -14,7 +14,7 @@ function follow(...steps: string[]): Leadership {
       push({ process: 0, type: "ok", f: "write", ...(second !== undefined && { node: second }) });
     } else if (first === "fault" || first === "stop") {
       const effect = first === "stop" ? { down: ["n1", "n2", "n3"] } : {};
-      push({ process: "nemesis", f: "inject", value: { effect } });
+      push({ process: "nemesis", f: "inject", value: { effect, targets: [second] } });
     } else if (first !== "wait") {
       const value = {
         node: first,
@@ -67,4 +67,19 @@ t.test("the time before the first fault shows how the leader is known", async (t
   t.equal(follow("write n1", "write n2").source, "several");
   t.equal(follow("n1 leader", "n2 leader", "write").source, "several");
   t.equal(follow("write n1", "fault", "write n1").source, "unknown");
+});
+
+const undeclared = ["n1 leader 1", "n2 leader 7", "n3 follower", "write n1", "write n2"];
+
+t.test("a higher term does not hide another steady claimant", async (t) => {
+  t.same(follow(...undeclared).claimants, ["n1", "n2"]);
+  t.same(follow(...undeclared, "n1 follower", "write").claimants, [], "a handover");
+  t.equal(follow("n1 leader 1", "n2 leader 7", "write").source, "several");
+});
+
+t.test("a promotion counts for a claimant only if no other stepped down", async (t) => {
+  const promoted = [...undeclared, "fault n1", "n3 leader 2"];
+  t.same(failovers(follow(...promoted, "write n2")), []);
+  t.same(failovers(follow(...promoted, "write n3")), ["n1>n3"]);
+  t.same(failovers(follow(...promoted, "write n3", "n2 follower")), []);
 });

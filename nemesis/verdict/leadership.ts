@@ -1,9 +1,16 @@
-import { isReadOnly, type Op } from "porcupine-ts";
+import {
+  electorateName,
+  isReadOnly,
+  isServed,
+  type Op,
+  type RoleReport,
+  ShardMap,
+} from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
-import type { Effect } from "../effect.ts";
-
-/** Another node became the leader and acknowledged a write at `at`, in nanoseconds of the run. */
-export type Failover = { readonly from: NodeName; readonly to: NodeName; readonly at: number };
+import type { Topology } from "../../cluster/interfaces/topology.ts";
+import { Election } from "./election.ts";
+import type { FaultRecord } from "./fault-records.ts";
+import type { Claim, Failover, Seat, Write } from "./seat.ts";
 
 /**
  * How the leader is known. `reported`: the nodes say so. `inferred`: only one node accepts writes. `several`:
@@ -11,52 +18,56 @@ export type Failover = { readonly from: NodeName; readonly to: NodeName; readonl
  */
 export type LeaderSource = "reported" | "inferred" | "several" | "unknown";
 
-/** The value of a history line `role`, written when a node reports another role or term than before. */
-export type RoleReport = {
-  readonly node: NodeName;
-  /** `unknown`: the node stopped responding to status requests. */
-  readonly role: "leader" | "follower" | "unknown";
-  readonly term?: number;
-};
-
-/** An acknowledged write. Times are nanoseconds of the run. */
-export type Write = { readonly invokedAt: number; readonly at: number };
-
+/** The default of `shards.failovers`. */
+const shardFailoversDefault = 5;
 /** A node that has acknowledged no write for this long no longer counts as accepting writes. */
 const silentNs = 1e9;
 /** Fewer writes before the first fault do not show that only one node accepts them. */
 const writesToInferMin = 10;
 
 /**
- * Follows a history line by line and works out which node is the leader. The nemesis asks it during the run, and the verdict
+ * Follows a history line by line and works out which nodes lead. The nemesis asks it during the run, and the verdict
  * asks it afterwards, so both count the same failovers.
  */
 export class Leadership {
-  readonly failovers: Failover[] = [];
   /** The number of acknowledged writes. */
   writeCount = 0;
   readonly #nodeCount: number;
-  /** Each node's last role other than `unknown`. */
-  readonly #roles = new Map<NodeName, RoleReport>();
-  readonly #silent = new Set<NodeName>();
+  readonly #topology: Partial<Topology>;
+  readonly #elections = new Map<string, Election>();
+  readonly #shardMap = new ShardMap();
+  /** The shards that acknowledged a write, in the order of their first. */
+  readonly #written = new Set<string>();
+  /** The shards whose latest write was not served. */
+  readonly #failing = new Set<string>();
+  /** The nodes that acknowledged a write of an unknown shard. */
+  readonly #unattributed = new Set<NodeName | null>();
+  readonly #reporters = new Set<NodeName>();
   readonly #invokedAt = new Map<Op["process"], number>();
-  /** The last write by the node that acknowledged it; null for responses that name no node. */
+  /** The last write by the node that acknowledged it. */
   readonly #writes = new Map<NodeName | null, Write>();
-  #leader: { readonly node: NodeName; readonly since: number } | null = null;
-  /** A node that claims to lead, but has not confirmed that with a write yet. */
-  #candidate: { readonly node: NodeName; readonly since: number } | null = null;
+  readonly #inferredFailovers: Failover[] = [];
+  /** The leader according to the writes. */
+  #leader: Claim | null = null;
   #isReported = false;
   #hasFaults = false;
   #writesBeforeFaults = 0;
   #hasSeveralWriters = false;
-  #hasSeveralLeaders = false;
 
-  constructor(nodeCount: number) {
+  constructor(nodeCount: number, topology: Partial<Topology> = {}) {
     this.#nodeCount = nodeCount;
+    this.#topology = topology;
   }
 
   get source(): LeaderSource {
-    if (this.#isReported) return this.#hasSeveralLeaders ? "several" : "reported";
+    const [only] = this.#led();
+    if (only !== undefined)
+      return !this.isDivided && (only.hadTie || only.claimants) ? "several" : "reported";
+    const { entry, roles } = this.#topology;
+    const entryCount = (roles && entry?.length) ?? this.#nodeCount;
+    // Gateways hide which of the nodes behind them accept writes.
+    if (entryCount < this.#nodeCount && (entryCount === 1 || this.#hasSeveralWriters))
+      return "unknown";
     if (this.#hasSeveralWriters) return "several";
     return this.#writesBeforeFaults >= writesToInferMin ? "inferred" : "unknown";
   }
@@ -65,13 +76,68 @@ export class Leadership {
     return this.source === "reported" || this.source === "inferred";
   }
 
-  /** The current leader. Null if there is none, or more than one. */
+  /** Whether the cluster has shards, declared or not, or several roles with a leader. */
+  get isDivided(): boolean {
+    const [first, second] = this.#led();
+    return (
+      second !== undefined || first?.electorate.shard !== undefined || this.claimants.length > 0
+    );
+  }
+
+  /** The first leaders of the undeclared shards. */
+  get claimants(): NodeName[] {
+    return this.#led().flatMap(({ claimants }) => (claimants?.hasFollowers ? claimants.nodes : []));
+  }
+
+  /** Whether the shard of every acknowledged write is known. Otherwise, each shard counts as serving. */
+  get knowsShards(): boolean {
+    return this.#unattributed.size === 0;
+  }
+
+  /** The shards that responses named, but that no node has claimed to lead. */
+  get unreportedShards(): string[] {
+    return [...this.#written].filter(
+      (shard) => !this.#elections.get(electorateName({ shard }))?.hasHadLeader,
+    );
+  }
+
+  get failovers(): readonly Failover[] {
+    if (!this.#isReported) return this.#inferredFailovers;
+    const all = this.#led().flatMap((one) => one.seats().flatMap(({ failovers }) => failovers));
+    return all.sort((one, other) => one.at - other.at);
+  }
+
+  /** Empty unless the cluster is divided. A shard that no node reports any more is left out. */
+  seats(): Seat[] {
+    const isIdle = ({ shard }: Seat) =>
+      shard !== undefined && this.knowsShards && !this.#written.has(shard);
+    return (this.isDivided ? this.#led() : [])
+      .flatMap((election) => election.seats())
+      .filter(({ nodes }) => nodes.length > 0)
+      .map((seat) => (isIdle(seat) ? { ...seat, isServing: false } : seat));
+  }
+
+  /** The seats whose leaders a sequential schedule must hit. The limit keeps the first shards to serve, so that the choice is stable. */
+  targets(): Seat[] {
+    const serving = this.seats().filter(({ isServing }) => isServing);
+    const present = new Set(serving.flatMap(({ shard }) => shard ?? []));
+    const chosen = [...new Set([...this.#written, ...present])]
+      .filter((shard) => present.has(shard))
+      .slice(0, this.#topology.shards?.failovers ?? shardFailoversDefault);
+    return serving.filter(({ shard }) => shard === undefined || chosen.includes(shard));
+  }
+
+  /** The current leader, or one of the leaders of a divided cluster. Null while a leader is missing or disputed, or a shard fails writes. */
   leaderAt(nowNs: number): NodeName | null {
     if (!this.knowsLeader) return null;
-    const writers = [...this.#writes].flatMap(([node, { at }]) =>
+    if (this.#isReported) {
+      const seats = this.isDivided ? this.targets() : this.#led().flatMap((one) => one.seats());
+      const isWell = ({ isSettled, shard = "" }: Seat) => isSettled && !this.#failing.has(shard);
+      return seats.every(isWell) ? (seats[0]?.leader ?? null) : null;
+    }
+    const [only = null, other] = [...this.#writes].flatMap(([node, { at }]) =>
       node !== null && nowNs - at < silentNs ? node : [],
     );
-    const [only = null, other] = this.#isReported ? this.#claimants() : writers;
     return other === undefined ? only : null;
   }
 
@@ -89,9 +155,10 @@ export class Leadership {
   }
 
   push(op: Op): void {
+    this.#shardMap.push(op);
     if (op.process === "nemesis") {
       if (op.f === "role") this.#onRole(op.value as RoleReport, op.time);
-      else if (op.f === "inject") this.#onFault((op.value as { effect?: Effect }).effect);
+      else if (op.f === "inject") this.#onFault(op.value as Partial<FaultRecord>);
       return;
     }
     if (op.type === "invoke") {
@@ -101,60 +168,42 @@ export class Leadership {
     const invokedAt = this.#invokedAt.get(op.process);
     if (invokedAt === undefined) return;
     this.#invokedAt.delete(op.process);
-    if (op.type === "ok") this.#onWrite(op.node ?? null, { invokedAt, at: op.time });
+    const shard = this.#shardMap.shardOf(op);
+    if (shard !== undefined) this.#failing[isServed(op) ? "delete" : "add"](shard);
+    if (op.type === "ok") this.#onWrite({ node: op.node ?? null, invokedAt, at: op.time }, shard);
   }
 
-  #onFault(effect: Effect | undefined): void {
+  #led(): Election[] {
+    return [...this.#elections.values()].filter(({ hasHadLeader }) => hasHadLeader);
+  }
+
+  #onFault({ targets = [], effect: { down = [] } = {} }: Partial<FaultRecord>): void {
     this.#hasFaults = true;
-    if (effect?.down?.length !== this.#nodeCount) return;
-    // After a full stop the nodes elect a leader from scratch, which is no failover.
-    this.#leader = null;
-    this.#candidate = null;
+    const isFullStop = down.length === this.#nodeCount;
+    if (isFullStop) this.#leader = null;
+    for (const election of this.#elections.values()) election.onFault(targets, down, isFullStop);
   }
 
   #onRole(report: RoleReport, time: number): void {
-    const { node, role } = report;
-    if (role === "unknown") {
-      this.#silent.add(node);
-      return;
-    }
-    const before = this.#roles.get(node);
-    this.#silent.delete(node);
-    this.#roles.set(node, report);
-    if (this.#candidate?.node === node && role !== "leader") this.#candidate = null;
-    if (role !== "leader") return;
-    this.#isReported = true;
-    // A deposed leader that returns from a pause or a restart may repeat its old claim.
-    const isRepeated = before?.role === "leader" && before.term === report.term;
-    if (isRepeated && this.#leader !== null) return;
-    if (this.#claimants().includes(node)) this.#candidate = { node, since: time };
+    const name = electorateName(report);
+    const election = this.#elections.get(name) ?? new Election(report, this.#hasFaults);
+    this.#elections.set(name, election);
+    election.onRole(report, time);
+    this.#isReported ||= election.hasHadLeader;
+    // The first writes may precede a node's first report.
+    if (!this.#reporters.has(report.node)) this.#unattributed.delete(report.node);
+    this.#reporters.add(report.node);
   }
 
-  /** The responding nodes that claim to lead in the highest term. */
-  #claimants(): NodeName[] {
-    const claims = [...this.#roles.values()].filter(
-      ({ node, role }) => role === "leader" && !this.#silent.has(node),
-    );
-    const highest = Math.max(...claims.map(({ term = 0 }) => term));
-    return claims.filter(({ term = 0 }) => term === highest).map(({ node }) => node);
-  }
-
-  #onWrite(node: NodeName | null, write: Write): void {
-    if (this.#isReported) this.#confirmCandidate(node, write);
-    else if (node !== null) this.#inferLeader(node, write);
-    this.#writes.set(node, write);
+  #onWrite(write: Write, shard: string | undefined): void {
+    if (shard === undefined) this.#unattributed.add(write.node);
+    else this.#written.add(shard);
+    for (const election of this.#elections.values())
+      if (shard === undefined || (election.electorate.shard ?? shard) === shard)
+        election.onWrite(write);
+    if (!this.#isReported && write.node !== null) this.#inferLeader(write.node, write);
+    this.#writes.set(write.node, write);
     this.writeCount += 1;
-  }
-
-  #confirmCandidate(node: NodeName | null, { invokedAt, at }: Write): void {
-    const candidate = this.#candidate;
-    if (!this.#hasFaults) this.#hasSeveralLeaders = this.#claimants().length > 1;
-    if (candidate === null || invokedAt < candidate.since) return;
-    const from = this.#leader?.node;
-    // An isolated leader may still acknowledge writes.
-    if (node === from && from !== candidate.node) return;
-    this.#candidate = null;
-    this.#takeOver(candidate.node, at);
   }
 
   #inferLeader(node: NodeName, { invokedAt, at }: Write): void {
@@ -177,7 +226,7 @@ export class Leadership {
   #takeOver(node: NodeName, at: number): void {
     const from = this.#leader?.node;
     if (this.#hasFaults && from !== undefined && from !== node) {
-      this.failovers.push({ from, to: node, at });
+      this.#inferredFailovers.push({ from, to: node, at });
     }
     this.#leader = { node, since: at };
   }

@@ -1,3 +1,4 @@
+import { electorateName } from "porcupine-ts";
 import { faultBands } from "../nodes/fault-bands.ts";
 import type { Exercised, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";
@@ -24,6 +25,7 @@ export function exercisedLines(result: RunResult): Line[] {
   return [
     ...describeEarlyStop(exercised),
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
+    ...describeShards(exercised),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
     ...describeOverload(result),
@@ -51,7 +53,7 @@ function describeShortened({ faults }: RunResult): Line[] {
     short ? `${id} lasted ${seconds(short.heldMs)} of ${seconds(short.plannedMs)}` : [],
   );
   if (all.length === 0) return [];
-  const shown = all.slice(0, shownMax).join(", ") + (all.length > shownMax ? ", …" : "");
+  const shown = firstFew(all);
   return [
     ["Shortened", `${plural(all.length, "fault")} started late or ran out of time: ${shown}`],
   ];
@@ -103,10 +105,35 @@ function describeFailovers({ leader, failovers }: Exercised): string {
   if (leader === "several") return "not observable, because several nodes accept writes";
   if (leader === "unknown") return "not observable, because the leader is not known";
   if (failovers.length === 0) return "none observed";
-  const shown = failovers
-    .slice(0, shownMax)
-    .map(({ from, to, at }) => `${from} → ${to} at ${formatMoment(at, 1)}`);
-  const more = failovers.length > shown.length ? ", …" : "";
+  const all = failovers.map(({ from, to, at, ...electorate }) =>
+    `${electorateName(electorate)} ${from} → ${to} at ${formatMoment(at, 1)}`.trim(),
+  );
   const how = leader === "inferred" ? "inferred from writes" : "observed";
-  return `${formatCount(failovers.length)} ${how} (${shown.join(", ")}${more})`;
+  return `${formatCount(failovers.length)} ${how} (${firstFew(all)})`;
+}
+
+function describeShards({ claimants = [], shardsLeftOut }: Exercised): Line[] {
+  const { idle = [], overLimit = [] } = shardsLeftOut ?? {};
+  const leftOut = (names: readonly string[], why: string): Line[] =>
+    names.length === 0
+      ? []
+      : [
+          [
+            "Not tested",
+            `failover in ${plural(names.length, "shard")} ${why} (${firstFew(names)})`,
+          ],
+        ];
+  return [
+    ...(claimants.length === 0 ? [] : [["Shards", declareShards(claimants)] as const]),
+    ...leftOut(idle, "without writes"),
+    ...leftOut(overLimit, "over the limit `shards.failovers`"),
+  ];
+}
+
+export function declareShards(claimants: readonly string[]): string {
+  return `${firstFew(claimants)} claim to lead at the same time. If they lead different shards, report the \`shards\` in \`leader\` or in the client's \`status\``;
+}
+
+export function firstFew(texts: readonly string[]): string {
+  return texts.slice(0, shownMax).join(", ") + (texts.length > shownMax ? ", …" : "");
 }

@@ -1,3 +1,4 @@
+import { electorateName } from "porcupine-ts";
 import { collect } from "../../interfaces/callbacks.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
@@ -8,6 +9,7 @@ import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { awaitReady } from "./await-ready.ts";
 import { endedEarly } from "./ended-early.ts";
+import { rolesIn } from "./watch-roles.ts";
 
 const pollMs = 40;
 /** Third-party stores may block a client that keeps connecting without sending a request. */
@@ -130,11 +132,17 @@ export function probeAll(
   );
 }
 
-/** True if all nodes respond and, if they report roles, one is the leader. */
 function isHealthy(probes: readonly StatusProbe[]): boolean {
-  const roles = probes.flatMap((probe) => (probe.kind === "answers" ? [probe.status.role] : []));
-  const hasLeader = roles.includes("leader") || roles.includes("single");
-  return roles.length === probes.length && (hasLeader || roles.every((role) => role === undefined));
+  return probes.every(({ kind }) => kind === "answers") && leaderless(probes).length === 0;
+}
+
+/** The names of the electorates whose nodes report roles, but no leader. */
+function leaderless(probes: readonly StatusProbe[]): string[] {
+  const roles = probes.flatMap(
+    (probe) => (probe.kind === "answers" && rolesIn("", probe.status)) || [],
+  );
+  const led = new Set(roles.filter(({ role }) => role === "leader").map(electorateName));
+  return [...new Set(roles.map(electorateName))].filter((name) => !led.has(name));
 }
 
 function unhealthy(
@@ -163,6 +171,8 @@ function remedyOf(probes: readonly StatusProbe[]): string {
     return "\n  Nothing listens on the `port` in the system file. The system must listen on all addresses (0.0.0.0), not only on 127.0.0.1.";
   }
   if (probes.every((probe) => probe.kind === "answers")) {
+    const [name] = leaderless(probes);
+    if (name) return `\n  No node claims to lead ${name}.`;
     return "\n  `isLeader` in the system file was false for every node. Either the nodes elected no leader, or the expression misreads their response.";
   }
   return "";

@@ -81,7 +81,8 @@ export function createClientsAndNemesis(options: {
   // Not in the simulator, where a longer load would change the run of a seed.
   const isSimulated = options.eventsEnv !== undefined;
   const writesMin = isSimulated ? 0 : checkOption(workload, "stats", "okAtLeast", 100);
-  const leadership = new Leadership(control.nodes.length);
+  const isPolled = subject.leaderFrom !== "traces";
+  const leadership = new Leadership(control.nodes.length, topologyOf(context));
   const onFailure = (error: Error): void => {
     failure.error = error;
     interpreter.stop();
@@ -92,6 +93,7 @@ export function createClientsAndNemesis(options: {
     clock: env.clock,
     status: requestsOf(subject, options.eventsEnv ?? env).status,
     isSimulated,
+    isDivided: () => isPolled && (leadership.isDivided || leadership.writeCount === 0),
     rng: rng.fork("events"),
     needsQuiet: () => nemesis.needsQuiet(),
     onFailure,
@@ -100,7 +102,7 @@ export function createClientsAndNemesis(options: {
   const recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
-    journal: hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
+    journal: isPolled || hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
     onFailure,
   });
   const generator = createGenerator(
@@ -131,13 +133,14 @@ export function createClientsAndNemesis(options: {
       recoveryMs,
       writesMin,
       // A system that traces its roles elects one leader, and its nodes need no time to rejoin.
-      waitsForWriters: subject.leaderFrom !== "traces",
+      waitsForWriters: isPolled,
       onEnd: interpreter.stop,
     },
     rng: rng.fork("nemesis"),
     faults: context.faults,
     control,
     topology: topologyOf(context),
+    electorates: () => leadership.seats(),
     clock: env.clock,
     ...requestsOf(subject, nemesisEnv, options.runOrder),
     simulated: simulatedOf(context, options),

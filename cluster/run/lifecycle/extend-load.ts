@@ -113,7 +113,7 @@ function lacksOnlyEvidence(options: Options, load: Load): boolean {
   // A fault that is still active at this point is healed next.
   const records = load.records.filter((record) => !staysImpaired(record));
   const input = vacuityInput({ ...options, load, ...checkedRange(options, { ...load, records }) });
-  const { vacuous: noFailover } = exercisedIn(options.workload, load);
+  const { vacuous: noFailover } = exercisedIn(options, load);
   const speeds = vacuousReasons({ ...input, noFailover }).map(({ speed }) => speed);
   return speeds.includes("too-little") && !speeds.includes("missed");
 }

@@ -1,4 +1,4 @@
-import type { RoleReport } from "../../../nemesis/verdict/leadership.ts";
+import { electorateName, type RoleReport } from "porcupine-ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 
 /**
@@ -19,5 +19,15 @@ export function trackLeader(): (report: RoleReport) => NodeName | null {
       .sort((one, other) => termOf(other) - termOf(one));
     leader = first ?? leader;
     return leader?.node ?? null;
+  };
+}
+
+/** Returns a function that takes the same changes, and says whether each is a promotion. Terms of different shards cannot be compared. */
+export function trackPromotions(): (report: RoleReport) => boolean {
+  const followers = new Set<string>();
+  return (report) => {
+    const member = `${report.node} ${electorateName(report)}`;
+    if (report.role === "follower") followers.add(member);
+    return report.role === "leader" && followers.delete(member);
   };
 }

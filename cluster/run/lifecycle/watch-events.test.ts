@@ -1,5 +1,5 @@
+import type { RoleReport } from "porcupine-ts";
 import t from "tap";
-import type { RoleReport } from "../../../nemesis/verdict/leadership.ts";
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
 import type { Control } from "../../interfaces/control.ts";
 import type { NodeListener, RunEvent, Trigger } from "../../interfaces/run-events.ts";

@@ -7,7 +7,7 @@ import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { RunEvent, RunEvents, Trigger } from "../../interfaces/run-events.ts";
 import type { StatusProbe } from "../../interfaces/subject.ts";
 import { sampleEvents } from "./sample-events.ts";
-import { trackLeader } from "./track-leader.ts";
+import { trackLeader, trackPromotions } from "./track-leader.ts";
 import { watchRoles } from "./watch-roles.ts";
 
 export type EventOptions = {
@@ -17,6 +17,8 @@ export type EventOptions = {
   readonly clock: Clock;
   readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
   readonly isSimulated: boolean;
+  /** Whether the cluster may have several leaders. */
+  readonly isDivided?: () => boolean;
   /** For the watches that bring no random numbers of their own. */
   readonly rng?: Rng;
   /** See `Nemesis.needsQuiet`. Never called during `watchEvents` or `watch`. */
@@ -153,13 +155,14 @@ class Events implements EventSource {
   #followLeader(): void {
     if (this.#roles !== null || this.#isStopped) return;
     const { control, clock, status } = this.#options;
-    const leaderAfter = trackLeader();
+    const [leaderAfter, isPromotion] = [trackLeader(), trackPromotions()];
     const onChange: Parameters<typeof watchRoles>[0]["onChange"] = (report) => {
-      const [before, leader] = [this.#leader, leaderAfter(report)];
-      if (leader === before) return;
-      this.#leader = leader;
-      this.#emit("leader", leader);
-      if (before !== null) this.#emit("new leader", leader);
+      const [before, only, isPromoted] = [this.#leader, leaderAfter(report), isPromotion(report)];
+      const isDivided = this.#options.isDivided?.() === true;
+      if (isDivided ? report.role !== "leader" : only === before) return;
+      this.#leader = isDivided ? report.node : only;
+      this.#emit("leader", this.#leader);
+      if (isDivided ? isPromoted : before !== null) this.#emit("new leader", this.#leader);
     };
     const polling = { nodes: control.nodes, everyMs: this.#everyMs, isPaused: this.#isPaused };
     // From a timer, because the nemesis may not exist yet.

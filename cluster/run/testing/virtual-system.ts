@@ -33,6 +33,12 @@ export type Behavior = {
   readonly failoverMs?: number;
   /** `status`: nodes report their role. `node`: responses name their node. `nothing`: neither. */
   readonly reveals?: "status" | "node" | "nothing";
+  /** The nodes of each shard. The first leads at the start. Default: one group. */
+  readonly shards?: Readonly<Record<string, readonly NodeName[]>>;
+  /** The shards that clients use. Default: all. */
+  readonly busy?: readonly string[];
+  /** What the store reveals about its shards. */
+  readonly names?: readonly ("shards" | "shard")[];
   /** Every node accepts writes. */
   readonly isLeaderless?: boolean;
   /** From a restart until the node passes its `ready` probe. */
@@ -168,13 +174,20 @@ function createStore(behavior: Behavior, file: Partial<System>) {
   const stoppedUntil = new Map<NodeName, number>();
   const isUp = (node: NodeName): boolean => nowMs() >= (stoppedUntil.get(node) ?? 0);
   let isolated: readonly NodeName[] = [];
-  let leader = "n1";
-  let heardMs = 0;
+  const shards = Object.entries(behavior.shards ?? { all: fiveNodes }).map(([name, nodes]) => ({
+    name,
+    nodes,
+    leader: nodes[0] ?? "",
+    heardMs: 0,
+  }));
+  const busy = shards.filter(({ name }) => behavior.busy?.includes(name) ?? true);
   let kills = 0;
   const elect = (): void => {
-    const able = fiveNodes.filter((node) => isUp(node) && !isolated.includes(node));
-    if (able.includes(leader) || able.length === 0) heardMs = nowMs();
-    else if (nowMs() - heardMs >= failoverMs) leader = able[0] ?? leader;
+    for (const shard of shards) {
+      const able = shard.nodes.filter((node) => isUp(node) && !isolated.includes(node));
+      if (able.includes(shard.leader) || able.length === 0) shard.heardMs = nowMs();
+      else if (nowMs() - shard.heardMs >= failoverMs) shard.leader = able[0] ?? shard.leader;
+    }
     clock.setTimer(100, elect);
   };
   elect();
@@ -241,17 +254,29 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     openClient: (_model, { thread, timeoutMs }) => ({
       close: () => undefined,
       invoke: (operation, done) => {
+        const { leader = "", name: shard = "" } =
+          busy[Number(operation.key?.replace(/\D/g, "") ?? 0) % busy.length] ?? {};
         const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;
         const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills) !== true;
-        const ok: Completion = { type: "ok", ...(reveals !== "nothing" && { node }) };
+        const ok: Completion = {
+          type: "ok",
+          ...(reveals !== "nothing" && { node }),
+          ...(behavior.names?.includes("shard") && { shard }),
+        };
         if (isServed) clock.setTimer(200, () => done(ok));
         else clock.setTimer(timeoutMs, () => done({ type: "info", error: "timeout" }));
       },
     }),
     status: (_env, node, _timeoutMs, done) =>
       cluster.status(node, (probe) => {
-        const role = node === leader ? "leader" : "follower";
-        const status = reveals === "status" && isUp(node) ? ({ role } as const) : {};
+        const own = shards.filter(({ nodes }) => nodes.includes(node));
+        const named = behavior.names?.includes("shards") && {
+          shards: Object.fromEntries(
+            own.map(({ name, leader }) => [name, { leader: leader === node }]),
+          ),
+        };
+        const role = own.some(({ leader }) => leader === node) ? "leader" : "follower";
+        const status = reveals === "status" && isUp(node) ? named || ({ role } as const) : {};
         done(probe.kind === "answers" ? { ...probe, status } : probe);
       }),
   };

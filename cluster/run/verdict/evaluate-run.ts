@@ -44,7 +44,7 @@ function conclude(run: Evaluation["run"], all: readonly CheckerResult[]): Evalua
   const checks = run.isPrefix
     ? all.filter(({ verdict }) => verdict === "invalid")
     : [...all, ...unconfirmedStop(run.load, all)];
-  const { exercised, vacuous: noFailover } = exercisedIn(run.workload, run.load);
+  const { exercised, vacuous: noFailover } = exercisedIn(run, run.load);
   // Advice to run longer would be wrong for a run that stopped on purpose, which is `invalid` or `unknown` anyway.
   const vacuous = run.load.stoppedEarly
     ? []

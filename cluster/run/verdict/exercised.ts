@@ -6,19 +6,22 @@ import {
 } from "../../../nemesis/plan/sequence.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
+import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
 import type { Exercised } from "../../../reports/result.ts";
 import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
+import type { Topology } from "../../interfaces/topology.ts";
 import type { Load } from "../run-request.ts";
 import { silentIn } from "./failed-restarts.ts";
+import { missedSeats, seatsIn } from "./missed-seats.ts";
 
 /** What the run put the system through, and why the run is vacuous if an expected failover did not happen. */
 export function exercisedIn(
-  workload: Workload,
+  { workload, topology }: { readonly workload: Workload; readonly topology: Topology },
   load: Load,
 ): { readonly exercised: Omit<Exercised, "skipped">; readonly vacuous: readonly string[] } {
   const { ops, records, nodes } = load;
-  const leadership = new Leadership(nodes.length);
+  const leadership = new Leadership(nodes.length, topology);
   for (const op of ops) leadership.push(op);
   const stayedDown = nodes.filter((node) => hasStayedDown(node, load));
   const restarted = records.flatMap(({ fault, targets, effect, effective, healed, looks }) => {
@@ -35,6 +38,7 @@ export function exercisedIn(
   const exercised = {
     leader: leadership.source,
     failovers: leadership.knowsLeader ? leadership.failovers : [],
+    ...seatsIn(leadership, workload),
     restarts: restarted.flat().length,
     fullRestarts: restarted.filter(({ length }) => length === nodes.length).length,
     ...(stayedDown.length > 0 && { stayedDown }),
@@ -42,14 +46,13 @@ export function exercisedIn(
   };
   const limitMs = failoverLimitMs(workload.nemesis);
   if (limitMs === null || nodes.length === 1 || needsMs !== null) return { exercised, vacuous: [] };
-  const problem = missedFailover(leadership, load, limitMs);
+  const problem = missedFailover(leadership, load, limitMs, topology);
   const advice =
     `If the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(limitMs)}). ` +
     "If it has no automatic failover, set `failover: false`";
-  return {
-    exercised,
-    vacuous: problem === null ? [] : [`no failover happened: ${problem}. ${advice}`],
-  };
+  const missed = load.stoppedEarly ? [] : missedSeats(leadership, workload, advice);
+  if (missed.length > 0 || problem === null) return { exercised, vacuous: missed };
+  return { exercised, vacuous: [`no failover happened: ${problem}. ${advice}`] };
 }
 
 /** Whether the node was silent after its files were damaged, and it served no client later. */
@@ -67,7 +70,12 @@ export function tooShortForFailover(workload: Workload): number | null {
   return hasRoomForFailover(nemesis, loadLimitMs(workload)) ? null : failoverNeedsMs(nemesis);
 }
 
-function missedFailover(leadership: Leadership, load: Load, limitMs: number): string | null {
+function missedFailover(
+  leadership: Leadership,
+  load: Load,
+  limitMs: number,
+  topology: Topology,
+): string | null {
   const held = load.records.filter(
     (record) => record.effective === true && heldNs(record) >= limitMs * 1e6,
   );
@@ -78,7 +86,9 @@ function missedFailover(leadership: Leadership, load: Load, limitMs: number): st
     return `no other node became the leader and served writes during ${held.map(describe).join(", ")}`;
   }
   // Without a known leader, a missing failover only shows as an outage that lasts as long as the fault.
-  const outage = held.find((record) => !wasWritten(load, record));
+  const isOwed = ({ effect }: FaultRecord) =>
+    topology.groups.length === 1 || hasQuorums(topology, [effect]);
+  const outage = held.find((record) => isOwed(record) && !wasWritten(load, record));
   return outage === undefined ? null : `no write succeeded during ${describe(outage)}`;
 }
 

@@ -16,6 +16,7 @@ import {
   type Values,
 } from "./http-messages.ts";
 import type { LogIn } from "./login.ts";
+import { readShard } from "./read-shards.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { perform } from "./versioned-operations.ts";
 
@@ -40,7 +41,7 @@ type HttpClient = Extract<SystemClient, { readonly kind: "http" }>;
 
 /** What one node's response, or lack of one, means for the operation. */
 type Reading =
-  | { readonly type: "ok"; readonly value: unknown }
+  | { readonly type: "ok"; readonly value: unknown; readonly shard?: string }
   | { readonly type: "fail" | "info"; readonly error: string; readonly rejected?: true }
   /** The request had no effect here, but another node may accept it. */
   | { readonly type: "tryNextNode"; readonly error: string };
@@ -187,7 +188,7 @@ function readAnswer(
   if (!isSuccess(operation, seen)) return means("info");
   // If the template yields nothing, the value read is null. Without a template, no value was read.
   const value = operation.value === null ? undefined : (operation.value(seen) ?? null);
-  return { type: "ok", value };
+  return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
 }
 
 export function summaryOf({ status, text }: Answer): string {

@@ -4,6 +4,7 @@ import { answerBytesMax } from "./exchange-text.ts";
 import { parseBody } from "./http-messages.ts";
 import { launchLocally } from "./launch-locally.ts";
 import { missingLibrary } from "./missing-library.ts";
+import { readShard } from "./read-shards.ts";
 
 /** A program's response to one operation. */
 export type ProgramAnswer = {
@@ -13,6 +14,7 @@ export type ProgramAnswer = {
   readonly rejected?: true;
   /** The node that executed it, if the program reports that. */
   readonly node?: string;
+  readonly shard?: string;
   /** The `{"event": ...}` lines received since the previous response. */
   readonly events?: readonly unknown[];
 };
@@ -236,7 +238,7 @@ export class ProgramProcess {
 type Fields = Readonly<Record<string, unknown>>;
 
 function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | null {
-  const { id, type, value, error, rejected, node } = fields;
+  const { id, type, value, error, rejected, node, shard } = fields;
   if (typeof id !== "number" || (type !== "ok" && type !== "fail" && type !== "info")) return null;
   return {
     id,
@@ -245,5 +247,6 @@ function answerIn(fields: Fields): (ProgramAnswer & { readonly id: number }) | n
     ...(error != null && { error: plainText(String(error)).slice(0, 500) }),
     ...(rejected === true && { rejected }),
     ...(typeof node === "string" ? { node } : {}),
+    ...readShard(shard),
   };
 }

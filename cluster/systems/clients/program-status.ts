@@ -3,6 +3,7 @@ import type { NodeStatus } from "../../interfaces/subject.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";
+import { readShards } from "./read-shards.ts";
 
 /** After this many useless responses and no useful one, assume that the program does not implement `status`. */
 const unhelpfulMax = 5;
@@ -10,7 +11,7 @@ const unhelpfulMax = 5;
 const answersWithinMs = scaled(5_000);
 
 /**
- * Gets node status from client programs, which may implement the operation `status` and return `{leader, term, clock}`. Each
+ * Gets node status from client programs, which may implement the operation `status` and return `{leader, term, shards, clock}`. Each
  * node has a dedicated process, with one request at a time.
  */
 export class ProgramStatus {
@@ -66,9 +67,11 @@ export class ProgramStatus {
 
 function statusIn({ type, value }: ProgramAnswer): NodeStatus | null {
   if (type !== "ok" || typeof value !== "object" || value === null) return null;
-  const { leader, term, clock } = value as Readonly<Record<string, unknown>>;
-  if (typeof leader !== "boolean" && typeof clock !== "number") return null;
+  const { leader, term, shards, clock } = value as Readonly<Record<string, unknown>>;
+  const hasShards = typeof shards === "object" && shards !== null;
+  if (typeof leader !== "boolean" && typeof clock !== "number" && !hasShards) return null;
   return {
+    ...(hasShards && { shards: readShards(shards) }),
     ...(typeof leader === "boolean" ? { role: leader ? "leader" : "follower" } : {}),
     ...(typeof term === "number" ? { term } : {}),
     ...(typeof clock === "number" ? { wallMs: clock } : {}),

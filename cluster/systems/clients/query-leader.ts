@@ -5,6 +5,7 @@ import type { RequestText, System } from "../system.ts";
 import type { Connections } from "./connections.ts";
 import { fillRequest, responseValues, type Values } from "./http-messages.ts";
 import { probePort } from "./probe-port.ts";
+import { readShards, readTerm, ShardsError } from "./read-shards.ts";
 import { expired } from "./tls.ts";
 
 /** No client writes this key. */
@@ -48,11 +49,13 @@ export async function queryLeader(
   const { status, text } = outcome;
   const seen = responseValues(values, outcome);
   try {
-    const role = leader.isLeader(seen) === true ? "leader" : "follower";
-    const term = Number(leader.term?.(seen) ?? Number.NaN);
-    return { kind: "answers", status: { role, ...(Number.isFinite(term) ? { term } : {}) } };
-  } catch {
-    const unread = `${status ?? ""} ${plainText(text).slice(0, unreadCharsMax)}`.trim();
+    if (leader.shards !== null)
+      return { kind: "answers", status: { shards: readShards(leader.shards(seen)) } };
+    const role = leader.isLeader?.(seen) === true ? "leader" : "follower";
+    return { kind: "answers", status: { role, ...readTerm(leader.term?.(seen)) } };
+  } catch (error) {
+    const start = `${status ?? ""} ${plainText(text).slice(0, unreadCharsMax)}`.trim();
+    const unread = error instanceof ShardsError ? error.message : start;
     return { kind: "silent", unread, place: system.placeOf(["leader"]) };
   }
 }

@@ -6,6 +6,7 @@ import { drawMs } from "../../plan/plan-faults.ts";
 import { hasRoomForFailover, quietOf, withoutLeader } from "../../plan/sequence.ts";
 import { namesRole, withCast } from "../../targets/roles.ts";
 import { tooLate } from "../../verdict/fault-records.ts";
+import type { Seat } from "../../verdict/seat.ts";
 import type { FaultRun } from "../fault-run.ts";
 import { type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
@@ -32,8 +33,13 @@ const attemptsMax = 3;
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
-/** Where the leader is unknown, each node is `guessed` to lead. */
-type Attempt = { readonly entry: FaultSpec; readonly count: number; readonly guessed?: NodeName };
+/** Where the leader is unknown, each node is `guessed` to lead. Where there are several, each `seat` has its own attempt. */
+type Attempt = {
+  readonly entry: FaultSpec;
+  readonly count: number;
+  readonly guessed?: NodeName;
+  readonly seat?: string;
+};
 
 /** The leaves of a sequential schedule. Each fault starts when the system has recovered from the previous one. */
 export class Pacer {
@@ -53,6 +59,8 @@ export class Pacer {
   #writers: readonly NodeName[] = [];
   /** The nodes that were not ready within the recovery limit. Later faults do not wait for them. */
   readonly #absent = new Set<NodeName>();
+  /** The seats that have had their turn. */
+  readonly #tried = new Set<string>();
 
   constructor(scope: Scope, entries: readonly FaultSpec[], load: Load, rng: Rng) {
     const { spec, durationMs } = scope.options;
@@ -86,18 +94,28 @@ export class Pacer {
       // No later fault fits either, so wait for the stop.
       if (this.#endMs - scope.nowMs() < holdMsMin) yield* resultOf(() => undefined);
       const leader = leadership.leaderAt(scope.nowNs());
-      if (leader === null) this.#pending.unshift(...this.#guesses(this.#pending.splice(0, 1)));
+      if (leader === null || leadership.isDivided)
+        this.#pending.unshift(...this.#forEachLeader(this.#pending.splice(0, 1)));
       if (waitsForWriters) this.#writers = leadership.writersSince(healedNs);
-      const limitMs = this.#limitMs(entry);
+      const seat = leadership.targets().find(({ name }) => name === this.#pending[0]?.seat);
+      for (const { seat: name } of this.#pending) if (name !== undefined) this.#tried.add(name);
+      const limitMs = this.#limitMs(entry, seat);
       const attempt = this.#pending.shift() as Attempt;
-      const run = this.#begin(attempt, turn?.node, leader);
+      const run = this.#begin(attempt, turn?.node, seat ? seat.leader : leader);
       if (run === undefined) {
         task.obstacle = "the fault was skipped";
         yield* sleep(pollMs);
       } else {
         turn?.runs.push(run);
-        yield* this.#hold(run, entry, limitMs);
-        if (!run.isEffective && attempt.count < attemptsMax)
+        const hit = leadership
+          .seats()
+          .filter(({ isServing }) => isServing)
+          .flatMap((one) => (run.instance.targets.includes(one.leader ?? "") ? one.name : []));
+        yield* this.#hold(run, entry, limitMs, hit);
+        // A node that leads several shards needs only one fault for all of them.
+        if (run.isEffective)
+          this.#pending = this.#pending.filter((one) => !hit.some((name) => name === one.seat));
+        else if (attempt.count < attemptsMax)
           this.#pending.unshift({ ...attempt, count: attempt.count + 1 });
       }
       this.#gapMs = drawMs(gapMs, this.#rng);
@@ -113,9 +131,15 @@ export class Pacer {
     const shortMs = this.#scope.startedNs / 1e6 + loadMsMin - this.#scope.nowMs();
     // A system that is far from the minimum would not reach it in the remaining passes either.
     const needsWrites = writeCount < writesMin && writeCount * passesMax >= writesMin * this.#pass;
+    // A shard may get its first write only after the faults on the leaders.
+    const hasNewSeat =
+      this.#tried.size > 0 &&
+      this.#pass < passesMax &&
+      leadership.targets().some(({ name }) => !this.#tried.has(name));
     this.#pass += 1;
     this.#gapMs = drawMs(gapMs, this.#rng);
-    if (this.#entries.length > 0 && (isTimed || shortMs > 0 || needsWrites)) return true;
+    if (this.#entries.length > 0 && (isTimed || shortMs > 0 || needsWrites || hasNewSeat))
+      return true;
     if (isTimed) return false;
     // Clients keep working while the system recovers, so that the `recovery` check sees how long it takes.
     yield* this.#untilRecovered(0);
@@ -179,14 +203,14 @@ export class Pacer {
   }
 
   /** Keeps the fault active for `limitMs`, or until shortly after the failover. Then waits until it is healed. */
-  *#hold(run: FaultRun, entry: FaultSpec, limitMs: number): Routine {
+  *#hold(run: FaultRun, entry: FaultSpec, limitMs: number, hit: readonly string[]): Routine {
     const { onProgress } = this.#scope.options;
     yield* this.#poll(() => run.injectedNs !== null || run.phase === "finished");
     const sinceNs = run.injectedNs ?? 0;
     const waits = entry.until === "failover" && run.phase === "active";
     const what = this.#load.leadership.knowsLeader ? "a failover" : "writes to continue";
     if (waits) onProgress?.(`${run.id}: waiting up to ${Math.round(limitMs / 1000)} s for ${what}`);
-    const hasTakenOver = (): boolean => waits && this.#hasTakenOver(run, sinceNs);
+    const hasTakenOver = (): boolean => waits && this.#hasTakenOver(run, sinceNs, hit);
     yield* this.#poll(() => run.phase !== "active" || hasTakenOver(), sinceNs / 1e6 + limitMs);
     const longerMs = Math.min(drawMs(overlapMs, this.#rng), this.#shareMs() / 2);
     yield* sleep(hasTakenOver() ? longerMs : 0);
@@ -194,12 +218,22 @@ export class Pacer {
     yield* this.#poll(() => run.phase === "finished");
   }
 
-  #hasTakenOver({ instance: { targets, effect } }: FaultRun, sinceNs: number): boolean {
+  #hasTakenOver(
+    { instance: { targets, effect } }: FaultRun,
+    sinceNs: number,
+    hit: readonly string[],
+  ): boolean {
     const { leadership } = this.#load;
     if (this.#scope.known.nodes.length === 1) return true;
+    const hasFailedOver = ({ failovers }: Pick<Seat, "failovers">): boolean =>
+      failovers.some(({ to, at }) => at > sinceNs && !targets.includes(to));
+    const due = leadership
+      .seats()
+      .filter(({ name, canFailOver }) => canFailOver && hit.includes(name));
+    if (due.length > 0) return due.every(hasFailedOver);
+    if (leadership.isDivided) return this.#scope.nowNs() - sinceNs >= blindHoldMs * 1e6;
     if (leadership.knowsLeader) {
-      const { failovers } = leadership;
-      if (failovers.some(({ to, at }) => at > sinceNs && !targets.includes(to))) return true;
+      if (hasFailedOver(leadership)) return true;
       // If the fault missed the leader, no failover is coming.
       const leader = leadership.leaderAt(this.#scope.nowNs());
       if (leader === null || targets.includes(leader)) return false;
@@ -209,10 +243,11 @@ export class Pacer {
     return leadership.hasWrittenSince(sinceNs + blindHoldMs * 1e6, targets[0]);
   }
 
-  /** The first failover gets all the time that it needs. Otherwise the faults share what is left of the load. */
-  #limitMs({ forMs, until }: FaultSpec): number {
+  /** The first failover of each seat gets all the time that it needs. Otherwise the faults share what is left of the load. */
+  #limitMs({ forMs, until }: FaultSpec, seat: Seat | undefined): number {
     const { spec, durationMs } = this.#scope.options;
-    const { knowsLeader, failovers } = this.#load.leadership;
+    const { knowsLeader } = this.#load.leadership;
+    const { failovers } = seat ?? this.#load.leadership;
     const wantedMs = Math.min(drawMs(forMs, this.#rng), this.#endMs - this.#scope.nowMs());
     const isFirstFailover = until === "failover" && knowsLeader && failovers.length === 0;
     if (isFirstFailover && hasRoomForFailover(spec, durationMs)) return wantedMs;
@@ -221,16 +256,19 @@ export class Pacer {
 
   /** The time for each pending attempt. After the first pass there is no hurry. */
   #shareMs(): number {
-    const left = this.#load.leadership.knowsLeader ? this.#pending : this.#guesses(this.#pending);
+    const { knowsLeader, isDivided } = this.#load.leadership;
+    const left = knowsLeader && !isDivided ? this.#pending : this.#forEachLeader(this.#pending);
     const count = this.#pass > 1 ? 1 : Math.max(1, left.length);
     return Math.max(0, this.#endMs - this.#scope.nowMs()) / count;
   }
 
-  /** Replaces each attempt on the leader with one on every node. */
-  #guesses(attempts: readonly Attempt[]): Attempt[] {
+  /** Replaces each attempt on the leader with one on every seat. Without seats, any node may be the leader. */
+  #forEachLeader(attempts: readonly Attempt[]): Attempt[] {
+    const seats = this.#load.leadership.targets().map(({ name }) => ({ seat: name }));
+    const aims = seats.length > 0 ? seats : this.#scope.known.nodes.map((guessed) => ({ guessed }));
     return attempts.flatMap((attempt) =>
-      attempt.guessed === undefined && leaderUseOf(attempt.entry) === "target"
-        ? this.#scope.known.nodes.map((guessed) => ({ ...attempt, guessed }))
+      (attempt.guessed ?? attempt.seat) === undefined && leaderUseOf(attempt.entry) === "target"
+        ? aims.map((aim) => ({ ...attempt, ...aim }))
         : attempt,
     );
   }

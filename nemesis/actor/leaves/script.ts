@@ -1,5 +1,6 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import type { ElectorateView } from "../../fault.ts";
 import { injectsIn } from "../../plan/fault-kinds.ts";
 import { leaderUseOf } from "../../plan/leader-use.ts";
 import type { Inject, Range, Step } from "../../plan/nemesis-spec.ts";
@@ -33,6 +34,8 @@ export class Script implements Task {
   #count = 0;
   #turn: Turn | undefined;
   #cast: Cast = {};
+  /** As they were when the roles were cast. */
+  #electorates: readonly ElectorateView[] = [];
   /** The steps of this round whose faults are not prepared yet. */
   #unprepared: Step[] = [];
   /** How many steps have had their turn at least once. */
@@ -59,7 +62,7 @@ export class Script implements Task {
     this.#count += 1;
     this.#turn = turn;
     this.#events.sinceNs = scope.nowNs();
-    this.#cast = castRoles(scope.known.nodes, leader, null, this.#rng);
+    this.#recast(leader, null);
     this.#unprepared = [...steps];
     if (steps[0]?.until === undefined) this.#prepare();
     this.#baselines.stop();
@@ -106,14 +109,31 @@ export class Script implements Task {
   *#until(until: NonNullable<Step["until"]>): Routine<Cause | undefined> {
     let cause: Cause | undefined;
     this.#awaited = until;
-    if (until === "new leader") {
-      const oldLeader = this.#cast.leader ?? null;
-      const leader = yield* this.#untilLeader(oldLeader);
-      this.#cast = castRoles(this.#scope.known.nodes, leader, oldLeader, this.#rng);
-    } else cause = { trigger: until, event: yield* this.#events.next(until) };
+    if (until === "new leader") yield* this.#untilNewLeader();
+    else cause = { trigger: until, event: yield* this.#events.next(until) };
     this.#awaited = undefined;
     this.#cast = { ...this.#cast, "event-node": cause ? cause.event.node : this.#cast.leader };
     return cause;
+  }
+
+  /** With several leaders, a change of any one counts. The leader of another shard is not a new leader. */
+  *#untilNewLeader(): Routine {
+    const oldLeader = this.#cast.leader ?? null;
+    if (this.#electorates.length === 0) this.#electorates = this.#scope.electorates();
+    if (this.#electorates.length === 0)
+      return this.#recast(yield* this.#untilLeader(oldLeader), oldLeader);
+    for (; ; yield* sleep(pollMs)) {
+      for (const { name, leader } of this.#scope.electorates()) {
+        const old = this.#electorates.find((one) => one.name === name)?.leader;
+        if (leader && old && leader !== old) return this.#recast(leader, old);
+      }
+    }
+  }
+
+  #recast(leader: NodeName | null, oldLeader: NodeName | null): void {
+    this.#electorates = this.#scope.electorates();
+    const { nodes } = this.#electorates.find((one) => one.leader === leader) ?? this.#scope.known;
+    this.#cast = castRoles(nodes, leader, oldLeader, this.#rng);
   }
 
   *#untilLeader(but: NodeName | null): Routine<NodeName> {

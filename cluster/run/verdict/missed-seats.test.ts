@@ -1,0 +1,67 @@
+import t from "tap";
+import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
+
+const shards = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
+const firstTargets = ({ records }: VirtualRun, count: number) =>
+  records.slice(0, count).map(({ fault, targets }) => `${fault} ${targets}`);
+
+for (const names of [["shards"], []] as const) {
+  const kind = names.length === 0 ? "undeclared" : "declared";
+
+  t.test(`each ${kind} shard fails over`, async (t) => {
+    const run = runVirtualSystem({ shards, names }, {}, { keys: { count: 20 } });
+    t.equal(run.verdict, "valid");
+    t.same(firstTargets(run, 4), ["partition n1", "partition n3", "kill n2", "kill n4"]);
+    t.match(run.exercised?.failovers, [
+      { from: "n1", to: "n2" },
+      { from: "n3", to: "n4" },
+    ]);
+    t.same(run.exercised?.claimants, names.length === 0 ? ["n1", "n3"] : undefined);
+    t.ok(run.durationMs < 100_000, "no wait reaches its limit");
+  });
+
+  t.test(`faults hit the ${kind} shard that has all the keys`, async (t) => {
+    const run = runVirtualSystem({ shards, names, busy: ["b"] });
+    t.equal(run.verdict, "valid");
+    t.same(firstTargets(run, 3), ["partition n3", "kill n4", "pause n3"]);
+    t.same(run.exercised?.shardsLeftOut?.idle, names.length === 0 ? undefined : ["a"]);
+  });
+
+  t.test(`one ${kind} shard's failover does not stand in for another's`, async (t) => {
+    const lonely = { shards: { a: ["n1"], b: ["n2", "n3", "n4", "n5"] }, names };
+    t.match(runVirtualSystem(lonely), {
+      verdict: "vacuous",
+      vacuous: [/^no failover happened in (shard a|the shard of n1):/],
+    });
+    t.equal(runVirtualSystem(lonely, { hasFailover: false }).verdict, "valid");
+  });
+}
+
+t.test("shards over the limit are named, and must be known not to hold all the keys", async (t) => {
+  const many = { ...Object.fromEntries([..."abcde"].map((name) => [name, shards.a])), z: shards.b };
+  const file = { survives: ["kill"] };
+  const blind = runVirtualSystem({ shards: many, names: ["shards"], busy: ["a"] }, file);
+  t.same(firstTargets(blind, 2), ["kill n1", "kill n1,n2,n3,n4,n5"], "one fault for five shards");
+  t.match(blind, {
+    vacuous: [/may all have gone to .*\(z\)/],
+    exercised: { shardsLeftOut: { overLimit: ["z"] } },
+  });
+  t.equal(
+    runVirtualSystem({ shards: many, names: ["shards", "shard"], busy: ["a"] }, file).verdict,
+    "valid",
+  );
+});
+
+t.test("the leader of another shard is not a script's new leader", async (t) => {
+  const script = [
+    { after: "1s", fault: "kill", nodes: "leader" },
+    { until: "new leader", fault: "pause", nodes: "new-leader" },
+  ];
+  const nemesis = { quiet: { first: "2s" }, script };
+  const run = runVirtualSystem(
+    { shards, names: ["shards"], busy: ["b"] },
+    {},
+    { duration: "10s", nemesis },
+  );
+  t.same(firstTargets(run, 2), ["kill n3", "pause n4"]);
+});

@@ -1,0 +1,64 @@
+import { schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
+import { leaderUseOf } from "../../../nemesis/plan/leader-use.ts";
+import type { FaultSpec } from "../../../nemesis/plan/nemesis-spec.ts";
+import type { Leadership } from "../../../nemesis/verdict/leadership.ts";
+import type { Exercised } from "../../../reports/result.ts";
+import { declareShards, firstFew } from "../../../reports/wording/exercised.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+
+/** What a result says about a cluster with several leaders, besides its failovers. */
+export function seatsIn(
+  leadership: Leadership,
+  workload: Workload,
+): Pick<Exercised, "claimants" | "shardsLeftOut"> {
+  const { claimants } = leadership;
+  const targets = leadership.targets().map(({ name }) => name);
+  const left = leadership
+    .seats()
+    .filter(({ name, failovers }) => !targets.includes(name) && failovers.length === 0);
+  const [idle = [], overLimit = []] = [false, true].map((serves) =>
+    left.flatMap(({ shard, isServing }) => (isServing === serves ? (shard ?? []) : [])).sort(),
+  );
+  const hasLeftOut = idle.length + overLimit.length > 0 && entriesOnEachLeader(workload).length > 0;
+  return {
+    ...(claimants.length > 0 && { claimants }),
+    ...(hasLeftOut && { shardsLeftOut: { idle, overLimit } }),
+  };
+}
+
+/** Why a run that should have failed over each of several leaders is vacuous. `advice` applies to any missing failover. */
+export function missedSeats(leadership: Leadership, workload: Workload, advice: string): string[] {
+  if (!entriesOnEachLeader(workload).some(({ until }) => until === "failover")) return [];
+  const { claimants, unreportedShards } = leadership;
+  if (leadership.knowsLeader && unreportedShards.length > 0) {
+    return [
+      `responses name shards that no node claims to lead (${firstFew(unreportedShards)}), so their failovers are unknown. Report the same names in the \`shards\` of \`leader\` or \`status\``,
+    ];
+  }
+  const missed = leadership
+    .targets()
+    .filter(({ canFailOver, failovers }) => canFailOver && failovers.length === 0);
+  if (missed.length > 0) {
+    const names = missed.map(({ name, nodes }) => name || `the group of ${firstFew(nodes)}`);
+    const sentences = [
+      `no failover happened in ${firstFew(names.sort())}: no other node became the leader and served writes`,
+      claimants.length > 0 ? `The nodes ${declareShards(claimants)}` : [],
+      workload.endsWithSchedule === true
+        ? []
+        : "Each leader needs its own fault, so the `duration` may be too short",
+      advice,
+    ];
+    return [sentences.flat().join(". ")];
+  }
+  const { overLimit = [] } = seatsIn(leadership, workload).shardsLeftOut ?? {};
+  if (leadership.knowsShards || overLimit.length === 0) return [];
+  return [
+    `the writes may all have gone to shards without a failover (${firstFew(overLimit)}). Name the \`shard\` in each response, or raise \`shards.failovers\``,
+  ];
+}
+
+function entriesOnEachLeader({ nemesis }: Workload): FaultSpec[] {
+  return schedulesOf(nemesis)
+    .flatMap(({ sequential, faults }) => (sequential === true ? faults : []))
+    .filter((entry) => leaderUseOf(entry) === "target");
+}

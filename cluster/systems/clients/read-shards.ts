@@ -1,0 +1,42 @@
+import { plainText } from "../../interfaces/plain-text.ts";
+import type { Completion, NodeStatus } from "../../interfaces/subject.ts";
+
+/** Each change of a node's role in a shard is a line of the history. */
+const shardsMax = 1000;
+
+/** The `shards` of a status have the wrong form. */
+export class ShardsError extends Error {}
+
+/** Reads the `shards` that a `leader` request or a client's `status` gives for one node. */
+export function readShards(given: unknown): NonNullable<NodeStatus["shards"]> {
+  const isMapping = typeof given === "object" && given !== null && !Array.isArray(given);
+  const entries: [string, { leader: boolean; term?: unknown }][] = isMapping
+    ? Object.entries(given)
+    : [];
+  if (!isMapping || entries.some(([, role]) => typeof role?.leader !== "boolean")) {
+    const got = plainText(String(JSON.stringify(given))).slice(0, 100);
+    throw new ShardsError(
+      `\`shards\` must be a mapping such as {"a":{"leader":true,"term":3}}, but is ${got}`,
+    );
+  }
+  if (entries.length > shardsMax)
+    throw new ShardsError(
+      `it reports ${entries.length} shards, and the limit is ${shardsMax}. Report only those that hold the test's keys`,
+    );
+  return Object.fromEntries(
+    entries.map(([name, { leader, term }]) => [plainText(name), { leader, ...readTerm(term) }]),
+  );
+}
+
+/** JSON gateways send 64-bit numbers as strings. */
+export function readTerm(given: unknown): Pick<NodeStatus, "term"> {
+  const term = Number(given ?? Number.NaN);
+  return Number.isFinite(term) ? { term } : {};
+}
+
+/** Reads the `shard` of a response. */
+export function readShard(given: unknown): Pick<Completion, "shard"> {
+  return typeof given === "string" || typeof given === "number"
+    ? { shard: plainText(String(given)) }
+    : {};
+}
