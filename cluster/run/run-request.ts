@@ -108,6 +108,8 @@ export type Load = {
   readonly extendedMs?: number;
   /** For each of those rounds, the number of `records` before it. */
   readonly roundStarts?: readonly number[];
+  /** In an extended run, the part of the schedule that asked for each fault, by id. */
+  readonly origins?: ReadonlyMap<string, unknown>;
   /** Figures about this machine, for provenance. */
   readonly machine: Readonly<Record<string, string>>;
 };

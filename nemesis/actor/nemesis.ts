@@ -134,6 +134,11 @@ export class Nemesis {
     return faultRecords(this.#injector.lines);
   }
 
+  /** See `FaultIds.origins`. */
+  origins(): ReadonlyMap<string, unknown> {
+    return this.#injector.ids.origins;
+  }
+
   shortened(): Shortened {
     return this.#injector.shortened;
   }

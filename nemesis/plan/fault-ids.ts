@@ -1,5 +1,7 @@
 /** Gives the faults of a run their ids, `NAME-N`, which are unique across all its schedules. */
 export class FaultIds {
+  /** What asked for each fault: its entry or step, and whose turn it was. Origins are compared by value. */
+  readonly origins: Map<string, unknown> = new Map();
   readonly #counts = new Map<string, number>();
   readonly #taken = new Set<string>();
 
@@ -8,10 +10,12 @@ export class FaultIds {
     this.#taken.add(id);
   }
 
-  next(name: string): string {
+  next(name: string, origin?: unknown): string {
     const count = (this.#counts.get(name) ?? 0) + 1;
     this.#counts.set(name, count);
     const id = `${name}-${count}`;
-    return this.#taken.has(id) ? this.next(name) : id;
+    if (this.#taken.has(id)) return this.next(name, origin);
+    this.origins.set(id, origin);
+    return id;
   }
 }

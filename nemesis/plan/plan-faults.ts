@@ -30,8 +30,9 @@ export function planFaults(
     })
     .sort((one, other) => one.fromMs - other.fromMs);
   const kept = spec.overlap ? drafts : oneAtATime(drafts, endMs);
-  return kept.map(({ entry: { fault, parameters }, ...window }) => {
-    const id = ids.next(fault);
+  return kept.map(({ entry, ...window }) => {
+    const { fault, parameters } = entry;
+    const id = ids.next(fault, entry);
     return { id, fault, parameters, ...window, rng: rng.fork(id) };
   });
 }

@@ -29,10 +29,8 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
   };
 }
 
-function shortfallOf({ verdict, vacuous, faults, overload }: RunResult): string | undefined {
+function shortfallOf({ verdict, vacuous, faults }: RunResult): string | undefined {
   if (verdict === "invalid" && vacuous.length > 0) return vacuous[0];
-  // In an extended run, another round may have had the fault.
-  if (overload?.extendedMs !== undefined) return undefined;
   const late = faults.flatMap(({ id, skipped }) =>
     skipped === tooLate || skipped === anotherActive ? id : [],
   );

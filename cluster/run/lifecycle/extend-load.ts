@@ -18,7 +18,7 @@ const pollMs = 100;
 const backOffAtStalledPercent = 30;
 
 /** Empty if no round was added. */
-export type Extension = Pick<Load, "extendedMs" | "roundStarts">;
+export type Extension = Pick<Load, "extendedMs" | "roundStarts" | "origins">;
 
 type Options = RunTerms & {
   readonly workload: Workload;
@@ -40,7 +40,8 @@ export function extendIfStarved(options: Options, done: (extension: Extension) =
   const startNs = clock.now();
   const elapsedMs = (): number => Math.round((clock.now() - startNs) / 1e6);
   const roundStarts: number[] = [];
-  const extension = (): Extension => ({ extendedMs: elapsedMs(), roundStarts });
+  const origins = actors.nemesis.origins();
+  const extension = (): Extension => ({ extendedMs: elapsedMs(), roundStarts, origins });
 
   function consider(round: number): void {
     options.readLoad((load) => {

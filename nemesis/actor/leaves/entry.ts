@@ -149,7 +149,7 @@ export class Entry implements Task {
     const { fault, everyMs, forMs } = this.#entry;
     if (leader !== null) scope.leaders = [leader, ...scope.leaders.filter((one) => one !== leader)];
     const nowNs = scope.nowNs();
-    const id = scope.injector.ids.next(fault);
+    const id = scope.injector.ids.next(fault, [this.#entry, this.#turn?.node]);
     const plannedMs = drawMs(forMs, this.#rng);
     const untilNs = Math.min(nowNs + plannedMs * 1e6, scope.endNs);
     const baseline = cause && this.#baselines.take(target, cause.event.node);

@@ -190,9 +190,9 @@ export class Pacer {
   }
 
   /** Returns undefined if the fault was skipped. */
-  #begin({ entry, guessed }: Attempt, each: NodeName | undefined, leader: NodeName | null) {
+  #begin({ entry, guessed, seat }: Attempt, each: NodeName | undefined, leader: NodeName | null) {
     const scope = this.#scope;
-    const id = scope.injector.ids.next(entry.fault);
+    const id = scope.injector.ids.next(entry.fault, [entry, each, guessed, seat]);
     const draw = { ...withCast(entry, { each }), rng: this.#rng.fork(id) };
     const target = scope.admission.resolveAlone(draw, guessed ?? leader);
     if (typeof target === "string") return scope.skip(entry.fault, target, id);

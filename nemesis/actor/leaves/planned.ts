@@ -46,7 +46,8 @@ export function planned(scope: Scope, windows: readonly PlannedFault[]): Task[] 
       const count = (retriedCounts.get(fault) ?? 0) + (window === first ? 1 : 0);
       if (effective.has(fault) || untilMs > endMs || count > retriedMax) return false;
       retriedCounts.set(fault, count);
-      window = { ...first, id: injector.ids.next(fault), fromMs, untilMs };
+      const id = injector.ids.next(fault, injector.ids.origins.get(first.id));
+      window = { ...first, id, fromMs, untilMs };
     }
   }
 

@@ -149,7 +149,7 @@ export class Script implements Task {
     const steps = this.#unprepared.splice(0, next === -1 ? Infinity : next);
     const reaction = steps.find(({ act }) => act !== undefined)?.act;
     for (const act of injectsIn(steps)) {
-      const id = this.#scope.injector.ids.next(act.id);
+      const id = this.#scope.injector.ids.next(act.id, [act, this.#turn?.node]);
       const target = this.#resolve(act, this.#cast);
       if (typeof target === "string") {
         this.#scope.skip(act.fault, target, id);
