@@ -2,7 +2,13 @@ import { messageOf } from "porcupine-ts";
 import type { BootOptions } from "../interfaces/control.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
-import type { CommandProbe, Readiness, ReadyProbe } from "../interfaces/ready.ts";
+import {
+  type CommandProbe,
+  probeOf,
+  type Readiness,
+  type ReadyProbe,
+  type ReadyProbes,
+} from "../interfaces/ready.ts";
 import { durationText } from "../interfaces/timeouts.ts";
 import { type CommandEnd, describeFailure } from "./command-end.ts";
 import type { NodeOutput } from "./node-output.ts";
@@ -26,11 +32,13 @@ const reasonCharsMax = 500;
 
 /** Returns a function that runs the probe once on a node. An error is a reason for not being ready, except that a slow log pattern rejects. */
 export function createReadyCheck(
-  probe: ReadyProbe,
+  probes: ReadyProbes,
   means: Means,
 ): (node: NodeName) => Promise<Readiness> {
   const reported = new Map<NodeName, string>();
   return async (node) => {
+    const probe = probeOf(probes, node);
+    if (probe === null) return { isReady: true };
     const found = await checkOnce(probe, node, means).catch((error: unknown) =>
       probe.kind === "log" ? Promise.reject(error) : notReady(messageOf(error)),
     );

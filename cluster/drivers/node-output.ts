@@ -4,6 +4,7 @@ import { messageOf } from "porcupine-ts";
 import { matchLines } from "porcupine-ts/node";
 import type { BootOptions } from "../interfaces/control.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { probeOf } from "../interfaces/ready.ts";
 import type { NodeListener } from "../interfaces/run-events.ts";
 import { hideSecrets } from "../interfaces/secrets.ts";
 
@@ -34,15 +35,17 @@ export function createNodeOutput(
   onLog?: NodeListener["onLog"],
   onFailure?: NodeListener["onFailure"],
 ): NodeOutput {
-  const pattern = ready?.kind === "log" ? ready.pattern : null;
+  const probes = ready?.kind === "by-node" ? Object.values(ready.probes) : [ready];
   const wantsAll = onDetail !== undefined || onLog !== undefined;
   const processes = new Map<string, { isMatched: boolean; isEnded: boolean }>();
   let failure: InputError | null = null;
-  const hasMatch = (lines: readonly string[]): boolean => {
+  const hasMatch = (name: string, lines: readonly string[]): boolean => {
+    const probe = probeOf(ready, name);
+    if (probe?.kind !== "log") return false;
     try {
-      return pattern !== null && failure === null && matchLines(pattern, lines).length > 0;
+      return failure === null && matchLines(probe.pattern, lines).length > 0;
     } catch (error) {
-      failure = new InputError(`${ready?.place}: ready.log: ${messageOf(error)}`);
+      failure = new InputError(`${probe.place}: ready.log: ${messageOf(error)}`);
       onFailure?.(failure);
       return false;
     }
@@ -56,7 +59,7 @@ export function createNodeOutput(
     const streams = { stdout: open(), stderr: open() };
     const take = (raw: readonly string[]): void => {
       const lines = raw.map((line) => stripVTControlCharacters(line).replace(/\r$/, ""));
-      state.isMatched ||= hasMatch(lines);
+      state.isMatched ||= hasMatch(name, lines);
       for (const line of lines) {
         onLog?.(name, hideSecrets(line));
         onDetail?.(`${name} | ${hideSecrets(line).replaceAll("\t", "  ")}`);
@@ -81,7 +84,7 @@ export function createNodeOutput(
   };
 
   return {
-    watch: pattern === null && !wantsAll ? null : watch,
+    watch: wantsAll || probes.some((probe) => probe?.kind === "log") ? watch : null,
     hasMatched(name) {
       if (failure !== null) throw failure;
       const state = processes.get(name);

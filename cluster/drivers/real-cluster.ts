@@ -9,9 +9,9 @@ import { createHttpRequester } from "./http-requester.ts";
 import { createNodeOutput, type NodeOutput } from "./node-output.ts";
 import { type ClientProxy, startClientProxy } from "./proxy/client-proxy.ts";
 import type { StartProxy } from "./proxy/proxy-process.ts";
-import { createRealControl, finish, type RealLinks } from "./real-control.ts";
+import { createRealControl, finish, memberOf, type RealLinks } from "./real-control.ts";
 import { RealCrashes } from "./real-crashes.ts";
-import type { RealNode } from "./real-node.ts";
+import { probeProcess, type RealNode } from "./real-node.ts";
 import { type FileSource, saveFiles } from "./save-files.ts";
 
 /** A side container, which runs next to the nodes. */
@@ -109,6 +109,7 @@ export async function bootCluster(
       }),
       requester,
       addresses,
+      probeProcess: (node, timeoutMs) => probeProcess(memberOf(nodes, node), timeoutMs),
       ...launcher,
       provenance,
       starts: cluster.starts ?? [],

@@ -186,8 +186,10 @@ export type ContainerPlan = {
   readonly images: readonly ImageSource[];
   /** Images for nodes that do not use `images`. */
   readonly ownImages?: Readonly<Record<NodeName, readonly ImageSource[]>>;
-  /** The port on which nodes serve clients. */
+  /** The port on which nodes serve clients. 0 for a role without a port. */
   readonly port: number;
+  /** With roles, each node's own port and disk size, and the steps that run in it before `setup`. */
+  readonly ofRole?: Readonly<Record<NodeName, Pick<ContainerPlan, "port" | "dataBytes" | "setup">>>;
   readonly containerOf: (place: NodePlace) => NodeContainer;
   /** The versions that the `upgrade` fault can switch to, by name. */
   readonly versions?: Readonly<Record<string, Version>>;
@@ -215,3 +217,10 @@ export type ContainerPlan = {
   /** The local process that replaces a container when Docker is unavailable. If absent, Docker is required. */
   readonly localOf?: (place: LocalPlace) => LocalProgram;
 };
+
+export function planOf(
+  plan: ContainerPlan,
+  node: NodeName,
+): Pick<ContainerPlan, "port" | "dataBytes"> {
+  return plan.ofRole?.[node] ?? plan;
+}

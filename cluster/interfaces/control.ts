@@ -4,10 +4,10 @@ import type { Deployment, RealDeployment } from "./deployment.ts";
 import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
 import type { LinkShape } from "./link-shape.ts";
-import type { Address, ClientLauncher, NodeName, Requester } from "./node-env.ts";
+import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
 import type { NodeStart } from "./node-start.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
-import type { Readiness, ReadyProbe } from "./ready.ts";
+import type { Readiness, ReadyProbes } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
 import type { NodeListener } from "./run-events.ts";
 import type { Timeouts } from "./timeouts.ts";
@@ -229,8 +229,9 @@ export type Cluster = {
   readonly checkReady?: (node: NodeName) => Promise<Readiness>;
   /** How clients reach nodes that run a built-in program. */
   readonly requester: Requester;
-  /** The addresses at which clients reach all other nodes. */
+  /** The addresses at which clients reach all other nodes that have a port. */
   readonly addresses: Readonly<Record<NodeName, Address>>;
+  readonly probeProcess?: ProbeProcess;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher;
   /** See `ClientEnv.programEnv`. */
@@ -284,7 +285,7 @@ export type BootOptions = {
   readonly runDir?: string;
   /** The limits of the system file; absent: the defaults. */
   readonly timeouts?: Timeouts | undefined;
-  readonly ready?: ReadyProbe | undefined;
+  readonly ready?: ReadyProbes | undefined;
   /** Aborted on Ctrl-C: boot stops and cleans up. */
   readonly signal: AbortSignal;
 };

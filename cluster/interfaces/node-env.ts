@@ -154,12 +154,19 @@ export type ClientLauncher = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
 };
 
+/** What a status request would find if the node had a port. Resolves within `timeoutMs`. */
+export type ProbeProcess = (
+  node: NodeName,
+  timeoutMs: number,
+) => Promise<"answers" | "silent" | "refused">;
+
 /** Everything a clerk may use. */
 export type ClientEnv = {
   readonly clock: Clock;
   readonly requester: Requester;
   /** Node addresses for clients that do not use `requester`. Absent in a simulation. */
   readonly addresses?: Readonly<Record<NodeName, Address>>;
+  readonly probeProcess?: ProbeProcess | undefined;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher | undefined;
   /** Returns more environment variables for a new process of a client program. */

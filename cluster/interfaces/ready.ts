@@ -30,3 +30,16 @@ export type ReadyProbe = {
 );
 
 export type CommandProbe = Extract<ReadyProbe, { readonly kind: "command" }>;
+
+/** One probe for all nodes, or for each node that of its role. */
+export type ReadyProbes =
+  | ReadyProbe
+  | {
+      readonly kind: "by-node";
+      readonly place: string;
+      readonly probes: Readonly<Record<NodeName, ReadyProbe | null>>;
+    };
+
+export function probeOf(ready: ReadyProbes | undefined, node: NodeName): ReadyProbe | null {
+  return (ready?.kind === "by-node" ? ready.probes[node] : ready) ?? null;
+}

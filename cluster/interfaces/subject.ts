@@ -3,7 +3,7 @@ import type { Deployment, Program } from "./deployment.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
-import type { ReadyProbe } from "./ready.ts";
+import type { ReadyProbes } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { Topology } from "./topology.ts";
@@ -214,7 +214,7 @@ export type Subject = {
   readonly source: Source | null;
   /** The limits that the subject states. */
   readonly timeouts?: Timeouts;
-  readonly ready?: ReadyProbe;
+  readonly ready?: ReadyProbes;
   /** How a run learns who leads: from the nodes' traces, only by polling `status`, or not at all. */
   readonly leaderFrom: "traces" | "status" | null;
   readonly customOperations: CustomOperations;

@@ -51,6 +51,11 @@ export function isPlainMajority({ groups }: Topology): boolean {
   return groups.every(({ isDefault, quorum }) => isDefault && quorum === "majority");
 }
 
+/** The role or the zone of a node. */
+export function labelOf(labels: NodesByName | undefined, node: NodeName): string | undefined {
+  return labels && Object.keys(labels).find((name) => labels[name]?.includes(node));
+}
+
 /** More than half of `count` nodes. */
 export function majoritySize(count: number): number {
   return Math.floor(count / 2) + 1;

@@ -42,28 +42,28 @@ const sandbox = createContext(Object.freeze({ ...helpers }));
 
 /**
  * Compiles a template whose expressions may use `names`. `$${` produces `${`, and `$NAME` is left for the shell. Throws a
- * `TemplateError` if an expression is not valid JavaScript or uses another name. `variant` has the values of the system's variant.
+ * `TemplateError` if an expression is not valid JavaScript or uses another name. `constants` has objects such as `variant`.
  */
 export function compileTemplate(
   text: string,
   names: readonly string[],
-  variant?: object,
+  constants: Readonly<Record<string, object>> = {},
 ): Template {
   const parts: (string | Template)[] = [];
   let literal = "";
   let at = 0;
+  const fixed = Object.keys(constants);
   while (at < text.length) {
     if (text.startsWith("$${", at)) {
       literal += "${";
       at += 3;
     } else if (text.startsWith("${", at)) {
-      const { value, end } = compileExpression(
-        text,
-        at + 2,
-        variant ? [...names, "variant"] : names,
+      const { value, end } = compileExpression(text, at + 2, [...names, ...fixed]);
+      checkMembers(text.slice(at, end), at, constants);
+      parts.push(
+        literal,
+        fixed.length > 0 ? (values) => value({ ...values, ...constants }) : value,
       );
-      if (variant) checkDimensions(text.slice(at, end), at, Object.keys(variant));
-      parts.push(literal, variant ? (values) => value({ ...values, variant }) : value);
       literal = "";
       at = end;
     } else {
@@ -80,11 +80,16 @@ export function compileTemplate(
     parts.map((part) => (typeof part === "string" ? part : String(part(values)))).join("");
 }
 
-/** A misspelled dimension would silently become `undefined`. */
-function checkDimensions(expression: string, offset: number, known: readonly string[]): void {
-  for (const [use, name = ""] of expression.matchAll(/(?<![\w.])variant\.(\w+)/g)) {
-    if (known.includes(name)) continue;
-    throw new TemplateError(`unknown \`${use}\`; \`variants\` has ${known.join(", ")}`, offset);
+/** A misspelled dimension or role would silently become `undefined`. */
+function checkMembers(expression: string, offset: number, constants: object): void {
+  for (const [owner, members] of Object.entries(constants)) {
+    const known = Object.keys(members);
+    const uses = new RegExp(`(?<![\\w.])${owner}(?:\\.(\\w+)|\\[["']([\\w-]+)["']\\])`, "g");
+    for (const [use, plain, quoted] of expression.matchAll(uses)) {
+      if (known.includes(plain ?? quoted ?? "")) continue;
+      const key = owner === "variant" ? "variants" : owner;
+      throw new TemplateError(`unknown \`${use}\`; \`${key}\` has ${known.join(", ")}`, offset);
+    }
   }
 }
 

@@ -1,5 +1,5 @@
 import { mapValues } from "../interfaces/callbacks.ts";
-import type { LocalPlace, NodePlace } from "../interfaces/container.ts";
+import { type LocalPlace, type NodePlace, planOf } from "../interfaces/container.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { Template } from "./compile-template.ts";
 import type { System } from "./system.ts";
@@ -15,7 +15,7 @@ export function placeValues({ node, nodes, ip }: NodePlace, port: number): Place
     index: nodes.indexOf(node) + 1,
     first: nodes[0],
     others: nodes.filter((other) => other !== node),
-    address: `${node}:${port}`,
+    address: port === 0 ? node : `${node}:${port}`,
     ip,
     secret: secrets,
   };
@@ -39,9 +39,11 @@ export function requestValues(
   { deployment }: Pick<System, "deployment">,
   addresses: Readonly<Record<NodeName, Address>>,
 ): Readonly<Record<NodeName, PlaceValues>> {
-  const nodes = Object.keys(addresses);
+  // A node without a port has no address.
+  const nodes = Object.keys((deployment.kind === "containers" && deployment.ofRole) || addresses);
   return mapValues(addresses, ({ host: ip, port }, node) => {
-    if (deployment.kind === "containers") return placeValues({ node, nodes, ip }, deployment.port);
+    if (deployment.kind === "containers")
+      return placeValues({ node, nodes, ip }, planOf(deployment, node).port);
     const own = deployment.addresses[node] ?? { host: ip, port };
     const values = placeValues({ node, nodes, ip: own.host }, own.port);
     return { ...values, address: `${own.host}:${own.port}` };

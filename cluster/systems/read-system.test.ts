@@ -231,12 +231,12 @@ t.test("nodes may be services of a Compose file", async (t) => {
   t.throws(() => read(t, files, "plain.yaml"), /:3:1: ignore: applies only to a Compose file/);
 });
 
-t.test("a system has up to 15 nodes, and the error names that limit", async (t) => {
+t.test("a system has up to 50 nodes, and the error names that limit", async (t) => {
   const withNodes = (nodes: string): System => read(t, { "system.yaml": `${etcd}nodes: ${nodes}` });
-  const system = withNodes("15");
-  t.equal(system.nodesDefault, 15);
+  const system = withNodes("50");
+  t.equal(system.nodesDefault, 50);
   t.ok(system.nodeCounts.includes(9));
-  t.throws(() => withNodes("16"), /nodes: expected a number from 1 to 15, .*got 16/);
-  const addresses = Array.from({ length: 16 }, (_, at) => `http://127.0.0.1:${2000 + at}`);
-  t.throws(() => withNodes(`[${addresses}]`), /nodes: expected .* a list of at most 15 /);
+  t.throws(() => withNodes("51"), /nodes: expected a number from 1 to 50, .*got 51/);
+  const addresses = Array.from({ length: 51 }, (_, at) => `http://127.0.0.1:${2000 + at}`);
+  t.throws(() => withNodes(`[${addresses}]`), /nodes: expected .* a list of at most 50 /);
 });

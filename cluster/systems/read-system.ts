@@ -21,6 +21,7 @@ import {
   parseYamlSource,
   type YamlSource,
 } from "../../workloads/yaml/yaml-source.ts";
+import { mapValues } from "../interfaces/callbacks.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
 import { checkRequests, warnAnswers } from "./check-requests.ts";
@@ -31,10 +32,12 @@ import { builtInModels, checkCustomOperations, checkOperationNames } from "./cus
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
+import { checkTopology } from "./roles/check-topology.ts";
+import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
 import type { System, SystemPart } from "./system.ts";
 import { checkSystemChecks, readSystemChecks } from "./system-checks.ts";
-import type { SystemConfig, VersionConfig } from "./system-config.ts";
+import type { RoleConfig, SystemConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
@@ -61,21 +64,21 @@ export function readSystem(
 ): System {
   const { source, chosen } = readVariant(path, variant);
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
-  const written = source.value as SystemConfig;
-  throwIfAny([...checkCompose(written)].map(source.locate));
+  throwIfAny([...checkTopology(source.value as SystemConfig)].map(source.locate));
+  const written = withAllNodes(source.value as SystemConfig);
+  throwIfAny(checkWithRoles(written, checkCompose).map(source.locate));
   const folderOf = (path: Path): string =>
     dirname(resolve(source.locate({ path, message: "" }).file));
   const problems = [
     ...checkOperationNames(written),
     ...checkCustomOperations(written),
     ...checkSystemChecks(written, folderOf),
-    ...checkRequests(written),
     ...checkGuarantees(written),
     ...checkTimeouts(written.timeouts),
-    ...checkReady(written),
-    ...checkData(written.data),
+    ...checkWithRoles(written, checkRequests, checkReady, checkLocal, ({ data }) =>
+      checkData(data),
+    ),
     ...checkVersions(written),
-    ...checkLocal(written),
     ...checkRunningNodes(written),
   ];
   const compose = composeOf(written, folderOf, kept);
@@ -87,8 +90,8 @@ export function readSystem(
   const context = { folderOf, placeOf, report, compose, variant: chosen?.values };
   const system = convertSystem(written, resolve(path), context);
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
-  const text = textToKeep(written);
-  const isWhole = text === stringify(written);
+  const text = textToKeep(source.value);
+  const isWhole = text === stringify(source.value);
   const files = copiedFiles(written, folderOf);
   const { name: _, ...certificates } = typeof written.tls === "object" ? written.tls : {};
   const ofTls = Object.entries(certificates).map(([key, file]) =>
@@ -104,10 +107,11 @@ export function readSystem(
   const warnings = [...warnAnswers(written), ...warnCertificates(parts)].map(source.locate);
   printWarnings([...warnings, ...(compose?.notes ?? [])], onWarning);
   const sources = [...parts.map(({ path }) => path), ...namedFolders(system)];
-  const { local } = written;
   const programs = [
     ...(system.client.kind === "program" ? [system.client] : []),
-    ...(local === undefined ? [] : [{ command: local, folder: folderOf(["local"]) }]),
+    ...softwareIn(written).flatMap(([{ local }, at]) =>
+      local === undefined ? [] : [{ command: local, folder: folderOf([...at, "local"]) }],
+    ),
   ];
   return {
     ...system,
@@ -133,8 +137,7 @@ export function readAllVariants(
   const read = (variant?: Variant): System =>
     readSystem(path, models, (warning) => warnings.add(warning), undefined, variant);
   const first = read();
-  // A mistake in one value appears in many combinations.
-  const problems = new Map<string, Problem>();
+  const problems: Problem[] = [];
   const others = allVariants(first.variants?.dimensions ?? {})
     .slice(1)
     .flatMap((variant) => {
@@ -142,11 +145,11 @@ export function readAllVariants(
         return [read(variant)];
       } catch (error) {
         if (!(error instanceof WorkloadError)) throw error;
-        for (const problem of error.problems) problems.set(JSON.stringify(problem), problem);
+        problems.push(...error.problems);
         return [];
       }
     });
-  throwIfAny([...problems.values()]);
+  throwIfAny(problems);
   for (const warning of warnings) onWarning?.(warning);
   return [first, ...others];
 }
@@ -166,17 +169,32 @@ function readVariant(path: string, asked: Variant) {
   return { source: { ...whole, value: { ...value, variants: chosen.narrowed }, locate }, chosen };
 }
 
-/** The files that are copied into the nodes, in any version. */
+/** Checks the top-level keys, and each role as a file of its own. */
+function checkWithRoles(
+  written: SystemConfig,
+  ...checks: ((file: SystemConfig) => Iterable<Diagnostic>)[]
+): Diagnostic[] {
+  const check = (file: SystemConfig): Diagnostic[] => checks.flatMap((one) => [...one(file)]);
+  const ofRoles = roleFiles(written).flatMap(({ merged, pathOf }) =>
+    check(merged).map((finding) => ({ ...finding, path: pathOf(finding.path) })),
+  );
+  return [...check(written), ...ofRoles];
+}
+
+/** The mappings that say what nodes run, with their paths: the top level, the versions and the roles. */
+function softwareIn(written: SystemConfig): (readonly [Partial<RoleConfig>, Path])[] {
+  const under = (key: "versions" | "roles") =>
+    Object.entries(written[key] ?? {}).map(([name, part]) => [part, [key, name]] as const);
+  return [[written, []], ...under("versions"), ...under("roles")];
+}
+
+/** The files that are copied into the nodes. */
 function copiedFiles(written: SystemConfig, folderOf: (path: Path) => string): string[] {
-  const filesOf = ({ files = {} }: VersionConfig, at: Path): string[] =>
+  return softwareIn(written).flatMap(([{ files = {} }, at]) =>
     Object.entries(files).map(([path, file]) =>
       resolve(folderOf([...at, "files", path]), typeof file === "string" ? file : file.from),
-    );
-  const versions = Object.entries(written.versions ?? {});
-  return [
-    ...filesOf(written, []),
-    ...versions.flatMap(([name, version]) => filesOf(version, ["versions", name])),
-  ];
+    ),
+  );
 }
 
 /** Null if the nodes are not Compose services. */
@@ -194,6 +212,7 @@ function composeOf(
 /** Nodes of an existing cluster need no image, and Compose services define their own. */
 function schemaOf(value: unknown, models: ModelFunctions): Schema {
   const written = mappingIn(value) as Partial<SystemConfig>;
+  if (written.roles !== undefined) return systemSchema(models.keys(), "roles");
   if (runningPlaces(written) !== null) return systemSchema(models.keys(), "running");
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");
 }
@@ -203,6 +222,7 @@ function* namedFolders({ deployment, client }: Pick<System, "deployment" | "clie
   const images = [
     containers,
     containers?.client,
+    ...Object.values(containers?.ownImages ?? {}).map((images) => ({ images })),
     ...Object.values(containers?.versions ?? {}),
   ].flatMap((user) => user?.images ?? []);
   for (const image of images) if ("build" in image) yield image.build;
@@ -235,8 +255,7 @@ export function readExtended(
 }
 
 function inherit(base: Mapping, own: Mapping): Mapping {
-  // A probe replaces the inherited one, which may be of another kind.
-  const merged = mappingIn(overlay("ready" in own ? { ...base, ready: false } : base, own));
+  const merged = mappingIn(overlay(withoutReplaced(base, own), own));
   // An existing cluster may extend the file of a system that Whitewater starts.
   if (runningPlaces(merged as SystemConfig) !== null) {
     const dropped: string[] = ownNodeKeys.filter((key) => !(key in own));
@@ -247,6 +266,17 @@ function inherit(base: Mapping, own: Mapping): Mapping {
   if (!forms.some(isMapping) || !forms.some((form) => typeof form === "string")) return merged;
   const [under, over] = forms.map((form) => dataOf(form as DataConfig));
   return { ...merged, data: overlay(under, over) };
+}
+
+/** A probe replaces the inherited one, which may be of another kind. Roles replace the inherited `nodes` and `needs`. */
+function withoutReplaced(base: Mapping, own: Mapping): Mapping {
+  const kept = "ready" in own ? { ...base, ready: false } : base;
+  if (!("roles" in own)) return kept;
+  const { nodes: _nodes, needs: _needs, roles, ...others }: Mapping = kept;
+  const ownRoles = mappingIn(own["roles"]);
+  const keptOf = (role: unknown, name: string) =>
+    withoutReplaced(mappingIn(role), mappingIn(ownRoles[name]));
+  return { ...others, roles: mapValues(mappingIn(roles), keptOf) };
 }
 
 /**
@@ -285,7 +315,7 @@ function has(value: unknown, [step, ...rest]: Path): boolean {
 
 /** A local process would skip the container's setup, and so behave as a different store. */
 function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
-  if (written.local === undefined) return;
+  if (softwareIn(written).every(([{ local }]) => local === undefined)) return;
   const paths = [["compose"], ["files"], ["setup"], ["admin"], ["restart"], ["client", "image"]];
   for (const path of paths.filter((path) => has(written, path))) {
     const message = `${path.join(".")}: needs containers, so it cannot be combined with \`local\``;

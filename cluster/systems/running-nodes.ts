@@ -3,7 +3,15 @@ import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { SystemConfig } from "./system-config.ts";
 
 /** The keys that an existing cluster rejects, and does not inherit. */
-export const ownNodeKeys = ["data", "versions", "variants", "assertions"] as const;
+export const ownNodeKeys = [
+  "data",
+  "versions",
+  "variants",
+  "assertions",
+  "roles",
+  "entry",
+  "zoneLatency",
+] as const;
 
 /** The addresses of an existing cluster's nodes, by their names in a run: n1, n2, ... */
 export function addressesOf(

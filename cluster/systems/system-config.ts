@@ -44,6 +44,16 @@ export type VersionConfig = Partial<
   Pick<SystemConfig, "image" | "command" | "user" | "env" | "files">
 >;
 
+export type NeedsConfig = "majority" | "all" | "any" | number;
+
+export type RoleConfig = VersionConfig &
+  Pick<SystemConfig, "local" | "ready" | "setup" | "needs"> & {
+    readonly nodes: number | readonly string[];
+    readonly port?: number | false;
+    readonly data?: DataConfig | false;
+    readonly leader?: SystemConfig["leader"] | false;
+  };
+
 /** A system file that fits its schema, with the current name of each key. */
 export type SystemConfig = {
   readonly system: string;
@@ -63,6 +73,18 @@ export type SystemConfig = {
   /** Only the chosen values, which are already merged into the other keys. */
   readonly variants?: Readonly<Record<string, unknown>>;
   readonly nodes?: number | readonly string[];
+  readonly roles?: Readonly<Record<string, RoleConfig>>;
+  readonly entry?: string | readonly string[];
+  readonly needs?: NeedsConfig;
+  readonly zones?: string[] | Readonly<Record<string, readonly string[]>>;
+  readonly zoneLatency?: string;
+  readonly shards?:
+    | false
+    | {
+        readonly needs?: NeedsConfig;
+        readonly leaders?: NeedsConfig;
+        readonly failovers?: number;
+      };
   readonly port: number;
   readonly commands?: Readonly<Record<string, string>>;
   readonly admin?: Readonly<Record<string, string>>;

@@ -4,7 +4,6 @@ import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
 import type { StatusProbe, Subject } from "../interfaces/subject.ts";
-import { oneGroup } from "../interfaces/topology.ts";
 import { environmentOf, keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
@@ -30,6 +29,7 @@ export function systemSubject(system: System): Subject {
     return clients;
   };
   const { customOperations } = system;
+  const hasLeaderRequest = Object.values(system.leaders ?? [system.leader]).some(Boolean);
   return {
     customOperations,
     valueBytesMax: system.valueBytesMax,
@@ -53,12 +53,12 @@ export function systemSubject(system: System): Subject {
       survivesDataLoss: promises(system, "data-loss"),
       allowsRestartAll: system.allowsRestartAll,
     },
-    topology: oneGroup,
+    topology: system.topology,
     source: sourceOf(system),
     adminCommands: adminCommandsOf(system),
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
-    leaderFrom: system.leader === null && system.client.kind !== "program" ? null : "status",
+    leaderFrom: hasLeaderRequest || system.client.kind === "program" ? "status" : null,
     ...(system.ready !== null && { ready: system.ready }),
     bugs: [],
     options: {},
@@ -71,10 +71,12 @@ export function systemSubject(system: System): Subject {
         timeoutMs,
         seed,
       }),
-    startClients: (env, nodes, count, homes = []) =>
-      clientsOf(env).start(
-        Array.from({ length: count }, (_, thread) => userOf(system, nodes, thread, homes[thread])),
-      ),
+    startClients: (env, nodes, count, homes = []) => {
+      const { entry = nodes } = system.topology(nodes);
+      return clientsOf(env).start(
+        Array.from({ length: count }, (_, thread) => userOf(system, entry, thread, homes[thread])),
+      );
+    },
     endClients: (env) => {
       runs.get(env.addresses)?.end();
       runs.delete(env.addresses);
@@ -146,7 +148,8 @@ export async function checkSystem(options: {
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
   readonly sendsCustomWrites?: boolean;
 }): Promise<void> {
-  const { system, env, nodes } = options;
+  const { system, env } = options;
+  const nodes = system.topology(options.nodes).entry ?? options.nodes;
   refuseOnWindows(system);
   const clients = options.clients ?? new RunClients(system, env);
   const userAt = (home: NodeName): ProgramUser => ({
@@ -182,7 +185,7 @@ export async function checkSystem(options: {
   options.signal.addEventListener("abort", end, { once: true });
   try {
     for (const model of system.models)
-      await runPreflight({ ...options, system: { ...system, model }, ask });
+      await runPreflight({ ...options, nodes, system: { ...system, model }, ask });
   } finally {
     options.signal.removeEventListener("abort", end);
     if (options.clients === undefined) end();

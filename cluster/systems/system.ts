@@ -3,9 +3,11 @@ import type { CheckSpec } from "../../workloads/workload.ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
-import type { ReadyProbe } from "../interfaces/ready.ts";
+import type { NodeName } from "../interfaces/node-env.ts";
+import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
+import type { Topology } from "../interfaces/topology.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Template } from "./compile-template.ts";
@@ -58,6 +60,10 @@ export type SystemClient =
 
 /** The request that shows whether a node is the leader. */
 export type LeaderRequest = RequestText & {
+  /** The location, such as `system.yaml:16:1`. */
+  readonly place: string;
+  /** The name of the role, if the request is that role's own. */
+  readonly group?: string;
   readonly isLeader: Template | null;
   /** Replaces `isLeader` and `term`. */
   readonly shards: Template | null;
@@ -102,6 +108,7 @@ export type System = {
   readonly nodesDefault: number;
   /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];
+  readonly topology: (nodes: readonly NodeName[]) => Topology;
   readonly deployment: ContainerPlan | RunningCluster;
   /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
   readonly model: string;
@@ -122,7 +129,7 @@ export type System = {
   readonly valueBytesMax: number;
   readonly timeouts: Timeouts;
   /** Null: a node is ready as soon as it responds. */
-  readonly ready: ReadyProbe | null;
+  readonly ready: ReadyProbes | null;
   readonly client: SystemClient;
   /** Null: requests are not encrypted. */
   readonly tls: Tls | null;
@@ -132,6 +139,8 @@ export type System = {
   readonly tryNextNode: readonly RegExp[];
   /** Null: the nodes do not report the leader. */
   readonly leader: LeaderRequest | null;
+  /** With roles, what replaces `leader` for each node. False: the node never leads. */
+  readonly leaders?: Readonly<Record<NodeName, LeaderRequest | null | false>>;
   /** Null: requests need no token. */
   readonly logIn: LoginRequest | null;
 };

@@ -89,7 +89,10 @@ export class Load {
   }
 
   setLeader(leader: NodeName): void {
-    const followers = this.#options.nodes.filter((node) => node !== leader);
+    const { nodes } = this.#options;
+    // Clients cannot move to the leader of a role that they do not connect to.
+    if (!nodes.includes(leader)) return;
+    const followers = nodes.filter((node) => node !== leader);
     for (const team of this.#runners.keys()) {
       const wasHomeless = isHomeless(team);
       if (team.group.node === "leader") team.home = leader;

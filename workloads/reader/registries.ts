@@ -37,4 +37,4 @@ export type Registries = {
 };
 
 /** The largest cluster. A system file may use any size up to this; built-in subjects list their own sizes. */
-export const nodesMax = 15;
+export const nodesMax = 50;

@@ -91,7 +91,7 @@ const mistakes: readonly { name: string; from: string; to: string; says: string 
     name: "more nodes than memory",
     from: "duration",
     to: "nodes: 1000000000\nnemesis: { faults: [{ fault: pause, nodes: n9, for: 3s }] }\nduration",
-    says: "w.yaml:3:8: nodes: expected an integer from 1 to 15, got 1000000000",
+    says: "w.yaml:3:8: nodes: expected an integer from 1 to 50, got 1000000000",
   },
   {
     name: "unknown option of a checker",

@@ -32,7 +32,9 @@ function formatProblem({ file, line, column, message }: Problem): string {
 /** Throws the problems, if any, ordered by file and line. */
 export function throwIfAny(problems: readonly Problem[]): void {
   if (problems.length === 0) return;
-  const byPlace = [...problems].sort(
+  // One mistake is found again in each role or variant that inherits it.
+  const distinct = new Map(problems.map((problem) => [JSON.stringify(problem), problem]));
+  const byPlace = [...distinct.values()].sort(
     (a, b) => a.file.localeCompare(b.file) || a.line - b.line || a.column - b.column,
   );
   throw new WorkloadError(byPlace);

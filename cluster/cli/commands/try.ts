@@ -142,9 +142,10 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
     seed: 0,
     onProgress: output.progress,
   });
-  const { requester, addresses, clientLauncher, control } = cluster;
+  const { requester, addresses, clientLauncher, probeProcess, control } = cluster;
   const logFolder = join(runDir, "logs");
-  const env = { clock: createHostClock(originNs), requester, addresses, clientLauncher, logFolder };
+  const clock = createHostClock(originNs);
+  const env = { clock, requester, addresses, clientLauncher, probeProcess, logFolder };
   const requests = new RequestLog(output.say);
   const sent = new Set<string>();
   try {

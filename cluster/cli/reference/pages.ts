@@ -100,7 +100,10 @@ function fileRegions(registries: FullRegistries): Regions {
     options: groupedKeyTable("System", [...registries.subjects.keys()], options),
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
     system: keyTable(
-      without(/image[.[]|\.files\.|^\w+\.(headers|body)/, systemSchema(registries.models.keys())),
+      without(
+        /image[.[]|\.files\.|^\w+\.(headers|body)|^roles\.[^.]+\.\w+\./,
+        systemSchema(registries.models.keys()),
+      ),
     ),
   };
 }

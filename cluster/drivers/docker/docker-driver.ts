@@ -4,6 +4,7 @@ import type { BootOptions, Driver } from "../../interfaces/control.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError, interruptible } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
+import { probeOf } from "../../interfaces/ready.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { defaultStartMs } from "../../interfaces/timeouts.ts";
 import { allSettled } from "../all-settled.ts";
@@ -107,8 +108,11 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
     publishOn,
     agentCode: agent.code,
     nodeCode: software.code,
-    port: software.port,
-    ...(ready?.kind === "http" && ready.port !== null && { readyPort: ready.port }),
+    portsOf(node: string) {
+      const { port: client } = containersOf(boot)?.ofRole?.[node] ?? software;
+      const probe = probeOf(ready, node);
+      return { client, ready: (probe?.kind === "http" && probe.port) || client };
+    },
     ...wantsOf(boot),
     hasAssertions: containersOf(boot)?.hasAssertions === true,
     topology: topologyOf(boot),

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { execa } from "execa";
 import type { LocalProgram } from "../../interfaces/container.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
@@ -115,6 +116,7 @@ export function createNodeProcess({
       return sendClock();
     },
     pid: () => current?.pid ?? null,
+    state: () => stateOf(current),
     isRunning: () => current !== null && !current.isPaused,
     leave(socket) {
       const line = `${JSON.stringify({ stayWith: socket } satisfies NodeCommand)}\n`;
@@ -123,6 +125,13 @@ export function createNodeProcess({
     },
     read: (file, bytesMax) => readTail(files[file], bytesMax),
   };
+}
+
+async function stateOf(current: Incarnation | null): Promise<"running" | "paused" | "gone"> {
+  if (current === null) return "gone";
+  // Only Linux has this file. Elsewhere, the last signal decides.
+  const status = await readFile(`/proc/${current.pid}/status`, "utf8").catch(() => null);
+  return (status?.includes("State:\tT") ?? current.isPaused) ? "paused" : "running";
 }
 
 type Child = ReturnType<typeof spawnNode>;

@@ -41,7 +41,7 @@ async function createProcesses(
   const workspace = await createWorkspace(boot.run);
   cleanUps.push(() => rm(workspace, { recursive: true, force: true }));
   const { isOurs, provenance, programOf } = await prepareSoftware(boot, workspace);
-  const hasAssertions = containersOf(boot)?.hasAssertions === true;
+  const { hasAssertions, ofRole } = containersOf(boot) ?? {};
   const output = hasAssertions ? await openLocalOutput(boot.run, cleanUps) : null;
   signal.throwIfAborted();
 
@@ -99,7 +99,9 @@ async function createProcesses(
     assertions: output && createCollector({ nodes: output, clients: output }, originNs),
     nodes: processes,
     links: linksOf(proxy, processes, isOurs),
-    clients: Object.fromEntries(nodes.map((node, at) => [node, addressAt(at)])),
+    clients: Object.fromEntries(
+      nodes.flatMap((node, at) => (ofRole?.[node]?.port === 0 ? [] : [[node, addressAt(at)]])),
+    ),
     provenance: {
       driver: "process",
       ...provenance,

@@ -111,14 +111,15 @@ export function createClientsAndNemesis(options: {
     rng.fork("workload"),
     subject.customOperations,
   );
+  const { entry = control.nodes } = topologyOf(context);
   const interpreter = createInterpreter({
     workload,
-    nodes: control.nodes,
+    nodes: entry,
     generator,
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
-    openClient: clientOpener(context, options.openClientEnv ?? (() => env), control.nodes),
+    openClient: clientOpener(context, options.openClientEnv ?? (() => env), entry),
     record: recorder.record,
   });
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);

@@ -164,10 +164,10 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     onProgress,
     signal: request.drainSignal,
   });
-  const { requester, addresses, clientLauncher, programEnv } = cluster;
+  const { requester, addresses, clientLauncher, programEnv, probeProcess } = cluster;
   const logFolder = join(request.runDir, "logs");
   const clock = createHostClock(originNs);
-  const env = { clock, requester, addresses, clientLauncher, programEnv, logFolder };
+  const env = { clock, requester, addresses, clientLauncher, programEnv, probeProcess, logFolder };
   try {
     onProgress("waiting for all nodes to respond and elect a leader");
     const signal = request.drainSignal;

@@ -35,7 +35,7 @@ export function withSystem(
 /** A workload has the key `system` too, so other keys decide. */
 export function isSystemFile({ file, text }: NamedFile): boolean {
   const written = mappingIn(parseYamlSource(file, text).value);
-  const hasOwnKey = ["image", "compose", "extends", "port"].some((key) => key in written);
+  const hasOwnKey = ["image", "compose", "extends", "port", "roles"].some((key) => key in written);
   return hasOwnKey || Array.isArray(written["nodes"]);
 }
 

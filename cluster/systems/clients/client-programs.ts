@@ -6,6 +6,7 @@ import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts"
 import { hideSecrets } from "../../interfaces/secrets.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
+import { labelOf, type Topology } from "../../interfaces/topology.ts";
 import type { SystemClient } from "../system.ts";
 import { type ProgramAnswer, ProgramProcess } from "./program-process.ts";
 import { ProgramSpares } from "./program-spares.ts";
@@ -15,6 +16,9 @@ export type ProgramClient = Extract<SystemClient, { readonly kind: "program" }>;
 export type ProgramPlace = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
   readonly nodes: readonly NodeName[];
+  /** The nodes in `ADDRESSES`. Default: all. */
+  readonly entry?: readonly NodeName[];
+  readonly roles?: Topology["roles"];
   /** Runs programs in a container. Absent: they run on this machine. */
   readonly launch?: LaunchProgram | undefined;
   readonly programEnv?: ClientEnv["programEnv"];
@@ -239,7 +243,12 @@ export class ClientPrograms {
   }
 
   #senderOf({ number, home }: Omit<ProgramUser, "name">): Readonly<Record<string, unknown>> {
-    return this.#client.isShared ? { client: number, address: this.#addressOf(home) } : {};
+    if (!this.#client.isShared) return {};
+    return {
+      client: number,
+      address: this.#addressOf(home),
+      role: labelOf(this.#place.roles, home),
+    };
   }
 
   #slotOf({ name }: ProgramUser): string {
@@ -285,8 +294,11 @@ export class ClientPrograms {
   /** `status` is optional, so a process that gets nothing else cannot show a problem with the program. */
   #spawn(home: NodeName, log: (text: string) => void, getsOperations: boolean): ProgramProcess {
     const { isShared, command, folder } = this.#client;
-    const { nodes, launch, programEnv } = this.#place;
-    const own = isShared ? {} : { NODE: home, ADDRESS: this.#addressOf(home) };
+    const { nodes, entry = nodes, roles, launch, programEnv } = this.#place;
+    const role = labelOf(roles, home);
+    const own = isShared
+      ? {}
+      : { NODE: home, ADDRESS: this.#addressOf(home), ...(role && { ROLE: role }) };
     return new ProgramProcess({
       command,
       launch,
@@ -294,7 +306,7 @@ export class ClientPrograms {
       env: {
         ...programEnv?.(),
         ...own,
-        ADDRESSES: nodes.map((node) => this.#addressOf(node)).join(","),
+        ADDRESSES: entry.map((node) => this.#addressOf(node)).join(","),
       },
       log,
       onProblem: (sentence) => {

@@ -52,11 +52,12 @@ export async function queryLeader(
     if (leader.shards !== null)
       return { kind: "answers", status: { shards: readShards(leader.shards(seen)) } };
     const role = leader.isLeader?.(seen) === true ? "leader" : "follower";
-    return { kind: "answers", status: { role, ...readTerm(leader.term?.(seen)) } };
+    const group = leader.group === undefined ? {} : { group: leader.group };
+    return { kind: "answers", status: { role, ...group, ...readTerm(leader.term?.(seen)) } };
   } catch (error) {
     const start = `${status ?? ""} ${plainText(text).slice(0, unreadCharsMax)}`.trim();
     const unread = error instanceof ShardsError ? error.message : start;
-    return { kind: "silent", unread, place: system.placeOf(["leader"]) };
+    return { kind: "silent", unread, place: leader.place };
   }
 }
 

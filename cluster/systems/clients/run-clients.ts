@@ -21,7 +21,8 @@ export type ClientPlace = ProgramUser &
 export class RunClients {
   readonly #system: System;
   readonly #addresses: Readonly<Record<NodeName, Address>>;
-  readonly #nodes: readonly NodeName[];
+  readonly #entry: readonly NodeName[];
+  readonly #probeProcess: ClientEnv["probeProcess"];
   readonly #places: Readonly<Record<NodeName, PlaceValues>>;
   readonly #versions = new VersionNumbers();
   readonly #connections: Connections;
@@ -32,28 +33,35 @@ export class RunClients {
   /** An existing cluster holds keys of other users and of earlier runs. */
   readonly #keyPrefix: string;
 
-  constructor(system: System, { addresses, logFolder, clientLauncher, programEnv }: ClientEnv) {
+  constructor(system: System, env: ClientEnv) {
+    const { addresses, logFolder, clientLauncher, programEnv } = env;
     if (addresses === undefined) throw new RangeError("a system needs nodes that have addresses");
     const { client } = system;
     this.#system = system;
     this.#connections = new Connections(system.tls);
     this.#logIn = system.logIn && new LogIn(system.logIn);
     this.#addresses = addresses;
-    this.#nodes = Object.keys(addresses);
+    const nodes = Object.keys(addresses);
+    const { entry = nodes, roles } = system.topology(nodes);
+    this.#entry = entry;
+    this.#probeProcess = env.probeProcess;
     this.#places = requestValues(system, addresses);
     this.programs =
       client.kind === "http"
         ? null
         : new ClientPrograms(client, {
             addresses: clientLauncher?.addresses ?? addresses,
-            nodes: this.#nodes,
+            nodes,
+            entry,
+            roles,
             logFolder,
             launch: clientLauncher?.launch,
             programEnv,
             startMs: system.timeouts.startMs,
           });
     this.#keyPrefix = system.deployment.kind === "external" ? `whitewater-${randomUUID()}-` : "";
-    this.#status = this.programs && new ProgramStatus(this.programs, this.#nodes);
+    const asked = nodes.filter((node) => this.#leaderOf(node) === null);
+    this.#status = this.programs && new ProgramStatus(this.programs, asked);
   }
 
   /** A sentence describing a problem with the client program; null if none is known. */
@@ -75,14 +83,14 @@ export class RunClients {
       return openProgramClient({ programs: this.programs, user, model, timeoutMs, versions });
     }
     if (client.kind !== "http") throw new RangeError("a client program has been started");
-    const [addresses, nodes] = [this.#addresses, this.#nodes];
+    const [addresses, nodes] = [this.#addresses, this.#entry];
     const shared = { addresses, nodes, versions, logIn: this.#logIn };
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }
 
   /** Resolves when the client programs of these users, those for `status` and the spares are ready. */
   async start(users: readonly ProgramUser[]): Promise<void> {
-    const status = this.#system.leader === null ? this.#status : null;
+    const status = this.#status;
     const respondsToStatus = await this.programs?.start([...users, ...(status?.users ?? [])]);
     if (respondsToStatus === true) status?.reset();
   }
@@ -90,15 +98,27 @@ export class RunClients {
   /** Whether a node is serving, and the status that the node or the client program reports. */
   async status(node: NodeName, timeoutMs: number): Promise<StatusProbe> {
     const address = this.#addresses[node];
-    if (address === undefined) throw new RangeError(`no node ${node}`);
-    if (this.#status === null || this.#system.leader !== null) {
+    if (address === undefined) {
+      if (this.#probeProcess === undefined) throw new RangeError(`no node ${node}`);
+      const kind = await this.#probeProcess(node, timeoutMs);
+      return kind === "answers" ? { kind, status: {} } : { kind };
+    }
+    const leader = this.#leaderOf(node);
+    // Only an entry node understands the read that replaces a `leader` request.
+    if (leader || (this.#status === null && this.#entry.includes(node))) {
+      const system = { ...this.#system, leader: leader || null };
       const [connections, values] = [this.#connections, this.#places[node] ?? {}];
-      return queryLeader(this.#system, { connections, node, address, timeoutMs, values });
+      return queryLeader(system, { connections, node, address, timeoutMs, values });
     }
     const untilMs = performance.now() + timeoutMs;
     const kind = await probePort(address, timeoutMs);
     if (kind !== "answers") return { kind };
+    if (this.#status === null || leader === false) return { kind, status: {} };
     return { kind, status: await this.#status.of(node, untilMs - performance.now()) };
+  }
+
+  #leaderOf(node: NodeName): System["leader"] | false {
+    return this.#system.leaders?.[node] ?? this.#system.leader;
   }
 
   end(): void {

@@ -1,3 +1,4 @@
+import { planOf } from "../../../interfaces/container.ts";
 import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { InputError } from "../../../interfaces/errors.ts";
@@ -45,12 +46,13 @@ export async function createClusterDisks(
   if (!hasFuse && !loopCapabilities.some((need) => boot.needs.has(need)))
     return { dataVolume: () => null, provenance: {}, addTo: (cluster) => cluster };
   const isThirdParty = boot.deployment.kind === "containers";
-  const bytes = containersOf(boot)?.dataBytes ?? defaultBytes;
+  const described = containersOf(boot);
   const { image, labels } = pods;
-  const common = { image, labels, bytes, hasFuse, owner: isThirdParty ? null : nodeUid, detachers };
+  const common = { image, labels, hasFuse, owner: isThirdParty ? null : nodeUid, detachers };
   const created = await allSettled(
     boot.nodes.map(async (node) => {
-      const plan = { ...common, node, name: `${volumeOf(pods, node)}-disk` };
+      const bytes = (described && planOf(described, node).dataBytes) ?? defaultBytes;
+      const plan = { ...common, node, bytes, name: `${volumeOf(pods, node)}-disk` };
       const parts = await createDisk(engine, plan).catch((error: unknown) => {
         throw engineError(`cannot create the disk of ${node}`, error);
       });
@@ -59,11 +61,12 @@ export async function createClusterDisks(
   );
   const writebackSeconds = (created[0]?.parts.writebackMs ?? 0) / 1000;
   const layers = `ext4 on a loop device${hasFuse ? " on FUSE" : ""}`;
+  const sizes = new Set(created.map(({ plan }) => Math.round(plan.bytes / 2 ** 20)));
   const volumes = new Map(created.map(({ plan, parts }) => [plan.node, parts.dataVolume]));
   return {
     dataVolume: (node) => memberOf(volumes, node),
     provenance: {
-      disks: `${layers}, ${Math.round(bytes / 2 ** 20)} MiB; the kernel writes unsynced data back after ${writebackSeconds} s`,
+      disks: `${layers}, ${[...sizes].join(" or ")} MiB; the kernel writes unsynced data back after ${writebackSeconds} s`,
     },
     addTo(cluster, containers) {
       const disks = new Map(

@@ -7,6 +7,7 @@ import { serveEngine } from "../testing/serve-engine.ts";
 import { findClientAddresses } from "./client-addresses.ts";
 import { type Pod, type PodPlan, startHolder } from "./pod.ts";
 
+const portsOf: PodPlan["portsOf"] = () => ({ client: 7000, ready: 7000 });
 const boot = "1234abcd";
 const engine = { address: "unix:///var/run/docker.sock", namedBy: "", tls: null };
 
@@ -31,7 +32,7 @@ t.test("clients use the published port if the pod responds there", async (t) => 
     [podWith({ client: 5, ready: 6, agent })],
     {
       boot,
-      port: 7000,
+      portsOf,
       engine,
     },
   );
@@ -44,7 +45,7 @@ t.test("a boot with unreachable nodes fails, and lists the addresses that it tri
   const agent = await speakingPort(t, "somebody else");
   const pods = [podWith({ client: 5, ready: 6, agent })];
 
-  await t.rejects(findClientAddresses(pods, { boot, port: 7000, engine }), {
+  await t.rejects(findClientAddresses(pods, { boot, portsOf, engine }), {
     code: "E_DOCKER",
     message: new RegExp(
       `cannot reach them at 127\\.0\\.0\\.99:\\d+ or 127\\.0\\.0\\.1:${agent}\\. Run`,
@@ -82,7 +83,7 @@ t.test("a pod waits for published ports that the engine reports late", async (t)
   server.on("upgrade", (_request, socket) => attachAgent(socket));
   const plan = {
     boot,
-    port: 7000,
+    portsOf,
     publishOn: "127.0.0.1",
     topology: { places: {} },
     agentCode: new Uint8Array(),

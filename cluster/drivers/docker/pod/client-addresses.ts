@@ -5,7 +5,7 @@ import type { Address, NodeName } from "../../../interfaces/node-env.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { agentPort } from "../agent/agent-protocol.ts";
 import { type Endpoint, remoteHost } from "../settings/find-endpoint.ts";
-import type { Pod } from "./pod.ts";
+import type { Pod, PodPlan } from "./pod.ts";
 
 export type ClientAddresses = {
   readonly addresses: Readonly<Record<NodeName, Address>>;
@@ -37,24 +37,14 @@ const retryEveryMs = 100;
  */
 export async function findClientAddresses(
   pods: readonly Pod[],
-  {
-    boot,
-    port,
-    readyPort = port,
-    engine,
-  }: {
-    readonly boot: string;
-    readonly port: number;
-    readonly readyPort?: number;
-    readonly engine: Endpoint;
-  },
+  { boot, portsOf, engine }: Pick<PodPlan, "boot" | "portsOf"> & { readonly engine: Endpoint },
 ): Promise<ClientAddresses> {
   const engineHost = remoteHost(engine) ?? "127.0.0.1";
   const routed = pods.map(({ node, address: host }): Way => {
     return {
       node,
-      client: { host, port },
-      ready: { host, port: readyPort },
+      client: { host, port: portsOf(node).client },
+      ready: { host, port: portsOf(node).ready },
       agent: { host, port: agentPort },
     };
   });
@@ -83,8 +73,9 @@ export async function findClientAddresses(
 }
 
 function addressesOf(ways: readonly Way[]): Omit<ClientAddresses, "described"> {
+  const served = ways.filter(({ client }) => client.port > 0);
   return {
-    addresses: Object.fromEntries(ways.map(({ node, client }) => [node, client])),
+    addresses: Object.fromEntries(served.map(({ node, client }) => [node, client])),
     ready: Object.fromEntries(ways.map(({ node, ready }) => [node, ready])),
   };
 }

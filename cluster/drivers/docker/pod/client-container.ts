@@ -104,7 +104,10 @@ export async function startClientContainer(
 
   try {
     const container = (await startWithMount()) ?? (await startWithCopy());
-    const addresses = holders.map(({ node, address: host }) => [node, { host, port: plan.port }]);
+    const addresses = holders.flatMap(({ node, address: host }) => {
+      const port = plan.portsOf(node).client;
+      return port === 0 ? [] : [[node, { host, port }]];
+    });
     return {
       addresses: Object.fromEntries(addresses),
       launch: launchInContainer(container, target),

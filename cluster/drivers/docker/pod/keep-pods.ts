@@ -30,8 +30,9 @@ export async function keepPods(
     );
     const kept = [...containers].map(async ([node, container]): Promise<KeptNode> => {
       const { isUp, look } = await container.leave();
-      const { host, port } = clients[node] ?? { host: "", port: 0 };
-      return { node, look, address: isUp ? `${host}:${port}` : null };
+      const { [node]: at } = clients;
+      const address = at === undefined ? "no port" : `${at.host}:${at.port}`;
+      return { node, look, address: isUp ? address : null };
     });
     return await Promise.all(kept);
   } catch (error) {

@@ -130,6 +130,7 @@ export function createNodeContainer(
     resume: () => inTurn(() => resume(pod)),
     setClock: (setting) => inTurn(() => clock.set(setting)),
     ...(pod.turnsClocks && { readClock: () => pod.agent.ask("wall", {}) }),
+    state: () => stateOf(pod),
     pid: () => pid,
     hasCrashed: () => life?.hasCrashed === true,
     allowExit(cause, isAllowed) {
@@ -174,6 +175,11 @@ async function pause(pod: Pod): Promise<void> {
 async function resume(pod: Pod): Promise<void> {
   const call = pod.container.unpause();
   await reach(pod, { aim: (state) => !state.Paused, what: "resumed", call });
+}
+
+async function stateOf({ container }: Pod): Promise<"running" | "paused" | "gone"> {
+  const { Paused, Running } = (await container.inspect()).State;
+  return Paused ? "paused" : Running ? "running" : "gone";
 }
 
 async function howToReach({ container }: Pod): ReturnType<NodeContainer["leave"]> {

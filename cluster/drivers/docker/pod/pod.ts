@@ -34,10 +34,8 @@ export type PodPlan = {
   readonly agentCode: Uint8Array;
   /** The bundled program of a built-in subject; null if the nodes bring their own software. */
   readonly nodeCode: Uint8Array | null;
-  /** The port on which nodes serve clients. */
-  readonly port: number;
-  /** The port of an HTTP `ready` probe; absent: `port`. */
-  readonly readyPort?: number;
+  /** A node's ports for clients and for an HTTP `ready` probe. 0: it has none. */
+  readonly portsOf: (node: string) => { readonly client: number; readonly ready: number };
   /** Whether the agent must be able to drop packets. */
   readonly wantsFirewall: boolean;
   /** Whether the agent must be able to delay packets and drop some of them. */
@@ -109,7 +107,10 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     return {
       node,
       address: settings.Networks[plan.network]?.IPAddress ?? "",
-      published: plan.publishOn === null ? null : await waitForPorts(holder, settings.Ports, plan),
+      published:
+        plan.publishOn === null
+          ? null
+          : await waitForPorts(holder, settings.Ports, plan.portsOf(node)),
       agent,
       containerId: holder.id,
     };
@@ -137,18 +138,14 @@ const portsEveryMs = 50;
 async function waitForPorts(
   holder: Docker.Container,
   first: Docker.ContainerInspectInfo["NetworkSettings"]["Ports"] | null,
-  { port: clientPort, readyPort = clientPort }: PodPlan,
+  { client, ready }: ReturnType<PodPlan["portsOf"]>,
 ): Promise<Holder["published"]> {
   let ports = first;
   const portOf = (port: number): number => Number(ports?.[`${port}/tcp`]?.[0]?.HostPort ?? 0);
   const untilMs = performance.now() + portsWithinMs;
   while (performance.now() < untilMs) {
-    const found = {
-      client: portOf(clientPort),
-      agent: portOf(agentPort),
-      ready: portOf(readyPort),
-    };
-    if (Object.values(found).every((port) => port > 0)) return found;
+    if ([client, agentPort, ready].every((port) => port === 0 || portOf(port) > 0))
+      return { client: portOf(client), agent: portOf(agentPort), ready: portOf(ready) };
     await sleep(portsEveryMs);
     ports = (await holder.inspect()).NetworkSettings.Ports;
   }
@@ -158,10 +155,8 @@ async function waitForPorts(
 /** The holder owns the address, network namespace, published port and rules, and runs the agent. */
 function createHolder(engine: Engine, plan: PodPlan, node: string) {
   const name = volumeOf(plan, node);
-  const ports =
-    plan.publishOn === null
-      ? []
-      : [plan.port, plan.readyPort ?? plan.port, agentPort].map((port) => `${port}/tcp`);
+  const used = [...Object.values(plan.portsOf(node)), agentPort].filter((port) => port > 0);
+  const ports = plan.publishOn === null ? [] : used.map((port) => `${port}/tcp`);
   const { [node]: place } = plan.topology.places;
   const endpoint = {
     Aliases: [node, ...(place?.aliases ?? [])],

@@ -25,6 +25,7 @@ export function thirdPartySoftware(
   // The user knows the nodes by their service names, not as n1, n2, ...
   const names = nodes.map((node) => `${node} is ${topology?.places[node]?.aliases[0] ?? node}`);
   const placeOf = ({ node, address: ip }: Holder) => ({ node, nodes, ip });
+  const roleSetup = (pod: Holder) => containers.ofRole?.[pod.node]?.setup(placeOf(pod)) ?? [];
   return {
     port,
     code: null,
@@ -39,7 +40,8 @@ export function thirdPartySoftware(
       const [{ node, address }, place] = [pod, placeOf(pod)];
       const { Entrypoint, Cmd } = (await pod.container.inspect()).Config;
       const words = [Entrypoint ?? [], Cmd ?? []].flat();
-      const setup = node === nodes[0] ? containers.setup(place).map(({ script }) => script) : [];
+      const steps = [...roleSetup(pod), ...(node === nodes[0] ? containers.setup(place) : [])];
+      const setup = steps.map(({ script }) => script);
       return { node, address, words, env: containers.containerOf(place).env, setup };
     },
     async runOrder(pod, name) {
@@ -52,12 +54,17 @@ export function thirdPartySoftware(
     },
     runReady: (pod, { script, withinMs }) =>
       runScript(pod.container, script(placeOf(pod)), { withinMs }),
-    async settle([first], options) {
+    async settle(pods, options) {
+      const [first] = pods;
       if (first === undefined) return {};
+      for (const pod of pods) if (!(await runSetup(pod, roleSetup(pod), options))) return {};
       const isDone = await runSetup(first, containers.setup(placeOf(first)), options);
       // The health check reports how the node exited.
       if (!isDone) return {};
-      const packages = await packageVersions(first.container, containers);
+      const packages = await packageVersions(
+        first.container,
+        containers.ownImages?.[first.node] ?? containers.images,
+      );
       if (version === null) return packages;
       const { code, said } = await runScript(first.container, version);
       const shown = code === 0 ? said : `unknown (the version command failed: ${said})`;
@@ -79,7 +86,7 @@ function tagsOf(plan: ContainerPlan, images: SystemImages): string[][] {
 /** Empty if the node runs another image than that of the Debian packages. */
 async function packageVersions(
   container: Parameters<typeof runScript>[0],
-  { images }: ContainerPlan,
+  images: ContainerPlan["images"],
 ): Promise<Record<string, string>> {
   const names = images.flatMap((image) => ("packages" in image ? image.packages : []));
   if (names.length === 0) return {};

@@ -1,0 +1,116 @@
+import { withAlias } from "../../workloads/yaml/aliases.ts";
+import {
+  duration,
+  integer,
+  type KeySchemas,
+  key,
+  mapping,
+  type Schema,
+} from "../../workloads/yaml/schema.ts";
+import { aliases } from "../interfaces/aliases.ts";
+import { customKeys } from "./custom-operations.ts";
+import { readyTimeoutDefault } from "./ready.ts";
+
+export const text: Schema = { title: "a string", type: "string" };
+export const texts: Schema = {
+  title: "a mapping of strings",
+  type: "object",
+  additionalProperties: { type: ["string", "number", "boolean"], title: "a string" },
+};
+export const patterns: Schema = { title: "a list of patterns", type: "array", items: text };
+const request: Schema = {
+  title: "a method and a path such as GET /keys/${key}",
+  type: "string",
+  pattern: "^[A-Z]+ /",
+};
+const body: Schema = { title: "a string, sent unchanged, or another value, sent as JSON" };
+
+const http: KeySchemas = {
+  http: key(request, "The HTTP method and path, such as `GET /health`."),
+  headers: key(texts, "The request headers. A header whose expression returns null is omitted."),
+  body: key(
+    body,
+    "The request body. A string is sent unchanged, and any other value is sent as JSON.",
+  ),
+};
+const asked: KeySchemas = {
+  ...http,
+  tcp: key(
+    text,
+    "A line to send over TCP, instead of `http`. The response is one line, which expressions see as `body`.",
+  ),
+};
+
+export const operation: Schema = mapping("a mapping with a request or with arguments", {
+  ...asked,
+  rejected: withAlias(
+    aliases.keys.rejected,
+    key(
+      text,
+      "An expression that returns one of the model's rejections, such as `ErrVersion`, or null. A custom operation can use any short name. A rejected operation had no effect.",
+    ),
+  ),
+  ok: key(
+    text,
+    "An expression that is true if the operation succeeded. Required with `tcp`. Default: any status from 200 to 299.",
+  ),
+  value: key(
+    text,
+    "An expression that extracts the result from the response, such as the value of a read.",
+  ),
+  shard: key(text, "An expression for the shard that served a successful operation."),
+  ...customKeys,
+});
+
+export const leader: Schema = mapping(
+  "a request that identifies the leader: a mapping with http or tcp, and isLeader or shards",
+  {
+    ...asked,
+    isLeader: withAlias(
+      aliases.keys.isLeader,
+      key(text, "An expression that is true if the responding node is the leader."),
+    ),
+    term: key(
+      text,
+      "An expression for the leader's term or epoch: a number that increases with each new leader.",
+    ),
+    shards: key(text, "An expression for the node's shards, instead of `isLeader` and `term`."),
+  },
+);
+
+export const auth: Schema = mapping(
+  "a request for a token: a mapping with http and token",
+  {
+    ...http,
+    token: key(
+      text,
+      "An expression that extracts the token from the response. Requests can then use `${token}`, for example in `headers`.",
+    ),
+  },
+  "http",
+  "token",
+);
+
+const probe = mapping("a mapping with command, http or log", {
+  command: key(
+    text,
+    "A command that runs with `sh` in each node. The node is ready when the command exits with code 0. Needs Docker.",
+  ),
+  log: key(
+    text,
+    "A regular expression. The node is ready once it has printed a matching line since its latest start. Not available for an existing cluster.",
+  ),
+  ...http,
+  port: key(
+    integer(1, 65_535),
+    "The port for `http`. Not available with `local`. Default: the client port.",
+  ),
+  ok: key(
+    text,
+    "An expression that is true if the node is ready. Default: any status from 200 to 299.",
+  ),
+  timeout: key(duration, "The time limit for one command or request.", readyTimeoutDefault),
+});
+
+/** Not `anyOf`, which would hide the mistake inside a mapping. */
+export const ready: Schema = { if: { const: false }, else: probe };

@@ -1,0 +1,72 @@
+import { nodesMax } from "../../../workloads/reader/registries.ts";
+import { parseDurationMs } from "../../../workloads/yaml/units.ts";
+import { mapValues } from "../../interfaces/callbacks.ts";
+import type { NodeName } from "../../interfaces/node-env.ts";
+import type { Group, Quorum, Topology } from "../../interfaces/topology.ts";
+import type { System } from "../system.ts";
+import type { NeedsConfig, SystemConfig } from "../system-config.ts";
+import { countOf, namesOf, roleFiles } from "./role-files.ts";
+
+/** The sizes and the shape of the cluster. `written.nodes` includes the nodes of all roles. */
+export function convertTopology(
+  written: SystemConfig,
+): Pick<System, "nodesDefault" | "nodeCounts" | "topology"> {
+  const { nodes, roles, needs, zones, zoneLatency, shards } = written;
+  const isFixed = Array.isArray(nodes) || roles !== undefined || !Array.isArray(zones ?? []);
+  const { needs: ofShard, leaders } = shards || {};
+  const limits = [needs, ofShard, leaders, Object.keys(zones ?? []).length];
+  const least = Math.max(1, ...limits.filter((limit) => typeof limit === "number"));
+  const sizes = Array.from({ length: nodesMax - least + 1 }, (_, at) => least + at);
+  return {
+    nodesDefault: countOf(nodes),
+    nodeCounts: isFixed ? [countOf(nodes)] : sizes,
+    topology: (all) => ({
+      groups: [groupOf("cluster", all, needs, "majority")],
+      ...(roles && rolesOf(written)),
+      ...(zones && { zones: zonesOf(written, all) }),
+      ...(zoneLatency !== undefined && { zoneLatencyMs: parseDurationMs(zoneLatency) }),
+      ...(shards && { shards: mapValues(shards, quorumOf) }),
+    }),
+  };
+}
+
+function quorumOf(needs: NeedsConfig): Quorum {
+  return needs === "any" ? 1 : needs;
+}
+
+function groupOf(
+  name: string,
+  nodes: readonly NodeName[],
+  needs: NeedsConfig | undefined,
+  byDefault: Quorum,
+): Group {
+  if (needs === undefined) return { name, nodes, quorum: byDefault, isDefault: true };
+  return { name, nodes, quorum: quorumOf(needs) };
+}
+
+function rolesOf(written: SystemConfig): Topology {
+  const roles = roleFiles(written);
+  const entry = roles.filter(
+    ({ name, merged }) => merged.port > 0 && [written.entry ?? name].flat().includes(name),
+  );
+  return {
+    groups: roles.map(({ name, nodes, own }) => groupOf(name, nodes, own.needs, "all")),
+    roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])),
+    entry: entry.flatMap(({ nodes }) => nodes),
+  };
+}
+
+/** The nodes of a role are consecutive, so dealing out all nodes in turn also spreads each role. */
+function zonesOf(written: SystemConfig, nodes: readonly NodeName[]): Record<string, NodeName[]> {
+  const { zones = [] } = written;
+  if (!Array.isArray(zones))
+    return mapValues(zones, (names) => names.map((name) => nodeNamed(written, name)));
+  return Object.fromEntries(
+    zones.map((zone, turn) => [zone, nodes.filter((_, at) => at % zones.length === turn)]),
+  );
+}
+
+/** Translates the name of a Compose service. Any other name is unchanged. */
+export function nodeNamed({ nodes }: SystemConfig, name: string): NodeName {
+  return Array.isArray(nodes) ? (namesOf(nodes.length)[nodes.indexOf(name)] ?? name) : name;
+}

@@ -1,0 +1,110 @@
+import { nodesMax } from "../../../workloads/reader/registries.ts";
+import {
+  duration,
+  integer,
+  type KeySchemas,
+  key,
+  mapping,
+  type Schema,
+  sentence,
+  when,
+} from "../../../workloads/yaml/schema.ts";
+
+/** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
+const name: Schema = {
+  title: "a name that starts with a lowercase letter and has only letters, digits, - and _",
+  type: "string",
+  pattern: "^[a-z][\\w-]*$",
+};
+const names: Schema = {
+  title: "a list of different names",
+  type: "array",
+  minItems: 1,
+  uniqueItems: true,
+  items: sentence,
+};
+const needs: Schema = {
+  title: "majority, all, any or a number of nodes",
+  anyOf: [{ enum: ["majority", "all", "any"] }, integer(0, nodesMax)],
+};
+
+/** Not `anyOf`, which would hide the mistake inside a mapping. */
+function orFalse(schema: Schema): Schema {
+  return { if: { const: false }, else: schema };
+}
+
+function byName(title: string, value: Schema): Schema {
+  return {
+    title,
+    type: "object",
+    minProperties: 1,
+    propertyNames: name,
+    additionalProperties: value,
+  };
+}
+
+function roleSchema(top: KeySchemas): Schema {
+  const own = (name: string, text: string): Schema => key(top[name] ?? {}, text);
+  const optional = (name: string, text: string): Schema => key(orFalse(top[name] ?? {}), text);
+  const nodes = {
+    title: `a number from 1 to ${nodesMax}, or a list of Compose services`,
+    anyOf: [integer(1, nodesMax), names],
+  };
+  const keys = {
+    nodes: key(nodes, "The number of nodes. With `compose`, the list of services."),
+    needs: key(
+      needs,
+      "How many of the role's nodes must be up and connected for the system to be available: `majority`, `all`, `any` or a number.",
+      "all",
+    ),
+    image: own("image", "Replaces the top-level `image`."),
+    command: own("command", "Replaces the top-level `command`."),
+    local: own("local", "Replaces the top-level `local`."),
+    user: own("user", "Replaces the top-level `user`."),
+    env: own("env", "Environment variables in addition to the top-level `env`."),
+    files: own("files", "Files in addition to the top-level `files`."),
+    port: optional("port", "Replaces the top-level `port`. `false`: the nodes have no port."),
+    data: optional("data", "Replaces the top-level `data`. `false`: the nodes store nothing."),
+    ready: own("ready", "Replaces the top-level `ready`. `false`: the nodes have no probe."),
+    leader: optional(
+      "leader",
+      "A request that finds the role's own leader. `false`: the nodes never lead.",
+    ),
+    setup: own("setup", "Commands for the role's first node, before the top-level `setup`."),
+  };
+  return mapping("a role: a mapping with at least nodes", keys, "nodes");
+}
+
+/** The keys that declare the shape of a cluster. `top` has the schemas of the other top-level keys. */
+export function topologyKeys(top: KeySchemas): KeySchemas {
+  const zones = byName("a list of zones, or a mapping from zones to their nodes", names);
+  return {
+    roles: key(
+      byName("a mapping of roles by name", roleSchema(top)),
+      "The kinds of node by name, instead of `nodes`. The nodes are named `n1`, `n2` and so on in the order of the roles. Not available for an existing cluster.",
+    ),
+    entry: key(
+      { title: "a role, or a list of roles", anyOf: [sentence, names] },
+      "The role or roles that clients connect to. Default: all roles with a port.",
+    ),
+    needs: key(
+      needs,
+      "For a file without `roles`: how many nodes must be up and connected for the system to be available. Default: `majority`, unless the system has shards.",
+    ),
+    zones: key(
+      when({ type: "array" }, { ...names, items: name }, zones),
+      "Failure domains. A mapping lists the nodes or Compose services of each zone. A list of names spreads the nodes of each role over the zones.",
+    ),
+    zoneLatency: key(duration, "A constant one-way delay between nodes in different zones."),
+    shards: key(
+      orFalse(
+        mapping("a mapping with needs, leaders or failovers", {
+          needs: key(needs, "How many nodes of each shard must be up and connected."),
+          leaders: key(needs, "How many of the shards' leaders must be up and connected."),
+          failovers: key(integer(1, 1000), "The most shards in which a run forces a failover."),
+        }),
+      ),
+      "Settings for a system whose nodes report their shards. `false` removes inherited settings.",
+    ),
+  };
+}
