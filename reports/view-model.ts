@@ -4,8 +4,10 @@ import { type Focus, focuses } from "./explanation/anomaly-view.ts";
 import { type Evidence, evidenceOf, missingTraces } from "./explanation/missing-evidence.ts";
 import type { RunFacts } from "./explanation/run-facts.ts";
 import type { HistorySource } from "./history/history-source.ts";
+import { type ElectorateLane, electorateLanes } from "./nodes/electorate-lanes.ts";
 import { type FaultBand, faultBands } from "./nodes/fault-bands.ts";
 import { asFelt, livesOf } from "./nodes/fault-holds.ts";
+import { groupNodes } from "./nodes/group-nodes.ts";
 import { type NodeLane, nodeLanes } from "./nodes/node-lanes.ts";
 import { type LoadStructure, plainLoad } from "./operations/load-structure.ts";
 import { locator } from "./operations/locate.ts";
@@ -25,6 +27,9 @@ export type ViewModel = LoadStructure & {
   /** How many operations were invoked while a fault was active, by its id. */
   readonly operationsDuring: Readonly<Record<string, number>>;
   readonly nodes: readonly NodeLane[];
+  readonly electorates: readonly ElectorateLane[];
+  /** How many shards are missing from `electorates`. */
+  readonly hiddenShards: number;
   readonly laneCount: number;
   readonly series: Series;
   readonly evidence: Evidence;
@@ -41,25 +46,22 @@ export function viewModel(files: RunFiles): ViewModel {
   const { result, table, trace, around } = files;
   const endNs = endOf(files);
   const facts = factsOf(files, endNs);
-  const { bands } = facts;
+  const { bands, reportedRoles } = facts;
+  const lives = livesOf(around.traces);
+  const lanes = nodeLanes(result.nodes, trace, bands, endNs, result.checks, lives, reportedRoles);
+  const found = focuses(result.checks, facts);
+  const shards = found.flatMap((focus) => focus.shards);
   return {
     ...(files.load ?? plainLoad),
     result,
     endNs,
-    focuses: focuses(result.checks, facts),
+    focuses: found,
     bands,
     operationsDuring: Object.fromEntries(
       bands.map(({ id, from, to }) => [id, invokedBetween(table, from, to)]),
     ),
-    nodes: nodeLanes(
-      result.nodes,
-      trace,
-      bands,
-      endNs,
-      result.checks,
-      livesOf(around.traces),
-      files.reportedRoles,
-    ),
+    nodes: groupNodes(lanes, result, reportedRoles),
+    ...electorateLanes(lanes, endNs, shards, reportedRoles),
     laneCount: table.laneCount,
     series: seriesOf(table, endNs),
     evidence: evidenceOf(files),

@@ -1,3 +1,4 @@
+import { nodeTitle } from "../nodes/group-nodes.ts";
 import type { LaidOperation } from "../operations/operation.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { ViewModel } from "../view-model.ts";
@@ -69,9 +70,13 @@ function* names(view: ViewModel): Generator<Event> {
     const tid = trackOf(clients, lane);
     yield { ph: "M", name: "thread_name", pid: clients, tid, args: { name: `lane ${lane}` } };
   }
-  for (const [place, { node }] of view.nodes.entries()) {
+  for (const [place, lane] of view.nodes.entries()) {
     const tid = trackOf(nodes, place);
-    yield { ph: "M", name: "thread_name", pid: nodes, tid, args: { name: node } };
+    yield { ph: "M", name: "thread_name", pid: nodes, tid, args: { name: nodeTitle(lane) } };
+  }
+  for (const [place, { name }] of view.electorates.entries()) {
+    const tid = trackOf(nodes, view.nodes.length + place);
+    yield { ph: "M", name: "thread_name", pid: nodes, tid, args: { name: `leader of ${name}` } };
   }
 }
 
@@ -89,11 +94,12 @@ function* faultEvents({ bands, result }: ViewModel): Generator<Event> {
   }
 }
 
-function* nodeEvents({ nodes: lanes }: ViewModel): Generator<Event> {
-  for (const [place, { node, roles, states, commits }] of lanes.entries()) {
+function* nodeEvents({ nodes: lanes, electorates }: ViewModel): Generator<Event> {
+  const leaders = electorates.map(({ roles }) => ({ node: "", roles, states: [], commits: [] }));
+  for (const [place, { node, roles, states, commits }] of [...lanes, ...leaders].entries()) {
     const tid = trackOf(nodes, place);
-    for (const { from, to, role, term } of roles) {
-      const name = term === null ? role : `${role}, term ${term}`;
+    for (const { from, to, role, term, label = role } of roles) {
+      const name = term === null ? label : `${label}, term ${term}`;
       const at = { ts: from / 1e3, dur: (to - from) / 1e3 };
       yield { ph: "X", name, cat: "role", pid: nodes, tid, ...at, args: { role, term } };
     }

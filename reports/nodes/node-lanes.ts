@@ -1,4 +1,5 @@
 import type { CheckerResult, TraceLine } from "../result.ts";
+import { formatKey } from "../wording/describe.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import { type FaultBand, heldDuring, type NodeEffect } from "./fault-bands.ts";
 import type { Lives } from "./fault-holds.ts";
@@ -7,6 +8,9 @@ import type { ReportedRole, ReportedRoles } from "./reported-roles.ts";
 /** A node's roles and states over time, for one row of the timeline. */
 export type NodeLane = {
   readonly node: string;
+  /** Its declared role and its only shard: `storage, shard a`. */
+  readonly heading?: string;
+  readonly zone?: string;
   readonly roles: readonly RoleSpan[];
   readonly states: readonly StateSpan[];
   /** The time from which the node no longer existed for the rest of the run. */
@@ -21,6 +25,8 @@ export type RoleSpan = {
   /** `leader`, `follower`, `candidate`, or whatever the subject calls it. `unknown`: it did not respond. */
   readonly role: string;
   readonly term: number | null;
+  /** Shown instead of the role: `leader of 3 shards`. */
+  readonly label?: string;
 };
 
 export type StateSpan = {
@@ -58,7 +64,7 @@ export function nodeLanes(
     const states = goneFrom === null ? known : known.filter(({ from }) => from <= goneFrom);
     const ended = exitAt === null ? states : endedAt(exitAt, states, endNs);
     const traced = rolesOf(lines, ended, endNs);
-    const roles = traced.length > 0 ? traced : reportedSpans(reports, ended, endNs);
+    const roles = traced.length > 0 ? traced : reportedSpans(merged(reports), ended, endNs);
     return { node, roles, states: ended, goneFrom, commits: commitsOf(lines) };
   });
 }
@@ -138,26 +144,49 @@ function rolesOf(
   return spans;
 }
 
+type Turn = Omit<RoleSpan, "from" | "to"> & { readonly at: number };
+
+/** A node in several electorates has one lane, in which it is a leader while it leads any of them. */
+function merged(reports: readonly ReportedRole[]): readonly Turn[] {
+  if (reports.every(({ electorate }) => electorate === reports[0]?.electorate)) return reports;
+  const latest = new Map<string | undefined, ReportedRole>();
+  const turns = reports.map((report): Turn => {
+    const { at, electorate } = report;
+    const held = [...latest.set(electorate, report).values()].filter(({ role }) => role !== "none");
+    const led = held.filter(({ role }) => role === "leader");
+    if (led.length === 0) return { at, role: held[0]?.role ?? "none", term: null };
+    const count = led.filter(({ shard }) => shard !== undefined).length;
+    const names = led.map(({ shard, electorate = "the cluster" }) =>
+      shard !== undefined && count > 1 ? `${count} shards` : formatKey(electorate),
+    );
+    const label = `leader of ${[...new Set(names)].join(" and ")}`;
+    return { at, role: "leader", term: null, label };
+  });
+  return turns.filter((turn, at) => roleName(turn) !== roleName(turns[at - 1] ?? { role: "" }));
+}
+
 /** Sampling notices a kill late and may miss a quick restart, so the times when the node was down are cut out. */
-function reportedSpans(
-  reports: readonly ReportedRole[],
+export function reportedSpans(
+  reports: readonly Turn[],
   states: readonly StateSpan[],
   endNs: number,
 ): RoleSpan[] {
   const downs = states.filter(({ state }) => endsRole.has(state)).sort((a, b) => a.from - b.from);
-  return reports.flatMap(({ at, role, term }, position) => {
+  return reports.flatMap(({ at, role, term, label }, position) => {
+    if (role === "none") return [];
+    const held = { role, term, ...(label && { label }) };
     const to = Math.min(reports[position + 1]?.at ?? endNs, endNs);
     const spans: RoleSpan[] = [];
     let from = at;
     for (const down of downs.filter((one) => one.from < to && one.to > at)) {
-      spans.push({ from, to: down.from, role, term });
+      spans.push({ from, to: down.from, ...held });
       from = Math.max(from, down.to);
     }
-    return [...spans, { from, to, role, term }].filter((span) => span.from < span.to);
+    return [...spans, { from, to, ...held }].filter((span) => span.from < span.to);
   });
 }
 
 /** The display name of a role in a lane. */
-export function roleName({ role }: Pick<RoleSpan, "role">): string {
-  return role === "unknown" ? "no response" : role;
+export function roleName({ role, label }: Pick<RoleSpan, "role" | "label">): string {
+  return role === "unknown" ? "no response" : (label ?? role);
 }

@@ -51,7 +51,7 @@ export function App({ data }: { data: PageData }): VNode {
       focuses={view.focuses}
       position={position}
       bands={view.bands}
-      nodes={view.nodes}
+      nodes={lanesIn(view, view.focuses[position].shards)}
       selected={selected}
       onPosition={moves.showAnomaly}
       onSelect={moves.select}
@@ -102,6 +102,13 @@ export function App({ data }: { data: PageData }): VNode {
       {view.diagnosis && <NextSteps diagnosis={view.diagnosis} />}
     </main>
   );
+}
+
+/** The lanes with the nodes' roles in these shards, since a node can lead one shard and follow in another. */
+function lanesIn({ nodes, electorates }: PageData["view"], shards: readonly string[]) {
+  const own = electorates.filter(({ shard }) => shard !== null && shards.includes(shard));
+  const members = own.flatMap((one) => one.members);
+  return nodes.map((lane) => ({ ...lane, ...members.find(({ node }) => node === lane.node) }));
 }
 
 function showPhase({ from, to }: Phase, moves: Moves): void {

@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import { useRef } from "preact/hooks";
+import { plural } from "../wording/describe.ts";
 import { FilterBar } from "./operations/filter-bar.tsx";
 import { OperationDetails } from "./operations/operation-details.tsx";
 import { OperationsTable } from "./operations/operations-table.tsx";
@@ -19,10 +20,17 @@ export function Timeline({ timeline, moves }: Props): VNode {
   const search = useRef<HTMLInputElement>(null);
   const selected = useObserved(timeline.state, (state) => state.selected);
   const operation = selected === null ? undefined : timeline.data.table.find(selected);
+  const { hiddenShards } = timeline.data.view;
   return (
     <section id="timeline" aria-labelledby="timeline-title">
       <TimelineBar timeline={timeline} moves={moves} />
       <FilterBar timeline={timeline} moves={moves} search={search} />
+      {hiddenShards > 0 && (
+        <p class="hint">
+          The leader lanes show the shards with anomalies or the most leader changes, and hide{" "}
+          {plural(hiddenShards, "other shard")}.
+        </p>
+      )}
       <Overview timeline={timeline} moves={moves} />
       <TimelineCanvas timeline={timeline} moves={moves} onSearch={() => search.current?.focus()} />
       <StretchBar timeline={timeline} moves={moves} />

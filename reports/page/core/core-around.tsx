@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import { type FaultBand, formatTimes, heldFrom } from "../../nodes/fault-bands.ts";
+import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { type NodeLane, roleName, type StateSpan } from "../../nodes/node-lanes.ts";
 import { formatMoment, formatTook } from "../../wording/describe.ts";
 import { isByPosition } from "../../wording/notation.ts";
@@ -60,19 +61,19 @@ export function NodeRow({ lane, bands, scale }: NodeProps): VNode {
   );
   return (
     <div class="core-node">
-      <span class="name">{lane.node}</span>
+      <span class="name">{nodeTitle(lane)}</span>
       <span class="track" style={{ height: `${roleHeight + stateHeight * lanes}px` }}>
-        {spans.map(({ from, to, role, term }) => (
+        {spans.map(({ from, to, role, term, ...span }) => (
           <i
             key={from}
             class={`role ${role}`}
             style={stretch(scale, from, to)}
-            title={`${roleName({ role })}${term === null ? "" : `, term ${term}`}`}
+            title={`${roleName({ ...span, role })}${term === null ? "" : `, term ${term}`}`}
           >
             <b>
               {role === "single"
                 ? "the only node"
-                : `${roleName({ role })}${term === null ? "" : ` · term ${term}`}`}
+                : `${roleName({ ...span, role })}${term === null ? "" : ` · term ${term}`}`}
             </b>
           </i>
         ))}

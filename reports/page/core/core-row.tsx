@@ -47,7 +47,7 @@ export function CoreRow({ row, letter, scale, bands, isSelected, onSelect }: Pro
 }
 
 function Who({ row, letter }: Pick<Props, "row" | "letter">) {
-  const { index, process, node, asked, label, copies } = row.operation;
+  const { index, process, node, gateway, asked, label, copies } = row.operation;
   const resent = formatResent(copies);
   return (
     <span class="who">
@@ -56,6 +56,7 @@ function Who({ row, letter }: Pick<Props, "row" | "letter">) {
         <span>
           <span class="client">
             <b>client {clientName(process)}</b>
+            {gateway && ` · through ${gateway}`}
             {node !== null && ` · ${node}`} <small>#{index}</small>
             {resent !== "" && <small>, {resent}</small>}
           </span>

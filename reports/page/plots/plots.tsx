@@ -171,7 +171,7 @@ function NodePlots({ data, ...common }: Common & { readonly data: PageData }): V
     [inside, view],
   );
   const lines = (palette: Palette) =>
-    view.nodes.map(({ node }, place) => nodeLine(node, place, palette));
+    view.result.nodes.map((node, place) => nodeLine(node, place, palette));
   return (
     <>
       <Plot

@@ -1,5 +1,6 @@
 import type { VNode } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
+import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { alignments } from "../../nodes/log-lines.ts";
 import type { Inside } from "../../nodes/recordings.ts";
 import type { ViewModel } from "../../view-model.ts";
@@ -187,7 +188,7 @@ function FullLogs({ view }: Pick<Props, "view">): VNode {
       {all.map((node) => (
         <details key={node} id={logId(node)}>
           <summary>
-            Log of {node}{" "}
+            Log of {nodeTitle(view.nodes.find((lane) => lane.node === node) ?? { node })}{" "}
             <small>{clippedText(view, node) ?? (logs === null ? "" : sizeOf(logs[node]))}</small>
           </summary>
           {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keys */}

@@ -6,6 +6,7 @@ import { checkName } from "../../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
 import { exercisedLines } from "../../wording/exercised.ts";
 import { faultEvidence } from "../../wording/fault-evidence.ts";
+import { describeNodes } from "../../wording/node-list.ts";
 import { overloadFirst } from "../../wording/overload.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
@@ -82,6 +83,7 @@ export function Faults({ view }: { view: ViewModel }): VNode {
             <FaultRow
               key={fault.id}
               fault={fault}
+              targets={describeNodes(fault.targets, view.result)}
               met={view.operationsDuring[fault.id]}
               isGone={!environment.some((trouble) => isNotGone(trouble, fault.id))}
             />
@@ -122,12 +124,13 @@ function SkippedFaults({ faults }: { faults: readonly FaultResult[] }) {
 
 type FaultRowProps = {
   readonly fault: FaultResult;
+  readonly targets: string;
   readonly met: number | undefined;
   /** The probes after the heal saw no remaining effect. */
   readonly isGone: boolean;
 };
 
-function FaultRow({ fault, met, isGone }: FaultRowProps) {
+function FaultRow({ fault, targets, met, isGone }: FaultRowProps) {
   const from = fault.injectedAt;
   const shape = fault.detail["shape"] ?? fault.detail["kind"];
   const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
@@ -137,7 +140,9 @@ function FaultRow({ fault, met, isGone }: FaultRowProps) {
         <i class={`swatch fault ${fault.fault}`} /> {fault.id}
         {typeof shape === "string" && <small> {shape}</small>}
       </th>
-      <td data-label="Targets">{fault.targets.join(" ") || "–"}</td>
+      <td data-label="Targets" title={fault.targets.join(" ")}>
+        {targets || "–"}
+      </td>
       <td class="number" data-label="From">
         {from === null ? "–" : formatMoment(from)}
       </td>

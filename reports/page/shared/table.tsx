@@ -27,7 +27,8 @@ export function Table(props: {
   readonly children: ComponentChildren;
 }): VNode {
   return (
-    <div class="scroll">
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reachable by keys
+    <div class="scroll" tabIndex={0}>
       <table class={props.class}>
         {props.caption && <caption>{props.caption}</caption>}
         <thead>

@@ -1,4 +1,5 @@
 import type { VNode } from "preact";
+import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
 import { type Inside, insideLines } from "../../nodes/recordings.ts";
 import type { Groups } from "../../operations/load-structure.ts";
@@ -72,6 +73,13 @@ export function pointAt(
     const seen = { true: "took effect", false: "had no effect", null: "not verified" };
     return lines([band.label, stretch, seen[`${band.effective}`]]);
   }
+  const electorate = view.electorates[layout.electorateRows.findIndex(isIn)];
+  if (electorate !== undefined) {
+    const members = electorate.members.flatMap((one) =>
+      roleLines(one, at).map((role) => `${one.node}: ${role}`),
+    );
+    return lines([electorate.name, ...members, formatMoment(at, 3)]);
+  }
   const message = messageAt(point, where);
   if (message !== null) return lines(message);
   const lane = view.nodes[layout.nodeRows.findIndex(isIn)];
@@ -139,14 +147,15 @@ export function Tooltip({ pointed, width }: { pointed: Pointed; width: number })
   );
 }
 
+function roleLines({ roles }: Pick<NodeLane, "roles">, at: number): string[] {
+  const role = roles.findLast(({ from, to }) => from <= at && at <= to);
+  return role ? [`${roleName(role)}${role.term === null ? "" : `, term ${role.term}`}`] : [];
+}
+
 /** Tooltip lines for a node's state at a time. */
 function nodeLines(lane: NodeLane, inside: Inside | null, at: number): string[] {
-  const role = lane.roles.findLast(({ from, to }) => from <= at && at <= to);
   const states = lane.states.filter(({ from, to }) => from <= at && at <= to);
-  const now =
-    role === undefined
-      ? []
-      : [`${roleName(role)}${role.term === null ? "" : `, term ${role.term}`}`];
+  const now = [...roleLines(lane, at), ...insideLines(inside, lane.node, at)];
   const during = states.map(({ state, fault }) => (fault === "" ? state : `${state} (${fault})`));
-  return [lane.node, ...now, ...insideLines(inside, lane.node, at), ...during, formatMoment(at, 3)];
+  return [nodeTitle(lane), ...now, ...during, formatMoment(at, 3)];
 }

@@ -1,5 +1,5 @@
 import { clientName, isByPosition } from "../../../wording/notation.ts";
-import { axisHeight, gutter, toX } from "../model/layout.ts";
+import { axisHeight, gutter, type Row, toX } from "../model/layout.ts";
 import type { Scene } from "../model/scene.ts";
 import { fit, measure } from "./draw-marks.ts";
 import { laneName } from "./lane-name.ts";
@@ -38,22 +38,41 @@ function niceStep(atLeast: number): number {
 }
 
 export function drawGutter(context: CanvasRenderingContext2D, scene: Scene): void {
-  const { layout, palette } = scene;
+  const { layout, palette, view } = scene;
   context.textAlign = "right";
   context.fillStyle = palette.muted;
   const right = gutter - 8;
   const room = gutter - 12;
   if (isByPosition()) context.fillText("position", right, axisHeight / 2 - 1);
   const { phaseRow } = layout;
-  if (phaseRow !== null) context.fillText("phase", right, phaseRow.top + phaseRow.height / 2);
-  for (const row of layout.faultRows) {
-    context.fillText(fit(context, row.kind, room), right, row.top + row.height / 2);
+  const label = (row: Row, text = "") =>
+    context.fillText(fit(context, text, room), right, row.top + row.height / 2);
+  if (phaseRow !== null) label(phaseRow, "phase");
+  for (const row of layout.faultRows) label(row, row.kind);
+  for (const [position, row] of layout.electorateRows.entries()) {
+    const { name = "" } = view.electorates[position] ?? {};
+    // Long names of shards tend to differ at the end.
+    label(row, measure(context, name) <= room ? name : `…${name.slice(-11)}`);
   }
   for (const [position, row] of layout.nodeRows.entries()) {
-    const node = scene.view.nodes[position]?.node ?? "";
-    context.fillText(fit(context, node, room), right, row.top + row.height / 2);
+    const { node, zone } = view.nodes[position] ?? {};
+    const texts = zone === undefined ? [] : [`${node} · zone ${zone}`, `${node} · ${zone}`];
+    label(row, texts.find((text) => measure(context, text) <= room) ?? node);
   }
   drawLaneNames(context, scene, { right, room });
+}
+
+export function drawHeadings(context: CanvasRenderingContext2D, scene: Scene): void {
+  context.save();
+  context.font = `bold ${context.font}`;
+  context.textAlign = "left";
+  for (const { top, height, text } of scene.layout.headings) {
+    context.fillStyle = scene.palette.panel;
+    context.fillRect(0, top, context.measureText(text).width + 2 * labelGap, height);
+    context.fillStyle = scene.palette.ink;
+    context.fillText(text, labelGap, top + height / 2 + 1);
+  }
+  context.restore();
 }
 
 /** Height of a name. */

@@ -1,4 +1,5 @@
 import type { FaultBand } from "../../../nodes/fault-bands.ts";
+import { describeNodes } from "../../../wording/node-list.ts";
 import { toX } from "../model/layout.ts";
 import type { Scene } from "../model/scene.ts";
 import { wordsOf } from "./draw-words.ts";
@@ -27,15 +28,15 @@ export function drawFaults(context: CanvasRenderingContext2D, scene: Scene): voi
       // Bars of one kind may overlap, so a label ends where the next bar begins.
       const next = row.bands[position + 1];
       const until = next === undefined ? end : Math.min(end, toX(next.from, viewport, width));
-      words.put(labelsOf(band), { x, end: until, y: row.top + row.height / 2, ink });
+      words.put(labelsOf(band, scene), { x, end: until, y: row.top + row.height / 2, ink });
     }
   }
 }
 
 /** Candidate labels, from the most to the least detailed. The kind is shown next to the row. */
-function labelsOf({ label, kind, targets }: FaultBand): string[] {
+function labelsOf({ label, kind, targets }: FaultBand, { view }: Scene): string[] {
   const withoutKind = label.startsWith(`${kind} `) ? label.slice(kind.length + 1) : label;
-  const nodes = targets.join(" ");
+  const nodes = describeNodes(targets, view.result);
   const shape = withoutKind.endsWith(nodes) ? withoutKind.slice(0, -nodes.length).trim() : "";
-  return [label, withoutKind, shape, nodes].filter((text) => text !== "");
+  return [label, withoutKind, shape, nodes, targets.join(" ")].filter((text) => text !== "");
 }

@@ -23,14 +23,15 @@ const onLinks: ReadonlySet<string> = new Set(["slow", "lossy", "reset", "late", 
 /** States in which the node has no process. */
 const isGone: ReadonlySet<string> = new Set(["down", "retired", "exited"]);
 
-/** Draws one lane per node, in the order of `view.nodes`. `drawNodeWords` adds the labels later. */
+/** Draws the lanes of the electorates and the nodes. `drawNodeWords` adds the labels later. */
 export function drawNodes(context: CanvasRenderingContext2D, scene: Scene): void {
   eachNode(scene, (row, lane) => {
     const { roles, states, boxOf } = spansIn(scene, row, lane);
     for (const span of roles) {
       const { x, top, end, height } = boxOf(span);
       context.fillStyle = scene.palette[colourOf(span)];
-      context.fillRect(x, top, end - x, height);
+      // A gap separates one leader from the next.
+      context.fillRect(x, top, Math.max(1, end - x - (span.label ? 1 : 0)), height);
     }
     for (const span of states) drawState(context, scene, span.state, boxOf(span));
   });
@@ -59,7 +60,12 @@ export function drawNodeWords(context: CanvasRenderingContext2D, scene: Scene): 
   });
 }
 
-function eachNode({ layout, view }: Scene, draw: (row: Row, lane: NodeLane) => void): void {
+type Lane = Pick<NodeLane, "roles" | "states">;
+
+function eachNode({ layout, view }: Scene, draw: (row: Row, lane: Lane) => void): void {
+  for (const [position, row] of layout.electorateRows.entries()) {
+    draw(row, { roles: view.electorates[position]?.roles ?? [], states: [] });
+  }
   for (const [position, row] of layout.nodeRows.entries()) {
     const lane = view.nodes[position];
     if (lane !== undefined) draw(row, lane);
@@ -67,7 +73,7 @@ function eachNode({ layout, view }: Scene, draw: (row: Row, lane: NodeLane) => v
 }
 
 /** The visible spans of a lane, with their positions. */
-function spansIn({ viewport, width }: Scene, row: Row, lane: NodeLane) {
+function spansIn({ viewport, width }: Scene, row: Row, lane: Lane) {
   const isSeen = ({ from, to }: { from: number; to: number }) =>
     to >= viewport.from && from <= viewport.to;
   const boxOf = ({ from, to }: { from: number; to: number }): Box => {
@@ -83,6 +89,7 @@ function spansIn({ viewport, width }: Scene, row: Row, lane: NodeLane) {
 }
 
 function colourOf({ role }: RoleSpan): "leader" | "candidate" | "follower" | "panel" {
+  if (role === "contested") return "candidate";
   if (role === "unknown") return "panel";
   return role === "leader" || role === "candidate" ? role : "follower";
 }

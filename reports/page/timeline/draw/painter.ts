@@ -4,7 +4,7 @@ import { gutter } from "../model/layout.ts";
 import type { Highlights, Scene } from "../model/scene.ts";
 import { letteredNow, markedNow, momentNow, type Timeline } from "../model/timeline-model.ts";
 import { onPaletteChange, readPalette } from "../palette.ts";
-import { drawAxis, drawGutter } from "./draw-axis.ts";
+import { drawAxis, drawGutter, drawHeadings } from "./draw-axis.ts";
 import type { OperationPainter } from "./draw-client-lanes.ts";
 import { operationPainter } from "./draw-client-lanes.ts";
 import { drawFaults } from "./draw-faults.ts";
@@ -131,4 +131,5 @@ function drawScene(
   drawGutter(context, scene);
   context.fillStyle = palette.line;
   context.fillRect(gutter - 1, 0, 1, layout.height);
+  drawHeadings(context, scene);
 }

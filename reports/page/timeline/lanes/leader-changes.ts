@@ -1,4 +1,5 @@
 import type { NodeLane } from "../../../nodes/node-lanes.ts";
+import type { ViewModel } from "../../../view-model.ts";
 
 /** A node became the leader. */
 export type LeaderChange = {
@@ -9,6 +10,15 @@ export type LeaderChange = {
   /** `n3 leads, term 5`. */
   readonly label: string;
 };
+
+/** Electorates have their own lanes instead. With undeclared shards, the roles do not show who replaced whom. */
+export function leaderFlags({ nodes, electorates, result }: ViewModel): LeaderChange[] {
+  if (electorates.length > 0) return [];
+  if (result.exercised?.claimants === undefined) return leaderChanges(nodes);
+  return result.exercised.failovers.map(({ at, from, to }) => {
+    return { at, node: to, term: null, label: `${to} took over from ${from}` };
+  });
+}
 
 /**
  * In time order. A leader that is traced twice in the same term is not a change. Neither is a leader that responds again after

@@ -9,6 +9,10 @@ export const axisHeight = 22;
 const leaderRowHeight = 16;
 const faultRowHeight = 18;
 const nodeRowHeight = 30;
+const slimRowHeight = 18;
+const headingHeight = 16;
+/** With more nodes, the rows are slim unless they have to show commit indexes. */
+const tallRowsMax = 7;
 const messageGap = 12;
 const groupGap = 10;
 const lanesHeightAimed = 340;
@@ -22,6 +26,8 @@ export type Layout = {
   /** Labels of leader changes; null when none is known. */
   readonly leaderRow: Row | null;
   readonly faultRows: readonly (Row & { readonly kind: string; readonly bands: FaultBand[] })[];
+  readonly electorateRows: readonly Row[];
+  readonly headings: readonly (Row & { readonly text: string })[];
   readonly nodeRows: readonly Row[];
   readonly lanes: Row;
   readonly laneHeight: number;
@@ -29,35 +35,46 @@ export type Layout = {
 
 export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
   let top = axisHeight;
-  const phaseRow = view.phases.length > 0 ? { top, height: faultRowHeight } : null;
-  top += phaseRow?.height ?? 0;
-  const leaderRow = hasLeaders ? { top, height: leaderRowHeight } : null;
-  top += leaderRow?.height ?? 0;
+  const nextRow = (height: number, gap = 0): Row => {
+    const row = { top, height };
+    top += height + gap;
+    return row;
+  };
+  const headings: Layout["headings"][number][] = [];
+  const addHeading = (text: string) => headings.push({ ...nextRow(headingHeight), text });
+  const phaseRow = view.phases.length > 0 ? nextRow(faultRowHeight) : null;
+  const leaderRow = hasLeaders ? nextRow(leaderRowHeight) : null;
   const kinds = [...new Set(view.bands.map(({ kind }) => kind))].sort();
   const faultRows = kinds.map((kind) => {
-    const row = {
-      top,
-      height: faultRowHeight,
-      kind,
-      bands: view.bands.filter((band) => band.kind === kind),
-    };
-    top += faultRowHeight;
-    return row;
+    const bands = view.bands.filter((band) => band.kind === kind);
+    return { ...nextRow(faultRowHeight), kind, bands };
   });
   top += faultRows.length > 0 ? groupGap : 0;
-  // Message arrows need space between the rows, and messages exist only around anomalies.
-  const gap = view.focuses.length > 0 ? messageGap : 0;
-  const nodeRows = view.nodes.map(() => {
-    const row = { top, height: nodeRowHeight };
-    top += nodeRowHeight + gap;
-    return row;
+  if (view.electorates.length > 0) addHeading("leaders");
+  const electorateRows = view.electorates.map(() => nextRow(slimRowHeight));
+  const isSlim = view.nodes.length > tallRowsMax && !view.evidence.hasTraces;
+  // Message arrows need space between the rows, and messages exist only in traced runs, around anomalies.
+  const gap = view.focuses.length > 0 && view.evidence.hasTraces ? messageGap : 0;
+  const nodeRows = view.nodes.map(({ heading = "nodes" }) => {
+    if (heading !== (headings.at(-1)?.text ?? "nodes")) addHeading(heading);
+    return nextRow(isSlim ? slimRowHeight : nodeRowHeight, gap);
   });
   top += nodeRows.length > 0 ? groupGap : 0;
   const count = Math.max(1, view.laneCount);
   const laneHeight = Math.max(6, Math.min(20, Math.floor(lanesHeightAimed / count)));
   const lanes = { top, height: count * laneHeight };
   const height = top + lanes.height + 4;
-  return { height, phaseRow, leaderRow, faultRows, nodeRows, lanes, laneHeight };
+  return {
+    height,
+    phaseRow,
+    leaderRow,
+    faultRows,
+    electorateRows,
+    headings,
+    nodeRows,
+    lanes,
+    laneHeight,
+  };
 }
 
 export function toX(ns: number, view: Viewport, width: number): number {

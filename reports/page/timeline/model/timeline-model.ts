@@ -5,7 +5,7 @@ import { type Observable, observable } from "../../shared/observable.ts";
 import type { PageData } from "../../shared/page-data.ts";
 import { inSlices } from "../lanes/in-slices.ts";
 import { emptySummary, type Summary, summarise } from "../lanes/lane-summary.ts";
-import { type LeaderChange, leaderChanges } from "../lanes/leader-changes.ts";
+import { type LeaderChange, leaderFlags } from "../lanes/leader-changes.ts";
 import { type Layout, layOut } from "./layout.ts";
 import type { TimelineState } from "./timeline-state.ts";
 
@@ -46,7 +46,7 @@ export function createTimeline(data: PageData, state: Observable<TimelineState>)
   const stop = state.subscribe(({ filter }, before) => {
     if (!isSameChoice(filter, before.filter)) find(filter);
   });
-  const leaders = leaderChanges(view.nodes);
+  const leaders = leaderFlags(view);
   const layout = layOut(view, leaders.length > 0);
   const end = () => {
     cancel();
