@@ -55,6 +55,8 @@ export type FaultResult = {
   readonly display?: { readonly name?: string; readonly shape?: string; readonly clause?: string };
   /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
+  /** Present if the cluster has several leaders: the shards and roles that the targets led at the injection. */
+  readonly leads?: readonly { readonly shard?: string; readonly group?: string }[];
   /** Nanoseconds since the run began, or null if it did not happen. */
   readonly injectedAt: number | null;
   readonly healedAt: number | null;

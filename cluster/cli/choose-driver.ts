@@ -4,6 +4,7 @@ import type { Driver, DriverName, MachineNeed } from "../interfaces/control.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import { loadRegistries } from "../registry/registry.ts";
+import { nodeNames } from "../run/planning/node-names.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
@@ -147,7 +148,9 @@ export async function onThisMachine(
   const { faults, subjects } = options;
   const needs = workloads.flatMap(({ nemesis, subject }): MachineNeed[] => {
     const own = capabilitiesOf(nemesis, { driver, faults });
-    const isForeign = subjects.get(subject)?.deployment.kind === "containers";
+    const system = subjects.get(subject);
+    if (system?.topology(nodeNames(system.nodesDefault), {}).zoneLatencyMs) own.add("shape-links");
+    const isForeign = system?.deployment.kind === "containers";
     return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
   });
   return driver.onThisMachine(new Set(needs), options);

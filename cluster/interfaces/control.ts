@@ -11,6 +11,7 @@ import type { Readiness, ReadyProbes } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
 import type { NodeListener } from "./run-events.ts";
 import type { Timeouts } from "./timeouts.ts";
+import type { Topology } from "./topology.ts";
 import type { VersionControl } from "./versions.ts";
 
 /** The actions that the simulator can perform on a cluster. Other drivers support a subset. */
@@ -271,6 +272,8 @@ export type BootOptions = {
   readonly nodes: readonly NodeName[];
   /** The capabilities that the schedule uses. Costly setup (clock preload, proxies) happens only if needed. */
   readonly needs: ReadonlySet<Capability>;
+  /** A latency needs containers, and `shape-links` in `needs`. */
+  readonly zoning?: Pick<Topology, "zones" | "zoneLatencyMs">;
   /** Time 0 of the run's trace lines, in nanoseconds of the host's monotonic clock (`process.hrtime`). */
   readonly originNs: number;
   /** Seeds the driver's own random choices (message loss). */

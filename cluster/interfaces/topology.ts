@@ -21,7 +21,7 @@ export type Topology = {
    * such as a learner, counts toward no quorum.
    */
   readonly groups: readonly Group[];
-  /** Each node has exactly one role. */
+  /** In a system file, each node has exactly one role. A built-in system runs all of its roles on every node. */
   readonly roles?: NodesByName;
   /** Failure domains. Each node is in at most one. */
   readonly zones?: NodesByName;

@@ -7,6 +7,7 @@ import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import type { Subject } from "../interfaces/subject.ts";
+import { oneGroup } from "../interfaces/topology.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import {
   defaultFaults,
@@ -34,6 +35,7 @@ t.test("every model and guarantee has a valid workload with its own checks", asy
         promise: promise as ConsistencyLevel,
         survives: null,
         deployment,
+        topology: oneGroup,
         models: [model],
         timeouts: parseTimeouts(),
         checks: [],
@@ -89,6 +91,7 @@ function workloadOf(changes: Partial<System>, overrides: Overrides = {}): Worklo
     nodesDefault: 3,
     survives: null,
     deployment,
+    topology: oneGroup,
     ...changes,
     text: "",
     variables: new Map(),
@@ -182,4 +185,10 @@ t.test("every node of a large cluster gets a client", async (t) => {
   t.equal(workloadOf({ nodeCounts }).clients, 10);
   t.equal(workloadOf({ nodeCounts, nodesDefault: 15 }).clients, 15);
   t.equal(workloadOf({ nodeCounts }, { nodes: 15 }).clients, 15);
+});
+
+t.test("a file with shards gets enough keys for a shard on every node", async (t) => {
+  const topology: System["topology"] = (nodes) => ({ ...oneGroup(nodes), shards: {} });
+  t.equal(workloadOf({ nodesDefault: 6, topology }).keys.count, 36);
+  t.equal(workloadOf({ nodesDefault: 6 }).keys.count, 5);
 });

@@ -5,6 +5,7 @@ import type { OperationSpec } from "../../workloads/operation-spec.ts";
 import { formatCheck } from "../../workloads/reader/check-entries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
+import type { Topology } from "../interfaces/topology.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -17,6 +18,9 @@ export const defaultFaults: readonly string[] = [
 
 /** An election after a full restart may take as long as a failover, so the limit is as generous. */
 const recoveryDefaultMs = 30_000;
+
+/** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
+const keysPerNode = 6;
 
 const customLoad = loadOf({}, { keys: 5, rotateAfterOps: 300 });
 
@@ -32,7 +36,10 @@ export function promises(
  * The default schedule, in order. The faults that find the most come first, because `--duration` may cut it short. Power losses
  * come last, so that the final reads cover the writes that they may have lost.
  */
-function scheduleOf(system: System): readonly { readonly fault: string }[] {
+function scheduleOf(
+  system: System,
+  { roles = {}, zones = {} }: Topology,
+): readonly { readonly fault: string }[] {
   const { nodesDefault, hasFailover, allowsRestartAll, timeouts } = system;
   const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
   const powerLoss = { fault: "power-loss", survives: "none" };
@@ -46,6 +53,20 @@ function scheduleOf(system: System): readonly { readonly fault: string }[] {
   }
   const until = hasFailover ? { until: "failover" } : {};
   const hold = hasFailover ? formatDuration(timeouts.failoverMs) : "8s";
+  const [kill, isolate] = [{ fault: "kill" }, { fault: "partition", shape: "isolate" }];
+  const ofRoles = Object.keys(roles).flatMap((role) =>
+    [kill, isolate].map((fault) => ({
+      ...fault,
+      nodes: { role, pick: "random" },
+      unless: "covered",
+      for: "4s",
+    })),
+  );
+  const loss = {
+    ...(unpromisedFaults(system).includes("kill") ? isolate : kill),
+    ...until,
+    for: hold,
+  };
   const faults = [
     { fault: "partition", shape: "isolate-leader", ...until, for: hold },
     { fault: "kill", nodes: "leader", ...until, for: hold },
@@ -53,6 +74,8 @@ function scheduleOf(system: System): readonly { readonly fault: string }[] {
     loseMessages,
     { fault: "slow-links", delayUpTo: "100ms", for: "3s" },
     { fault: "partition", shape: "halves", for: "4s" },
+    ...ofRoles,
+    ...Object.keys(zones).map((zone) => ({ ...loss, nodes: { zone }, unless: "unavailable" })),
   ];
   const restartAll = { fault: "kill", nodes: "all", for: "1s" };
   return allowsRestartAll
@@ -87,6 +110,10 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const { name, promise, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
   const { keys, operations, ratePerSecond } = model === null ? customLoad : models[model].load;
+  const nodes = Array.from({ length: system.nodesDefault }, (_, at) => `n${at + 1}`);
+  const topology = system.topology(nodes);
+  const requests = Object.values(system.leaders ?? [system.leader]).filter((one) => one !== false);
+  const hasShards = topology.shards !== undefined || requests.some((one) => one?.shards);
   const promised = model === null ? [] : checksFor(model, promise);
   // Reading the system file rejects a guarantee that no checker supports.
   const checks = (typeof promised === "string" ? [] : promised).map((check) => ({
@@ -110,11 +137,11 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     system: name,
     ...(model !== null && { model }),
     ...(ratePerSecond !== undefined && { rate: `${ratePerSecond}/s` }),
-    keys,
+    keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
     nemesis: {
       sequential: true,
-      faults: scheduleOf(system).filter(({ fault }) => isPromised(fault)),
+      faults: scheduleOf(system, topology).filter(({ fault }) => isPromised(fault)),
     },
     ...(needsNoPause && { after: { settle: "0s" } }),
     check: [

@@ -1,25 +1,30 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { quorumSize, spareCount } from "../../cluster/interfaces/topology.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, Fault, Instance } from "../fault.ts";
 import { hasLimits } from "../plan/fault-limits.ts";
-import type { FaultCall } from "../plan/nemesis-spec.ts";
+import type { FaultCall, FaultSpec } from "../plan/nemesis-spec.ts";
 import { type Known, wholeView } from "../probes/view-cluster.ts";
+import { subsetsIn } from "../targets/roles.ts";
+import { subsetName } from "../targets/subsets.ts";
 import { hasQuorums, withShards } from "../verdict/quorums.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import type { ActiveFaults } from "./active-faults.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
+import { SubsetMatches } from "./subset-matches.ts";
 
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
 
 export const anotherActive = "another fault was active";
 
-export type Draw = FaultCall & { readonly rng: Rng };
+export type Draw = FaultCall & Pick<FaultSpec, "unless"> & { readonly rng: Rng };
 export type Target = { readonly fault: Fault; readonly instance: Instance };
 
 /** Decides whether an instance may start, given the active faults of its schedule, the fault limits and the driver. */
 export class Admission {
+  readonly matches: SubsetMatches = new SubsetMatches();
   readonly #options: NemesisOptions;
   readonly #known: Known;
   readonly #active: ActiveFaults;
@@ -41,6 +46,7 @@ export class Admission {
   /** As `resolve`, for a fault that does not wait for others. It must leave every quorum next to the `slow` restarts. */
   resolveAtOnce(draw: Draw, view: ClusterView, slow: readonly Effect[] = []): Target | string {
     const fault = this.faultCalled(draw.fault);
+    this.matches.note(draw, view);
     const drawn = fault.resolve(view, draw.parameters, draw.rng);
     const target = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
     if (typeof target === "string") return target;
@@ -55,9 +61,12 @@ export class Admission {
   }
 
   /** As `resolve`, for a script or a sequential schedule, which chooses its targets as if no other fault were active. */
-  resolveAlone({ fault, parameters, rng }: Draw, leader: NodeName | null): Target | string {
-    const drawn = this.faultCalled(fault).resolve(wholeView(this.#known, leader), parameters, rng);
-    return typeof drawn === "string" ? drawn : this.complete(fault, drawn);
+  resolveAlone(draw: Draw, leader: NodeName | null): Target | string {
+    const view = wholeView(this.#known, leader);
+    this.matches.note(draw, view);
+    const drawn = this.faultCalled(draw.fault).resolve(view, draw.parameters, draw.rng);
+    if (typeof drawn === "string") return drawn;
+    return this.#whyNeeded(draw, drawn, view) ?? this.complete(draw.fault, drawn);
   }
 
   /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
@@ -80,6 +89,18 @@ export class Admission {
   #fit(fault: Fault, given: Instance): Target | string {
     const instance = fault.fit?.(given, this.#options.control.capabilities) ?? given;
     return typeof instance === "string" ? instance : { fault, instance };
+  }
+
+  /** Implements `unless: unavailable`. */
+  #whyNeeded(draw: Draw, { targets }: Instance, view: ClusterView): string | null {
+    if (draw.unless !== "unavailable") return null;
+    const group = withShards(view.topology, view.electorates).groups.find(
+      (one) => spareCount(one, targets) < 0,
+    );
+    if (group === undefined) return null;
+    const what = subsetsIn(draw).map(subsetName).join(", ") || targets.join(", ");
+    const lost = targets.filter((node) => group.nodes.includes(node)).join(", ");
+    return `${what} was left out, because \`needs\` requires ${quorumSize(group)} of ${group.nodes.length} nodes of ${group.name}, which would lose ${lost}`;
   }
 
   #slowRestarts(): Effect[] {

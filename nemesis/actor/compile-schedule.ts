@@ -2,14 +2,22 @@ import assert from "node:assert/strict";
 import { injectsIn } from "../plan/fault-kinds.ts";
 import type { FaultCall, NemesisSpec } from "../plan/nemesis-spec.ts";
 import { isPlanned, planFaults } from "../plan/plan-faults.ts";
-import { namesRole } from "../targets/roles.ts";
+import { namesRole, subsetsIn } from "../targets/roles.ts";
 import { Entry } from "./leaves/entry.ts";
 import { Pacer } from "./leaves/pacer.ts";
 import { planned } from "./leaves/planned.ts";
 import { replay } from "./leaves/replay.ts";
 import { Script } from "./leaves/script.ts";
 import type { Scope } from "./scope.ts";
-import { forEachNode, parallel, repeat, sequence, type Task, wait } from "./tasks.ts";
+import {
+  forEachNode,
+  parallel,
+  repeat,
+  sequence,
+  type Task,
+  unlessCovered,
+  wait,
+} from "./tasks.ts";
 
 /** Builds the tree for any form of schedule. The labels of the random streams and the order of the tasks determine every run. */
 export function compileSchedule(scope: Scope, endLoad: () => void): Task {
@@ -18,7 +26,8 @@ export function compileSchedule(scope: Scope, endLoad: () => void): Task {
   const quiet = wait(spec.quiet.firstMs);
   const inTurn = (calls: readonly FaultCall[], task: Task): Task => {
     const each = calls.find(({ parameters }) => namesRole(parameters, "each"));
-    return each === undefined ? task : forEachNode(scope, each.fault, task);
+    const subsets = calls.flatMap(subsetsIn).filter(({ pick }) => pick === "each");
+    return each === undefined ? task : forEachNode(scope, each.fault, task, subsets);
   };
 
   if (script !== undefined)
@@ -30,7 +39,10 @@ export function compileSchedule(scope: Scope, endLoad: () => void): Task {
   if (spec.sequential === true) {
     assert(pacing !== undefined, "a sequential schedule can observe the load");
     const pacer = new Pacer(scope, faults, { ...pacing, onEnd: endLoad }, rng.fork("sequence"));
-    const pass = faults.map((entry, at) => inTurn([entry], pacer.inject(entry, at)));
+    const pass = faults.map((entry, at) => {
+      const task = inTurn([entry], pacer.inject(entry, at));
+      return entry.unless === "covered" ? unlessCovered(scope, entry, task) : task;
+    });
     return sequence(quiet, repeat(sequence(...pass, pacer.endPass)));
   }
   const windows = planFaults(spec, durationMs, rng, scope.injector.ids);

@@ -96,7 +96,8 @@ export class Injector {
       restartMs,
       untilNs,
       isGivenUp: () => this.isGivenUp,
-      emit: (f, value) => this.emit(f, value),
+      emit: (f, value) =>
+        this.emit(f, f === "inject" ? { ...value, ...this.#leadsOf(given) } : value),
       onPhase: () => {
         if (run.phase !== "finished") return this.#onEffect(run);
         this.#noteLength(run, plannedMs);
@@ -149,6 +150,14 @@ export class Injector {
 
   #topology(): Known["topology"] {
     return withShards(this.known.topology, this.known.electorates?.());
+  }
+
+  #leadsOf({ instance }: Target): Observation {
+    const all = this.known.electorates?.() ?? [];
+    const leads = all
+      .filter(({ leader }) => instance.targets.includes(leader ?? ""))
+      .map(({ shard, group }) => ({ ...(shard && { shard }), ...(group && { group }) }));
+    return all.length === 0 ? {} : { leads };
   }
 
   #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {

@@ -2,17 +2,21 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { ClusterView } from "../fault.ts";
-import { faultKinds } from "../plan/fault-kinds.ts";
+import { faultKinds, injectsIn } from "../plan/fault-kinds.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { hasStateProof } from "../probes/state-probe.ts";
-import { findLeader, viewCluster } from "../probes/view-cluster.ts";
+import { findLeader, viewCluster, wholeView } from "../probes/view-cluster.ts";
+import { nodesOf, type Subset } from "../targets/subsets.ts";
 import type { Unmet } from "../verdict/fault-records.ts";
 import { ActiveFaults } from "./active-faults.ts";
 import { Admission } from "./admission.ts";
 import type { FaultRun } from "./fault-run.ts";
 import type { Injection, Injector } from "./injector.ts";
-import { Interpreter, type Routine, resultOf } from "./interpreter.ts";
+import { Interpreter, type Routine, resultOf, sleep } from "./interpreter.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
+
+/** How long the nodes get to report a shard, which is unknown at the start of the load. */
+const reportMs = 3000;
 
 /** What the tasks of one schedule share: its time, its limits and its instances. A phase has a schedule of its own. */
 export class Scope {
@@ -84,6 +88,11 @@ export class Scope {
     if (this.interpreter.isStopped) return;
     this.interpreter.stop();
     for (const unwatch of this.#unwatch) unwatch();
+    const { faults, steps = [] } = this.options.spec;
+    const view = wholeView(this.known, null);
+    for (const call of [...faults, ...injectsIn(steps)])
+      for (const why of this.admission.matches.problemsOf(call, view))
+        this.unmet(call.fault, "target", why);
     tree.stop?.();
     if (healAfterMs === 0 || this.active.size === 0) this.active.endAll();
     else this.options.clock.setTimer(healAfterMs, () => this.active.endAll());
@@ -101,6 +110,16 @@ export class Scope {
       viewCluster(this.known, this.options, done),
     );
     return view.electorates.length === 0 ? view : { ...view, leader: this.#drawLeader(null) };
+  }
+
+  /** The nodes that are in all of the subsets. Waits a moment for a subset that has no nodes. */
+  *nodesIn(subsets: readonly Subset[]): Routine<readonly NodeName[]> {
+    for (const untilMs = this.nowMs() + reportMs; ; yield* sleep(100)) {
+      const lists = subsets.map((subset) => nodesOf(subset, wholeView(this.known, null)));
+      if (lists.every((list) => typeof list !== "string"))
+        return this.known.nodes.filter((node) => lists.every((list) => list.includes(node)));
+      if (this.nowMs() >= untilMs) return [];
+    }
   }
 
   /** Ignores the node `but`. */

@@ -1,6 +1,10 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { FaultCall } from "../plan/nemesis-spec.ts";
+import { subsetsIn } from "../targets/roles.ts";
+import type { Subset } from "../targets/subsets.ts";
+import { faultRecords } from "../verdict/fault-records.ts";
 import type { FaultRun } from "./fault-run.ts";
 import { type Routine, resultOf, sleep } from "./interpreter.ts";
 import type { Scope } from "./scope.ts";
@@ -17,7 +21,8 @@ export type Task = {
 /** What `forEachNode` passes to its body. */
 export type Turn = {
   readonly node: NodeName;
-  /** How many nodes come after this one. */
+  /** How many nodes get a turn, and how many of them come after this one. */
+  readonly count: number;
   readonly leftCount: number;
   /** The body adds the instances that it begins on the node. */
   readonly runs: FaultRun[];
@@ -57,10 +62,30 @@ export function repeat(body: Task): Task {
   });
 }
 
-/** Implements `each`. The nodes that it never reached are recorded under the name of `fault`. */
-export function forEachNode(scope: Scope, fault: string, body: Task): Task {
-  const { nodes } = scope.known;
-  const missed = new Set(nodes);
+/** Implements `unless: covered`. Only the faults since the entry's previous turn count, so each pass covers the nodes again. */
+export function unlessCovered(scope: Scope, entry: FaultCall, body: Task): Task {
+  const { lines } = scope.injector;
+  let seenCount = lines.length;
+  return parentOf([body], function* () {
+    const nodes = yield* scope.nodesIn(subsetsIn(entry));
+    const isCovered = faultRecords(lines.slice(seenCount)).some(
+      ({ fault, effective, targets }) =>
+        fault === entry.fault && effective && targets.every((node) => nodes.includes(node)),
+    );
+    if (!isCovered) yield* body.run();
+    seenCount = lines.length;
+    return true;
+  });
+}
+
+/** Implements `each`, within all `subsets`. The nodes that it never reached are recorded under the name of `fault`. */
+export function forEachNode(
+  scope: Scope,
+  fault: string,
+  body: Task,
+  subsets: readonly Subset[] = [],
+): Task {
+  let missed = new Set(subsets.length === 0 ? scope.known.nodes : ["any node"]);
   let turn: Turn | undefined;
   let stuck: string | undefined;
   const endTurn = ({ node, runs }: Turn): boolean => {
@@ -71,8 +96,14 @@ export function forEachNode(scope: Scope, fault: string, body: Task): Task {
   };
   return {
     *run() {
+      const nodes = yield* scope.nodesIn(subsets);
+      if (nodes.length === 0) {
+        stuck = "its selectors matched none";
+        // A sequential schedule would otherwise repeat this entry without any time passing.
+        yield* sleep(1000);
+      } else if (turn === undefined) [missed, stuck] = [new Set(nodes), undefined];
       for (const [at, node] of nodes.entries()) {
-        turn = { node, leftCount: nodes.length - at - 1, runs: [] };
+        turn = { node, count: nodes.length, leftCount: nodes.length - at - 1, runs: [] };
         // Continuing after a node that is stuck would take down one node after the other.
         if (!(yield* body.run(turn)) || !endTurn(turn)) return false;
       }

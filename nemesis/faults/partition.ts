@@ -5,6 +5,7 @@ import type { ClusterView, Fault } from "../fault.ts";
 import { provenByProbes } from "../probes/link-probe.ts";
 import { drawEntry, wordsSchema } from "../targets/draw-words.ts";
 import {
+  between,
   betweenGroups,
   bridge,
   halves,
@@ -12,20 +13,22 @@ import {
   majoritiesRing,
   oneWay,
 } from "../targets/partition-shapes.ts";
-import { drawNodes, nodesSchema } from "../targets/select-nodes.ts";
+import { drawNodes, namesIn, nodesSchema } from "../targets/select-nodes.ts";
+import { ledNodes } from "../targets/subsets.ts";
 import { unlessCut } from "./shared/link-fault.ts";
 
 /** Explicit sides of the partition, instead of a shape. */
 const groupsSchema = {
   title: "a list of groups of nodes, such as [[n1, n2], [n3, n4, n5]]",
-  description: "The sides of the partition by node name, such as `[[n1, n2], [n3, n4, n5]]`.",
+  description:
+    "The sides of the partition, such as `[[n1, n2], [n3, n4, n5]]` or `[{ zone: a }, { zone: b }]`.",
   type: "array",
   minItems: 2,
   items: {
-    title: "a list of nodes",
-    type: "array",
+    title: "a list of nodes, or a mapping with role, shard or zone",
+    type: ["array", "object"],
     minItems: 1,
-    items: { title: "a node", type: "string", minLength: 1 },
+    items: { title: "a node", type: ["string", "object"], minLength: 1 },
   },
 };
 
@@ -74,7 +77,7 @@ export const fault: Fault = {
     const drawn =
       groups === undefined
         ? drawShape(shape, parameters["nodes"], view, rng)
-        : { targets: view.nodes, links: betweenGroups(view.nodes, groups as NodeName[][]) };
+        : drawGroups(groups as Json[], view, rng);
     if (typeof drawn === "string") return drawn;
     if (drawn.links.length === 0)
       return `the partition (${shape}) cuts no links in a cluster of this size`;
@@ -117,6 +120,14 @@ export const fault: Fault = {
 
 type Drawn = { readonly targets: readonly NodeName[]; readonly links: readonly Link[] };
 
+function drawGroups(groups: readonly Json[], view: ClusterView, rng: Rng): Drawn | string {
+  const sides = groups.map((side) => namesIn(Array.isArray(side) ? side : [side], view, rng));
+  const problem = sides.find((side) => typeof side === "string");
+  return (
+    problem ?? { targets: view.nodes, links: betweenGroups(view.nodes, sides as NodeName[][]) }
+  );
+}
+
 /** `targets` are the nodes that are cut off, or all nodes if the shape has no victim. */
 function drawShape(
   shape: string,
@@ -143,7 +154,19 @@ function drawShape(
       return { targets: [victim], links: isolate(nodes, victim) };
     case "leader-in-minority": {
       const ordered = [victim, ...shuffled.filter((node) => node !== victim)];
-      return { targets: ordered.slice(0, half), links: halves(ordered) };
+      const led = ledNodes(view);
+      // With roles, half of all nodes could be a majority of the leader's own role.
+      const role =
+        Object.values(view.topology.roles ?? {}).find((one) => one.includes(victim)) ?? led;
+      const peers = ordered.filter((node) => led.includes(node) && role.includes(node));
+      const targets = [victim, ...peers.slice(1, Math.floor(peers.length / 2))];
+      return {
+        targets,
+        links: between(
+          targets,
+          ordered.filter((node) => !targets.includes(node)),
+        ),
+      };
     }
     case "halves":
       return { targets: shuffled.slice(0, half), links: halves(shuffled) };

@@ -1,14 +1,18 @@
 import type { LeaderUse } from "../fault.ts";
 import { traitsOf } from "../known-faults.ts";
-import { nodeKeysOf, roles } from "../targets/roles.ts";
+import { nodeKeysOf, roles, subsetsIn } from "../targets/roles.ts";
 import { parseSelector } from "../targets/select-nodes.ts";
 import type { FaultCall } from "./nemesis-spec.ts";
 
-/** How an entry or a step depends on the leader, according to its selectors and to what its fault declares. */
+/**
+ * How an entry or a step depends on the leader, according to its selectors and to what its fault declares. A subset says which
+ * leader it means, so it is only a `lookup`.
+ */
 export function leaderUseOf({ fault, parameters }: FaultCall): LeaderUse {
   const values = nodeKeysOf(fault).map((key) => parameters[key] ?? []);
   if (values.some((value) => parseSelector(value).kind === "leader")) return "target";
-  const isRelative = values.flat().some((choice) => {
+  const picks = subsetsIn({ fault, parameters }).flatMap(({ pick }) => pick ?? []);
+  const isRelative = [...values.flat(), ...picks].some((choice) => {
     const selector = parseSelector(choice);
     if (selector.kind === "names") return roles.some((role) => selector.names.includes(role));
     return selector.kind === "leader" || selector.kind === "follower";

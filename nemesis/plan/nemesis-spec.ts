@@ -21,6 +21,8 @@ export type FaultSpec = FaultCall & {
   readonly forMs: Range;
   /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. */
   readonly until?: "failover";
+  /** In a sequential schedule: when the entry is left out. */
+  readonly unless?: "covered" | "unavailable";
 };
 
 /** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */

@@ -69,7 +69,7 @@ export function oneWay(nodes: readonly NodeName[], victim: NodeName, left: OneWa
   return isolate(nodes, victim).filter(({ from }) => (from === victim) === (left === "only-hears"));
 }
 
-function between(some: readonly NodeName[], others: readonly NodeName[]): Link[] {
+export function between(some: readonly NodeName[], others: readonly NodeName[]): Link[] {
   return some.flatMap((one) =>
     others.flatMap((other) => [
       { from: one, to: other },

@@ -3,6 +3,7 @@ import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { traitsOf } from "../known-faults.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
+import { isSubset, type Subset } from "./subsets.ts";
 
 /**
  * The roles that script steps can name. `follower` and `other-follower` are two nodes that are neither the current nor the old
@@ -23,6 +24,15 @@ export function nodeKeysOf(fault: unknown): readonly string[] {
   return traitsOf(fault).hasOwnTo ? ["nodes"] : nodeParameters;
 }
 
+export function subsetsIn({ fault, parameters }: FaultCall): Subset[] {
+  return nodeKeysOf(fault).flatMap((key) => [parameters[key] as unknown].flat(2).filter(isSubset));
+}
+
+/** A subset with `pick: each` is cast like `each`, and only limits which nodes get a turn. */
+function roleIn(value: unknown): unknown {
+  return isSubset(value) && value.pick === "each" ? "each" : value;
+}
+
 /** `leader` is null if no leader is known. `oldLeader` is null before the first leader change. */
 export function castRoles(
   nodes: readonly NodeName[],
@@ -38,16 +48,17 @@ export function castRoles(
 }
 
 export function namesRole(parameters: Readonly<Record<string, unknown>>, role: Role): boolean {
-  return nodeParameters.some((name) => [parameters[name]].flat(2).includes(role));
+  return nodeParameters.some((name) => [parameters[name]].flat(2).map(roleIn).includes(role));
 }
 
 /** Replaces the roles in parameters with node names. An empty role is left as it is, and matches no node. */
-export function withCast({ fault, parameters }: FaultCall, cast: Cast): FaultCall {
+export function withCast<Call extends FaultCall>(call: Call, cast: Cast): Call {
+  const { fault, parameters } = call;
   const put = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(put);
-    return Object.entries(cast).find(([role]) => role === value)?.[1] ?? value;
+    return Object.entries(cast).find(([role]) => role === roleIn(value))?.[1] ?? value;
   };
   const putIn = (value: Json, key: string) =>
     nodeKeysOf(fault).includes(key) ? put(value) : value;
-  return { fault, parameters: mapValues(parameters, putIn) };
+  return { ...call, parameters: mapValues(parameters, putIn) };
 }

@@ -5,10 +5,12 @@ import {
   majoritySize,
   membersOf,
   oneGroup,
+  type Topology,
 } from "../../cluster/interfaces/topology.ts";
 import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
+import { electoratesOf, isSubset, ledNodes, nodesOf, type Subset, subsetName } from "./subsets.ts";
 
 export const selectors = ["leader", "follower", "minority", "majority", "random", "all"] as const;
 
@@ -20,23 +22,30 @@ type Word = (typeof selectors)[number];
 /** One choice of a parameter that takes nodes. */
 type Selector =
   | { readonly kind: Word }
-  | { readonly kind: "names"; readonly names: readonly NodeName[] };
+  | { readonly kind: "subset"; readonly subset: Subset }
+  | { readonly kind: "names"; readonly names: readonly Json[] };
 
-const name = { type: "string", minLength: 1 };
+// `checkSubsets` checks the keys of a mapping, because it knows the roles and zones.
+const name = { title: "a node or a selector", type: ["string", "object"], minLength: 1 };
 const names = { type: "array", minItems: 1, items: name };
 
 /** JSON Schema of a parameter that takes nodes, in the YAML form. */
 export const nodesSchema: object = {
-  ...orListOf(`${selectors.join(", ")}, a node, or a list to choose from`, name, {
-    anyOf: [name, names],
-  }),
+  ...orListOf(
+    `${selectors.join(", ")}, a node, a mapping with role, shard or zone, or a list to choose from`,
+    name,
+    {
+      anyOf: [name, names],
+    },
+  ),
   description:
-    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. Default: `random`.",
+    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. `{ role: meta, pick: leader }` picks within a `role`, `shard` or `zone`. Default: `random`.",
 };
 
-/** Parses one of the words, a node's name, or a list of names. */
+/** Parses one of the words, a node's name, a subset, or a list of names and subsets. */
 export function parseSelector(choice: Json): Selector {
-  if (Array.isArray(choice)) return { kind: "names", names: choice.map(String) };
+  if (Array.isArray(choice)) return { kind: "names", names: choice };
+  if (isSubset(choice)) return { kind: "subset", subset: choice };
   if (leaderNames.includes(String(choice))) return { kind: "leader" };
   const kind = selectors.find((word) => word === choice);
   return kind === undefined ? { kind: "names", names: [String(choice)] } : { kind };
@@ -67,7 +76,11 @@ export function selectNodes(
       nodes.filter((node) => drawn.has(node)).length >= sizeOf(nodes.length);
     const fits = (node: NodeName): boolean =>
       !within.groups.some((group) => group.nodes.includes(node) && isFull(group));
-    if (!of.some(fits)) return `a cluster of ${of.length} has no ${selector.kind}`;
+    if (!of.some(fits)) {
+      if (within.groups.length > 1)
+        return `no role or shard is large enough for a ${selector.kind}`;
+      return `a cluster of ${of.length} has no ${selector.kind}`;
+    }
     const able = candidates.filter((node) => of.includes(node) && fits(node));
     if (able.length === 0) return whyNone(of.filter(fits), excluded);
     for (const node of rng.shuffle(able)) if (fits(node)) drawn.add(node);
@@ -79,25 +92,75 @@ export function selectNodes(
       return candidates.includes(view.leader) ? [view.leader] : whyNone([view.leader], excluded);
     case "follower": {
       if (view.leader === null) return "no leader known";
-      const followers = candidates.filter((node) => node !== view.leader);
+      const led = ledNodes(view);
+      const followers = candidates.filter((node) => node !== view.leader && led.includes(node));
       return followers.length === 0 ? "no follower is available" : [rng.pick(followers)];
     }
     case "minority":
-      return draw((count) => count - majoritySize(count), view.topology);
+      return draw((count) => count - majoritySize(count), votingGroups(view));
     case "majority":
-      return draw(majoritySize, view.topology);
+      return draw(majoritySize, votingGroups(view));
     case "random":
       return draw(() => 1);
     case "all":
       return draw((count) => count);
+    case "subset":
+      return pickFrom(selector.subset, view, rng, excluded);
     case "names": {
-      const known = view.nodes.filter((node) => selector.names.includes(node));
-      const unknown = selector.names.filter((node) => !known.includes(node));
-      if (known.length < selector.names.length) return `unknown node ${unknown.join(", ")}`;
+      const named = namesIn(selector.names, view, rng);
+      if (typeof named === "string") return named;
+      const known = view.nodes.filter((node) => named.includes(node));
+      const unknown = named.filter((node) => !known.includes(node));
+      if (unknown.length > 0) return `unknown node ${unknown.join(", ")}`;
       const left = known.filter((node) => candidates.includes(node));
       return left.length === 0 ? whyNone(known, excluded) : left;
     }
   }
+}
+
+/** Replaces the subsets in a list with the nodes that they pick. Returns a short reason if one of them picks none. */
+export function namesIn(list: readonly Json[], view: ClusterView, rng: Rng): NodeName[] | string {
+  const picked = list.map((one) =>
+    isSubset(one) ? pickFrom(one, view, rng, () => null) : [String(one)],
+  );
+  return picked.find((one) => typeof one === "string") ?? picked.flat();
+}
+
+function pickFrom(
+  subset: Subset,
+  view: ClusterView,
+  rng: Rng,
+  excluded: (node: NodeName) => string | null,
+): readonly NodeName[] | string {
+  const all = nodesOf(subset, view);
+  if (typeof all === "string") return all;
+  const pick = parseSelector(subset.pick ?? "all");
+  const among = (nodes: readonly NodeName[], selector: Selector) =>
+    nodes.length === 0 || (selector.kind === "minority" && nodes.length < 3)
+      ? `${subsetName(subset)} has no ${pick.kind}`
+      : selectNodes(
+          selector,
+          { ...view, nodes, topology: oneGroup(nodes), electorates: [] },
+          rng,
+          excluded,
+        );
+  if (pick.kind !== "leader" && pick.kind !== "follower") return among(all, pick);
+  const led = electoratesOf(subset, view).filter(({ leader }) => leader !== null);
+  const leaders = all.filter((node) => led.some(({ leader }) => leader === node));
+  const followers = all.filter((node) =>
+    led.some(({ nodes, leader }) => leader !== node && nodes.includes(node)),
+  );
+  return among(pick.kind === "leader" ? leaders : followers, { kind: "random" });
+}
+
+/** The groups in which a minority or a majority is counted. Electorates replace the groups that they overlap. */
+function votingGroups({ topology, electorates }: ClusterView): Topology {
+  const own = electorates.flatMap(({ nodes }) => (nodes.length > 1 ? oneGroup(nodes).groups : []));
+  const voters = membersOf({ groups: own });
+  const others = topology.groups.filter(
+    ({ nodes }) => !nodes.some((node) => voters.includes(node)),
+  );
+  return { groups: [...own, ...others] };
 }
 
 function whyNone(nodes: readonly NodeName[], excluded: (node: NodeName) => string | null): string {

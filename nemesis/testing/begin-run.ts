@@ -45,7 +45,7 @@ export function beginRun(
     realDisks,
     survivesDataLoss,
     ...others
-  }: Pick<NemesisOptions, "sequence" | "events"> & {
+  }: Pick<NemesisOptions, "sequence" | "events" | "topology" | "electorates"> & {
     readonly durationMs?: number;
     readonly seed?: number;
     readonly known?: ReadonlyMap<string, Fault>;

@@ -1,4 +1,4 @@
-import type { Op } from "porcupine-ts";
+import type { Electorate, Op } from "porcupine-ts";
 import type { Group } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultDisplay, Observation, Observations } from "../fault.ts";
@@ -20,6 +20,8 @@ export type FaultRecord = {
   readonly display?: FaultDisplay;
   /** The leader when the targets were chosen. Script steps record it. */
   readonly leader?: string;
+  /** Present if the cluster has several leaders: what the targets led at the injection. */
+  readonly leads?: readonly Electorate[];
   readonly trigger?: Triggered;
   /** Set on a skipped fault if a part of the schedule never happened, so that the run is vacuous. */
   readonly unmet?: Unmet;
@@ -45,8 +47,8 @@ export type FaultRecord = {
   readonly skipped: string | null;
 };
 
-/** A trigger never fired, `each` missed some nodes, or a phase ended without one of its faults. */
-export type Unmet = "trigger" | "turns" | "phase";
+/** A trigger never fired, `each` missed some nodes, a phase ended without one of its faults, or a subset never matched. */
+export type Unmet = "trigger" | "turns" | "phase" | "target";
 
 /** The event that an injection reacted to. */
 export type Triggered = {
@@ -67,7 +69,7 @@ export const tooLate = "the run ended before it began";
 /**
  * A line that the nemesis writes to the history. The recorder adds `index` and `time`. The values of `f` are:
  *
- * - `inject` `{ id, fault, targets, detail, effect, leader?, trigger? }`: the injection begins.
+ * - `inject` `{ id, fault, targets, detail, effect, leader?, leads?, trigger? }`: the injection begins.
  * - `injected` `{ id, error? }`: the injection is complete, or failed (then the heal follows immediately).
  * - `heal` `{ id, lateNs? }`: the heal begins, `lateNs` after it was due.
  * - `healed` `{ id, error? }`: the heal is complete.

@@ -4,12 +4,14 @@ import { traitsOf } from "../../nemesis/known-faults.ts";
 import { leaderUseOf } from "../../nemesis/plan/leader-use.ts";
 import { nodeKeysOf, roles } from "../../nemesis/targets/roles.ts";
 import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
+import { isSubset } from "../../nemesis/targets/subsets.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
 import { checkSteps, refuseEventNode } from "./check-steps.ts";
+import { checkSubsets } from "./check-subset.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
@@ -101,9 +103,12 @@ function* checkSequential(written: Mapping): Generator<Diagnostic> {
       yield wrong("at", "cannot be combined with sequential");
     if (isSequential && fault["when"] !== undefined)
       yield wrong("when", "cannot be combined with sequential; use a script with until");
+    if (!isSequential && fault["unless"] !== undefined)
+      yield wrong("unless", "needs sequential: true");
     if (fault["until"] === undefined) continue;
     if (!isSequential) yield wrong("until", "needs sequential: true");
     else if (
+      !isSubset(fault["nodes"]) &&
       leaderUseOf({ fault: String(fault["fault"]), parameters: fault as Observation }) !== "target"
     ) {
       const message = "only a fault on the leader, such as nodes: leader, can cause a failover";
@@ -116,7 +121,7 @@ function* checkSequential(written: Mapping): Generator<Diagnostic> {
 function* checkFault(
   fault: Mapping,
   path: Path,
-  { nodes, orders = [], steps, versions }: NemesisContext,
+  { nodes, orders = [], steps, versions, topology }: NemesisContext,
   others: readonly string[] = [],
 ): Generator<Diagnostic> {
   for (const [key, value] of Object.entries(fault)) {
@@ -146,6 +151,7 @@ function* checkFault(
   if (nodes === undefined) return;
   const known = [...new Set([...selectors, ...others, ...nodes])];
   for (const key of nodeKeysOf(fault["fault"])) {
+    yield* checkSubsets(named[key], [...path, key], topology);
     if (named[key] === "each" || named[key] === "event-node") continue;
     // A list is a random choice, so `each` in it would not visit every node. Groups are not a choice.
     const extra = key === "groups" ? ["event-node", "each"] : ["event-node"];

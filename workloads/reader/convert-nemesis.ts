@@ -79,7 +79,7 @@ function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepCon
 }
 
 function parseFault({ fault, at, every, when, after, until, ...written }: WrittenFault): FaultSpec {
-  const { for: lasting, ...parameters } = written;
+  const { for: lasting, unless, ...parameters } = written;
   return {
     fault,
     ...(at !== undefined && { atMs: parseDurationMs(String(at)) }),
@@ -87,6 +87,7 @@ function parseFault({ fault, at, every, when, after, until, ...written }: Writte
     ...(when && { when: parseTrigger(when) }),
     ...(after !== undefined && { afterMs: parseDurationRange(String(after)) }),
     ...(until === "failover" && { until }),
+    ...((unless === "covered" || unless === "unavailable") && { unless }),
     forMs: parseDurationRange(String(lasting)),
     parameters: parseParameters(parameters),
   };
@@ -139,7 +140,7 @@ function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"])
 }
 
 function formatFault(
-  { fault, atMs, everyMs, when, afterMs, until, forMs, parameters }: FaultSpec,
+  { fault, atMs, everyMs, when, afterMs, until, unless, forMs, parameters }: FaultSpec,
   schemas?: Readonly<Record<string, object>>,
 ): object {
   return {
@@ -150,6 +151,7 @@ function formatFault(
     when: when && formatTrigger(when),
     after: afterMs && formatDurationRange(afterMs),
     until,
+    unless,
     for: formatDurationRange(forMs),
   };
 }

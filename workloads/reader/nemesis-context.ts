@@ -1,4 +1,5 @@
 import { containersOf } from "../../cluster/interfaces/deployment.ts";
+import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { initialVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { durationIn } from "../yaml/units.ts";
@@ -11,6 +12,7 @@ export type NemesisContext = {
   readonly faults: ReadonlyMap<string, Fault>;
   /** The names of the nodes. */
   readonly nodes: readonly string[] | undefined;
+  readonly topology?: Pick<Topology, "roles" | "zones"> | undefined;
   readonly durationMs: number | undefined;
   /** Whether the schedule is that of a phase. */
   readonly isPhase?: boolean;
@@ -31,13 +33,15 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   const { duration, nodes = subject?.nodesDefault } = workload;
   const { protocol, deployment, adminCommands: orders } = subject ?? {};
   const versions = deployment && containersOf({ deployment })?.versions;
+  const names = typeof nodes === "number" ? nodeNames(nodes) : undefined;
   return {
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),
     events: subject?.events,
     faults,
-    nodes: typeof nodes === "number" ? nodeNames(nodes) : undefined,
+    nodes: names,
+    topology: names && subject?.topology?.(names, {}),
     durationMs: durationIn(duration) ?? phasesDurationMs(workload),
   };
 }

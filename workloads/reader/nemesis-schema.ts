@@ -120,6 +120,10 @@ export function faultSchema({ name, parameters, required }: Fault): Schema {
         oneOf(["failover"]),
         "With `sequential`: heals a fault on the leader after a failover. `for` is then the time limit.",
       ),
+      unless: key(
+        oneOf(["covered", "unavailable"]),
+        "With `sequential`: leaves the entry out if this fault has already hit its role, shard or zone (`covered`), or if the system `needs` its targets (`unavailable`).",
+      ),
       for: key(
         withAlias(aliases.keys.for, durationRange),
         "How long each injection lasts, such as the time until a killed node restarts. It may be longer than the run.",

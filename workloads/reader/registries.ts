@@ -18,7 +18,10 @@ export type RegisteredSubject = Pick<
   | "valueBytesMax"
 > &
   Partial<
-    Pick<Subject, "deployment" | "schedules" | "adminCommands" | "timeouts" | "customOperations">
+    Pick<
+      Subject,
+      "deployment" | "schedules" | "adminCommands" | "timeouts" | "customOperations" | "topology"
+    >
   >;
 
 /** Everything that a workload file can refer to, by name. */

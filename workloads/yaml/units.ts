@@ -3,6 +3,7 @@ import type { Json } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
+import { isSubset } from "../../nemesis/targets/subsets.ts";
 
 /**
  * Parses values with units, as written in YAML files: `500ms`, `2s..8s`, `400/s`, `10%`, `0.5..2`.
@@ -59,7 +60,8 @@ export const rateIn: Parser<number> = ifValid(ratePattern, parseRate);
 export function parseParameter(value: Json): Json {
   if (typeof value === "string") return parseQuantity(value) ?? value;
   if (Array.isArray(value)) return value.map(parseParameter);
-  if (value === null || typeof value !== "object") return value;
+  // A zone may be called `1h`, and a shard `0..5460`.
+  if (value === null || typeof value !== "object" || isSubset(value)) return value;
   return mapValues(value as Observation, (part) => parseParameter(part ?? null));
 }
 

@@ -28,7 +28,7 @@ import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
-import { createPodLinks } from "./pod/pod-links.ts";
+import { createPodLinks, delayZones } from "./pod/pod-links.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
 import { startContainers } from "./pod/start-containers.ts";
@@ -232,6 +232,7 @@ async function startPods(
     readonly creation: Creation;
   },
 ) {
+  await delayZones(pods, boot);
   const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {

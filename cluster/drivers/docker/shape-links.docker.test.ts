@@ -62,6 +62,39 @@ t.test(
   },
 );
 
+t.test(
+  "the latency between zones adds to faults, and outlasts them",
+  await requireDocker(),
+  async (t) => {
+    const cluster = await bootEcho({
+      run: `zones-test-${process.pid}`,
+      nodes: ["n1", "n2"],
+      needs: new Set(["kill", "shape-links", "exec"] as const),
+      zoning: { zones: { a: ["n1"], b: ["n2"] }, zoneLatencyMs: 150 },
+    });
+    t.teardown(() => cluster.down());
+    const { control } = cluster;
+    // Each timer on the way may fire a millisecond early.
+    const takes = async (leastMs: number) => {
+      const tookMs = await upload(cluster, 1);
+      t.ok(tookMs >= leastMs - 5, `a round trip took ${tookMs} ms`);
+    };
+
+    await takes(300);
+    t.equal((await counted(cluster)).framesDelayed, 0, "it is no evidence of a fault");
+    await settled((done) =>
+      control.shapeLinks([link], { ...plainLink, delayMinMs: 200, delayMaxMs: 200 }, done),
+    );
+    await takes(500);
+    await settled((done) => control.shapeLinks([link], null, done));
+    const healed = await counted(cluster);
+    await settled((done) => control.kill("n2", done));
+    await settled((done) => control.start("n2", done));
+    await takes(300);
+    t.same(await counted(cluster), healed);
+  },
+);
+
 function look({ control }: Cluster): Promise<LinkState | undefined> {
   return new Promise((resolve, reject) => {
     control.probeLinks([link], (error, [state]) => (error ? reject(error) : resolve(state)));

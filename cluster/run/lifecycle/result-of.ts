@@ -1,10 +1,11 @@
 import type { Exercised, RunResult } from "../../../reports/result.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
-import { topologyOf } from "../planning/node-names.ts";
+import { labelsOf, topologyOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { Judged } from "../verdict/judged.ts";
+import { uncovered } from "../verdict/uncovered.ts";
 import { hostProvenance } from "./watch-host.ts";
 
 type Plan = Pick<
@@ -33,14 +34,20 @@ export async function resultOf(
 ): Promise<RunResult> {
   const { workload, subject } = plan;
   const { clockErrorNs: errorNs } = of;
-  const { roles, zones } = topologyOf(plan);
+  const { roles, zones } = labelsOf(topologyOf(plan));
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   return {
     whitewater: 1,
     run: plan.run,
     ...judged,
-    ...(judged.exercised && { exercised: withPlannedSkips(judged.exercised, plan) }),
+    ...(judged.exercised && {
+      exercised: withPlannedSkips(
+        judged.exercised,
+        plan,
+        uncovered(roles ?? {}, workload.nemesis, judged.faults),
+      ),
+    }),
     workload: workload.name,
     subject: subject.name,
     ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
@@ -69,7 +76,11 @@ export async function resultOf(
 }
 
 /** Adds the faults that were left out before the boot. */
-function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
+function withPlannedSkips(
+  exercised: Exercised,
+  plan: Plan,
+  others: Exercised["skipped"],
+): Exercised {
   const { subject, workload, faults, skippedFaults } = plan;
   const skipped = skippedFaults.map((fault) => ({
     fault,
@@ -79,7 +90,7 @@ function withPlannedSkips(exercised: Exercised, plan: Plan): Exercised {
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
     skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });
   }
-  return { ...exercised, skipped: [...skipped, ...exercised.skipped] };
+  return { ...exercised, skipped: [...skipped, ...exercised.skipped, ...others] };
 }
 
 function wallClockWords(readsWallClock: boolean | null): string {

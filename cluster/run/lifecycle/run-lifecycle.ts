@@ -16,7 +16,7 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { notStoredAdvice } from "../../systems/archive/not-stored.ts";
-import { nodeNames } from "../planning/node-names.ts";
+import { nodeNames, topologyOf } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { accountForWrites } from "../verdict/account-writes.ts";
@@ -158,6 +158,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     ...(request.bug?.openClient === null && { bug: request.bug }),
     runDir: request.runDir,
     needs: request.needs,
+    zoning: topologyOf(request),
     followsLogs: triggersOf(workload).some(({ kind }) => kind === "log"),
     originNs,
     seed: request.seed,

@@ -18,3 +18,9 @@ export function topologyOf(run: {
 }): Topology {
   return run.subject.topology(nodeNames(run.workload.nodes), run.workload.options);
 }
+
+/** What reports label the nodes with. Roles that share their nodes would not tell them apart. */
+export function labelsOf({ roles, zones }: Topology): Record<"roles" | "zones", Topology["roles"]> {
+  const nodes = Object.values(roles ?? {}).flat();
+  return { roles: new Set(nodes).size < nodes.length ? undefined : roles, zones };
+}

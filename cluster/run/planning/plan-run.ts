@@ -9,6 +9,7 @@ import type { Subject } from "../../interfaces/subject.ts";
 import { healsMajority } from "../lifecycle/demand-liveness.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
+import { topologyOf } from "./node-names.ts";
 import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
 import { runId } from "./run-id.ts";
 import { splitFaults, whyUnsupported } from "./supported-faults.ts";
@@ -70,6 +71,10 @@ export function planRun(options: {
     subject,
     faults,
   });
+  if (topologyOf({ subject, workload }).zoneLatencyMs) {
+    checkZoneLatency(subject, driver);
+    needs.add("shape-links");
+  }
   // The default faults of a system file were not requested by the user.
   const isRequested =
     flags.nemesis !== undefined || registries.systemFiles?.has(resolve(source)) !== true;
@@ -105,6 +110,17 @@ export function planRun(options: {
     skipReasons: Object.fromEntries([...unsupported].map(([name, { reason }]) => [name, reason])),
     keep: flags.keep === "failed" ? "failed" : flags.keep === true ? "always" : "never",
   };
+}
+
+/** The latency is part of the system, so `--skip-unsupported` does not remove it. */
+function checkZoneLatency({ name }: Subject, driver: AnyDriver): void {
+  const problem = driver.hasContainers
+    ? driver.missing?.get("shape-links")
+    : "it needs nodes that Whitewater starts in Docker";
+  if (problem === undefined) return;
+  throw new InputError(
+    `${name} sets \`zoneLatency\`, which is not supported here (${problem}). Remove the key to run without it.`,
+  );
 }
 
 /** Throws an `InputError` unless the run can require progress from a majority alone. */

@@ -17,6 +17,7 @@ import type { CheckerResult, FaultResult, RunResult } from "../../../reports/res
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
 import { currentName } from "../../interfaces/aliases.ts";
+import { labelsOf } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
 import { testsDurability, unsyncedLostIn } from "./durability.ts";
 import type { Evaluation } from "./evaluate-run.ts";
@@ -45,7 +46,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   const { workload, load } = run;
   const notJudged = [...(options.notJudged ?? []), ...uncheckedResults(workload)];
   const { ops, records } = load;
-  const { roles, zones } = run.topology;
+  const { roles, zones } = labelsOf(run.topology);
   const checks = evaluation.checks.map((check) =>
     describeWhichCameFirst(check, evaluation.checks, ops, options.clockErrorNs),
   );
@@ -167,6 +168,7 @@ function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): 
     effective,
     evidence,
     skipped,
+    ...(record.leads !== undefined && { leads: record.leads }),
     ...(record.trigger !== undefined && { trigger: record.trigger }),
     ...(record.display !== undefined && { display: record.display }),
     ...(shortened?.plannedMs !== undefined && { shortened }),

@@ -1,4 +1,5 @@
 import type { OptionSchema, ProgramSubject } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { defineSubject } from "../define-subject.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
@@ -21,6 +22,7 @@ export const subject: ProgramSubject = defineSubject(import.meta.url, {
   nodeCounts: [5],
   nodesDefault: 5,
   models: { records: ["append", "write", "read", "read-tail", "create", "delete", "stat"] },
+  topology: (nodes) => ({ ...oneGroup(nodes), roles: { master: nodes, chunkserver: nodes } }),
   readsWallClock: false,
   protocol: { checker: "chunks", steps, orders: ["flip-bit"], watch: () => new ChunkWatch() },
   program,

@@ -1,5 +1,6 @@
 import { mapValues } from "../../interfaces/callbacks.ts";
 import type { OptionSchema, ProgramSubject } from "../../interfaces/subject.ts";
+import { oneGroup } from "../../interfaces/topology.ts";
 import { defineSubject } from "../define-subject.ts";
 import { raftEvents, sent } from "../raft-events.ts";
 import { optionSchemas } from "../raft-kv/options.ts";
@@ -21,6 +22,7 @@ export const subject: ProgramSubject = defineSubject(import.meta.url, {
   nodeCounts: [3, 5],
   nodesDefault: 3,
   models: { "list-append": ["txn"], "rw-register": ["txn"], bank: ["transfer", "read"] },
+  topology: (nodes) => ({ ...oneGroup(nodes), roles: { coordinator: nodes, participant: nodes } }),
   readsWallClock: false,
   protocol: { checker: "atomic-commit", steps, watch: watchCommits },
   transactionKeysMax: keysMax,

@@ -6,7 +6,7 @@ import { leaderUseOf } from "../../plan/leader-use.ts";
 import type { Inject, Range, Step } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { type Cause, neverFired, triggerText } from "../../plan/triggers.ts";
-import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
+import { type Cast, castRoles, namesRole, subsetsIn, withCast } from "../../targets/roles.ts";
 import type { Target } from "../admission.ts";
 import type { FaultRun } from "../fault-run.ts";
 import { type Routine, sleep } from "../interpreter.ts";
@@ -55,6 +55,7 @@ export class Script implements Task {
 
   *run(turn?: Turn): Routine<boolean> {
     const [scope, steps] = [this.#scope, this.#steps];
+    yield* scope.nodesIn(injectsIn(steps).flatMap(subsetsIn));
     const needsLeader =
       steps.some(({ until }) => until === "new leader") || injectsIn(steps).some(leaderUseOf);
     const leader = yield* needsLeader ? this.#untilLeader(null) : scope.findLeader(null);
@@ -94,7 +95,7 @@ export class Script implements Task {
   /** When another round is due, heals the faults that this one left active. Returns whether there is time for that round. */
   *#untilNextRound(startedMs: number): Routine<boolean> {
     const scope = this.#scope;
-    const hasNewNodes = this.#turn !== undefined && this.#count < scope.known.nodes.length;
+    const hasNewNodes = this.#turn !== undefined && this.#count < this.#turn.count;
     if (this.#everyMs === undefined && !hasNewNodes) return false;
     const neededMs = hasNewNodes ? 0 : scope.nowMs() - startedMs;
     yield* sleep(startedMs + drawMs(this.#everyMs, this.#rng) - scope.nowMs());

@@ -10,7 +10,7 @@ import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent
 import { listenForBeacons, receiveBeacons, sendBeacons } from "./beacons.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { requireFirewall, setDropped } from "./drop-packets.ts";
-import { countsOf, requireShaping, setShape } from "./shape-packets.ts";
+import { countsOf, requireShaping, setLatency, setShape } from "./shape-packets.ts";
 import { readClock, turnClocks, watchPrograms } from "./turn-clocks.ts";
 
 // Runs in a pod's holder, in the network namespace that the node shares. Reads one JSON request per line on standard input and
@@ -37,6 +37,7 @@ const calls: AgentCalls = {
   block: ({ sources }) => inTurn(() => setDropped(sources, true)),
   unblock: ({ sources }) => inTurn(() => setDropped(sources, false)),
   shape: ({ sources, shape }) => inTurn(() => setShape(sources, shape)),
+  delay: ({ sources, ms }) => inTurn(() => setLatency(sources, ms)),
   count: async ({ source }) => countsOf(source),
   beacon: sendBeacons,
   hear: receiveBeacons,

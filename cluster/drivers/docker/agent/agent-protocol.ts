@@ -18,6 +18,8 @@ export type AgentCalls = {
     readonly sources: readonly string[];
     readonly shape: LinkShape | null;
   }): Promise<void>;
+  /** Delays all further packets from these addresses, in addition to any shape. */
+  delay(args: { readonly sources: readonly string[]; readonly ms: number }): Promise<void>;
   /** Counts what `shape` did to packets from this address. */
   count(args: { readonly source: string }): Promise<Counters>;
   /** Sends beacons to these addresses repeatedly for `forMs`. */

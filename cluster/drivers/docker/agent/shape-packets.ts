@@ -11,6 +11,8 @@ import { openPacketQueue, type Packet, type PacketQueue } from "./packet-queue.t
 const lines = new Map<string, PacketLine<Packet>>();
 /** Addresses whose packets the kernel passes to this process. */
 const taken = new Set<string>();
+/** By source address: the constant delay between zones, in milliseconds. */
+const latencies = new Map<string, number>();
 /** By source address: its limit, and the packets that wait. */
 const limiters = new Map<
   string,
@@ -22,10 +24,28 @@ let queue: PacketQueue | null = null;
 
 /** Rejects if packets cannot be delayed, so that this shows at boot and not at the first fault. */
 export async function requireShaping(): Promise<void> {
-  queue ??= await openPacketQueue((packet) => void lineOf(packet.source).take(packet));
+  queue ??= await openPacketQueue(receive);
   // No packet has this source address.
   await setRule("-A", ["0.0.0.0/32"]);
   await setRule("-D", ["0.0.0.0/32"]);
+}
+
+/** Delays the packets from these addresses for as long as the pod exists. */
+export async function setLatency(addresses: readonly string[], ms: number): Promise<void> {
+  for (const address of addresses) latencies.set(address, ms);
+  await takePackets(addresses, true);
+}
+
+/** The latency comes before the faults and spares the beacons, so it shows in no evidence. Equal timers fire in order. */
+function receive(packet: Packet): void {
+  const take = (): void => void lineOf(packet.source).take(packet);
+  const ms = latencies.get(packet.source);
+  if (ms === undefined || isBeacon(packet.head)) take();
+  else setTimeout(take, ms);
+}
+
+function isBeacon(head: Packet["head"]): boolean {
+  return head[9] === 17 && head.readUInt16BE(22) === agentPort;
 }
 
 /** Sets the shaping for packets from these addresses. Null removes it once the held packets are delivered. */
@@ -38,7 +58,8 @@ export async function setShape(
   await setBandwidth(changed, Number(shape?.["nsPerByte"] ?? 0));
   await Promise.all(changed.map((address) => lineOf(address).setShape(shape)));
   // Remove the rule only now, because packets that bypass the queue must not overtake held ones.
-  if (shape === null) await takePackets(changed, false);
+  const plain = changed.filter((address) => !latencies.has(address));
+  if (shape === null) await takePackets(plain, false);
 }
 
 export async function countsOf(address: string): Promise<Counters> {
@@ -100,8 +121,7 @@ async function countArrived(): Promise<void> {
 function limit({ id, source, head }: Packet, passes: boolean): void {
   const limiter = limiters.get(source);
   // A beacon that waited would make the link look cut.
-  const isBeacon = head[9] === 17 && head.readUInt16BE(22) === agentPort;
-  if (limiter === undefined || !passes || isBeacon) {
+  if (limiter === undefined || !passes || isBeacon(head)) {
     queue?.decide(id, passes);
     return;
   }

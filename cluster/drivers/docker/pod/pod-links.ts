@@ -1,4 +1,4 @@
-import type { Link, LinkState } from "../../../interfaces/control.ts";
+import type { BootOptions, Link, LinkState } from "../../../interfaces/control.ts";
 import {
   addTo,
   type Counters,
@@ -12,6 +12,19 @@ import type { Pod } from "./pod.ts";
 
 /** How long beacons are sent, and waited for, before a link counts as cut. */
 const probeForMs = scaled(1_000);
+
+/** The agents hold the delay, so it outlasts a node's restart. A node in no zone has no delay. */
+export async function delayZones(pods: readonly Pod[], { zoning }: BootOptions): Promise<void> {
+  const { zones = {}, zoneLatencyMs: ms } = zoning ?? {};
+  if (!ms) return;
+  const zoneOf = ({ node }: Pod) => Object.values(zones).find((nodes) => nodes.includes(node));
+  const zoned = pods.filter(zoneOf);
+  const asked = zoned.map((pod) => {
+    const far = zoned.filter((other) => zoneOf(other) !== zoneOf(pod));
+    return pod.agent.ask("delay", { sources: far.map(({ address }) => address), ms });
+  });
+  await Promise.all(asked);
+}
 
 /** Cuts links in their receiving pods, and probes them from agent to agent. */
 export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {

@@ -1,3 +1,4 @@
+import { electorateName } from "porcupine-ts";
 import { stringify } from "yaml";
 import type { FaultBand } from "../../../../reports/nodes/fault-bands.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
@@ -64,11 +65,15 @@ function loadStep(workload: Mapping): string {
 }
 
 function faultStep(band: FaultBand, { result }: ViewModel, summary: string, from: string): string {
-  const leader = band.leader ?? (band.shape === "isolate-leader" ? band.targets[0] : undefined);
-  const named = (node: string): string => (node === leader ? `${node} (the leader)` : node);
+  const { detail = {}, leads } = result.faults.find(({ id }) => id === band.id) ?? {};
+  const only = band.leader ?? (band.shape === "isolate-leader" ? band.targets[0] : undefined);
+  const leader =
+    leads === undefined ? only : leads.length > 0 && band.targets.length === 1 && band.targets[0];
+  const led = leads?.map(electorateName).filter(Boolean).join(" and ");
+  const title = led ? `the leader of ${led}` : "the leader";
+  const named = (node: string): string => (node === leader ? `${node} (${title})` : node);
   const targets = band.targets.map(named).join(", ");
   const to = formatMoment(band.to, 3);
-  const { detail = {} } = result.faults.find(({ id }) => id === band.id) ?? {};
   const isolated = band.touched.filter(({ isIsolated }) => isIsolated);
   const touched = isolated.length > 0 ? isolated : band.touched;
   const effects = [...new Set(touched.map(({ clause }) => clause))]

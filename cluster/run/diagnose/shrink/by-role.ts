@@ -6,7 +6,17 @@ import { aliases } from "../../../interfaces/aliases.ts";
 import { majoritySize } from "../../../interfaces/topology.ts";
 import { type FailingRun, type Injection, without } from "./failing-run.ts";
 
-const timingKeys = ["at", "every", "when", "after", "until", "for", aliases.keys.for, "id"];
+const timingKeys = [
+  "at",
+  "every",
+  "when",
+  "after",
+  "until",
+  "unless",
+  "for",
+  aliases.keys.for,
+  "id",
+];
 
 /** The entry or step of the schedule that most likely caused this injection. */
 export function sourceOf({ workload }: FailingRun, injection: Injection): Mapping {
@@ -22,6 +32,7 @@ export function sourceOf({ workload }: FailingRun, injection: Injection): Mappin
     const isTriggered = entry["when"] !== undefined;
     return (
       values.filter((value) => words.includes(value)).length +
+      (injection.leads?.some(({ shard }) => shard === shardIn(entry)) ? 1 : 0) +
       (isTriggered === (trigger !== undefined) ? 2 : 0) +
       (Number(durationIn(entry["at"])) <= fromMs ? Number(durationIn(entry["at"])) / 1e9 : 0)
     );
@@ -64,13 +75,21 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
   if (fault === "partition") {
     const { shape } = entry;
     if (shape === "groups") return without(entry, "shape");
+    // These shapes would choose any leader.
+    if (injection.leads !== undefined && /leader|halves/.test(String(shape)))
+      return { fault, shape: "isolate", nodes: role };
     if (shape === "halves" && targets.includes(leader ?? ""))
       return { fault, shape: "leader-in-minority" };
     if (shape !== "isolate") return entry;
     return role === "leader" ? { fault, shape: "isolate-leader" } : { ...entry, nodes: role };
   }
   if (Array.isArray(others)) {
-    const to = roleOf(run, { ...injection, targets: others }, naming, {});
+    const to = roleOf(
+      run,
+      { ...injection, targets: others, ...(injection.leads && { leads: [] }) },
+      naming,
+      {},
+    );
     return { ...without(entry, "nodes", "direction"), from: role, to };
   }
   const isOfLinks = detail["direction"] !== undefined;
@@ -79,23 +98,50 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
 }
 
 function roleOf(
-  { result: { nodes } }: FailingRun,
+  { result }: FailingRun,
   injection: Injection,
   { kept, hasTrigger, usesNames }: Naming,
   source: Mapping,
 ): unknown {
   const { targets, leader, trigger, fromMs } = injection;
+  const { nodes, roles, zones } = result;
   const [node] = targets;
+  const isOfEvent = hasTrigger && node === trigger?.node;
   if (targets.length === nodes.length) return "all";
+  if (injection.leads !== undefined || ((roles ?? zones) && String(targets) !== leader))
+    return isOfEvent && source["nodes"] === "event-node"
+      ? "event-node"
+      : subsetOf(result, injection, source);
   if (targets.length > 1) {
     const majority = majoritySize(nodes.length);
     const selector = { [majority]: "majority", [nodes.length - majority]: "minority" };
     return (usesNames ? undefined : selector[targets.length]) ?? [targets];
   }
-  const isOfEvent = hasTrigger && node === trigger?.node;
   if (isOfEvent && (node !== leader || source["nodes"] === "event-node")) return "event-node";
   if (node === leader || (leader === undefined && source["nodes"] === "leader")) return "leader";
   const earlier = kept.filter((one) => one.fromMs < fromMs && one.leader !== leader);
   if (node === earlier.findLast((one) => one.leader !== undefined)?.leader) return "old-leader";
   return usesNames || leader === undefined ? node : "follower";
+}
+
+/** Where nodes differ, a plain word such as `leader` or `minority` could hit another shard, role or zone. */
+function subsetOf(
+  { zones = {} }: FailingRun["result"],
+  { targets, leads, leader }: Injection,
+  source: Mapping,
+): unknown {
+  const named = leads?.find(({ shard }) => shard === shardIn(source));
+  const led = leads?.length === 1 ? leads[0] : named;
+  if (targets.length > 1) {
+    const isLost = (name: string) => String(zones[name]?.toSorted()) === String(targets.toSorted());
+    const zone = Object.keys(zones).find(isLost);
+    return zone === undefined ? [targets] : { zone };
+  }
+  if (led?.shard !== undefined) return { shard: led.shard, pick: "leader" };
+  if (led?.group !== undefined) return { role: led.group, pick: "leader" };
+  return (leads ?? leader) === undefined && source["nodes"] === "leader" ? "leader" : targets[0];
+}
+
+function shardIn({ nodes, from }: Mapping): string {
+  return String(mappingIn(nodes ?? from)["shard"]);
 }

@@ -1,0 +1,28 @@
+import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
+import { subsetsIn } from "../../../nemesis/targets/roles.ts";
+import { tooLate } from "../../../nemesis/verdict/fault-records.ts";
+import type { Exercised, FaultResult, RunResult } from "../../../reports/result.ts";
+
+/** Names the roles that no fault hit, and the zones whose turn in the schedule never came. */
+export function uncovered(
+  roles: NonNullable<RunResult["roles"]>,
+  nemesis: Pick<NemesisSpec, "faults">,
+  faults: readonly FaultResult[],
+): Exercised["skipped"] {
+  // A fault without marks only affects client traffic, which most roles never see.
+  const hits = faults.filter(
+    ({ effective, effect = {} }) => effective && Object.keys(effect).length > 0,
+  );
+  const isHit = (node: string) => hits.some(({ targets }) => targets.includes(node));
+  const spared = Object.keys(roles).filter((role) => !roles[role]?.some(isHit));
+  // A sequential schedule records a skip for each of its remaining entries.
+  const lateCount = faults.filter(({ skipped }) => skipped === tooLate).length;
+  const late =
+    lateCount === 0 ? [] : nemesis.faults.slice(-lateCount).filter(({ unless }) => unless);
+  return [
+    ...spared.map((role) => ({ fault: `role ${role}`, reason: "not hit by any fault" })),
+    ...late
+      .flatMap(subsetsIn)
+      .flatMap(({ zone }) => (zone ? { fault: `loss of zone ${zone}`, reason: tooLate } : [])),
+  ];
+}

@@ -1,0 +1,43 @@
+import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
+import { isSubset, subsetKeys, subsetName } from "../../nemesis/targets/subsets.ts";
+import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
+import { mapping, oneOf } from "../yaml/schema.ts";
+import { findSchemaProblems } from "../yaml/schema-problems.ts";
+import { isMapping, listIn } from "../yaml/yaml-source.ts";
+import type { NemesisContext } from "./nemesis-context.ts";
+
+const name = { title: "a name", type: ["string", "integer"] };
+
+/** Checks the selectors with a role, shard or zone in a parameter. A list is a random choice, so it allows no `each`. */
+export function* checkSubsets(
+  value: unknown,
+  path: Path,
+  topology: NemesisContext["topology"],
+  allowsEach = true,
+): Generator<Diagnostic> {
+  for (const [at, entry] of listIn(value).entries())
+    yield* checkSubsets(entry, [...path, at], topology, path.includes("groups"));
+  if (!isMapping(value)) return;
+  const pick = oneOf([...selectors, ...(allowsEach ? ["each"] : []), ...leaderNames]);
+  const schema = mapping("a selector", { role: name, shard: name, zone: name, pick });
+  const problems = findSchemaProblems(value, schema);
+  yield* problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
+  if (problems.length > 0) return;
+  if (!isSubset(value))
+    yield { path, message: `expected one of the keys ${subsetKeys.join(", ")}` };
+  if (topology === undefined) return;
+  const lists: (readonly string[])[] = [];
+  for (const key of ["role", "zone"] as const) {
+    if (!(key in value)) continue;
+    const declared = new Map(Object.entries(topology[`${key}s`] ?? {}));
+    const nodes = declared.get(String(value[key]));
+    const known = [...declared.keys()];
+    if (nodes !== undefined) lists.push(nodes);
+    else if (known.length === 0)
+      yield { path: [...path, key], message: `${key}: the system declares no \`${key}s\`` };
+    else yield unexpected([...path, key], `one of ${known.join(", ")}`, value[key], known);
+  }
+  const [ofRole, ofZone] = lists;
+  if (ofZone?.every((node) => !ofRole?.includes(node)))
+    yield { path, message: `${subsetName(value)} has no nodes` };
+}
