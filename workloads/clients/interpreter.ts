@@ -30,6 +30,8 @@ export type Interpreter = {
   enterPhase(phase: LoadPhase): void;
   /** Moves the groups that follow a role. They start when the first leader is known. */
   setLeader(leader: NodeName): void;
+  /** See `Workers.reopen`. */
+  reopenClients(): void;
   /** Ends the load or the final reads early. Starts no new operation, and lets those in flight finish. */
   stop(): void;
   /**
@@ -129,6 +131,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     extend: (onEnd) => load.extend(onEnd),
     enterPhase: (phase) => load.enter(phase),
     setLeader: (leader) => load.setLeader(leader),
+    reopenClients: workers.reopen,
     stop: () => running.stop(),
     runUntilWritten: (onWritten, onEnd) =>
       resume((invocation, { type }) => {

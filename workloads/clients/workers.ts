@@ -19,6 +19,8 @@ export type Worker = {
   client: Client | null;
   /** The team's node when the client was opened. */
   home: NodeName | undefined;
+  /** Whether the cluster's members have changed since then. */
+  isOutdated?: boolean;
   /** Ends the operation in flight; null when there is none. */
   finish: ((completion: Completion) => void) | null;
   /** The clock time at which that operation is abandoned. */
@@ -37,6 +39,8 @@ export type Workers = {
   perform(worker: Worker, invocation: Invocation, onDone: OnDone, intendedNs?: number): void;
   /** Raises the timeout of later operations to at least `ms`. No operation may be in flight. */
   waitAtLeast(ms: number): void;
+  /** Replaces each client as soon as it is idle, because other nodes serve clients from now on. */
+  reopen(): void;
   counts(): { readonly ok: number; readonly fail: number; readonly info: number };
   close(): void;
 };
@@ -77,6 +81,7 @@ export function createWorkers(options: WorkersOptions): Workers {
     const { process, thread, team } = worker;
     const { name } = team.group;
     worker.home = team.home;
+    worker.isOutdated = false;
     if (name !== "") record(nemesisLine("group", { name, process, node: team.home }));
     return openClient(process, thread, timeoutMs, team);
   }
@@ -100,16 +105,7 @@ export function createWorkers(options: WorkersOptions): Workers {
 
   return {
     add: (team) => {
-      const { length: thread } = list;
-      const worker: Worker = {
-        thread,
-        team,
-        process: processCount++,
-        client: null,
-        home: undefined,
-        finish: null,
-        dueNs: 0,
-      };
+      const worker = newWorker(team, { thread: list.length, process: processCount++ });
       list.push(worker);
       return worker;
     },
@@ -127,7 +123,7 @@ export function createWorkers(options: WorkersOptions): Workers {
         record(newLine(process, completion.type, f, key, completion));
         generator.observe(worker, invocation, completion);
         if (completion.type === "info") retire(worker);
-        else if (worker.home !== worker.team.home) move(worker);
+        else if (worker.home !== worker.team.home || worker.isOutdated) move(worker);
         onDone(worker, invocation, completion);
       }
 
@@ -145,10 +141,20 @@ export function createWorkers(options: WorkersOptions): Workers {
       // A client keeps the timeout that it was opened with.
       for (const worker of list) retire(worker);
     },
+    reopen: () => {
+      for (const worker of list) {
+        if (worker.finish !== null) worker.isOutdated = true;
+        else if (worker.client !== null) move(worker);
+      }
+    },
     counts: () => ({ ...counts }),
     close: () => {
       guard?.cancel();
       for (const worker of list) worker.client?.close();
     },
   };
+}
+
+function newWorker(team: Team, { thread, process }: Pick<Worker, "thread" | "process">): Worker {
+  return { thread, team, process, client: null, home: undefined, finish: null, dueNs: 0 };
 }
