@@ -190,5 +190,5 @@ t.test("every node of a large cluster gets a client", async (t) => {
 t.test("a file with shards gets enough keys for a shard on every node", async (t) => {
   const topology: System["topology"] = (nodes) => ({ ...oneGroup(nodes), shards: {} });
   t.equal(workloadOf({ nodesDefault: 6, topology }).keys.count, 36);
-  t.equal(workloadOf({ nodesDefault: 6 }).keys.count, 5);
+  t.equal(workloadOf({ nodesDefault: 6 }).keys.count, models["append-list"].load.keys.count);
 });

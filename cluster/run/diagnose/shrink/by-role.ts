@@ -21,6 +21,7 @@ const timingKeys = [
 /** The entry or step of the schedule that most likely caused this injection. */
 export function sourceOf({ workload }: FailingRun, injection: Injection): Mapping {
   const { fault, detail, trigger, fromMs } = injection;
+  const leads = injection.targets.length === 1 ? injection.leads : [];
   const values = [...Object.values(detail), trigger?.kind].filter((one) => one !== undefined);
   const phases = listIn(workload["phases"]).map(mappingIn);
   const entries = [workload["nemesis"], ...phases, ...phases.map(({ faults }) => faults)]
@@ -32,7 +33,7 @@ export function sourceOf({ workload }: FailingRun, injection: Injection): Mappin
     const isTriggered = entry["when"] !== undefined;
     return (
       values.filter((value) => words.includes(value)).length +
-      (injection.leads?.some(({ shard }) => shard === shardIn(entry)) ? 1 : 0) +
+      (leads?.some(({ shard }) => shard === shardIn(entry)) ? 1 : 0) +
       (isTriggered === (trigger !== undefined) ? 2 : 0) +
       (Number(durationIn(entry["at"])) <= fromMs ? Number(durationIn(entry["at"])) / 1e9 : 0)
     );
