@@ -17,7 +17,7 @@ import { checker as staleness } from "./checkers/order/staleness.ts";
 import { checker as transactions } from "./checkers/order/transactions.ts";
 import { checker as znodes } from "./checkers/order/znodes.ts";
 import { checker as liveness } from "./checkers/recovery/liveness.ts";
-import { checker as recovery } from "./checkers/recovery/recovery.ts";
+import { createChecker as createRecovery } from "./checkers/recovery/recovery.ts";
 import { checker as service } from "./checkers/recovery/service.ts";
 import { createChecker as createStats } from "./checkers/stats.ts";
 import type { Checker } from "./contracts/checker.ts";
@@ -38,7 +38,7 @@ const list: readonly Checker[] = [
   predicate,
   queue,
   records,
-  recovery,
+  createRecovery(isReadOnly),
   service,
   sessionGuarantees,
   set,

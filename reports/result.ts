@@ -120,6 +120,21 @@ export type WriteAccounting = {
   readonly undetermined: Count;
 };
 
+/** A period in which clients asked for writes, or for reads, and none was served. Times are nanoseconds. */
+export type LongestOutage = {
+  readonly of: "writes" | "reads";
+  /** Absent for the whole system. */
+  readonly shard?: string;
+  readonly fromNs: number;
+  readonly toNs: number;
+  /** The id of the overlapping fault that began closest to the start. */
+  readonly fault?: string;
+  /** Set if no later request was served. */
+  readonly unended?: boolean;
+  /** Present if enough nodes were connected for longer than the limit of the `recovery` check. */
+  readonly overLimit?: { readonly owedMs: number; readonly limitMs: number };
+};
+
 /** What a run put the system through. */
 export type Exercised = {
   /** How the leader is known: nodes report it, only one accepts writes, several accept writes, or not at all. */
@@ -146,6 +161,8 @@ export type Exercised = {
   readonly restarts: Count;
   readonly fullRestarts: Count;
   readonly skipped: readonly { readonly fault: string; readonly reason: string }[];
+  /** The longest outage of writes and of reads, in each shard and in the whole system, longest first. */
+  readonly outages?: readonly LongestOutage[];
   /** The nodes that never responded again after a fault had damaged or removed their files. That is not a violation. */
   readonly stayedDown?: readonly string[];
   /** Present if a real cluster had no effective power loss: why, and how to test durability. */

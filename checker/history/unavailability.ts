@@ -1,5 +1,6 @@
 import type { Op } from "./history.ts";
 import type { Operation } from "./operation.ts";
+import type { Outage } from "./outages.ts";
 import { pairOperations } from "./pairing.ts";
 
 /** The period around a position in a history during which no client operation was acknowledged. */
@@ -30,10 +31,21 @@ export function silenceAt(ops: readonly Op[], place: number): Silence {
   return { last, next, startNs, text: textOf(from, to) };
 }
 
-function textOf(from: string, to: string): string {
-  if (from === "" && to === "") return "no operation was ever acknowledged";
-  if (from === "") return `no operation was acknowledged before ${to}`;
-  return `no operation was acknowledged ${to === "" ? `after ${from}` : `from ${from} to ${to}`}`;
+/** The same for reads or writes alone. `last` and `next` are invocations. */
+export function silenceOf({ of, shard, last, next }: Outage): {
+  last: Op | undefined;
+  next: Op | undefined;
+  text: string;
+} {
+  const what = `${of === "reads" ? "read" : "write"}${shard === undefined ? "" : ` in shard ${shard}`}`;
+  const text = textOf(last ? formatTime(last.endNs) : "", next ? formatTime(next.endNs) : "", what);
+  return { last: last?.request, next: next?.request, text };
+}
+
+function textOf(from: string, to: string, what = "operation"): string {
+  if (from === "" && to === "") return `no ${what} was ever acknowledged`;
+  if (from === "") return `no ${what} was acknowledged before ${to}`;
+  return `no ${what} was acknowledged ${to === "" ? `after ${from}` : `from ${from} to ${to}`}`;
 }
 
 /** Formats a time since the start of the run, such as `6.82 s`. */

@@ -33,7 +33,7 @@ const keys = {
   ),
   recovery: key(
     duration,
-    "The limit until the system serves requests again, after a majority is back and at the end of the run. A workload can set its own limit. Default: `30s` in the default run, `10s` in your own workloads.",
+    "The limit until the system serves requests again, after enough nodes are back and at the end of the run. A workload can set its own limit. Default: `30s` in the default run, `10s` in your own workloads.",
   ),
 };
 

@@ -141,7 +141,7 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
   stuck: {
     title: "Liveness failure",
     meaning:
-      "A majority was up and connected, but the cluster did not recover in time or deposed a working leader.",
+      "Enough nodes were up and connected, but the cluster did not recover in time or deposed a working leader.",
   },
   "broken-invariant": {
     title: "Invariant violation",

@@ -1,6 +1,6 @@
 import { electorateName } from "porcupine-ts";
 import { faultBands } from "../nodes/fault-bands.ts";
-import type { Exercised, RunResult } from "../result.ts";
+import type { Exercised, LongestOutage, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";
 import { formatCount, formatMoment, plural } from "./describe.ts";
 import { shortageFigures } from "./overload.ts";
@@ -28,6 +28,7 @@ export function exercisedLines(result: RunResult): Line[] {
     ...describeShards(exercised),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
+    ...describeOutages(exercised),
     ...describeOverload(result),
     ...describePowerLosses(result),
     ...describeShortened(result),
@@ -45,6 +46,27 @@ function describeEarlyStop({ stoppedEarly }: Exercised): Line[] {
     ["Stopped", `${why}. To run the whole schedule, pass --keep-going`],
     ...(notTested.length === 0 ? [] : [["Not tested", remaining] as const]),
   ];
+}
+
+/** The longest outage of writes and of reads, and the longest one that the faults do not excuse. */
+function describeOutages({ outages = [] }: Exercised): Line[] {
+  const longest = ["writes", "reads"].flatMap(
+    (kind) => outages.find(({ of }) => of === kind) ?? [],
+  );
+  if (longest.length === 0) return [];
+  const line: Line = ["Outage", longest.map(describeOutage).join("; ")];
+  const late = outages.find(({ overLimit }) => overLimit !== undefined);
+  if (late?.overLimit === undefined) return [line];
+  const { owedMs, limitMs } = late.overLimit;
+  const owed = `enough nodes were connected for ${formatMoment(owedMs * 1e6, 1)} of that time`;
+  const limit = `The recovery limit is ${formatMoment(limitMs * 1e6, 1)}. If the system needs more nodes, set \`needs\``;
+  return [line, ["Too long", `${describeOutage(late)}, although ${owed}. ${limit}`]];
+}
+
+function describeOutage({ of, shard, fromNs, toNs, fault, unended }: LongestOutage): string {
+  const what = shard === undefined ? of : `${of} in shard ${shard}`;
+  const length = `${unended ? "at least " : ""}${formatMoment(toNs - fromNs, 1)}`;
+  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "no fault"})`;
 }
 
 function describeShortened({ faults }: RunResult): Line[] {

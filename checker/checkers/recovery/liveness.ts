@@ -19,14 +19,14 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
  */
 export const checker: Checker = {
   name: "liveness",
-  summary: "a healed majority elects a leader, accepts a write and catches up within a time limit",
+  summary: "a healed cluster elects a leader, accepts a write and catches up within a time limit",
   options: {
     withinMs: {
       type: "number",
       exclusiveMinimum: 0,
       default: 10_000,
       description:
-        "The time limit from healing a core majority of the nodes until every live node has caught up. Default: `10s`.",
+        "The time limit from healing a core of the nodes until every live node has caught up. Default: `10s`.",
     },
     heal: {
       type: "string",

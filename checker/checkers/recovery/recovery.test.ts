@@ -1,7 +1,9 @@
 import t from "tap";
+import { isReadOnly } from "../../checkers.ts";
 import type { Op } from "../../history/history.ts";
-import { checker } from "./recovery.ts";
+import { createChecker } from "./recovery.ts";
 
+const checker = createChecker(isReadOnly);
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 const options = { withinMs: 10_000 };
 
@@ -120,12 +122,12 @@ t.test("where no recovery was seen, the summary says why", async (t) => {
   const summaryOf = (...lines: Line[]) => checker.check(history(...lines), options, budget).summary;
   t.equal(
     summaryOf([3, invoke], [4, ok], [30, end]),
-    "not needed: a majority was always connected",
+    "not needed: enough nodes were always connected",
   );
-  t.equal(summaryOf([1, lost], [3, invoke], [30, end]), "not measured: no majority reconnected");
+  t.equal(summaryOf([1, lost], [3, invoke], [30, end]), "not measured: too few nodes reconnected");
   t.equal(
     summaryOf([1, lost], [2, back], [3, invoke], [9, lost], [30, end]),
-    "not measured: a majority reconnected once, but too briefly",
+    "not measured: enough nodes reconnected once, but too briefly",
   );
 });
 
@@ -148,7 +150,7 @@ t.test(
         since: 2e9,
         operation: 4,
         related: [0, 4],
-        expected: /after a majority reconnected at 2\.00 s$/,
+        expected: /after enough nodes reconnected at 2\.00 s$/,
         observed: "no operation was acknowledged from 0.50 s to 13.00 s",
       },
     ]);
@@ -157,3 +159,86 @@ t.test(
     t.same(never.anomalies[0]?.related, [0]);
   },
 );
+
+/** How a request ends that is sent after the fault began. Null: it is not sent. */
+type Store = (request: { f: string; key: string; second: number }) => Partial<Op> | null;
+
+/** Keys `a` and `b` are each in the shard of that name. The nemesis lines come at 2 s and at 5 s. */
+function checkStore(store: Store, before: readonly Partial<Op>[], after: readonly Partial<Op>[]) {
+  const lines: Line[] = [];
+  for (let second = 0; second < 30; second++) {
+    for (const line of { 2: before, 5: after }[second] ?? []) lines.push([second, line]);
+    for (const key of ["a", "b"]) {
+      for (const f of ["read", "write", "cas"]) {
+        const outcome = second < 2 ? ok : store({ f, key, second });
+        if (outcome === null) continue;
+        const response = { ...outcome, f, key, ...(outcome === ok && { shard: key }) };
+        lines.push([second + 0.5, { ...invoke, f, key }], [second + 0.5, response]);
+      }
+    }
+  }
+  return checker.check(history(...lines), options, budget);
+}
+
+const inject = { f: "inject", value: { id: "kill-1" } };
+const withGroups = { f: "inject", value: { id: "kill-1", groups: [] } };
+const healed = { f: "healed", value: { id: "kill-1" } };
+const judge = { f: "judge", value: { id: "kill-1", healed: true } };
+const down = refused("down");
+const mismatch = refused("ErrVersion");
+const readOnly: Store = ({ f }) => (f === "read" ? ok : down);
+
+t.test("each shard must serve the reads and the writes that it is asked for", async (t) => {
+  const cases: [string, Store, string | undefined][] = [
+    ["only reads", readOnly, "no write in shard b was acknowledged after 1.50 s"],
+    [
+      "only writes",
+      ({ f }) => (f === "read" ? down : ok),
+      "no read in shard b was acknowledged after 1.50 s",
+    ],
+    [
+      "only rejections",
+      ({ f }) => ({ read: ok, cas: mismatch })[f] ?? down,
+      "no write in shard b was acknowledged after 1.50 s",
+    ],
+    [
+      "late",
+      (one) => (one.second < 20 ? readOnly(one) : ok),
+      "no write in shard b was acknowledged from 1.50 s to 20.50 s",
+    ],
+    ["idle", ({ second }) => (second < 7 ? down : null), undefined],
+    [
+      "a read-only phase between two failures",
+      ({ f, second }) =>
+        f === "read" || second > 20 ? ok : second < 7 || second === 20 ? down : null,
+      undefined,
+    ],
+    [
+      "every write is rejected",
+      ({ f, second }) => (second < 7 ? down : ({ read: ok, cas: mismatch }[f] ?? null)),
+      undefined,
+    ],
+  ];
+  for (const [name, b, observed] of cases) {
+    const store: Store = (request) => (request.key === "a" ? ok : b(request));
+    const { anomalies } = checkStore(store, [withGroups, lost], [healed, back, judge]);
+    t.same(
+      anomalies.map((one) => one.observed),
+      observed ? [observed] : [],
+      name,
+    );
+  }
+});
+
+t.test("a recovery lasts until writes are back", async (t) => {
+  const store: Store = (request) => (request.second < 12 ? readOnly(request) : ok);
+  t.match(checkStore(store, [inject, lost], [healed, back]).stats, { recoveriesMs: [7500] });
+});
+
+t.test("a stated topology owes more than the assumed majority", async (t) => {
+  const verdicts = (before: Partial<Op>[], after: Partial<Op>[]): string[] =>
+    [inject, withGroups].map((line) => checkStore(readOnly, [line, ...before], after).verdict);
+  t.same(verdicts([lost], [healed, back]), ["invalid", "invalid"], "no fault is left");
+  t.same(verdicts([lost], [back]), ["valid", "invalid"], "a fault is still active");
+  t.same(verdicts([], [healed, judge]), ["valid", "invalid"], "the quorums were never lost");
+});

@@ -1,55 +1,67 @@
+import { fieldsOf } from "../../base/json.ts";
 import { formatLimit, formatMs, plural, times } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
+import { type Outage, Outages } from "../../history/outages.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
-import { formatTime, silenceAt } from "../../history/unavailability.ts";
+import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
 
 const nsPerMs = 1_000_000;
 
-/** Ops `from` (included) to `to` (excluded): a connected majority came back and stayed. */
+/** Ops `from` (included) to `to` (excluded): the system owed service again. */
 type Stretch = {
   readonly from: number;
-  readonly to: number;
+  to: number;
   readonly startNs: number;
-  /** When the majority was lost again, or the history ended. */
-  readonly endNs: number;
+  /** When that ended, or the history did. */
+  endNs: number;
+  /** Until when no fault was active. */
+  healthyUntilNs: number;
+  /** Whether the system has roles, shards or `needs`. */
+  readonly hasGroups: boolean;
 };
 
 type Outcome = "met" | "missed" | "stalled" | "undecided";
+type IsReadOnly = (op: Op) => boolean;
 
 /**
- * Checks that the system responds again within a bound after a connected majority returns.
+ * Checks that the system serves requests again within a bound after its quorums return.
  *
- * Uses two nemesis lines. `quorum` with `{"majority": boolean}` reports whether there is a majority (initially true). `stall`
+ * The nemesis line `quorum` with `{"majority": boolean}` reports whether there are quorums (initially true). `stall`
  * with `{"ms": n}` ends a period in which the machine stalled or had no CPU for a node. A bound that was missed while the
- * machine stalled for more than 500 ms gives `unknown`. A period with a majority is ignored if it ended before the bound or if
+ * machine stalled for more than 500 ms gives `unknown`. A period with quorums is ignored if it ended before the bound or if
  * no client sent a request during it.
+ *
+ * If `inject` lines list `groups`, each shard owes reads and writes, and the bound also applies whenever the last fault ends.
+ * Otherwise the majority is only an assumption, so the system owes some response under faults, and writes without faults.
  */
-export const checker: Checker = {
+export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
   name: "recovery",
-  summary: "the system serves requests within a time limit after a majority reconnects",
+  summary: "the system serves requests within a time limit after enough nodes reconnect",
   options: {
     withinMs: {
       type: "number",
       exclusiveMinimum: 0,
       default: 10_000,
       description:
-        "The time limit from the return of a connected majority until the first acknowledged operation. Default: `10s`, or `timeouts.recovery` of the system file.",
+        "The time limit until the system serves requests again, after a majority of the nodes, or what it `needs`, is back. Default: `10s`, or `timeouts.recovery` of the system file.",
     },
   },
   required: [],
   needsLiveness: true,
   onlyCounts: true,
-  check,
-};
+  check: (ops, options) => check(ops, options, isReadOnly),
+});
 
-function check(ops: readonly Op[], options: CheckOptions): CheckResult {
+function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly): CheckResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
-  const checked = findStretches(ops).map((stretch) => evaluate(ops, stretch, withinMs));
+  const stretches = findStretches(ops);
+  const outages = stretches.length === 0 ? [] : new Outages(isReadOnly, withinMs / 2).read(ops);
+  const checked = stretches.map((stretch) => evaluate(ops, stretch, withinMs, outages));
   const count = (outcome: Outcome): number =>
     checked.filter((stretch) => stretch.outcome === outcome).length;
   const recoveriesMs = checked.flatMap(({ tookMs }) => tookMs ?? []);
@@ -76,34 +88,63 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   };
 }
 
-/** Explains why no recovery was seen. Faults that leave a majority need no recovery. */
+/** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
 function whyVacuous(ops: readonly Op[], returns: number): string {
   if (returns > 0) {
-    return `not measured: a majority reconnected ${times(returns)}, but too briefly`;
+    return `not measured: enough nodes reconnected ${times(returns)}, but too briefly`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
   return wasLost
-    ? "not measured: no majority reconnected"
-    : "not needed: a majority was always connected";
+    ? "not measured: too few nodes reconnected"
+    : "not needed: enough nodes were always connected";
 }
 
 function findStretches(ops: readonly Op[]): Stretch[] {
   const stretches: Stretch[] = [];
-  let hasMajority = true;
-  let start: Op | null = null;
-  for (const op of ops) {
-    const majority = majorityIn(op);
-    if (majority === null || majority === hasMajority) continue;
-    hasMajority = majority;
-    if (majority) start = op;
-    else if (start !== null) {
-      stretches.push({ from: start.index, to: op.index, startNs: start.time, endNs: op.time });
-      start = null;
-    }
+  const active = new Set<unknown>();
+  let hasQuorums = true;
+  let hasGroups = false;
+  let healedIndex = 0;
+  /** The first lasts until the quorums are lost, and the second until the next fault. */
+  let sinceQuorums: Stretch | undefined;
+  let sinceFaults: Stretch | undefined;
+
+  function begin({ index, time }: Op): Stretch | undefined {
+    const healthyUntilNs = active.size === 0 ? Infinity : time;
+    const endNs = ops.at(-1)?.time ?? time;
+    stretches.push({
+      from: index,
+      to: ops.length,
+      startNs: time,
+      endNs,
+      healthyUntilNs,
+      hasGroups,
+    });
+    return stretches.at(-1);
   }
-  const last = ops.at(-1);
-  if (start !== null && last !== undefined) {
-    stretches.push({ from: start.index, to: ops.length, startNs: start.time, endNs: last.time });
+  function end(stretch: Stretch | undefined, { index, time }: Op): void {
+    if (stretch?.to === ops.length) Object.assign(stretch, { to: index, endNs: time });
+  }
+
+  for (const op of ops) {
+    if (op.process !== "nemesis") continue;
+    const { id, groups, error, healed } = fieldsOf(op.value);
+    if (majorityIn(op) === !hasQuorums) {
+      hasQuorums = !hasQuorums;
+      if (hasQuorums) sinceQuorums = begin(op);
+      else end(sinceQuorums, op);
+    } else if (op.f === "inject") {
+      active.add(id);
+      hasGroups ||= groups !== undefined;
+      end(sinceFaults, op);
+      if (sinceQuorums?.healthyUntilNs === Infinity) sinceQuorums.healthyUntilNs = op.time;
+    } else if (op.f === "healed" && error === undefined) {
+      active.delete(id);
+      healedIndex = op.index;
+    } else if (op.f === "judge" && healed === true && hasGroups && hasQuorums) {
+      const isCovered = (stretches.at(-1)?.from ?? 0) > healedIndex;
+      if (active.size === 0 && !isCovered) sinceFaults = begin(op);
+    }
   }
   return stretches;
 }
@@ -114,27 +155,49 @@ type Evaluation = {
   readonly anomaly?: Anomaly;
 };
 
-function evaluate(ops: readonly Op[], stretch: Stretch, withinMs: number): Evaluation {
+function evaluate(
+  ops: readonly Op[],
+  stretch: Stretch,
+  withinMs: number,
+  outages: readonly Outage[],
+): Evaluation {
   const { startNs, endNs } = stretch;
-  const first = findOfClients(ops, stretch, isServed);
-  const tookMs = first === undefined ? null : (first.time - startNs) / nsPerMs;
+  const deadlineNs = startNs + withinMs * nsPerMs;
+  const halfwayNs = (startNs + deadlineNs) / 2;
+  // A kind of request that never worked has nothing to recover from, and neither has a shard that was idle until later.
+  const lasting = outages.filter(
+    ({ last, failed, fromNs, toNs }) =>
+      last !== undefined &&
+      last.endNs <= startNs &&
+      toNs > startNs &&
+      fromNs <= (failed ? halfwayNs : startNs),
+  );
+  const firstNs = findOfClients(ops, stretch, isServed)?.time ?? Infinity;
+  const servedNs = Math.max(firstNs, ...lasting.map(({ next, toNs }) => (next ? toNs : Infinity)));
+  const tookMs = servedNs > endNs ? null : (servedNs - startNs) / nsPerMs;
   if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
 
-  const deadlineNs = startNs + withinMs * nsPerMs;
-  const request = findOfClients(
-    ops,
-    stretch,
-    ({ type, time }) => type === "invoke" && time <= deadlineNs,
+  const overdue = lasting.find(
+    ({ of, failed }) =>
+      (stretch.hasGroups || (of === "writes" && stretch.healthyUntilNs >= deadlineNs)) &&
+      failed !== undefined &&
+      failed.request.time >= halfwayNs &&
+      failed.endNs >= deadlineNs,
   );
+  const isSilent = firstNs > deadlineNs;
+  const request = isSilent
+    ? findOfClients(ops, stretch, ({ type, time }) => type === "invoke" && time <= deadlineNs)
+    : overdue?.failed?.request;
   if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
   if (hasStalled(ops, startNs, deadlineNs)) return { outcome: "stalled", tookMs };
-  const { last, next, text } = silenceAt(ops, stretch.from);
+  const { last, next, text } =
+    overdue && !isSilent ? silenceOf(overdue) : silenceAt(ops, stretch.from);
   const anomaly: Anomaly = {
     kind: "stuck",
     since: startNs,
     operation: request.index,
     related: [last, next].flatMap((operation) => operation?.index ?? []),
-    expected: `an acknowledged operation within ${formatLimit(withinMs)} after a majority reconnected at ${formatTime(startNs)}`,
+    expected: `service within ${formatLimit(withinMs)} after enough nodes reconnected at ${formatTime(startNs)}`,
     observed: text,
     detail: { kind: "silence" },
   };

@@ -137,7 +137,7 @@ function isHealthy(probes: readonly StatusProbe[]): boolean {
 }
 
 /** The names of the electorates whose nodes report roles, but no leader. */
-function leaderless(probes: readonly StatusProbe[]): string[] {
+export function leaderless(probes: readonly StatusProbe[]): string[] {
   const roles = probes.flatMap(
     (probe) => (probe.kind === "answers" && rolesIn("", probe.status)) || [],
   );

@@ -1,3 +1,4 @@
+import { isReadOnly, Outages } from "porcupine-ts";
 import type { Recorded, Requests, Simulated } from "../../../nemesis/actor/exact-replay.ts";
 import { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
@@ -45,6 +46,9 @@ export type ClientsAndNemesis = {
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
+  readonly leadership: Leadership;
+  /** Stays empty in the simulator, where waiting for an outage to end would change the run of a seed. */
+  readonly outages: Outages;
   /** How soon the system must serve requests after all faults are healed. */
   readonly recoveryMs: number;
   /** Holds the error once writing the history has failed. */
@@ -98,7 +102,8 @@ export function createClientsAndNemesis(options: {
     needsQuiet: () => nemesis.needsQuiet(),
     onFailure,
   });
-  const observed = alsoTo(events, journal);
+  const outages = new Outages(isReadOnly);
+  const observed = alsoTo(events, isSimulated ? journal : alsoTo(outages, journal));
   const recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
@@ -148,7 +153,7 @@ export function createClientsAndNemesis(options: {
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  return { interpreter, nemesis, recorder, events, recoveryMs, failure };
+  return { interpreter, nemesis, recorder, events, leadership, outages, recoveryMs, failure };
 }
 
 function simulatedOf(

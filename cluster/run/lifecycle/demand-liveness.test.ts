@@ -11,7 +11,13 @@ const core = ["n1", "n2", "n3"];
 type Says = (node: string, ms: number) => Partial<NodeStatus>;
 
 /** The liveness record of a core that acknowledges a write at once. Other operations take `othersMs`. */
-function demand(says: Says, steadyMs?: number, othersMs = 0, topology = oneGroup(core)): unknown {
+function demand(
+  says: Says,
+  steadyMs?: number,
+  othersMs = 0,
+  topology = oneGroup(core),
+  isDivided = false,
+): unknown {
   const schedule = createSchedule();
   const wallMs = (): number => schedule.now() / 1e6;
   const setTimer = (delayMs: number, run: () => void) => schedule.after(delayMs * 1e6, run);
@@ -22,6 +28,7 @@ function demand(says: Says, steadyMs?: number, othersMs = 0, topology = oneGroup
     {
       core,
       topology,
+      isDivided,
       subject: {
         status: (_env, node, _withinMs, done) => {
           const base = { role: "follower", term: 3, leader: "n1", wallMs: 0 } as const;
@@ -116,4 +123,20 @@ t.test("each group needs its own leader, and has its own term", async (t) => {
   const bothLead: Says = (node, ms) => (node === "n3" ? { ...leads, term: 8 } : n1Leads(node, ms));
   t.match(demand(bothLead, 1500, 0, topology), alive);
   t.match(demand(n1Leads, 1500, 0, topology), { missing: "there was no leader" });
+});
+
+t.test("a role of followers needs no leader of its own, but each shard does", async (t) => {
+  const roles = { primary: ["n1"], replica: ["n2", "n3"] };
+  const groups = Object.entries(roles).map(([name, nodes]) => ({ name, nodes, quorum: 1 }));
+  t.match(demand(n1Leads, undefined, 0, { groups, roles }), alive);
+
+  const divided = (says: Says) => demand(says, undefined, 0, oneGroup(core), true);
+  t.match(
+    divided((node) => (node === "n2" ? {} : { ...leads, term: core.indexOf(node) })),
+    alive,
+  );
+  t.match(
+    divided((node) => ({ shards: { a: { leader: node === "n1" }, b: { leader: false } } })),
+    { missing: "shard b had no leader" },
+  );
 });

@@ -4,7 +4,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeStatus, StatusProbe, Subject } from "../../interfaces/subject.ts";
 import type { Topology } from "../../interfaces/topology.ts";
-import { probeAll } from "./await-health.ts";
+import { leaderless, probeAll } from "./await-health.ts";
 
 const pollMs = 50;
 
@@ -17,6 +17,8 @@ export type LivenessOptions = {
   /** Nodes that are up and connected to one another. They include a quorum of each group. */
   readonly core: readonly NodeName[];
   readonly topology: Topology;
+  /** Whether the cluster has shards, or several roles with a leader. */
+  readonly isDivided?: boolean;
   /** Describes how the other nodes are kept out meanwhile. Null or absent if no node is. */
   readonly others?: string | null;
   /** Set if the other nodes have been kept out since the load ended. */
@@ -72,7 +74,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   function pollUntilCaughtUp(): void {
     probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
       const statuses = statusesOf(core, probes);
-      const missing = inAnyGroup(options, (nodes) => whatIsMissing(nodes, statuses));
+      const missing = whatIsMissing(options, probes);
       if (missing === null) checkSteady(sinceStartMs(), statuses);
       else if (isOver() || sinceStartMs() > withinMs) finish(null, missing);
       else clock.setTimer(pollMs, pollUntilCaughtUp);
@@ -132,17 +134,26 @@ function inAnyGroup<Problem>(
   { core, topology }: LivenessOptions,
   find: (nodes: readonly NodeName[]) => Problem | null,
 ): Problem | null {
+  // One leader may span several roles, as with a primary and its replicas.
+  if (topology.roles !== undefined) return find(core);
   const problems = topology.groups.map(({ nodes }) =>
     find(core.filter((node) => nodes.includes(node))),
   );
   return problems.find((problem) => problem !== null) ?? null;
 }
 
-/** Null if there is a leader, all nodes are in its term, and all have applied what it has committed. */
-function whatIsMissing(nodes: readonly NodeName[], all: Statuses): string | null {
-  const statuses = nodes.map((node) => all.get(node) ?? null);
-  const silent = nodes.filter((_, at) => statuses[at] === null);
+function whatIsMissing(options: LivenessOptions, probes: readonly StatusProbe[]): string | null {
+  const statuses = statusesOf(options.core, probes);
+  const silent = options.core.filter((node) => !statuses.has(node));
   if (silent.length > 0) return `${silent.join(", ")} did not respond`;
+  const [name] = leaderless(probes);
+  if (name !== undefined) return name === "" ? "there was no leader" : `${name} had no leader`;
+  return options.isDivided ? null : inAnyGroup(options, (nodes) => whatIsBehind(nodes, statuses));
+}
+
+/** Null if there is a leader, all nodes are in its term, and all have applied what it has committed. */
+function whatIsBehind(nodes: readonly NodeName[], all: Statuses): string | null {
+  const statuses = nodes.map((node) => all.get(node) ?? null);
   const leader = leaderAmong(statuses);
   if (leader === null) return statuses.some((one) => one?.role) ? "there was no leader" : null;
   const { commitIndex = 0 } = leader;
@@ -152,7 +163,7 @@ function whatIsMissing(nodes: readonly NodeName[], all: Statuses): string | null
   });
   if (behind.length > 0) return `${behind.join(", ")} of ${commitIndex} committed entries`;
   const elsewhere = nodes.flatMap((node, at) => {
-    const term = statuses[at]?.term ?? 0;
+    const term = statuses[at]?.term ?? leader.term;
     return term === leader.term ? [] : [`${node} was in term ${term}`];
   });
   return elsewhere.length === 0

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
+import { withShards } from "../../../nemesis/verdict/quorums.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
@@ -242,17 +243,18 @@ function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAn
 /** A node with damaged files may stay away, so the liveness check leaves it out. */
 function demandOfIntactNodes(
   { request: { workload, subject }, env }: Pick<LoadOptions, "request" | "env">,
-  { interpreter, recorder, nemesis }: ClientsAndNemesis,
+  { interpreter, recorder, nemesis, leadership }: ClientsAndNemesis,
   isOver: () => boolean,
   done: () => void,
 ): void {
   const damaged = [...damagedNodes(nemesis.records())];
   const topology = topologyOf({ subject, workload });
-  const excused = tolerates(topology, damaged) ? damaged : [];
+  const excused = tolerates(withShards(topology, leadership.seats()), damaged) ? damaged : [];
   const core = membersOf(topology).filter((node) => !excused.includes(node));
   const withinMs = checkOption(workload, "liveness", "withinMs", 10_000);
   const { record } = recorder;
-  demandLiveness({ core, topology, subject, env, interpreter, record, isOver, withinMs }, done);
+  const cluster = { core, topology, isDivided: leadership.isDivided };
+  demandLiveness({ ...cluster, subject, env, interpreter, record, isOver, withinMs }, done);
 }
 
 function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {

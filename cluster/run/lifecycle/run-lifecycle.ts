@@ -22,6 +22,7 @@ import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts"
 import { accountForWrites } from "../verdict/account-writes.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain-run.ts";
+import { longestOutages } from "../verdict/longest-outages.ts";
 import { startsAgain } from "../verdict/node-exits.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";
@@ -69,7 +70,8 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   const circumstances = { durationMs, environment, clockErrorNs, notJudged, ...traces };
   // Sweeps show no figures for single runs, so only a run with a folder pays for these.
   const writes = accountForWrites(evaluation.run.ops, models[request.model as ModelName]);
-  const judged = { ...explainRun(evaluation, circumstances), writes };
+  const outages = longestOutages(evaluation.run);
+  const judged = { ...explainRun(evaluation, { ...circumstances, outages }), writes };
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,

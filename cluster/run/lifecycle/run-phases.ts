@@ -47,7 +47,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   let endPhases: (() => void) | undefined;
   let healedAt = 0;
   let isOwed = false;
-  let isServing: boolean | null = null;
+  let service: Service = { isServing: null };
 
   function isOver(): boolean {
     return options.isOver() || actors.failure.error !== null;
@@ -67,24 +67,25 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
     const records = nemesis.records();
     healedAt = Math.round(clock.now());
     isOwed = owesService(options, records);
-    if (isOver() || !isOwed || checksLiveness) {
+    // One write satisfies the `liveness` check, which says nothing about the other shards.
+    if (isOver() || !isOwed || (checksLiveness && !actors.leadership.isDivided)) {
       settle();
       return;
     }
     onProgress?.("waiting until the system serves requests");
-    interpreter.runUntilServed(
-      { sinceNs: nemesis.healedNs(), withinMs: recoveryMs },
-      (isServed) => {
-        isServing = isServed;
-        settle();
-      },
-    );
+    untilServed({ ...options, isOver }, healedAt, (outcome) => {
+      service = outcome;
+      settle();
+    });
   }
 
   function settle(): void {
     if (isOver()) done();
     else
-      settling = clock.setTimer(isServing === false ? 0 : workload.after.settleMs, afterSettling);
+      settling = clock.setTimer(
+        service.isServing === false ? 0 : workload.after.settleMs,
+        afterSettling,
+      );
   }
 
   function afterSettling(): void {
@@ -104,13 +105,14 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
     }
     onProgress?.("running the final reads");
     // A system that has already missed the limit gets one more try, not the whole limit again.
-    const withinMs = isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
-    const context = afterFaults(nemesis.records(), healedAt, isOwed && isServing !== false);
+    const withinMs =
+      service.isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+    const context = afterFaults(nemesis.records(), healedAt, isOwed && service.isServing !== false);
     interpreter.runFinalReads(withinMs, finish, { ...context, onProgress });
   }
 
   function finish(reads: FinalReadsOutcome | null): void {
-    const end: EndOfRun = { healedAt, withinMs: recoveryMs, isServing, reads };
+    const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
     if (isOwed && !isOver()) recorder.record(nemesisLine("availability", end));
     done();
   }
@@ -129,6 +131,35 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
       afterSettling();
     },
   };
+}
+
+type Service = Pick<EndOfRun, "isServing" | "unwritten">;
+
+/** Continues the load until the system, and each shard whose writes were failing, has served a write. */
+function untilServed(
+  { actors, clock, isOver }: PhasesOptions,
+  healedAt: number,
+  done: (service: Service) => void,
+): void {
+  const { interpreter, nemesis, outages, recoveryMs } = actors;
+
+  function awaitShards(): void {
+    const waiting = outages.unwrittenSince(healedAt);
+    const withinMs = recoveryMs - (clock.now() - healedAt) / 1e6;
+    // A shard that clients stopped asking may have recovered unnoticed.
+    const stuck = waiting.find(({ toNs }) => toNs >= healedAt + (recoveryMs * 1e6) / 2);
+    if (waiting.length > 0 && withinMs > 0 && !isOver())
+      interpreter.runUntilServed({ sinceNs: clock.now() + 1, withinMs }, awaitShards);
+    else if (stuck === undefined) done({ isServing: true });
+    else
+      done({
+        isServing: false,
+        unwritten: { shard: stuck.shard, last: stuck.last?.request.index },
+      });
+  }
+  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs: recoveryMs }, (isServing) =>
+    isServing ? awaitShards() : done({ isServing }),
+  );
 }
 
 /** Which replicas need not catch up, and whether the faults excuse the others. */

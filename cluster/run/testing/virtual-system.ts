@@ -24,6 +24,7 @@ import { checkAvailability } from "../verdict/availability.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain-run.ts";
 import type { Judged } from "../verdict/judged.ts";
+import { longestOutages } from "../verdict/longest-outages.ts";
 
 const registries = await loadRegistries();
 
@@ -130,7 +131,7 @@ export function runVirtualSystem(
   const durationMs = clock.now() / 1e6;
   const judged = explainRun(
     evaluateRunNow({ topology: oneGroup(fiveNodes), workload, load, checks }),
-    { durationMs },
+    { durationMs, outages: longestOutages({ workload, load }) },
   );
   return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };
 }
@@ -239,6 +240,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
     nodeCounts: [5],
     timeouts: parseTimeouts(),
     leader: null,
+    topology: oneGroup,
     deployment: { kind: "containers" } as ContainerPlan,
     client: {
       kind: "program",

@@ -1,4 +1,7 @@
 import t from "tap";
+import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import type { System } from "../../systems/system.ts";
 import { type Behavior, runVirtualSystem } from "../testing/virtual-system.ts";
 
@@ -72,4 +75,58 @@ t.test("a schedule that owes no liveness is exempt", async (t) => {
   const nemesis = { atlas: "beyond", faults: [] };
 
   t.same(run({ hangs: (_, nowMs) => nowMs > 15_000 }, { nemesis }).checks, []);
+});
+
+/** Shard `b` has the keys k1 and k3. */
+const sharded: Behavior = { shards: { a: ["n1", "n2"], b: ["n3", "n4", "n5"] }, names: ["shards"] };
+const unwritable = (untilMs: number): Behavior => ({
+  ...sharded,
+  hangs: ({ f, key }, nowMs) =>
+    f === "write" && /^k[13]/.test(key ?? "") && nowMs > 15_000 && nowMs < untilMs,
+});
+
+t.test("other shards do not make up for one that serves no writes at the end", async (t) => {
+  t.match(run(unwritable(Infinity)), {
+    verdict: "invalid",
+    sentence: /shard b served no writes for 10s/,
+  });
+  t.equal(run(unwritable(27_000)).verdict, "valid");
+  t.equal(run({ ...sharded, busy: ["a"] }).verdict, "valid", "an idle shard");
+});
+
+const linesOf = (result: object) =>
+  Object.fromEntries(
+    exercisedLines({ ...result, nodes: fiveNodes } as Partial<RunResult> as RunResult),
+  );
+
+t.test("the summary shows a write outage during which other requests were served", async (t) => {
+  const result = run(unwritable(35_000), { duration: "45s", check: [{ checker: "recovery" }] });
+
+  t.equal(result.verdict, "valid");
+  t.match(linesOf(result), {
+    Outage: /^no writes in shard b for 2\d\.\d s \(from 15\.\d s, no fault\)/,
+    "Too long": /although enough nodes were connected for 2\d\.\d s/,
+  });
+});
+
+t.test("killing the only gateway is an outage that raises no alarm", async (t) => {
+  const groups = [
+    { name: "gateway", nodes: ["n1"], quorum: 1 },
+    { name: "storage", nodes: fiveNodes.slice(1), quorum: 2 },
+  ];
+  const nemesis = {
+    script: [
+      { after: "5s", fault: "kill", nodes: "n1" },
+      { after: "15s", heal: "kill" },
+    ],
+  };
+  const keys = { duration: "30s", nemesis, check: [{ checker: "recovery" }] };
+  const result = run({ failoverMs: Infinity }, keys, { topology: () => ({ groups }) });
+
+  t.equal(result.verdict, "valid", result.sentence);
+  t.match(linesOf(result), {
+    Outage: /^no writes for 1[56]\.\d s \(.*kill-1\)/,
+    "Too long": undefined,
+  });
+  t.equal(run({ failoverMs: Infinity }, keys).verdict, "vacuous", "the default majority was up");
 });

@@ -17,6 +17,8 @@ export type EndOfRun = {
   readonly withinMs: number;
   /** Whether the workload's operations were served after that. Null: the `liveness` check covers this. */
   readonly isServing: boolean | null;
+  /** Present if other requests were served, but no write of this shard, or of any. `last` is the index of the last one. */
+  readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
   /** Null: the workload has no final reads. */
   readonly reads: FinalReadsOutcome | null;
 };
@@ -27,14 +29,15 @@ export function owesService(
   records: readonly FaultRecord[],
 ): boolean {
   const { workload, subject } = run;
+  const topology = topologyOf(run);
   const lost = new Set(
     records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
   );
   return (
     schedulesOf(workload.nemesis).every(({ atlas }) => atlas !== "beyond") &&
-    expectationsOf(topologyOf(run), records, subject.guarantees.survivesDataLoss).liveness &&
+    expectationsOf(topology, records, subject.guarantees.survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.
-    lost.size < workload.clients
+    [...lost].filter((node) => topology.entry?.includes(node) ?? true).length < workload.clients
   );
 }
 
@@ -58,13 +61,15 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   if (served === undefined) return [{ ...result("vacuous", "no request was ever served"), stats }];
   const excuse = excuseOf(load, end);
   if (excuse !== null) return [{ ...result("unknown", `${problem}, but ${excuse}`), stats }];
-  const last = `the last successful response came at ${formatMoment(served.time)}`;
-  const summary = `${problem}; ${last}${adviceOf(workload, load)}`;
+  const last = end.unwritten
+    ? ""
+    : `; the last successful response came at ${formatMoment(served.time)}`;
+  const summary = `${problem}${last}${adviceOf(workload, load)}`;
   const anomaly: Anomaly = {
     kind: "stuck",
     since: end.healedAt,
     time: line.time,
-    related: invocationOf(load.ops, served),
+    related: end.unwritten ? [end.unwritten.last ?? []].flat() : invocationOf(load.ops, served),
     expected: `service within ${formatDuration(end.withinMs)} after the load ended and all faults were healed`,
     observed: problem,
     detail: { kind: "silence" },
@@ -72,7 +77,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   return [{ ...result("invalid", summary), anomalies: [anomaly], stats }];
 }
 
-function problemOf({ healedAt, withinMs, isServing, reads }: EndOfRun): string | null {
+function problemOf({ healedAt, withinMs, isServing, reads, unwritten }: EndOfRun): string | null {
   const limit = formatDuration(withinMs);
   const { total = 0, failed = 0 } = reads ?? {};
   const since = `the load had ended and no fault was active from ${formatMoment(healedAt)}`;
@@ -80,8 +85,9 @@ function problemOf({ healedAt, withinMs, isServing, reads }: EndOfRun): string |
   const unread = `${total - failed} of ${plural(total, "final read")} succeeded`;
   if (isServing !== false)
     return failed === 0 ? null : `${unread} within ${limit}, although ${since}`;
-  const what = total > failed ? "writes" : "requests";
-  return `the system served no ${what} for ${limit}, although ${since}${failed === 0 ? "" : `; ${unread}`}`;
+  const what = total > failed || unwritten ? "writes" : "requests";
+  const who = unwritten?.shard === undefined ? "the system" : `shard ${unwritten.shard}`;
+  return `${who} served no ${what} for ${limit}, although ${since}${failed === 0 ? "" : `; ${unread}`}`;
 }
 
 function successOf({ reads }: EndOfRun): string {

@@ -13,7 +13,12 @@ import type { Lives } from "../../../reports/nodes/fault-holds.ts";
 import { locatorFor } from "../../../reports/operations/locate.ts";
 import { attemptsIn } from "../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../reports/operations/table-builder.ts";
-import type { CheckerResult, FaultResult, RunResult } from "../../../reports/result.ts";
+import type {
+  CheckerResult,
+  FaultResult,
+  LongestOutage,
+  RunResult,
+} from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { formatMoment } from "../../../reports/wording/describe.ts";
 import { currentName } from "../../interfaces/aliases.ts";
@@ -31,6 +36,7 @@ type Circumstances = {
   readonly durationMs: number;
   /** Environment problems, such as a failed cleanup. */
   readonly environment?: readonly string[];
+  readonly outages?: readonly LongestOutage[];
   readonly notJudged?: readonly string[];
   /** The nodes' traces, for an anomaly's summary. Without them, the summary names no roles. */
   readonly traces?: RunFiles["trace"];
@@ -92,9 +98,12 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       ...(options.environment ?? []),
     ],
   };
-  const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
+  const { durationMs, outages, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
-  const result = { ...pieces, exercised: { ...exercised, ...leftOut(run, unpromisedFaults) } };
+  const result = {
+    ...pieces,
+    exercised: { ...exercised, ...leftOut(run, unpromisedFaults), ...(outages && { outages }) },
+  };
   return { ...result, sentence: sentenceFor({ ...result, ...facts, roles, zones }) };
 }
 

@@ -47,7 +47,7 @@ t.test("a stall is reported with its start and the time from which service was d
   const check = { checker: "recovery", summary: "" };
   t.match(explainAnomaly(check, anomaly, lookupIn([served, get])), {
     class: "stuck",
-    text: "no operation was acknowledged after 6.82 s, although a majority was available from 19.90 s; the next request, client 7's get of k1, was sent at 20.00 s and has an unknown outcome",
+    text: "no operation was acknowledged after 6.82 s, although enough nodes were available from 19.90 s; a later request, client 7's get of k1, was sent at 20.00 s and has an unknown outcome",
     rival: served,
   });
   const healed = { kind: "stuck", since: 19 * second, related: [1] } as const;

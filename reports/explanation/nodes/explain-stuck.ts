@@ -23,8 +23,8 @@ import { absences } from "./absences.ts";
 export function explainStuck({ anomaly, culprit, lookup }: Case): Explanation | null {
   if (anomaly.kind !== "stuck" || anomaly.observed === undefined) return null;
   const since = formatMoment(anomaly.since ?? culprit.call);
-  const waited = `the next request, ${named(culprit)}, ${outcomeOf(culprit)}`;
-  const text = `${inWords(anomaly.observed)}, although a majority was available from ${since}; ${waited}`;
+  const waited = `a later request, ${named(culprit)}, ${outcomeOf(culprit)}`;
+  const text = `${inWords(anomaly.observed)}, although enough nodes were available from ${since}; ${waited}`;
   return { class: "stuck", text, rival: lastServed(anomaly, lookup) };
 }
 
