@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import type { AssertionCollector } from "../interfaces/assertions.ts";
 import type { BootOptions, Cluster, Control, KeptNode } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
@@ -194,6 +195,8 @@ function readinessOf(
 ): Pick<Cluster, "checkReady"> & { readonly control?: Pick<Control, "isReady"> } {
   if (probe === undefined) return {};
   const over = new AbortController();
+  // Each check in flight listens, and Node warns about more than ten listeners.
+  setMaxListeners(0, over.signal);
   detachers.push(() => over.abort());
   const means = { ...(ready ?? { addresses: clients }), hasMatched, onDetail, signal: over.signal };
   const checkReady = createReadyCheck(probe, means);

@@ -38,7 +38,9 @@ export const fault: Fault = {
   required: [],
 
   resolve(view, parameters, rng) {
-    const targets = drawNodes(parameters["nodes"], view, rng, () => null, "all");
+    const { entry = view.nodes } = view.topology;
+    const whyNot = (node: string) => (entry.includes(node) ? null : "is not an entry node");
+    const targets = drawNodes(parameters["nodes"], view, rng, whyNot, "all");
     if (typeof targets === "string") return targets;
     const loss = {
       requestsPermille: drawNumber(parameters["requests"], rng, 0),

@@ -121,8 +121,9 @@ function* checkSubject(
   }
   // If every size is allowed, the schema already reports the limit.
   if (typeof nodes === "number" && nodeCounts.length < nodesMax && !nodeCounts.includes(nodes)) {
-    const isRange = nodeCounts.length > 2 && nodeCounts.every((count, at) => count === at + 1);
-    const sizes = isRange ? `1 to ${nodeCounts.length}` : nodeCounts.join(" or ");
+    const [least = 1] = nodeCounts;
+    const isRange = nodeCounts.length > 2 && nodeCounts.every((count, at) => count === at + least);
+    const sizes = isRange ? `${least} to ${nodeCounts.at(-1)}` : nodeCounts.join(" or ");
     yield unexpected(["nodes"], `${sizes} for system ${name}`, nodes);
   }
 }

@@ -14,6 +14,7 @@ import {
   type WrittenGroupsAndPhases,
 } from "./load/convert.ts";
 import { loadKeys } from "./load/schema.ts";
+import { nodeNames } from "./nemesis-context.ts";
 import { storeKeys } from "./operation-schema.ts";
 import { formatPhaseFaults } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";
@@ -47,9 +48,10 @@ export function parseWorkload(
 ): Workload {
   const subject = subjects.get(written.system);
   const nodes = written.nodes ?? subject?.nodesDefault ?? 1;
+  const entries = subject?.topology?.(nodeNames(nodes), {}).entry?.length ?? nodes;
   // A client stays with one node, so a large cluster needs more than the default to load every node.
   const load =
-    nodes > Number(loadKeys["clients"]?.["default"]) ? { clients: nodes, ...written } : written;
+    entries > Number(loadKeys["clients"]?.["default"]) ? { clients: entries, ...written } : written;
   const { clients, clientsMax, route, duration, rate, timeout } = withDefaults<WrittenLoad>(
     load,
     loadKeys,

@@ -93,7 +93,9 @@ export function loadWorkload(options: LoadOptions): Workload {
     ...[...checkWorkload(source.value, registries)].map(source.locate),
     ...[...checkLoadLimits(source.value, registries, isSimulated)].map(source.locate),
     ...[...checkCustomFiles(source.value, dirname(file))].map(source.locate),
-    ...[...checkGroupsAndPhases(source.value, context.nodes)].map(source.locate),
+    ...[...checkGroupsAndPhases(source.value, context.topology?.entry ?? context.nodes)].map(
+      source.locate,
+    ),
     ...phases.flatMap(({ problems }) => problems),
     ...nemesis.problems,
     ...checkFaultFiles([nemesis, ...phases]),

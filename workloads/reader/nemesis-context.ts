@@ -12,7 +12,7 @@ export type NemesisContext = {
   readonly faults: ReadonlyMap<string, Fault>;
   /** The names of the nodes. */
   readonly nodes: readonly string[] | undefined;
-  readonly topology?: Pick<Topology, "roles" | "zones"> | undefined;
+  readonly topology?: Pick<Topology, "roles" | "zones" | "entry"> | undefined;
   readonly durationMs: number | undefined;
   /** Whether the schedule is that of a phase. */
   readonly isPhase?: boolean;
@@ -46,6 +46,6 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   };
 }
 
-function nodeNames(count: number): string[] {
+export function nodeNames(count: number): string[] {
   return Array.from({ length: Math.min(count, nodesMax) }, (_, at) => `n${at + 1}`);
 }

@@ -27,7 +27,7 @@ import { openEngineClock } from "./pod/engine-clock.ts";
 import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
-import { type Holder, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
+import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
@@ -233,6 +233,7 @@ async function startPods(
   },
 ) {
   await delayZones(pods, boot);
+  await introducePeers(pods);
   const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {

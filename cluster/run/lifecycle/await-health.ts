@@ -175,7 +175,8 @@ function remedyOf(probes: readonly StatusProbe[]): string {
     if (name) return `\n  No node claims to lead ${name}.`;
     return "\n  `isLeader` in the system file was false for every node. Either the nodes elected no leader, or the expression misreads their response.";
   }
-  return "";
+  if (!probes.some(({ kind }) => kind === "refused")) return "";
+  return "\n  If the system has roles, check each role's `port`. A role that listens on no port needs `port: false`.";
 }
 
 /** Names the keys of the limits that were reached. */

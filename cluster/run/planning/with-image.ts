@@ -1,6 +1,7 @@
 import { parse, stringify } from "yaml";
 import { type ImageConfig, imageSchema, imageSource } from "../../../workloads/reader/image.ts";
 import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
+import type { ContainerPlan } from "../../interfaces/container.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 
@@ -16,13 +17,23 @@ export function withImage(subject: Subject, text: string | undefined): Subject {
   const written = "build" in source ? source : image;
   return {
     ...subject,
-    deployment: { ...deployment, images: [source], ownImages: {} },
+    deployment: { ...deployment, images: [source], ownImages: imagesOfRoles(deployment) },
     source: file && {
       ...file,
       otherImage: text,
       text: stringify({ ...parse(file.text), image: written }),
     },
   };
+}
+
+/** A role with its own image runs other software, so it keeps that image. */
+function imagesOfRoles({ ofRole, ownImages = {}, topology: compose }: ContainerPlan) {
+  const count = Object.keys(ownImages).length;
+  if (ofRole === undefined || count === 0) return {};
+  if (compose === undefined && count < Object.keys(ofRole).length) return ownImages;
+  throw new InputError(
+    "--image replaces the top-level image, but the roles have their own images. Set roles.NAME.image in a variant, or in a file with `extends`",
+  );
 }
 
 function readImage(text: string): ImageConfig {

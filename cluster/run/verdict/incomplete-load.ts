@@ -74,7 +74,7 @@ function unservedGroups(
     const { name, node } = group;
     const error = errors.get(name);
     const idle = followsRole(group)
-      ? `No node reported that it leads, so no ${node} was known`
+      ? `No node that clients use reported that it leads, so no ${node} was known`
       : "Set a longer `duration` or a higher `rate`";
     const advice = error === undefined ? idle : `The last one ended with "${error.slice(0, 100)}"`;
     const text = `no request of group ${name} was served. ${advice}`;

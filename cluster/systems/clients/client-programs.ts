@@ -276,12 +276,13 @@ export class ClientPrograms {
 
   #sparesOf(home: NodeName): ProgramSpares {
     const { isShared } = this.#client;
+    const getsOnlyStatus = this.#place.entry?.includes(home) === false;
     const key = isShared ? "" : home;
     const spares =
       this.#spares.get(key) ??
       new ProgramSpares({
         // A second copy of a shared program might compete with the first for a port or a file.
-        count: isShared ? 0 : 1,
+        count: isShared || getsOnlyStatus ? 0 : 1,
         expectedMs: () => this.#startLimitMs(),
         startMs: this.#place.startMs,
         spawn: () => this.#spawn(home, this.#logOf(isShared ? "clients" : `spare-${home}`), true),

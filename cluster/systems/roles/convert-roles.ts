@@ -25,6 +25,11 @@ export function convertRoles(
     const compile = new Converter(context);
     return { ...role, context, compile, plan: compile.containers(role.merged, compose) };
   });
+  for (const [name, { image }] of Object.entries(written.versions ?? {})) {
+    if (image === undefined || whole.deployment.ownImages === undefined) continue;
+    const message = `versions.${name}.image: applies to all nodes, but the roles' services have different images. Remove this key`;
+    outer.report({ path: ["versions", name, "image"], message, at: "key" });
+  }
   const deployment = combinePlans(whole.deployment, roles);
   const probes = byNode(roles, ({ merged, context, compile }) =>
     convertReady(merged, { ...context, deployment, tls: whole.tls, compile }),

@@ -1,10 +1,19 @@
 import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { probeOf } from "../../interfaces/ready.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { withImage } from "../../run/planning/with-image.ts";
+import { rolesContract } from "../../testing/roles-contract.ts";
+import { RunClients } from "../clients/run-clients.ts";
 import { readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
+import { systemSubject } from "../system-subject.ts";
+import { listen } from "../testing/etag-store.ts";
 import { namesOf } from "./role-files.ts";
 
 const base = `system: store
@@ -124,3 +133,53 @@ t.test("a mistake is reported once, with its line", async (t) => {
   for (const [text, message] of cases)
     t.throws(() => read(t, text), { message, problems: { length: 1 } }, text);
 });
+
+t.test("--image leaves a role's own image, and must change some node", async (t) => {
+  const subject = (text: string) => withImage(systemSubject(read(t, text, three)), "next");
+
+  t.has(subject("").deployment, {
+    images: [{ name: "next" }],
+    ownImages: { n1: [{ name: "etcd" }] },
+  });
+  t.throws(() => subject("roles: { gateway: { image: g }, worker: { image: w } }"), /own images/);
+});
+
+t.test("a workload's clients count and name only entry nodes", async (t) => {
+  const subject = systemSubject(read(t, "roles: { worker: { nodes: 20 } }", three));
+  const registries = { ...(await loadRegistries()), subjects: new Map([["system", subject]]) };
+  const head =
+    "name: w\nsystem: system\noperations: [{ f: read }, { f: write }]\ncheck: [{ checker: linearizable, model: register }]\n";
+  const load = (more: string) => loadWorkload({ file: "w.yaml", text: head + more, registries });
+
+  t.has(load(""), { nodes: 25, clients: 10 });
+  t.throws(() => load("groups: [{ name: g, clients: 1, node: n1 }]"), /expected one of n4, n5,/);
+  t.throws(() => load("nodes: 5"), /nodes: expected 25/);
+});
+
+t.test("roles run as local processes", (t) => rolesContract(t, processDriver()));
+
+t.test(
+  "a client program gets the entry nodes, and reports the status of other roles",
+  async (t) => {
+    const at = { host: "127.0.0.1", port: await listen(t, (_, response) => response.end()) };
+    const system = read(
+      t,
+      `port: 1
+roles: { db: { nodes: 1 }, proxy: { nodes: 1, leader: false } }
+entry: proxy
+operations: [read, write]
+client: |
+  test "$ROLE $ADDRESSES" = "db ${at.host}:${at.port}" && leads=true || leads=false
+  while read line; do
+    echo "$line" | sed 's/"f":"status"/"type":"ok","value":{"leader":'$leads'}/'
+  done`,
+    );
+    const clients = new RunClients(system, {
+      addresses: { n1: at, n2: at },
+    } as Partial<ClientEnv> as ClientEnv);
+    t.teardown(() => clients.end());
+
+    t.same(await clients.status("n1", 20_000), { kind: "answers", status: { role: "leader" } });
+    t.same(await clients.status("n2", 20_000), { kind: "answers", status: {} });
+  },
+);

@@ -10,6 +10,7 @@ import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent
 import { listenForBeacons, receiveBeacons, sendBeacons } from "./beacons.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { requireFirewall, setDropped } from "./drop-packets.ts";
+import { pinNeighbours } from "./pin-neighbours.ts";
 import { countsOf, requireShaping, setLatency, setShape } from "./shape-packets.ts";
 import { readClock, turnClocks, watchPrograms } from "./turn-clocks.ts";
 
@@ -34,6 +35,7 @@ const calls: AgentCalls = {
     if (wantsShaping) await requireShaping();
     if (turnsClocks) watchPrograms();
   },
+  pin: pinNeighbours,
   block: ({ sources }) => inTurn(() => setDropped(sources, true)),
   unblock: ({ sources }) => inTurn(() => setDropped(sources, false)),
   shape: ({ sources, shape }) => inTurn(() => setShape(sources, shape)),

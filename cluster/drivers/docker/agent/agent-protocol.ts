@@ -10,6 +10,8 @@ export type AgentCalls = {
     /** Whether the agent shares the node's process namespace in order to skew its clocks. */
     readonly turnsClocks: boolean;
   }): Promise<void>;
+  /** Adds permanent ARP entries. */
+  pin(args: { readonly peers: readonly (readonly [ip: string, mac: string])[] }): Promise<void>;
   /** Drops all packets that come from these addresses; already blocked ones stay blocked. */
   block(args: { readonly sources: readonly string[] }): Promise<void>;
   unblock(args: { readonly sources: readonly string[] }): Promise<void>;

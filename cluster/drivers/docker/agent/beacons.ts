@@ -27,10 +27,12 @@ export async function listenForBeacons(): Promise<void> {
 
 export const sendBeacons: AgentCalls["beacon"] = async ({ nonce, to, forMs }) => {
   const bytes = Buffer.from(nonce);
-  for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += beaconEveryMs) {
+  // Otherwise a probe of all links among 50 nodes would send 49,000 datagrams per second.
+  const everyMs = beaconEveryMs * Math.max(1, to.length / 15);
+  for (let elapsedMs = 0; elapsedMs < forMs; elapsedMs += everyMs) {
     // Ignore send errors: the probe itself detects an unreachable address.
     for (const address of to) udp.send(bytes, agentPort, address, () => {});
-    await sleep(beaconEveryMs);
+    await sleep(everyMs);
   }
 };
 

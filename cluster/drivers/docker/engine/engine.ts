@@ -6,6 +6,7 @@ import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { type Endpoint, findEndpoint } from "../settings/find-endpoint.ts";
 import { createSshAgent } from "../settings/ssh-agent.ts";
 import { reasonOf } from "./engine-error.ts";
+import { limitHeavyCalls } from "./limit-heavy-calls.ts";
 import { noticeSilence, type Patience, type WhileAnswering } from "./notice-silence.ts";
 
 export type Engine = Docker & {
@@ -22,6 +23,8 @@ export function openEngine(patience?: Patience): Engine {
   const endpoint = findEndpoint();
   const docker = new Docker(connectionTo(endpoint));
   const whileAnswering = noticeSilence(docker, endpoint.address, patience);
+  // After noticeSilence, so that the time in the queue does not count against a call.
+  limitHeavyCalls(docker);
   return Object.assign(docker, { endpoint, whileAnswering });
 }
 

@@ -55,6 +55,7 @@ export type Holder = {
   readonly node: string;
   /** Its address in the boot's network, which the engine assigns when the container starts. */
   readonly address: string;
+  readonly mac: string;
   /** The Docker host ports that forward to the pod; null if none are published. */
   readonly published: {
     readonly client: number;
@@ -107,6 +108,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     return {
       node,
       address: settings.Networks[plan.network]?.IPAddress ?? "",
+      mac: settings.Networks[plan.network]?.MacAddress ?? "",
       published:
         plan.publishOn === null
           ? null
@@ -126,6 +128,21 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     }
     throw engineError(`cannot create the containers of ${node}`, error);
   }
+}
+
+/** Four parallel runs of this size still fit into the ARP table. */
+const unpinnedMax = 15;
+
+/**
+ * By default, Linux keeps 1,024 learned ARP entries for all containers together, and then drops packets to other peers. 33 nodes
+ * that talk to each other exceed that. Permanent entries do not count.
+ */
+export async function introducePeers(holders: readonly Holder[]): Promise<void> {
+  if (holders.length <= unpinnedMax) return;
+  const all = holders.map(({ address, mac }) => [address, mac] as const);
+  await Promise.all(
+    holders.map(({ agent }, at) => agent.ask("pin", { peers: all.toSpliced(at, 1) })),
+  );
 }
 
 const portsWithinMs = scaled(15_000);
