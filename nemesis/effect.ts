@@ -43,6 +43,8 @@ export const marks = {
   upgraded: "nodes",
   /** Nodes that are not voters until the heal. Their data and votes do not count. */
   away: "nodes",
+  /** Spares that are members until the heal. Every change by `join` and `leave` commands has this mark, even if it is empty. */
+  joined: "nodes",
   /** The node that is to become the leader. No node stops. */
   leads: "nodes",
   /** Nodes that run an admin command from the system file. No node stops. */

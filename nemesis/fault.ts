@@ -19,6 +19,8 @@ export type ElectorateView = Electorate & {
 /** The nemesis's view of the cluster when it chooses targets. */
 export type ClusterView = {
   readonly nodes: readonly NodeName[];
+  /** Spares and removed members. They are not among `nodes`. */
+  readonly outside?: readonly NodeName[];
   /** The leader with the highest term among the nodes that respond, or null. */
   readonly leader: NodeName | null;
   /** The voters according to that leader, or null if it does not report them. */
@@ -151,6 +153,8 @@ export type FaultTraits = {
   readonly failsBySetup?: true;
   /** Set if it may change the system for good, so that a schedule with it must not run twice. */
   readonly isUnrepeatable?: true;
+  /** Set if the `join` and `leave` commands of a system file can stand in for `orders`. */
+  readonly usesMemberCommands?: true;
   /** Set if the probe may mistake the effect of any other fault for its own. */
   readonly hasOpaqueProbe?: true;
   /** How an entry depends on the leader, apart from its selectors. */

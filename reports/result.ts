@@ -32,6 +32,7 @@ export type FaultResult = {
     readonly down?: readonly string[];
     readonly paused?: readonly string[];
     readonly away?: readonly string[];
+    readonly joined?: readonly string[];
     readonly cut?: readonly LinkResult[];
     readonly slow?: readonly LinkResult[];
     readonly lossy?: readonly LinkResult[];

@@ -138,6 +138,8 @@ export type NodePlace = {
   readonly nodes: readonly NodeName[];
   /** The node's address in the run's network. */
   readonly ip: string;
+  /** The nodes that are outside the cluster. Default: the spares. */
+  readonly outside?: readonly NodeName[];
 };
 
 /** A command that is retried on the first node until it succeeds. */
@@ -179,6 +181,16 @@ export type Version = {
   readonly containerOf: (place: NodePlace) => NodeContainer;
 };
 
+/** How a node of a system file joins and leaves its cluster. */
+export type MemberPlan = {
+  readonly join: CommandConfig<NodePlace>;
+  readonly leave: CommandConfig<NodePlace>;
+  /** Prints the members. Without it, no change can be verified. */
+  readonly members?: CommandConfig<NodePlace>;
+  /** With it, a node outside the cluster is stopped, and joins without its data. Otherwise the node keeps running. */
+  readonly joinCommand?: (place: NodePlace) => NodeContainer["command"];
+};
+
 /** A cluster of containers that run unmodified third-party software. */
 export type ContainerPlan = {
   readonly kind: "containers";
@@ -189,7 +201,12 @@ export type ContainerPlan = {
   /** The port on which nodes serve clients. 0 for a role without a port. */
   readonly port: number;
   /** With roles, each node's own port and disk size, and the steps that run in it before `setup`. */
-  readonly ofRole?: Readonly<Record<NodeName, Pick<ContainerPlan, "port" | "dataBytes" | "setup">>>;
+  readonly ofRole?: Readonly<
+    Record<NodeName, Pick<ContainerPlan, "port" | "dataBytes" | "setup" | "membership">>
+  >;
+  readonly membership?: MemberPlan | undefined;
+  /** See `Topology.spares`. */
+  readonly spares?: readonly NodeName[] | undefined;
   readonly containerOf: (place: NodePlace) => NodeContainer;
   /** The versions that the `upgrade` fault can switch to, by name. */
   readonly versions?: Readonly<Record<string, Version>>;
@@ -221,6 +238,6 @@ export type ContainerPlan = {
 export function planOf(
   plan: ContainerPlan,
   node: NodeName,
-): Pick<ContainerPlan, "port" | "dataBytes"> {
+): Pick<ContainerPlan, "port" | "dataBytes" | "membership"> {
   return plan.ofRole?.[node] ?? plan;
 }

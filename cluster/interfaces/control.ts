@@ -4,6 +4,7 @@ import type { Deployment, RealDeployment } from "./deployment.ts";
 import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
 import type { LinkShape } from "./link-shape.ts";
+import type { MemberControl } from "./members.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
 import type { NodeStart } from "./node-start.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
@@ -127,6 +128,7 @@ export type Exec = (
  * and its settings persist across kill and start (a cut node that restarts is still cut).
  */
 export type Control = {
+  /** Without the spares, which the methods accept too. */
   readonly nodes: readonly NodeName[];
   readonly capabilities: ReadonlySet<Capability>;
   /** Sends SIGKILL. Completes when the process has exited. */
@@ -195,6 +197,8 @@ export type Control = {
   readonly resources?: ResourceControl;
   /** Present with `upgrade`. */
   readonly versions?: VersionControl;
+  /** Present if the system file has `join` and `leave`. */
+  readonly members?: MemberControl;
   /** Present with `exec`. */
   readonly exec?: Exec;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */

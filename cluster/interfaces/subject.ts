@@ -65,6 +65,8 @@ export type ClientContext = {
   readonly thread: number;
   /** The node that the client is pinned to instead. */
   readonly home?: NodeName | undefined;
+  /** The nodes that serve clients instead of `nodes`, during a membership change. */
+  readonly serving?: readonly NodeName[] | undefined;
   readonly route: Route;
   /** Seeds the client's random choices (random route, backoff, lock ids). */
   readonly seed: string;

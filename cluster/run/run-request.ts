@@ -115,8 +115,9 @@ export type Load = {
 };
 
 /** A load of which only the history is known. */
-export function loadOf(ops: readonly Op[], nodes: readonly NodeName[]): Load {
+export function loadOf(ops: readonly Op[], members: readonly NodeName[]): Load {
   const records = faultRecords(ops);
+  const nodes = [...new Set([...members, ...records.flatMap(({ effect }) => effect.joined ?? [])])];
   return { ops, records, nodes, schedule: "", droppedArrivals: 0, exits: [], machine: {} };
 }
 

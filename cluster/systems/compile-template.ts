@@ -62,7 +62,7 @@ export function compileTemplate(
       checkMembers(text.slice(at, end), at, constants);
       parts.push(
         literal,
-        fixed.length > 0 ? (values) => value({ ...values, ...constants }) : value,
+        fixed.length > 0 ? (values) => value({ ...constants, ...values }) : value,
       );
       literal = "";
       at = end;

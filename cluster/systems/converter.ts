@@ -23,7 +23,14 @@ import { compileTemplate, type Template, TemplateError } from "./compile-templat
 import type { Compose } from "./compose/read-compose.ts";
 import { writtenOperations } from "./custom-operations.ts";
 import { dataOf, placeOfDataPath } from "./data-directory.ts";
-import { filledTexts, localValues, type PlaceValues, placeValues } from "./place-values.ts";
+import { convertMembership } from "./membership.ts";
+import {
+  filledTexts,
+  localValues,
+  type PlaceValues,
+  placeValues,
+  withoutOutside,
+} from "./place-values.ts";
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import type {
   LeaderRequest,
@@ -82,7 +89,8 @@ export class Converter {
     const labels = [...(roles ? ["role"] : []), ...(zones ? ["zone"] : [])];
     const constants = { ...(variant && { variant }), ...(roles && { roles }) };
     try {
-      const template = compileTemplate(String(source), [...names, ...labels], constants);
+      const compiled = compileTemplate(String(source), [...names, ...labels], constants);
+      const template: Template = (values) => compiled(withoutOutside(values, topology));
       if (labels.length === 0) return template;
       return (values) => {
         const node = String(values["node"]);
@@ -148,6 +156,12 @@ export class Converter {
           withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
       orders: this.commands(written.admin, "admin", (place: NodePlace) => placeValues(place, port)),
+      spares: this.#context.topology.spares,
+      membership: convertMembership(written, (key, source) => {
+        const text = this.text(source, placeNames, [key]);
+        const script = (place: NodePlace): string => String(text(placeValues(place, port)));
+        return { place: this.#context.placeOf([key]), script };
+      }),
       logs: written.logs ?? [],
       ...(written.assertions === true && { hasAssertions: true }),
       version,

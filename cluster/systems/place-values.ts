@@ -1,6 +1,7 @@
 import { mapValues } from "../interfaces/callbacks.ts";
 import { type LocalPlace, type NodePlace, planOf } from "../interfaces/container.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
+import type { Topology } from "../interfaces/topology.ts";
 import type { Template } from "./compile-template.ts";
 import type { System } from "./system.ts";
 import { secrets } from "./system-secrets.ts";
@@ -8,7 +9,7 @@ import { secrets } from "./system-secrets.ts";
 export type PlaceValues = Readonly<Record<string, unknown>>;
 
 /** The template values that describe a node. */
-export function placeValues({ node, nodes, ip }: NodePlace, port: number): PlaceValues {
+export function placeValues({ node, nodes, ip, outside }: NodePlace, port: number): PlaceValues {
   return {
     node,
     nodes,
@@ -18,6 +19,7 @@ export function placeValues({ node, nodes, ip }: NodePlace, port: number): Place
     address: port === 0 ? node : `${node}:${port}`,
     ip,
     secret: secrets,
+    ...(outside && { outside }),
   };
 }
 
@@ -48,4 +50,14 @@ export function requestValues(
     const values = placeValues({ node, nodes, ip: own.host }, own.port);
     return { ...values, address: `${own.host}:${own.port}` };
   });
+}
+
+/** Leaves the other nodes that are outside the cluster out of the lists. Those are the spares, unless members are changing. */
+export function withoutOutside(values: PlaceValues, { roles, spares }: Topology): PlaceValues {
+  const outside = (values["outside"] ?? spares) as readonly NodeName[] | undefined;
+  if (outside === undefined) return values;
+  const inside = (nodes: unknown = []) =>
+    (nodes as NodeName[]).filter((node) => node === values["node"] || !outside.includes(node));
+  const [nodes, others] = [inside(values["nodes"]), inside(values["others"])];
+  return { ...values, nodes, others, ...(roles && { roles: mapValues(roles, inside) }) };
 }

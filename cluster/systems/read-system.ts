@@ -272,7 +272,7 @@ function inherit(base: Mapping, own: Mapping): Mapping {
 function withoutReplaced(base: Mapping, own: Mapping): Mapping {
   const kept = "ready" in own ? { ...base, ready: false } : base;
   if (!("roles" in own)) return kept;
-  const { nodes: _nodes, needs: _needs, roles, ...others }: Mapping = kept;
+  const { nodes: _nodes, needs: _needs, spares: _spares, roles, ...others }: Mapping = kept;
   const ownRoles = mappingIn(own["roles"]);
   const keptOf = (role: unknown, name: string) =>
     withoutReplaced(mappingIn(role), mappingIn(ownRoles[name]));

@@ -47,7 +47,8 @@ export type VersionConfig = Partial<
 export type NeedsConfig = "majority" | "all" | "any" | number;
 
 export type RoleConfig = VersionConfig &
-  Pick<SystemConfig, "local" | "ready" | "setup" | "needs"> & {
+  Pick<SystemConfig, "local" | "ready" | "setup" | "needs"> &
+  MembershipConfig & {
     readonly nodes: number | readonly string[];
     readonly port?: number | false;
     readonly data?: DataConfig | false;
@@ -55,7 +56,11 @@ export type RoleConfig = VersionConfig &
   };
 
 /** A system file that fits its schema, with the current name of each key. */
-export type SystemConfig = {
+type MembershipConfig = { readonly spares?: number } & {
+  readonly [key in "join" | "leave" | "members" | "joinCommand"]?: string;
+};
+
+export type SystemConfig = MembershipConfig & {
   readonly system: string;
   readonly summary?: string;
   readonly image: ImageConfig | readonly ImageConfig[];

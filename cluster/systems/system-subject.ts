@@ -63,9 +63,13 @@ export function systemSubject(system: System): Subject {
     bugs: [],
     options: {},
     findOptionProblem: () => null,
-    openClient: (_model, { env, nodes, thread, home, process: number, route, timeoutMs, seed }) =>
+    openClient: (
+      _model,
+      { env, nodes, thread, home, process: number, route, timeoutMs, seed, serving },
+    ) =>
       clientsOf(env).open({
-        ...userOf(system, nodes, thread, home),
+        ...userOf(system, nodes, thread, home, serving),
+        ...(serving && { nodes: serving }),
         number,
         route,
         timeoutMs,
@@ -121,9 +125,12 @@ function userOf(
   { client }: System,
   nodes: readonly NodeName[],
   thread: number,
-  home?: NodeName,
+  pinned?: NodeName,
+  serving?: readonly NodeName[],
 ): ProgramUser {
   const program = Math.floor(thread / ((client.kind === "program" && client.outstanding) || 1));
+  const isMoved = serving !== undefined && !serving.includes(pinned ?? "");
+  const home = isMoved ? serving[program % serving.length] : pinned;
   // The node is in a process's environment, so a client that moves to another node needs another process.
   if (home !== undefined) return { name: `client-${program}-${home}`, number: thread, home };
   return { name: `client-${program}`, number: thread, home: nodes[program % nodes.length] ?? "" };

@@ -52,6 +52,7 @@ export type FaultRunOptions = ProofOptions & {
   readonly restartMs?: number | undefined;
   /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
   readonly isGivenUp: () => boolean;
+  readonly whyOutside?: () => string | undefined;
   readonly emit: (f: NemesisFunction, value: Observation) => void;
   /** Called after every change of `phase`. */
   readonly onPhase: () => void;
@@ -203,11 +204,10 @@ export class FaultRun {
 
   #inject(): void {
     const { context, emit, fault, instance, leader, cause, others } = this.#options;
+    const effects = others().map(({ effect }) => effect);
     // Scripts prepare their faults in advance, so an overlap is known only now.
-    const overlap = whyNotWithStall(
-      others().map(({ effect }) => effect),
-      instance.effect,
-    );
+    const overlap =
+      whyNotWithStall(effects, instance.effect) ?? this.#options.whyOutside?.() ?? null;
     if (overlap !== null) {
       this.#abandon(overlap);
       this.#completeStep();

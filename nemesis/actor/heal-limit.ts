@@ -10,7 +10,7 @@ const damagedRestartMs = 5000;
 
 /** The time limit of a heal, or of its verification. `restartMs` is the `timeouts.restart` of a system file. */
 export function healLimitMs(
-  { down, damaged }: Effect,
+  { down, damaged, joined }: Effect,
   {
     isVerifying,
     restartMs,
@@ -18,6 +18,6 @@ export function healLimitMs(
   { timeoutScale = 1 }: Clock,
 ): number {
   if (damaged !== undefined && isVerifying) return damagedRestartMs * timeoutScale;
-  if (down === undefined) return outliveMs * timeoutScale;
+  if (down === undefined && (joined === undefined || isVerifying)) return outliveMs * timeoutScale;
   return restartMs ?? restartDefaultMs * timeoutScale;
 }

@@ -1,5 +1,6 @@
 import { isPlainMajority, oneGroup } from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
+import { membershipByCommands } from "../admin/member-commands.ts";
 import type { Effect } from "../effect.ts";
 import type { Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
@@ -46,6 +47,7 @@ export class Injector {
   readonly active: ActiveFaults = new ActiveFaults();
   readonly ids: FaultIds = new FaultIds();
   readonly known: Known;
+  readonly faults: NemesisOptions["faults"];
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
   readonly started: Map<string, Started> = new Map();
@@ -58,18 +60,28 @@ export class Injector {
   #hasMajority = true;
 
   constructor(options: NemesisOptions) {
-    const { control } = options;
+    const { control, roster } = options;
     this.#options = options;
     this.known = {
       nodes: control.nodes,
       topology: options.topology ?? oneGroup(control.nodes),
       electorates: options.electorates,
+      roster,
       faultLimits: "within",
       hasRealDisks: control.probeDisk !== undefined,
       effects: () => this.active.effects(),
     };
     this.startedNs = options.clock.now();
     this.#sharedControl = createSharedControl(control);
+    this.faults = options.faults;
+    if (roster === undefined || control.members === undefined) return;
+    const fault = membershipByCommands({
+      ...{ ...options, roster, members: control.members, effects: this.begun },
+      // One holder for all changes, because a spare stays stopped between them.
+      control: this.#sharedControl.forInstance("members"),
+    });
+    this.faults = new Map(options.faults).set(fault.name, fault);
+    roster.onChange(() => this.#noteQuorum());
   }
 
   /** The effects of all injected, unhealed faults, plus the permanent effects. */
@@ -95,6 +107,7 @@ export class Injector {
       unreserved,
       restartMs,
       untilNs,
+      whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
       emit: (f, value) =>
         this.emit(f, f === "inject" ? { ...value, ...this.#leadsOf(given) } : value),
@@ -149,7 +162,10 @@ export class Injector {
   }
 
   #topology(): Known["topology"] {
-    return withShards(this.known.topology, this.known.electorates?.());
+    const { roster, topology, electorates } = this.known;
+    const isInside = (node: string): boolean => !roster?.outside.has(node);
+    const current = electorates?.().map((one) => ({ ...one, nodes: one.nodes.filter(isInside) }));
+    return withShards(roster?.topology() ?? topology, current);
   }
 
   #leadsOf({ instance }: Target): Observation {
@@ -161,7 +177,7 @@ export class Injector {
   }
 
   #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {
-    const { clock } = this.#options;
+    const { clock, roster } = this.#options;
     const requests = own ?? this.#options;
     const { status } = requests;
     const admin = createAdmin(this.known, { status, clock }, requests);
@@ -171,7 +187,10 @@ export class Injector {
       context: { control: this.#sharedControl.forInstance(id), clock, status, admin },
       others: () => this.active.othersThan(id),
       // Further damage gives a node another chance to start, and the evidence should show whether it did.
-      gone: () => (instance.effect.damaged ? new Set() : this.active.goneBut(id)),
+      gone: () => {
+        const gone = instance.effect.damaged ? new Set<string>() : this.active.goneBut(id);
+        return roster ? new Set([...gone, ...roster.outsideOf(instance)]) : gone;
+      },
     };
   }
 
@@ -180,14 +199,20 @@ export class Injector {
     if (run.phase === "active") this.active.keepLasting(run);
     const started = run.isHealedByStep && this.started.get(run.id);
     if (started) this.started.set(run.id, { ...started, heal: "step" });
+    this.#noteQuorum();
+  }
+
+  #noteQuorum(): void {
     const restarting = this.#options.restartMs === undefined ? [] : this.active.restarting();
     const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
-    const majority = hasQuorums(this.#topology(), effects);
+    const majority = !this.known.roster?.isChanging && hasQuorums(this.#topology(), effects);
     if (majority !== this.#hasMajority) this.emit("quorum", { majority });
     this.#hasMajority = majority;
   }
 
-  #noteLength({ id }: FaultRun, plannedMs = Infinity): void {
+  #noteLength({ id, instance }: FaultRun, plannedMs = Infinity): void {
+    // The time that `join` and `leave` take is part of the fault.
+    if (instance.effect.joined !== undefined) return;
     const [injected, heal] = ["injected", "heal"].map((name) =>
       this.lines.findLast(({ f, value }) => f === name && value["id"] === id),
     );

@@ -3,6 +3,7 @@ import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
+import type { Roster } from "../admin/roster.ts";
 import type { ElectorateView, Fault } from "../fault.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
@@ -33,6 +34,8 @@ export type NemesisOptions = Requests & {
   readonly rng: Rng;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly control: Control;
+  /** Present with `Control.members`. */
+  readonly roster?: Roster | undefined;
   /** Default: one group of all nodes. */
   readonly topology?: Topology;
   readonly electorates?: () => readonly ElectorateView[];

@@ -22,6 +22,7 @@ const replayMarginMs = 3000;
 
 /** The actor that runs a fault schedule against a booted cluster. It starts when it is created. */
 export class Nemesis {
+  readonly roster: NemesisOptions["roster"];
   readonly #options: NemesisOptions;
   readonly #injector: Injector;
   /** The schedule that spans the whole load, or its latest round. */
@@ -38,8 +39,9 @@ export class Nemesis {
   #isSkipping = false;
 
   constructor(options: NemesisOptions) {
-    this.#options = options;
+    this.roster = options.roster;
     this.#injector = new Injector(options);
+    this.#options = { ...options, faults: this.#injector.faults };
     // A restart that nobody has watched would be reported in a later phase.
     const ready = watchedBy(options.spec).find(({ kind }) => kind === "ready");
     this.#unwatch = ready && options.events?.watch(ready, () => undefined);

@@ -14,6 +14,8 @@ import { drawWord, wordsSchema } from "../targets/draw-words.ts";
 import { drawNodes, nodesSchema, whyNoVoter } from "../targets/select-nodes.ts";
 
 const standings = ["removed", "learner"] as const satisfies readonly Standing[];
+const withSpares = ["added", "replaced"];
+const changes = [...standings, ...withSpares];
 
 /**
  * Removes voters one at a time, as an administrator would (Raft thesis, chapter 4). At the heal, they are added as learners,
@@ -21,28 +23,35 @@ const standings = ["removed", "learner"] as const satisfies readonly Standing[];
  * always a majority of all nodes.
  *
  * The nodes keep running. A removed node may not know that it was removed, and one that knows may be killed.
+ *
+ * For a system file, `admin/member-commands.ts` replaces the methods.
  */
 export const fault: Fault = {
   name: "membership",
-  summary: "Remove voters or demote them to learners, and restore them later",
+  summary: "Remove, demote, add or replace members, and restore them later",
   examples: ["{ fault: membership, nodes: [leader, random], as: removed, every: 8s, for: 3s }"],
   needs: "orders",
   isUnrepeatable: true,
+  usesMemberCommands: true,
+  adviceIfIneffective: ({ effect, evidence }) => (effect.joined === undefined ? null : evidence),
   parameters: {
     nodes: nodesSchema,
     as: {
-      ...wordsSchema(standings),
+      ...wordsSchema(changes),
       description:
-        "Whether the nodes stay `removed` during the fault, or each rejoins at once as a `learner`. Default: chosen at random.",
+        "Whether the nodes stay `removed` during the fault, or each rejoins at once as a `learner` (built-in Raft only). With `spares`, the nodes can be `replaced`, or spares can be `added` to their role. Default: chosen at random.",
     },
     handover: {
       type: "boolean",
-      description: "Whether a leader transfers leadership before it is removed. Default: `true`.",
+      description:
+        "Whether the leader of the built-in Raft transfers leadership before it is removed. Default: `true`.",
     },
   },
   required: [],
 
   resolve(view, parameters, rng) {
+    if (withSpares.some((word) => [parameters["as"]].flat().includes(word)))
+      return "only a system file can have `spares`";
     const chosen = drawNodes(parameters["nodes"], view, rng, whyNoVoter(view));
     if (typeof chosen === "string") return chosen;
     const standing = drawWord(parameters["as"], standings, rng);
@@ -53,7 +62,11 @@ export const fault: Fault = {
     return { targets, detail, effect: { away: targets } };
   },
 
-  detail: () => ({ as: { enum: standings }, handover: { type: "boolean" } }),
+  detail: (nodes) => ({
+    as: { enum: changes },
+    handover: { type: "boolean" },
+    spares: { type: "array", items: { enum: nodes } },
+  }),
 
   effectOf: ({ targets }) => ({ away: targets }),
 

@@ -81,7 +81,7 @@ export const fault: Fault = {
     if (typeof drawn === "string") return drawn;
     if (drawn.links.length === 0)
       return `the partition (${shape}) cuts no links in a cluster of this size`;
-    const { targets, links: cut } = drawn;
+    const [{ targets }, cut] = [drawn, withOutside(drawn, view)];
     const heard = shape === "deafen-leader" ? { heardForMs: rng.int(50, 200) } : {};
     return unlessCut({ targets, detail: { shape, ...heard }, effect: { cut } }, view);
   },
@@ -119,6 +119,15 @@ export const fault: Fault = {
 };
 
 type Drawn = { readonly targets: readonly NodeName[]; readonly links: readonly Link[] };
+
+/** A node that joins during the partition would connect its sides, so it shares the cuts of a node that is not a victim. */
+function withOutside({ targets, links }: Drawn, { nodes, outside = [] }: ClusterView): Link[] {
+  const host = nodes.find((node) => !targets.includes(node)) ?? nodes[0];
+  const side = (node: NodeName) => (node === host ? [node, ...outside] : [node]);
+  return links.flatMap((link) =>
+    side(link.from).flatMap((from) => side(link.to).map((to) => ({ from, to }))),
+  );
+}
 
 function drawGroups(groups: readonly Json[], view: ClusterView, rng: Rng): Drawn | string {
   const sides = groups.map((side) => namesIn(Array.isArray(side) ? side : [side], view, rng));

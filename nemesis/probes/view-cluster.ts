@@ -2,6 +2,7 @@ import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { StatusProbe } from "../../cluster/interfaces/subject.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
+import type { Roster } from "../admin/roster.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, FaultContext, FaultLimits, Lead } from "../fault.ts";
 import { queryStatus } from "./status-probe.ts";
@@ -14,6 +15,7 @@ export type Known = {
   /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
   readonly topology: Topology;
+  readonly roster?: Roster | undefined;
   /** According to the latest role reports. */
   readonly electorates?: (() => ClusterView["electorates"]) | undefined;
 };
@@ -27,7 +29,7 @@ export function viewCluster(
   context: Pick<FaultContext, "status" | "clock">,
   done: (view: ClusterView) => void,
 ): void {
-  queryAll(known.nodes, muteOf(known), context, (probes) => done(viewOf(known, probes)));
+  queryAll(nodesIn(known), muteOf(known), context, (probes) => done(viewOf(known, probes)));
 }
 
 /** Finds the node that claims to lead in the highest term, ignoring `but`. Null if there is none. */
@@ -39,7 +41,12 @@ export function findLeader(
 ): void {
   const mute = muteOf(known);
   if (but !== null) mute.add(but);
-  queryAll(known.nodes, mute, context, (probes) => done(leaderAmong(probes)?.leader ?? null));
+  queryAll(nodesIn(known), mute, context, (probes) => done(leaderAmong(probes)?.leader ?? null));
+}
+
+/** The current members. */
+export function nodesIn({ nodes, roster }: Known): readonly NodeName[] {
+  return roster?.membersLike(nodes) ?? nodes;
 }
 
 /** The nodes that are known not to respond. */
@@ -80,7 +87,8 @@ export function wholeView(known: Known, leader: NodeName | null): ClusterView {
 
 /** A node that refuses connections is down, whatever stopped it. */
 export function viewOf(known: Known, probes: Probes): ClusterView {
-  const { nodes, faultLimits } = known;
+  const { roster, faultLimits } = known;
+  const nodes = nodesIn(known);
   const effects = known.effects();
   const lead = leaderAmong(probes);
   const refusing = nodes.filter((node) => probes[node]?.kind === "refused");
@@ -89,7 +97,8 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
   return {
     nodes,
     leader: lead?.leader ?? null,
-    topology: known.topology,
+    ...(roster && { outside: [...roster.outside] }),
+    topology: roster?.topology() ?? known.topology,
     electorates: known.electorates?.() ?? [],
     voters: lead?.members?.voters ?? null,
     down: new Set([...refusing, ...broken, ...marked(effects, "down")]),

@@ -110,8 +110,11 @@ export function selectNodes(
       const named = namesIn(selector.names, view, rng);
       if (typeof named === "string") return named;
       const known = view.nodes.filter((node) => named.includes(node));
-      const unknown = named.filter((node) => !known.includes(node));
+      const unknown = named.filter(
+        (node) => !known.includes(node) && !view.outside?.includes(node),
+      );
       if (unknown.length > 0) return `unknown node ${unknown.join(", ")}`;
+      if (known.length === 0) return `${named.join(", ")} not in the cluster`;
       const left = known.filter((node) => candidates.includes(node));
       return left.length === 0 ? whyNone(known, excluded) : left;
     }

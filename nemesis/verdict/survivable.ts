@@ -47,6 +47,8 @@ export function whyNotSurvivable(
   if (whyNotStarted !== null) return whyNotStarted;
   const stranded = lostIn([next]).filter((node) => away.has(node));
   if (stranded.length > 0) return `${list(stranded)} could never become a voter again`;
+  const spares = lostIn([next]).filter((node) => topology.spares?.includes(node));
+  if (spares.length > 0) return `the spare ${list(spares)} must keep its data`;
   // The next instance loses no further node.
   if (lostIn([next]).length === 0 && next.away === undefined) return null;
   const missing = [...lostIn(effects), ...away];
@@ -129,7 +131,7 @@ type Injected = Pick<FaultRecord, "injectedAt" | "effect" | "groups"> &
 
 /** Whether a failed heal left nodes in an unknown condition. The system then owes only safety. */
 export function staysImpaired({ effect, healedAt }: Injected): boolean {
-  return suspendsService(effect) && healedAt === null;
+  return (suspendsService(effect) || effect.joined !== undefined) && healedAt === null;
 }
 
 /** Such as `2 of 5 nodes`: how many nodes the group can lose. It is named if there are several. */

@@ -31,6 +31,7 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
     ["redis/log.yaml", "--nemesis", "partitions"],
     "invalid: Lost write",
   ],
+  ["etcd stays linearizable while members are replaced", ["etcd/replace-members.yaml"], "valid"],
   ["etcd's serializable reads converge", ["etcd/eventual.yaml"], "valid"],
   [
     "a detached Redis replica diverges",

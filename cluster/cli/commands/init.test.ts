@@ -80,7 +80,7 @@ t.test("init system writes a valid file for each store", async (t) => {
   }
   const wrong = await cli("init", "system", "x.yaml", "--from", "etc");
   t.match(wrong, { code: 64 });
-  const names = stores.map((store) => store.replace("mit-", "")).sort();
+  const names = [...stores, "etcd-members"].map((store) => store.replace("mit-", "")).sort();
   t.ok(wrong.stderr.includes(`(${names.join(", ")}), got etc; did you mean etcd?`), wrong.stderr);
   await t.rejects(init(["workload", "x.yaml", "etcd"]), { name: "InputError", message: /--from/ });
 });

@@ -39,6 +39,13 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
 /** The templates for system files. */
 const systems: ReadonlyMap<string, Template> = new Map([
   ["etcd", systemTemplate("etcd")],
+  [
+    "etcd-members",
+    {
+      ...systemTemplate("etcd", "spare.yaml", "replace-members.yaml"),
+      next: (file) => [typedCommand("run", join(dirname(file), "replace-members.yaml"))],
+    },
+  ],
   ["http", systemTemplate("http")],
   ["redis", systemTemplate("redis", "client.py")],
   ["postgres", systemTemplate("postgres", "client.py")],
@@ -161,7 +168,8 @@ export async function writeTemplate(
   await mkdir(dirname(file), { recursive: true });
   for (const [at, source] of sources.entries()) {
     const text = await readFile(join(projectRoot, source), "utf8");
-    await writeFile(targets[at] ?? file, at === 0 && fill ? fill(text, file) : text, {
+    const linked = text.replace(/(?<=^extends: \.\/)system\.yaml/m, () => basename(file));
+    await writeFile(targets[at] ?? file, at === 0 && fill ? fill(text, file) : linked, {
       flag: "wx",
     });
   }

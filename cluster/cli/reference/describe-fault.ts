@@ -61,7 +61,10 @@ async function driverSupport(
     return works(runningDriver(running as RunningCluster), running, names);
   };
   const containers = { kind: "containers" };
-  const withVersions = works(docker, { ...containers, versions: {} }) ? "with `versions`" : "no";
+  const withJoin = fault.usesMemberCommands ? "with `join` and `leave`" : "no";
+  const withVersions = works(docker, { ...containers, versions: {} })
+    ? "with `versions`"
+    : withJoin;
   const withOrders = works(docker, containers, ["promote"]) ? "with `admin`" : withVersions;
   const withCommands = worksOnExisting("kill", "start", "pause", "resume", "promote")
     ? "with `commands`"

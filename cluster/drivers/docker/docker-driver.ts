@@ -26,6 +26,7 @@ import { startClientContainer } from "./pod/client-container.ts";
 import { openEngineClock } from "./pod/engine-clock.ts";
 import { engineCapabilities, withEngineFaults } from "./pod/engine-faults.ts";
 import { keepPods } from "./pod/keep-pods.ts";
+import { startingPods, withMemberCommands } from "./pod/member-control.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
@@ -194,7 +195,8 @@ async function createContainers(
       clients: describeClients(boot, clients.described),
     },
   };
-  return disks.addTo(await withEngineFaults(cluster, engine, { ...parts, containers }), containers);
+  const extended = await withEngineFaults(cluster, engine, { ...parts, containers });
+  return withMemberCommands(disks.addTo(extended, containers), boot, podOf, containers);
 }
 
 function trackLeftOut(onProgress: BootOptions["onProgress"]) {
@@ -250,7 +252,7 @@ async function startPods(
   const [clients, others] = await Promise.all([
     findClientAddresses(pods, { ...plan, engine: engine.endpoint }),
     startContainers(engine, plan, {
-      pods,
+      pods: startingPods(boot, pods, containers),
       nodes: containers,
       isRestarted,
       images,

@@ -1,6 +1,7 @@
 import { isReadOnly, Outages } from "porcupine-ts";
 import type { Recorded, Requests, Simulated } from "../../../nemesis/actor/exact-replay.ts";
 import { Nemesis } from "../../../nemesis/actor/nemesis.ts";
+import { Roster } from "../../../nemesis/admin/roster.ts";
 import type { Fault } from "../../../nemesis/fault.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
@@ -91,11 +92,13 @@ export function createClientsAndNemesis(options: {
     failure.error = error;
     interpreter.stop();
   };
+  const roster = control.members && new Roster(control.nodes, topologyOf(context));
+  const { status } = requestsOf(subject, options.eventsEnv ?? env);
   const events = watchEvents({
     triggers: triggersOf(workload),
-    control,
+    control: roster ? { ...control, nodes: roster.nodes } : control,
     clock: env.clock,
-    status: requestsOf(subject, options.eventsEnv ?? env).status,
+    status: roster?.ofMembers(status) ?? status,
     isSimulated,
     isDivided: () => isPolled && (leadership.isDivided || leadership.writeCount === 0),
     rng: rng.fork("events"),
@@ -110,25 +113,21 @@ export function createClientsAndNemesis(options: {
     journal: isPolled || hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
     onFailure,
   });
-  const generator = createGenerator(
-    workload,
-    model,
-    rng.fork("workload"),
-    subject.customOperations,
-  );
   const { entry = control.nodes } = topologyOf(context);
   const interpreter = createInterpreter({
     workload,
     nodes: entry,
-    generator,
+    generator: createGenerator(workload, model, rng.fork("workload"), subject.customOperations),
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
-    openClient: clientOpener(context, options.openClientEnv ?? (() => env), entry),
+    openClient: clientOpener(context, options.openClientEnv ?? (() => env), entry, roster),
     record: recorder.record,
   });
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
+  roster?.onServingChange(entry, interpreter.reopenClients);
   const nemesis = new Nemesis({
+    roster,
     events,
     spec: workload.nemesis,
     durationMs: loadLimitMs(workload),
@@ -176,10 +175,12 @@ function clientOpener(
   { workload, model, subject, bug, seed }: RunContext,
   envOf: (process: number) => ClientEnv,
   nodes: Control["nodes"],
+  roster: Roster | undefined,
 ): WorkersOptions["openClient"] {
   const open = bug?.openClient ?? subject.openClient;
   return (process, thread, timeoutMs, { group: { route }, home }) => {
-    const place = { env: envOf(process), nodes, process, thread, home, route, timeoutMs };
+    const serving = roster?.serving(nodes);
+    const place = { env: envOf(process), nodes, serving, process, thread, home, route, timeoutMs };
     const client = openObserved(open, model, { ...place, seed: `${seed}/client/${process}` });
     return withSizedValues(client, workload.operations, model);
   };

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
+import type { FaultContext } from "../../../nemesis/fault.ts";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import { withShards } from "../../../nemesis/verdict/quorums.ts";
 import type { RunResult } from "../../../reports/result.ts";
@@ -62,10 +63,13 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   const watch = watchHost(cluster.pids, (stall) =>
     actors.recorder.record(nemesisLine("stall", stall)),
   );
+  const status: FaultContext["status"] = (node, done) =>
+    request.subject.status(options.env, node, statusTimeoutMs, done);
+  const { roster } = actors.nemesis;
   const roles = watchRoles({
-    nodes: request.subject.leaderFrom === "traces" ? [] : cluster.control.nodes,
+    nodes: request.subject.leaderFrom === "traces" ? [] : (roster ?? cluster.control).nodes,
     clock: options.env.clock,
-    status: (node, done) => request.subject.status(options.env, node, statusTimeoutMs, done),
+    status: roster?.ofMembers(status) ?? status,
     isPaused: () => actors.nemesis.needsQuiet(),
     onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
   });

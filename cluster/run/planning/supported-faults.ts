@@ -8,6 +8,8 @@ import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
+import { hasMemberCommands } from "../../interfaces/members.ts";
 import type { RunRequest } from "../run-request.ts";
 import { nodeNames, topologyOf } from "./node-names.ts";
 
@@ -18,11 +20,17 @@ type Unsupported = Map<string, { readonly reason: string; readonly need: string 
 
 /** Why the driver or the subject does not support a kind of fault; null if both do. */
 export function whyNot(
-  fault: Pick<Fault, "needs"> | undefined,
+  fault: Pick<Fault, "needs" | "usesMemberCommands"> | undefined,
   { driver, subject }: Pick<RunRequest, "driver" | "subject">,
 ): string | null {
   const need = fault?.needs;
   const { deployment } = subject;
+  if (fault?.usesMemberCommands && deployment.kind !== "program") {
+    if (!driver.hasContainers)
+      return "membership changes need nodes that Whitewater starts in Docker";
+    if (hasMemberCommands(containersOf(subject))) return null;
+    return `${subject.name} has no \`join\` and \`leave\` in its system file`;
+  }
   if (need === "orders") {
     return subject.order === null ? `${subject.name} does not support admin commands` : null;
   }

@@ -43,8 +43,9 @@ const table: readonly Entry[] = [
   entry(["crashes", "isWhole"], ({ load, crashes }) => {
     const failed = failedRestarts(load);
     const own = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
-    // A fault that could not be healed may have stopped the node itself.
-    const untilNs = load.records.find(staysImpaired)?.injectedAt ?? Number.POSITIVE_INFINITY;
+    // A fault that could not be healed may have stopped the node itself. A membership change is no such excuse.
+    const unhealed = load.records.find((one) => staysImpaired(one) && !one.effect.joined);
+    const untilNs = unhealed?.injectedAt ?? Number.POSITIVE_INFINITY;
     const all = [...own.filter((exit) => isCrash(exit) && exit.atNs < untilNs), ...crashes];
     return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
   }),

@@ -204,7 +204,15 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
     ...(record.effect.cut ?? []).flatMap(({ from, to }) => [from, to]),
   ]);
   const { down = [], paused = [], retired = [], skewed = [] } = other.effect;
-  const { damaged = [], throttled = [], upgraded = [], impaired = [] } = other.effect;
+  const {
+    damaged = [],
+    throttled = [],
+    upgraded = [],
+    impaired = [],
+    away = [],
+    joined,
+  } = other.effect;
+  if (joined && [...away, ...joined].some((node) => nodes.has(node))) return true;
   // A fault with no effect on nodes or links drops client traffic, which includes probes.
   const losesProbes = Object.keys(other.effect).length === 0 && record.effect.cut === undefined;
   return (

@@ -15,7 +15,8 @@ import { queryLeader } from "./query-leader.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
 export type ClientPlace = ProgramUser &
-  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer">;
+  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer"> &
+  Partial<Pick<HttpPlace, "nodes">>;
 
 /** The clients of one run. They share version numbers, and are closed together. */
 export class RunClients {
@@ -83,7 +84,7 @@ export class RunClients {
       return openProgramClient({ programs: this.programs, user, model, timeoutMs, versions });
     }
     if (client.kind !== "http") throw new RangeError("a client program has been started");
-    const [addresses, nodes] = [this.#addresses, this.#entry];
+    const [addresses, nodes] = [this.#addresses, place.nodes ?? this.#entry];
     const shared = { addresses, nodes, versions, logIn: this.#logIn };
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }

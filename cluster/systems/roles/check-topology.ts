@@ -1,6 +1,7 @@
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { type Diagnostic, type Path, unexpected } from "../../../workloads/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../../workloads/yaml/units.ts";
+import { checkMembership } from "../membership.ts";
 import { runningPlaces } from "../running-nodes.ts";
 import type { NeedsConfig, SystemConfig } from "../system-config.ts";
 import { nodeNamed } from "./convert-topology.ts";
@@ -19,6 +20,7 @@ export function* checkTopology(written: SystemConfig): Generator<Diagnostic> {
   yield* checkNeeds(["needs"], needs, count);
   yield* checkNeeds(["shards", "needs"], shards.needs, count);
   yield* checkNeeds(["shards", "leaders"], shards.leaders, count);
+  yield* checkMembership(written);
   yield* checkZones(whole, count);
   if (roles === undefined) {
     if (entry !== undefined) yield problem(["entry"], "names a role, but `roles` is not set");
@@ -26,7 +28,7 @@ export function* checkTopology(written: SystemConfig): Generator<Diagnostic> {
   }
   if (count > nodesMax)
     yield problem(["roles"], `expected at most ${nodesMax} nodes in total, got ${count}`);
-  for (const key of ["nodes", "needs"].filter((key) => key in written))
+  for (const key of ["nodes", "needs", "spares"].filter((key) => key in written))
     yield problem([key], "cannot be combined with `roles`. Set it in each role instead");
   const files = roleFiles(written);
   for (const role of files) yield* checkRole(role, files);

@@ -2,7 +2,8 @@ import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { parseDurationMs } from "../../../workloads/yaml/units.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import type { Group, Quorum, Topology } from "../../interfaces/topology.ts";
+import { type Group, membersOf, type Quorum, type Topology } from "../../interfaces/topology.ts";
+import { sparesOf } from "../membership.ts";
 import type { System } from "../system.ts";
 import type { NeedsConfig, SystemConfig } from "../system-config.ts";
 import { countOf, namesOf, roleFiles } from "./role-files.ts";
@@ -17,17 +18,26 @@ export function convertTopology(
   const limits = [needs, ofShard, leaders, Object.keys(zones ?? []).length];
   const least = Math.max(1, ...limits.filter((limit) => typeof limit === "number"));
   const sizes = Array.from({ length: nodesMax - least + 1 }, (_, at) => least + at);
+  const spares = sparesOf(written);
   return {
     nodesDefault: countOf(nodes),
-    nodeCounts: isFixed ? [countOf(nodes)] : sizes,
-    topology: (all) => ({
-      groups: [groupOf("cluster", all, needs, "majority")],
-      ...(roles && rolesOf(written)),
-      ...(zones && { zones: zonesOf(written, all) }),
-      ...(zoneLatency !== undefined && { zoneLatencyMs: parseDurationMs(zoneLatency) }),
-      ...(shards && { shards: mapValues(shards, quorumOf) }),
-    }),
+    nodeCounts: isFixed || spares.length > 0 ? [countOf(nodes)] : sizes,
+    topology: (all) =>
+      withSpares(spares, {
+        groups: [groupOf("cluster", all, needs, "majority")],
+        ...(roles && rolesOf(written)),
+        ...(zones && { zones: zonesOf(written, all) }),
+        ...(zoneLatency !== undefined && { zoneLatencyMs: parseDurationMs(zoneLatency) }),
+        ...(shards && { shards: mapValues(shards, quorumOf) }),
+      }),
   };
+}
+
+function withSpares(spares: readonly NodeName[], topology: Topology): Topology {
+  if (spares.length === 0) return topology;
+  const inside = (nodes: readonly NodeName[]) => nodes.filter((node) => !spares.includes(node));
+  const groups = topology.groups.map((group) => ({ ...group, nodes: inside(group.nodes) }));
+  return { ...topology, groups, spares, entry: inside(topology.entry ?? membersOf(topology)) };
 }
 
 function quorumOf(needs: NeedsConfig): Quorum {

@@ -9,6 +9,7 @@ import {
   sentence,
   when,
 } from "../../../workloads/yaml/schema.ts";
+import { membershipKeys } from "../membership.ts";
 
 /** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
 const name: Schema = {
@@ -71,6 +72,7 @@ function roleSchema(top: KeySchemas): Schema {
       "A request that finds the role's own leader. `false`: the nodes never lead.",
     ),
     setup: own("setup", "Commands for the role's first node, before the top-level `setup`."),
+    ...membershipKeys,
   };
   return mapping("a role: a mapping with at least nodes", keys, "nodes");
 }
@@ -91,6 +93,7 @@ export function topologyKeys(top: KeySchemas): KeySchemas {
       needs,
       "For a file without `roles`: how many nodes must be up and connected for the system to be available. Default: `majority`, unless the system has shards.",
     ),
+    ...membershipKeys,
     zones: key(
       when({ type: "array" }, { ...names, items: name }, zones),
       "Failure domains. A mapping lists the nodes or Compose services of each zone. A list of names spreads the nodes of each role over the zones.",

@@ -11,7 +11,13 @@ import { nodeLabel } from "../run-labels.ts";
 import { withAssertions } from "./assertion-volume.ts";
 import { createDescribed } from "./create-described.ts";
 import { chooseDataPath, readVolumes } from "./data-path.ts";
-import { isEmptyDirectory, makeWritable, withKeptData, withoutKeptFiles } from "./kept-data.ts";
+import {
+  isEmptyDirectory,
+  makeWritable,
+  withKeptData,
+  withNewVolumes,
+  withoutKeptFiles,
+} from "./kept-data.ts";
 import { filesLabel, versionLabel } from "./node-versions.ts";
 import type { Holder, PodPlan } from "./pod.ts";
 import type { Container, PodSoftware } from "./pod-software.ts";
@@ -23,11 +29,11 @@ type Lineage = {
   readonly plan: PodPlan;
   readonly holder: Holder;
   readonly dataVolume: string | null;
-  readonly versions: ReadonlyMap<string, NodeContainer>;
+  readonly versions: Map<string, NodeContainer>;
   count: number;
 };
 
-/** Creates the containers of third-party nodes: the first one, and one more for each change of version. */
+/** Creates the containers of third-party nodes: the first one, and one more for each change of version and each `joinCommand`. */
 export function describedNodes(
   engine: Engine,
   boot: Boot,
@@ -63,19 +69,29 @@ export function describedNodes(
     });
   }
 
+  async function createEmpty(lineage: Lineage, version: string): Promise<Container> {
+    const { versions, dataVolume } = lineage;
+    const container = await create(lineage, version);
+    const { dataPath, disks = {} } = memberOf(versions, version);
+    if (versions.size > 1 && dataVolume === null && dataPath !== undefined && dataPath in disks)
+      await makeWritable(container, dataPath);
+    return container;
+  }
+
   return {
     async create(plan, { holder, dataVolume }) {
       const versions = await describeVersions(engine, boot, images, holder, dataVolume !== null);
       const lineage = { plan, holder, dataVolume, versions, count: 0 };
       lineages.set(holder.node, lineage);
-      const container = await create(lineage, initialVersion);
-      const { dataPath, disks = {} } = memberOf(versions, initialVersion);
-      if (versions.size > 1 && dataVolume === null && dataPath !== undefined && dataPath in disks)
-        await makeWritable(container, dataPath);
-      return container;
+      return createEmpty(lineage, initialVersion);
     },
-    async recreate({ node, version: from = initialVersion }, version) {
+    async recreate({ node, version: from = initialVersion, joinCommand: command }, version) {
       const lineage = memberOf(lineages, node);
+      if (command) {
+        for (const [name, one] of lineage.versions)
+          lineage.versions.set(name, withNewVolumes(name === version ? { ...one, command } : one));
+        return createEmpty(lineage, version);
+      }
       const previous = memberOf(lineage.versions, from);
       const container = await create(lineage, version, previous);
       const { dataPath } = previous;
@@ -105,7 +121,7 @@ async function describeVersions(
   images: SystemImages,
   { node, address: ip }: Holder,
   hasOwnDisk: boolean,
-): Promise<ReadonlyMap<string, NodeContainer>> {
+): Promise<Map<string, NodeContainer>> {
   const place = { node, nodes, ip };
   const initial = containers.containerOf(place);
   if (!needs.has("upgrade")) return new Map([[initialVersion, initial]]);

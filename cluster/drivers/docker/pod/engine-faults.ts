@@ -1,5 +1,6 @@
 import type { BootOptions, Capability, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
+import { hasMemberCommands } from "../../../interfaces/members.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { commandError } from "../../command-end.ts";
@@ -44,7 +45,8 @@ export async function withEngineFaults(
   engine: Engine,
   { boot, pods, containers, software, creation }: Parts,
 ): Promise<RealCluster> {
-  if (!engineCapabilities.some((need) => boot.needs.has(need))) return cluster;
+  const isNeeded = engineCapabilities.some((need) => boot.needs.has(need));
+  if (!isNeeded && !hasMemberCommands(containersOf(boot))) return cluster;
   const { MemTotal: machineBytes } = await engine.info();
   const members = new Map<NodeName, Member>();
   const nodes = new Map<NodeName, RealNode>();

@@ -1,6 +1,7 @@
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
 import { extract, type Headers, pack } from "tar-stream";
+import { mapValues } from "../../../interfaces/callbacks.ts";
 import type { NodeContainer } from "../../../interfaces/container.ts";
 import { chooseDataPath } from "./data-path.ts";
 import type { Container } from "./pod-software.ts";
@@ -79,4 +80,12 @@ async function readFirstEntries(container: Container, path: string): Promise<Hea
     archive.on("finish", () => resolve(headers)).on("error", reject);
     stream.on("error", reject).pipe(archive);
   }).finally(() => (stream as Readable).destroy());
+}
+
+/** Replaces the volumes that belong to the node alone with new ones. */
+export function withNewVolumes(described: NodeContainer): NodeContainer {
+  const disks = mapValues(described.disks ?? {}, (disk, path) =>
+    described.sharedDisks?.[path] ? disk : { ...disk, name: `${disk.name}, renewed` },
+  );
+  return { ...described, disks };
 }

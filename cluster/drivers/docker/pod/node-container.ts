@@ -36,9 +36,9 @@ type Life = {
 export type NodeContainer = RealNode & {
   /**
    * While a cause such as `full disk` is allowed, an exit is not reported. That also holds for 10 s afterwards, unless the node
-   * restarts.
+   * restarts or `hasGrace` is false.
    */
-  allowExit(cause: string, isAllowed: boolean): void;
+  allowExit(cause: string, isAllowed: boolean, hasGrace?: boolean): void;
   /** Whether the latest process exited unexpectedly and is not restarted. */
   hasCrashed(): boolean;
   /** Leaves the container as it is and stops watching it. Returns how the user can reach the node. */
@@ -133,9 +133,9 @@ export function createNodeContainer(
     state: () => stateOf(pod),
     pid: () => pid,
     hasCrashed: () => life?.hasCrashed === true,
-    allowExit(cause, isAllowed) {
+    allowExit(cause, isAllowed, hasGrace = true) {
       exitCauses[isAllowed ? "add" : "delete"](cause);
-      if (life !== null) life.mayExitUntilMs = exitDeadline(exitCauses, life.mayExitUntilMs);
+      if (life) life.mayExitUntilMs = exitDeadline(exitCauses, hasGrace ? life.mayExitUntilMs : 0);
     },
     leave: () =>
       inTurn(async () => {

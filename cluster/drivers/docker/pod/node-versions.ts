@@ -42,21 +42,25 @@ export class NodeVersions {
     this.#selected = version;
   }
 
-  /** Replaces a stopped container of another version. This waits for the start, because only then is the disk sure to be mounted. */
+  /** Replaces a stopped container of another version, or of a node that joins. This waits for the start, because only then is the disk sure to be mounted. */
   async beforeStart(): Promise<void> {
     const [pod, version] = [this.#pod, this.#selected];
     const old = pod.container;
-    if (version === (pod.version ?? initialVersion) || (await old.inspect()).State.Running) return;
+    const isUpgrade = version !== (pod.version ?? initialVersion);
+    if (!(isUpgrade || pod.joinCommand) || (await old.inspect()).State.Running) return;
     try {
       const log = await readLogs(old, pod.logs);
       pod.container = await this.#means.create(version);
-      pod.version = version;
-      const notice = Buffer.from(`[whitewater] ${pod.node} now runs the version ${version}.\n`);
+      pod.joinCommand = undefined;
+      if (isUpgrade) pod.version = version;
+      const what = isUpgrade ? `now runs the version ${version}` : "joins without data";
+      const notice = Buffer.from(`[whitewater] ${pod.node} ${what}.\n`);
       this.#earlierLogs = Buffer.concat([this.#earlierLogs, log, notice]).subarray(-logBytesMax);
       await this.#means.onReplaced();
       await accepting([404], old.remove({ v: true }));
     } catch (error) {
-      throw engineError(`${pod.node} could not be moved to the version ${version}`, error);
+      const what = isUpgrade ? `moved to the version ${version}` : "given a new container";
+      throw engineError(`${pod.node} could not be ${what}`, error);
     }
   }
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
-import type { ComposeTopology } from "../../../interfaces/container.ts";
+import type { ComposeTopology, NodeContainer } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled, timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
 import { type Agent, openAgent } from "../agent/agent-client.ts";
@@ -82,6 +82,8 @@ export type Pod = Holder & {
   /** An upgrade replaces the container and sets `version`, so do not keep a reference across a start. */
   container: ReturnType<Engine["getContainer"]>;
   version?: string;
+  /** Set if the next start needs a new container, with this command and no data. */
+  joinCommand?: NodeContainer["command"] | undefined;
 };
 
 export async function startHolder(engine: Engine, plan: PodPlan, node: string): Promise<Holder> {

@@ -1,0 +1,87 @@
+import { type ContainerPlan, planOf } from "../../../interfaces/container.ts";
+import type { BootOptions, Control } from "../../../interfaces/control.ts";
+import { containersOf } from "../../../interfaces/deployment.ts";
+import { hasMemberCommands, type MemberControl, type Move } from "../../../interfaces/members.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import { commandError, commandWithinMs } from "../../command-end.ts";
+import type { RealCluster } from "../../real-cluster.ts";
+import { deliver, finish, memberOf } from "../../real-control.ts";
+import { runScript } from "../engine/run-script.ts";
+import type { NodeContainer } from "./node-container.ts";
+import type { Pod } from "./pod.ts";
+
+type Containers = ReadonlyMap<NodeName, NodeContainer>;
+
+/** The pods that start with the cluster. A spare among them may exit. */
+export function startingPods(boot: BootOptions, pods: readonly Pod[], nodes: Containers): Pod[] {
+  const plan = containersOf(boot);
+  for (const spare of plan?.spares ?? []) memberOf(nodes, spare).allowExit("outside", true);
+  return pods.filter(
+    ({ node }) => !plan?.spares?.includes(node) || !planOf(plan, node).membership?.joinCommand,
+  );
+}
+
+/** Adds the `join` and `leave` commands of a system file, and takes the spares out of `Control.nodes`. */
+export function withMemberCommands(
+  cluster: RealCluster,
+  boot: BootOptions,
+  pods: ReadonlyMap<NodeName, Pod>,
+  containers: Containers,
+): RealCluster {
+  const plan = containersOf(boot);
+  if (!plan || !hasMemberCommands(plan)) return cluster;
+  const extendControl = (inner: Control): Control => {
+    const control = cluster.extendControl?.(inner) ?? inner;
+    const nodes = control.nodes.filter((node) => !plan.spares?.includes(node));
+    return { ...control, nodes, members: memberControl(plan, control, pods, containers) };
+  };
+  return { ...cluster, extendControl };
+}
+
+function memberControl(
+  plan: ContainerPlan,
+  { nodes, capabilities, wipe }: Control,
+  pods: ReadonlyMap<NodeName, Pod>,
+  containers: Containers,
+): MemberControl {
+  const placeOf = (move: Move) => ({ ...move, nodes, ip: memberOf(pods, move.node).address });
+
+  async function run(name: "join" | "leave" | "members", move: Move, on: NodeName) {
+    const command = planOf(plan, move.node).membership?.[name];
+    if (command === undefined) throw new RangeError(`${move.node} has no ${name} command`);
+    const script = command.script(placeOf(move));
+    const end = await runScript(memberOf(pods, on).container, script, {
+      withinMs: commandWithinMs,
+    });
+    const error = commandError({ place: command.place, name, node: on }, end);
+    if (error !== null) throw error;
+    return end.said;
+  }
+
+  async function isListed(move: Move, on: NodeName): Promise<boolean> {
+    const { hostname = move.node, aliases = [] } = plan.topology?.places[move.node] ?? {};
+    const names = [move.node, placeOf(move).ip, hostname, ...aliases];
+    const words = (await run("members", move, on)).split(/[^\w.-]+/);
+    // A name may have a domain.
+    return words.some((word) => names.some((name) => `${word}.`.startsWith(`${name}.`)));
+  }
+
+  return {
+    planOf: (node) => planOf(plan, node).membership,
+    run: (command, move, on, done) => finish(run(command, move, on), done),
+    isListed: (move, on, done) => deliver(isListed(move, on), false, done),
+    allowExit(node, isAllowed) {
+      memberOf(containers, node).allowExit("outside", isAllowed, false);
+    },
+    renew(move, done) {
+      const { membership } = planOf(plan, move.node);
+      memberOf(pods, move.node).joinCommand = membership?.joinCommand?.(placeOf(move));
+      if (!capabilities.has("wipe")) return done(null);
+      // With disk faults, the next container mounts the same disk. This wipe is no excuse for a later exit.
+      wipe(move.node, (error) => {
+        memberOf(containers, move.node).allowExit("damage", false);
+        done(error);
+      });
+    },
+  };
+}

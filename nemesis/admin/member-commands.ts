@@ -1,0 +1,149 @@
+import { messageOf } from "porcupine-ts";
+import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { spareCount } from "../../cluster/interfaces/topology.ts";
+import { Interpreter, type Routine, sleep } from "../actor/interpreter.ts";
+import type { Effect } from "../effect.ts";
+import type { Fault, Instance } from "../fault.ts";
+import { fault as membership } from "../faults/membership.ts";
+import { drawEntry } from "../targets/draw-words.ts";
+import { drawNodes, whyAsleep } from "../targets/select-nodes.ts";
+import { type Means, MemberMove } from "./member-move.ts";
+
+/** After this long, the heal completes the change. A script may have to heal another fault first. */
+const patienceMs = 20_000;
+const pauseMs = 500;
+const inProgress = "another membership change was in progress";
+
+/** The first half of the moves makes the change, and the second half restores the original members. */
+type Change = { readonly moves: readonly MemberMove[]; doneCount: number; problem: string };
+
+/** The `membership` fault of one run of a system file with `join` and `leave`. It makes one change at a time. */
+export function membershipByCommands(means: Means): Fault {
+  const { clock, control, members, roster } = means;
+  const interpreter = new Interpreter(clock);
+  /** By the instance's detail, which a probe gets unchanged. */
+  const changes = new WeakMap<object, Change>();
+  let current: Change | undefined;
+  for (const spare of roster.outside) {
+    // The spare is not running. The kill claims it, so that no other fault's heal starts it.
+    if (members.planOf(spare)?.joinCommand) control.kill(spare, () => undefined);
+  }
+
+  /** Returns whether the first `count` moves are complete. */
+  function* advance(change: Change, count: number): Routine<boolean> {
+    if (current === undefined || isRestored(current)) current = change;
+    if (current !== change) return false;
+    for (const move of change.moves.slice(change.doneCount, count)) {
+      try {
+        yield* move.attempt();
+      } catch (error) {
+        change.problem = `${move}: ${messageOf(error)}`;
+        return false;
+      }
+      change.doneCount += 1;
+    }
+    return true;
+  }
+
+  function* inject({ detail, effect }: Instance): Routine {
+    const change = { moves: movesOf(means, effect), doneCount: 0, problem: inProgress };
+    changes.set(detail, change);
+    const untilNs = clock.now() + patienceMs * (clock.timeoutScale ?? 1) * 1e6;
+    while (!(yield* advance(change, change.moves.length / 2)) && clock.now() < untilNs)
+      yield* sleep(pauseMs);
+    if (current === change && !hasBegun(change)) current = undefined;
+  }
+
+  return {
+    ...membership,
+    resolve: (...draw) => drawChange(means, ...draw),
+    effectOf,
+    fit: (instance) => whyImpossible(means, instance) ?? instance,
+    inject: (_context, instance, done) => interpreter.spawn(inject(instance), done),
+    heal(_context, { detail }, done) {
+      const change = changes.get(detail);
+      if (change === undefined || !hasBegun(change)) return done(null);
+      interpreter.spawn(advance(change, Infinity), () =>
+        done(isRestored(change) ? null : new Error(change.problem)),
+      );
+    },
+    probe: (_context, _instance, done) => done(null, {}),
+    judge({ targets, detail }) {
+      const change = changes.get(detail) ?? { moves: [], doneCount: 0, problem: "" };
+      const isVerified = targets.every((node) => members.planOf(node)?.members);
+      const isChanged = hasBegun(change) && change.doneCount >= change.moves.length / 2;
+      return {
+        effective: (isChanged && isVerified) || null,
+        leavesTrace: true,
+        healed: !hasBegun(change) || isRestored(change),
+        evidence: () => describe(change, isVerified),
+      };
+    },
+  };
+}
+
+function hasBegun({ moves }: Change): boolean {
+  return moves[0]?.hasBegun === true;
+}
+
+function isRestored({ moves, doneCount }: Change): boolean {
+  return doneCount === moves.length;
+}
+
+/** A node leaves before its replacement joins, because a new member raises the quorum before it can vote. */
+function movesOf(means: Means, { away = [], joined = [] }: Effect): MemberMove[] {
+  const leave = (node: NodeName) => new MemberMove(means, "leave", node);
+  const join = (node: NodeName) => new MemberMove(means, "join", node);
+  return [...away.map(leave), ...joined.map(join), ...joined.map(leave), ...away.map(join)];
+}
+
+function effectOf({ targets, detail }: Omit<Instance, "effect">): Effect {
+  if (detail["as"] === "added") return { away: [], joined: targets };
+  return { away: targets, joined: (detail["spares"] ?? []) as NodeName[] };
+}
+
+function drawChange(
+  { members, roster }: Means,
+  ...[view, parameters, rng]: Parameters<Fault["resolve"]>
+): Instance | string {
+  if (view.effects.some(({ joined }) => joined !== undefined)) return inProgress;
+  const { spares: all = [], groups } = view.topology;
+  const whyNot = (node: NodeName) =>
+    members.planOf(node) ? whyAsleep(view)(node) : "has no `join` and `leave`";
+  const among = parameters["as"] === "added" ? { ...view, nodes: roster.nodes } : view;
+  const drawn = drawNodes(parameters["nodes"], among, rng, whyNot);
+  if (typeof drawn === "string") return drawn;
+  const peers = roster.peersOf(rng.pick(drawn));
+  const chosen = rng.shuffle(drawn.filter((node) => peers.includes(node)));
+  const spares = [...new Set([...chosen, ...peers])].filter((node) => all.includes(node));
+  const group = groups.find(({ nodes }) => nodes.some((node) => peers.includes(node)));
+  const [removed, added] = [group ? spareCount(group) : 0, spares.length];
+  const limits: Record<string, number> = { removed, added, replaced: Math.min(removed, added) };
+  const possible = Object.keys(limits).filter((word) => Number(limits[word]) > 0);
+  const as = String(
+    drawEntry(parameters["as"] ?? (possible.length > 0 ? possible : "removed"), rng),
+  );
+  const count = Math.min(chosen.length, limits[as] ?? 1);
+  if (count <= 0 && as !== "removed" && added === 0) return "the system file has no `spares`";
+  if (count <= 0) return "fewer members would remain than the system `needs`";
+  const targets = (as === "added" ? spares : chosen).slice(0, count);
+  const detail = { as, ...(as === "replaced" && { spares: spares.slice(0, count) }) };
+  return { targets, detail, effect: effectOf({ targets, detail }) };
+}
+
+/** A script with fixed times may name any nodes. */
+function whyImpossible({ members, roster }: Means, { detail, effect }: Instance): string | null {
+  const [{ away = [], joined = [] }, { spares = [] }] = [effect, roster.topology()];
+  if (detail["as"] === "learner") return "only the built-in Raft has learners";
+  if (!joined.every((node) => spares.includes(node))) return "only a spare can be added";
+  const fixed = away.find((node) => spares.includes(node) || !members.planOf(node));
+  return fixed === undefined ? null : `${fixed} is a spare, or has no \`join\` and \`leave\``;
+}
+
+function describe(change: Change, isVerified: boolean): string {
+  const done = change.moves.slice(0, change.doneCount).join(", ");
+  const proof = isVerified
+    ? `\`members\` confirmed ${done}`
+    : `${done} exited with code 0, which proves no change. Add \`members\` to the system file`;
+  return [done && proof, !isRestored(change) && change.problem].filter(Boolean).join("; ");
+}
