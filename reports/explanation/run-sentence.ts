@@ -37,7 +37,7 @@ import { isOfExits, isOfOutput, isOfRestarts } from "./nodes/node-checks.ts";
 import type { Traces } from "./nodes/serving-role.ts";
 import { isInside } from "./raft/broken-invariant.ts";
 import type { RunFacts } from "./run-facts.ts";
-import { keysClause, lostWritesClause } from "./totals.ts";
+import { keysClause, lostWritesClause, totalsAside } from "./totals.ts";
 
 /** The inputs of the summary: a result without its `sentence`, and the history. */
 export type SentencePieces = ResultPieces &
@@ -231,17 +231,13 @@ function otherFailedRestarts(checks: readonly CheckerResult[], leading: CheckerR
 
 function exampleOf(check: CheckerResult, lost: string, facts: () => RunFacts): string {
   const [anomaly] = check.anomalies;
-  const total = lost === "" ? "" : ` (${lost})`;
-  if (anomaly === undefined) return withoutRepeats(withoutStop(withClients(check.summary))) + total;
+  if (anomaly === undefined)
+    return withoutRepeats(withoutStop(withClients(check.summary))) + totalsAside(lost);
   const explained = describeAnomaly(check, anomaly, facts());
   const { title } = headOf(explained.class, anomaly.isolation, anomaly.nodes);
-  const headline = headlineOf(
-    title,
-    keyOf(anomaly, explained),
-    explained.after,
-    shardsOf(explained),
-  );
-  return `${headline}${total}: ${explained.sentence}`;
+  const shards = shardsOf(explained);
+  const headline = headlineOf(title, keyOf(anomaly, explained), explained.after, shards);
+  return `${headline}${totalsAside(lost, shards)}: ${explained.sentence}`;
 }
 
 /** The crashes that the summary's example does not describe. */

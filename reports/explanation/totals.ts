@@ -32,3 +32,8 @@ function largest<Name extends keyof Totals>(
     })
     .sort((a, b) => b.count - a.count)[0];
 }
+
+/** Follows a headline. The totals are those of the run, even if the headline names a shard. */
+export function totalsAside(totals: string, shards: readonly string[] = []): string {
+  return totals === "" ? "" : ` (${shards.length > 0 ? "whole run: " : ""}${totals})`;
+}

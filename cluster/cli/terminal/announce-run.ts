@@ -8,7 +8,7 @@ import {
   aboutLoggedError,
   type LoggedError,
 } from "../../../reports/explanation/nodes/logged-error.ts";
-import { keysClause, lostWritesClause } from "../../../reports/explanation/totals.ts";
+import { keysClause, lostWritesClause, totalsAside } from "../../../reports/explanation/totals.ts";
 import { outcomes } from "../../../reports/operations/operation.ts";
 import { readTable } from "../../../reports/operations/read-table.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
@@ -95,23 +95,32 @@ function checkRow(check: CheckerResult, focus?: Focus): Row {
   const { verdict, summary, anomalies } = check;
   const checker = checkName(check);
   const isExplained = focus?.checker === checker && anomalies[0]?.isolation === undefined;
-  const text = isExplained ? headlineOf(focus.title, focus.key) : withClients(summary);
+  const text = isExplained
+    ? headlineOf(focus.title, focus.key, undefined, focus.shards)
+    : withClients(summary);
   return { mark: verdict, label: checker, text };
 }
 
 /** `Stale read on k2 (anomalies were found on 5 keys)`. */
-export function anomalyHeading(headline: string, checks: Parameters<typeof keysClause>[0]): string {
+export function anomalyHeading(
+  headline: string,
+  checks: Parameters<typeof keysClause>[0],
+  shards?: readonly string[],
+): string {
   const totals = [lostWritesClause(checks), keysClause(checks)].filter((total) => total !== "");
-  return totals.length === 0 ? headline : `${headline} (${totals.join("; ")})`;
+  return headline + totalsAside(totals.join("; "), shards);
 }
 
 function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResult[]): void {
-  const { title, key, comparison, rule } = focus;
+  const { title, key, shards, comparison, rule } = focus;
   const named = focus.operations.filter(({ part }) => part !== "context");
   const pair = named.filter(({ index }) => index === focus.operation || index === focus.rival);
   const shown = named.length <= operationsShownMax ? named : pair;
   output.say("");
-  output.paragraph(anomalyHeading(headlineOf(title, key, focus.after, focus.shards), checks), "  ");
+  output.paragraph(
+    anomalyHeading(headlineOf(title, key, focus.after, shards), checks, shards),
+    "  ",
+  );
   output.rows(
     shown.map((one) => {
       const name = one.f === "txn" ? `  T${one.index}` : "";

@@ -92,6 +92,12 @@ t.test("the fault and the failover are those of the key's shard", async (t) => {
   t.notMatch(after(role("n3", "follower", a), role("n3", "none", a, 5)), "n3");
 });
 
+t.test("the count of lost writes is not attributed to the shard", async (t) => {
+  const stats = { totals: { lostWrites: { count: 9, keys: 2, isExact: true } } };
+  const checks = pieces.checks.map((check) => ({ ...check, stats }));
+  t.match(sentence(responses(a), { checks }), "in shard a (whole run: 9 acknowledged");
+});
+
 t.test("a key that moved is no split brain", async (t) => {
   const conflict = (of: object) => [
     ...shards,
@@ -119,6 +125,9 @@ t.test("a gateway is not blamed for the state that it passes on", async (t) => {
   const roles = { data: ["n1", "n2"], gateway: ["n7"] };
   const faults = [kill("n7")];
   t.match(sentence(lines, { faults }), "n7 had been killed");
+  const loss = (node: string) => ({ roles, faults: [{ ...kill(node), fault: "power-loss" }] });
+  t.match(sentence(lines, loss("n1")), "after the power loss");
+  t.notMatch(sentence(lines, loss("n7")), "after the power loss");
   t.match(sentence(lines, { faults, roles }), /through n7 .*; kill n7 \(gateway\) was active/);
   t.match(
     sentence([...shards, ...responses({ node: "n3", ...a })], twoKills),

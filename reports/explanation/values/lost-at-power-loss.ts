@@ -36,6 +36,7 @@ export function lostAtPowerLoss(
       // Killing several nodes takes time, and the others respond meanwhile.
       seenNs < (targets.length < nodes.length ? from + holdsWithinNs : to) &&
       from < endOf(later) &&
+      targets.some((node) => node !== earlier.gateway && node !== later.gateway) &&
       involved.some((node) => node === null || targets.includes(node)),
   );
   if (band === undefined) return null;

@@ -1,6 +1,6 @@
 import { electorateName } from "porcupine-ts";
 import { stringify } from "yaml";
-import type { FaultBand } from "../../../../reports/nodes/fault-bands.ts";
+import { type FaultBand, faultBands } from "../../../../reports/nodes/fault-bands.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
@@ -39,7 +39,10 @@ export function plainSteps(
 export function faultSteps({ table }: RunFiles, view: ViewModel, kinds: FaultSummaries): string[] {
   const loadNs = table.size === 0 ? 0 : table.at(0).call;
   const more = view.bands.length - faultsMax;
-  const steps = view.bands.slice(0, faultsMax).map((band) => {
+  // A reader needs the names of the nodes to repeat a partition, and the view abbreviates them.
+  const exact = faultBands(view.result.faults, view.endNs);
+  const steps = view.bands.slice(0, faultsMax).map((shown, place) => {
+    const band = shown.kind === "partition" ? (exact[place] ?? shown) : shown;
     const inLoad =
       loadNs < 5e7 ? "" : ` (${formatMoment(band.from - loadNs, 3)} after the first request)`;
     const summary = kinds.get(band.kind)?.summary ?? band.kind;
