@@ -35,12 +35,13 @@ export function exercisedIn(
     return [down.filter((node) => !silent.includes(node))];
   });
   const needsMs = tooShortForFailover(workload);
+  const members = nodes.filter((node) => !topology.spares?.includes(node));
   const exercised = {
     leader: leadership.source,
     failovers: leadership.knowsLeader ? leadership.failovers : [],
     ...seatsIn(leadership, workload),
     restarts: restarted.flat().length,
-    fullRestarts: restarted.filter(({ length }) => length === nodes.length).length,
+    fullRestarts: restarted.filter(({ length }) => length >= members.length).length,
     ...(stayedDown.length > 0 && { stayedDown }),
     ...(needsMs !== null && { failoverNeedsMs: needsMs }),
   };

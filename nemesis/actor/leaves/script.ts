@@ -6,6 +6,7 @@ import { leaderUseOf } from "../../plan/leader-use.ts";
 import type { Inject, Range, Step } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { type Cause, neverFired, triggerText } from "../../plan/triggers.ts";
+import { nodesIn } from "../../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, subsetsIn, withCast } from "../../targets/roles.ts";
 import type { Target } from "../admission.ts";
 import type { FaultRun } from "../fault-run.ts";
@@ -133,7 +134,8 @@ export class Script implements Task {
 
   #recast(leader: NodeName | null, oldLeader: NodeName | null): void {
     this.#electorates = this.#scope.electorates();
-    const { nodes } = this.#electorates.find((one) => one.leader === leader) ?? this.#scope.known;
+    const led = this.#electorates.find((one) => one.leader === leader);
+    const nodes = led?.nodes ?? nodesIn(this.#scope.known);
     this.#cast = castRoles(nodes, leader, oldLeader, this.#rng);
   }
 
