@@ -43,6 +43,8 @@ export function planRun(options: {
   readonly workload: Workload;
   /** The workload as `whitewater run` takes it. */
   readonly source: string;
+  /** The file that was read, if `source` may be the name of a built-in file. */
+  readonly file?: string;
   readonly flags: PlanFlags;
   readonly registries: Registries;
   readonly driver: AnyDriver;
@@ -50,7 +52,7 @@ export function planRun(options: {
   /** The workload is that of a stored run which the live check stopped. */
   readonly repeatsEarlyStop?: boolean;
 }): RunPlan {
-  const { source, flags, registries, driver, seed } = options;
+  const { source, file = source, flags, registries, driver, seed } = options;
   if (options.workload.search !== undefined && !driver.isSimulated) {
     throw new InputError(
       `${source} is a search, which only the simulator can run. Use --driver sim`,
@@ -77,7 +79,7 @@ export function planRun(options: {
   }
   // The default faults of a system file were not requested by the user.
   const isRequested =
-    flags.nemesis !== undefined || registries.systemFiles?.has(resolve(source)) !== true;
+    flags.nemesis !== undefined || registries.systemFiles?.has(resolve(file)) !== true;
   if (unsupported.size > 0 && isRequested && flags.skipUnsupported !== true) {
     throw new InputError(whyUnsupported(unsupported, { source, subject }));
   }

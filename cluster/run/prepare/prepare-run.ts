@@ -71,6 +71,7 @@ export async function prepareRun(
   const plan = planRun({
     workload,
     source: name,
+    file,
     flags,
     registries,
     driver,
