@@ -6,6 +6,7 @@ import type { RunResult } from "../../../reports/result.ts";
 import { labChecks } from "./labs.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
 import { systemChecks } from "./system-truths.ts";
+import { topologyChecks } from "./topologies.ts";
 
 const shape = { transactions: 30, processes: 4, keys: 4, length: 4, unknown: 0.1 };
 const isolations = ["strict-serializable", "strong-snapshot-isolation", "read-committed"] as const;
@@ -14,6 +15,7 @@ const bugRuns = 5;
 
 export const checks: Checks = [
   ...systemChecks,
+  ...topologyChecks,
   ...labChecks,
   ["planted/M20", (folder) => checkPlantedBug(folder, "M20")],
   ["planted/M28", (folder) => checkPlantedBug(folder, "M28")],

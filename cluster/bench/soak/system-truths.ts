@@ -32,6 +32,8 @@ const truths: readonly (readonly [truth: string, run: readonly string[], begins:
     "invalid: Lost write",
   ],
   ["etcd stays linearizable while members are replaced", ["etcd/replace-members.yaml"], "valid"],
+  ["Redis Cluster keeps its writes while slots move", ["redis-cluster/reshard.yaml"], "valid"],
+  ["synchronous Patroni behind HAProxy keeps commits", ["patroni-haproxy/system.yaml"], "valid"],
   ["etcd's serializable reads converge", ["etcd/eventual.yaml"], "valid"],
   [
     "a detached Redis replica diverges",

@@ -71,6 +71,10 @@ t.test("init system writes a valid file for each store", async (t) => {
   t.match(readSystem(join(folder, "ha/system.yaml"), known).client, { command: / client\.py/ });
   t.match(readFileSync(join(folder, "ha/client.py"), "utf8"), "psycopg2", "a shared client");
 
+  await init(["system", "sharded/cache.yaml", "redis-cluster"]);
+  const { stdout } = await cli("validate", "sharded/reshard.yaml");
+  t.match(stdout, "valid workload, redis-cluster", "a workload follows the system file's name");
+
   const stores = readdirSync(join(projectRoot, "workloads/systems"), { withFileTypes: true })
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)

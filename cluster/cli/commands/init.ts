@@ -46,11 +46,17 @@ const systems: ReadonlyMap<string, Template> = new Map([
       next: (file) => [typedCommand("run", join(dirname(file), "replace-members.yaml"))],
     },
   ],
+  ["etcd-shards", systemTemplate("etcd-shards", "client.py")],
   ["http", systemTemplate("http")],
   ["redis", systemTemplate("redis", "client.py")],
+  ["redis-cluster", systemTemplate("redis-cluster", "client.py", "reshard.yaml")],
   ["postgres", systemTemplate("postgres", "client.py")],
   ["postgres-isolation", systemTemplate("postgres-isolation", "client.py")],
   ["patroni", systemTemplate("patroni", "../postgres/client.py")],
+  [
+    "patroni-haproxy",
+    systemTemplate("patroni-haproxy", "../postgres/client.py", "kill-proxy.yaml"),
+  ],
   ["zookeeper", systemTemplate("zookeeper", "client.py")],
   ["nats", systemTemplate("nats", "client.py")],
   ["mariadb", systemTemplate("mariadb", "client.py")],
@@ -168,7 +174,9 @@ export async function writeTemplate(
   await mkdir(dirname(file), { recursive: true });
   for (const [at, source] of sources.entries()) {
     const text = await readFile(join(projectRoot, source), "utf8");
-    const linked = text.replace(/(?<=^extends: \.\/)system\.yaml/m, () => basename(file));
+    const linked = text.replace(/(?<=^(?:extends|system): \.\/)system\.yaml/m, () =>
+      basename(file),
+    );
     await writeFile(targets[at] ?? file, at === 0 && fill ? fill(text, file) : linked, {
       flag: "wx",
     });
