@@ -94,13 +94,14 @@ export function unpromisedFaults({ survives }: Pick<System, "survives">): readon
  */
 export function defaultSchedules(
   system: Pick<System, "leader" | "nodesDefault" | "survives"> &
-    Partial<Pick<System, "allowsRestartAll">>,
+    Partial<Pick<System, "allowsRestartAll" | "leaders">>,
 ): readonly string[] {
   const unpromised = unpromisedFaults(system);
   const isOwed = !unpromised.includes("pause") && !unpromised.includes("slow-links");
+  const hasLeader = Object.values(system.leaders ?? [system.leader]).some(Boolean);
   const canStopAll = system.allowsRestartAll !== false || system.nodesDefault === 1;
   return [
-    ...(system.leader !== null && system.nodesDefault >= 3 && isOwed ? ["late-answers"] : []),
+    ...(hasLeader && system.nodesDefault >= 3 && isOwed ? ["late-answers"] : []),
     ...(promises(system, "power-loss") && canStopAll ? ["durability"] : []),
   ];
 }

@@ -17,6 +17,7 @@ import { engineError, reasonOf, statusOf } from "../engine/engine-error.ts";
 import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
+import { processState } from "./process-state.ts";
 import { readLogs } from "./read-logs.ts";
 
 const readWithinMs = scaled(120_000);
@@ -130,7 +131,7 @@ export function createNodeContainer(
     resume: () => inTurn(() => resume(pod)),
     setClock: (setting) => inTurn(() => clock.set(setting)),
     ...(pod.turnsClocks && { readClock: () => pod.agent.ask("wall", {}) }),
-    state: () => stateOf(pod),
+    state: () => processState(pod.container, pid),
     pid: () => pid,
     hasCrashed: () => life?.hasCrashed === true,
     allowExit(cause, isAllowed, hasGrace = true) {
@@ -175,11 +176,6 @@ async function pause(pod: Pod): Promise<void> {
 async function resume(pod: Pod): Promise<void> {
   const call = pod.container.unpause();
   await reach(pod, { aim: (state) => !state.Paused, what: "resumed", call });
-}
-
-async function stateOf({ container }: Pod): Promise<"running" | "paused" | "gone"> {
-  const { Paused, Running } = (await container.inspect()).State;
-  return Paused ? "paused" : Running ? "running" : "gone";
 }
 
 async function howToReach({ container }: Pod): ReturnType<NodeContainer["leave"]> {

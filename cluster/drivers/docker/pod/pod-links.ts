@@ -29,6 +29,8 @@ export async function delayZones(pods: readonly Pod[], { zoning }: BootOptions):
 /** Cuts links in their receiving pods, and probes them from agent to agent. */
 export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
   let probes = 0;
+  // All agents share the CPU, and a late beacon would make an open link look cut.
+  const forMs = Math.round(probeForMs * Math.max(1, pods.size / 20));
 
   /** Calls each node at this end of a link once, with the addresses of the other ends. */
   function askEach<Answer>(
@@ -88,10 +90,10 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
       const nonce = `probe-${++probes}`;
       const heard = askEach(links, "to", ({ agent }, from) =>
         // If the agent is gone, the link's state is unknown.
-        agent.ask("hear", { nonce, from, withinMs: probeForMs }).catch(() => null),
+        agent.ask("hear", { nonce, from, withinMs: forMs }).catch(() => null),
       );
       const sent = askEach(links, "from", ({ agent }, to) =>
-        agent.ask("beacon", { nonce, to, forMs: probeForMs }).then(
+        agent.ask("beacon", { nonce, to, forMs }).then(
           () => true,
           () => false,
         ),
