@@ -297,6 +297,10 @@ export class ClientPrograms {
     const { isShared, command, folder } = this.#client;
     const { nodes, entry = nodes, roles, launch, programEnv } = this.#place;
     const role = labelOf(roles, home);
+    // A program may look up its `ADDRESS` in `ADDRESSES`, so on a spare it gets all nodes of its role.
+    const peers = roles?.[role ?? ""] ?? nodes;
+    const isOnSpare = !entry.includes(home) && peers.some((node) => entry.includes(node));
+    const listed = isOnSpare && !isShared ? [...new Set([...entry, ...peers])] : entry;
     const own = isShared
       ? {}
       : { NODE: home, ADDRESS: this.#addressOf(home), ...(role && { ROLE: role }) };
@@ -307,7 +311,7 @@ export class ClientPrograms {
       env: {
         ...programEnv?.(),
         ...own,
-        ADDRESSES: entry.map((node) => this.#addressOf(node)).join(","),
+        ADDRESSES: listed.map((node) => this.#addressOf(node)).join(","),
       },
       log,
       onProblem: (sentence) => {
