@@ -41,6 +41,15 @@ export type Topology = {
   };
 };
 
+/**
+ * `n1`, `n2`, ... The names are taken from object keys, which V8 interns and compares by address. This matters because a
+ * simulation compares and looks up names for every message.
+ */
+export function nodeNames(count: number): NodeName[] {
+  const names = Array.from({ length: count }, (_, at) => [`n${at + 1}`, null]);
+  return Object.keys(Object.fromEntries(names));
+}
+
 /** The default topology. */
 export function oneGroup(nodes: readonly NodeName[]): Topology {
   return { groups: [{ name: "cluster", nodes, quorum: "majority", isDefault: true }] };

@@ -14,6 +14,7 @@ import type { NodeProgram } from "../interfaces/program.ts";
 import type { ProtocolWatch } from "../interfaces/protocol.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
+import { nodeNames } from "../interfaces/topology.ts";
 import { withShadowDisk } from "../raft/invariants/shadow-disk.ts";
 import type { Invariants } from "../raft/invariants.ts";
 import { awaitHealth } from "../run/lifecycle/await-health.ts";
@@ -24,7 +25,7 @@ import {
 } from "../run/lifecycle/clients-and-nemesis.ts";
 import { demandLiveness, healsMajority } from "../run/lifecycle/demand-liveness.ts";
 import { runPhases } from "../run/lifecycle/run-phases.ts";
-import { nodeNames, topologyOf } from "../run/planning/node-names.ts";
+import { topologyOf } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";
 import {

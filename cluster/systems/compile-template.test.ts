@@ -42,3 +42,9 @@ t.test("a mistake is reported with its location", async (t) => {
   }
   t.ok(new TemplateError("", 0) instanceof Error);
 });
+
+t.test("brackets may read an absent dimension, but no absent role", async (t) => {
+  const constants = { variant: { size: 1 }, roles: { db: [] } };
+  t.equal(compileTemplate('${variant["tls"] ?? "off"}', [], constants)({}), "off");
+  t.throws(() => compileTemplate('${roles["web"]}', [], constants), /`roles` has db/);
+});

@@ -86,6 +86,8 @@ function checkMembers(expression: string, offset: number, constants: object): vo
     const known = Object.keys(members);
     const uses = new RegExp(`(?<![\\w.])${owner}(?:\\.(\\w+)|\\[["']([\\w-]+)["']\\])`, "g");
     for (const [use, plain, quoted] of expression.matchAll(uses)) {
+      // `variant["tls"]` is how a shared file reads a dimension that may be absent.
+      if (owner === "variant" && quoted !== undefined) continue;
       if (known.includes(plain ?? quoted ?? "")) continue;
       const key = owner === "variant" ? "variants" : owner;
       throw new TemplateError(`unknown \`${use}\`; \`${key}\` has ${known.join(", ")}`, offset);

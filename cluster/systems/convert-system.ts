@@ -1,5 +1,6 @@
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
+import { nodeNames } from "../interfaces/topology.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { type Context, Converter } from "./converter.ts";
 import { builtInModels, parseCustomOperations } from "./custom-operations.ts";
@@ -7,7 +8,7 @@ import { parseGuarantees } from "./guarantees.ts";
 import { convertReady } from "./ready.ts";
 import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
-import { namesOf, roleFiles } from "./roles/role-files.ts";
+import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
@@ -23,7 +24,7 @@ export function convertSystem(
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
 > {
   const shape = convertTopology(written);
-  const context = { ...given, topology: shape.topology(namesOf(nodesMax)) };
+  const context = { ...given, topology: shape.topology(nodeNames(nodesMax)) };
   const convert = new Converter(context);
   const { fail = [], tryNextNode = [], leader, auth } = written;
   const places = runningPlaces(written);

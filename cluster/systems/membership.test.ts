@@ -2,8 +2,10 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { type ContainerPlan, planOf } from "../interfaces/container.ts";
+import type { ClientEnv } from "../interfaces/node-env.ts";
+import { nodeNames } from "../interfaces/topology.ts";
+import { RunClients } from "./clients/run-clients.ts";
 import { readSystem } from "./read-system.ts";
-import { namesOf } from "./roles/role-files.ts";
 
 const base = `system: store
 image: store
@@ -12,8 +14,8 @@ model: register
 operations: { read: { http: GET / }, write: { http: PUT / } }
 `;
 
-function read(t: Test, text: string) {
-  const folder = t.testdir({ "system.yaml": base + text });
+function read(t: Test, text: string, inherited = "") {
+  const folder = t.testdir({ "system.yaml": base + text, "base.yaml": inherited });
   return readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)));
 }
 
@@ -27,7 +29,7 @@ roles:
   proxy: { nodes: 1 }`,
   );
   const plan = system.deployment as ContainerPlan;
-  const place = { node: "n4", nodes: namesOf(4), ip: "" };
+  const place = { node: "n4", nodes: nodeNames(4), ip: "" };
   const { groups, entry, spares } = system.topology(place.nodes);
 
   t.same([groups[0]?.nodes, entry, spares], [["n1", "n2"], ["n1", "n2", "n4"], ["n3"]]);
@@ -50,4 +52,35 @@ t.test("incomplete or impossible keys are refused with their line", async (t) =>
     [`spares: 1\nroles: { a: { nodes: 2 } }${both}`]: /:6:.*Set it in each role/,
   };
   for (const [text, message] of Object.entries(cases)) t.throws(() => read(t, text), { message });
+});
+
+const withSpare = "spares: 1\njoin: ask ${first}\nleave: b\n";
+
+t.test("`first` is another member while a node joins", async (t) => {
+  const { membership } = read(t, withSpare).deployment as ContainerPlan;
+  const place = { nodes: nodeNames(3), ip: "" };
+
+  t.equal(membership?.join.script({ ...place, node: "n3", outside: ["n1"] }), "ask n2");
+  t.equal(membership?.join.script({ ...place, node: "n1", outside: ["n3"] }), "ask n2");
+});
+
+t.test("an existing cluster inherits no spares and no zones", async (t) => {
+  const system = read(t, "extends: base.yaml\nnodes: [a:1, b:1]", `${withSpare}zones: { x: [n3] }`);
+
+  t.same(Object.keys(system.topology(nodeNames(2))), ["groups"]);
+  t.throws(() => read(t, `${withSpare}nodes: [a:1, b:1]`), /spares: applies only to nodes that/);
+});
+
+t.test("a run does not wait for the client program of a spare", async (t) => {
+  const command = `test $NODE = n3 && exec cat >/dev/null
+while read line; do echo "$line" | sed 's/"f":"status"/"type":"ok"/'; done`;
+  const program = { command, folder: ".", operations: [], isShared: false, outstanding: 1 };
+  const at = { host: "127.0.0.1", port: 1 };
+  const clients = new RunClients(
+    { ...read(t, `${withSpare}timeouts: { start: 15s }`), client: { kind: "program", ...program } },
+    { addresses: { n1: at, n2: at, n3: at } } as Partial<ClientEnv> as ClientEnv,
+  );
+  t.teardown(() => clients.end());
+
+  await t.resolves(clients.start([]));
 });

@@ -4,8 +4,8 @@ import { integer, type KeySchemas, key, sentence } from "../../workloads/yaml/sc
 import type { MemberPlan, NodePlace } from "../interfaces/container.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { splitWords } from "../interfaces/split-words.ts";
-import { countOf, namesOf, roleFiles } from "./roles/role-files.ts";
-import { runningPlaces } from "./running-nodes.ts";
+import { nodeNames } from "../interfaces/topology.ts";
+import { countOf, roleFiles } from "./roles/role-files.ts";
 import type { SystemConfig } from "./system-config.ts";
 
 /** The keys for membership changes, at the top level and in a role. */
@@ -30,7 +30,7 @@ const companions = {
 function partsOf(written: SystemConfig) {
   if (written.roles !== undefined) return roleFiles(written);
   const pathOf = (path: Diagnostic["path"]) => path;
-  return [{ nodes: namesOf(countOf(written.nodes)), own: written, merged: written, pathOf }];
+  return [{ nodes: nodeNames(countOf(written.nodes)), own: written, merged: written, pathOf }];
 }
 
 export function sparesOf(written: SystemConfig): NodeName[] {
@@ -46,8 +46,8 @@ export function* checkMembership(written: SystemConfig): Generator<Diagnostic> {
     if (!own.spares) continue;
     const path = pathOf(["spares"]);
     const most = nodes.length - Math.max(1, Number(own.needs) || 0);
-    if (merged.local !== undefined || runningPlaces(merged) !== null)
-      yield unexpected(path, "0, because `local` and existing clusters have no spares", own.spares);
+    if (merged.local !== undefined)
+      yield unexpected(path, "0, because `local` clusters have no spares", own.spares);
     else if (own.spares > most)
       yield unexpected(path, `at most ${most}, because \`nodes\` includes the spares`, own.spares);
   }

@@ -59,5 +59,7 @@ export function withoutOutside(values: PlaceValues, { roles, spares }: Topology)
   const inside = (nodes: unknown = []) =>
     (nodes as NodeName[]).filter((node) => node === values["node"] || !outside.includes(node));
   const [nodes, others] = [inside(values["nodes"]), inside(values["others"])];
-  return { ...values, nodes, others, ...(roles && { roles: mapValues(roles, inside) }) };
+  // A node that was told to join itself might start a second cluster.
+  const [first] = values["outside"] === undefined ? nodes : others;
+  return { ...values, nodes, others, first, ...(roles && { roles: mapValues(roles, inside) }) };
 }

@@ -258,7 +258,8 @@ function inherit(base: Mapping, own: Mapping): Mapping {
   const merged = mappingIn(overlay(withoutReplaced(base, own), own));
   // An existing cluster may extend the file of a system that Whitewater starts.
   if (runningPlaces(merged as SystemConfig) !== null) {
-    const dropped: string[] = ownNodeKeys.filter((key) => !(key in own));
+    // It can have zones, but the inherited ones describe other nodes.
+    const dropped = [...ownNodeKeys, "zones"].filter((key) => !(key in own));
     return Object.fromEntries(Object.entries(merged).filter(([key]) => !dropped.includes(key)));
   }
   // `data: /path` is short for `data: { path: /path }`, so one form keeps the other part of the other form.

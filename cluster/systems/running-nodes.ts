@@ -10,6 +10,7 @@ export const ownNodeKeys = [
   "assertions",
   "roles",
   "entry",
+  "spares",
   "zoneLatency",
 ] as const;
 

@@ -55,11 +55,11 @@ export type RoleConfig = VersionConfig &
     readonly leader?: SystemConfig["leader"] | false;
   };
 
-/** A system file that fits its schema, with the current name of each key. */
 type MembershipConfig = { readonly spares?: number } & {
   readonly [key in "join" | "leave" | "members" | "joinCommand"]?: string;
 };
 
+/** A system file that fits its schema, with the current name of each key. */
 export type SystemConfig = MembershipConfig & {
   readonly system: string;
   readonly summary?: string;

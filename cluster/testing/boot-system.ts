@@ -2,8 +2,8 @@ import type { Cluster, Driver } from "../interfaces/control.ts";
 import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import type { Subject } from "../interfaces/subject.ts";
+import { nodeNames } from "../interfaces/topology.ts";
 import { untilHealthy } from "../run/lifecycle/await-health.ts";
-import { nodeNames } from "../run/planning/node-names.ts";
 import type { System } from "../systems/system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
 

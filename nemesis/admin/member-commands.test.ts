@@ -2,7 +2,7 @@ import t from "tap";
 import type { MemberPlan } from "../../cluster/interfaces/container.ts";
 import type { MemberControl } from "../../cluster/interfaces/members.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
-import { oneGroup } from "../../cluster/interfaces/topology.ts";
+import { oneGroup, type Topology } from "../../cluster/interfaces/topology.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
@@ -12,7 +12,7 @@ import { staysImpaired } from "../verdict/survivable.ts";
 import { Roster } from "./roster.ts";
 
 const original = ["n1", "n2", "n3", "n4"];
-const topology = { ...oneGroup(original), spares: ["n5"] };
+const plain: Topology = { ...oneGroup(original), spares: ["n5"] };
 
 type Store = {
   readonly lacks?: readonly (keyof MemberPlan)[];
@@ -23,7 +23,7 @@ type Store = {
 };
 
 /** Runs a schedule on four members and the spare n5. */
-function run(spec: Partial<NemesisSpec>, { lacks = [], idle, seed }: Store = {}) {
+function run(spec: Partial<NemesisSpec>, { lacks = [], idle, seed }: Store = {}, topology = plain) {
   const cluster = createFakeCluster();
   const { clock, calls } = cluster;
   const rng = createRng(seed ?? 0);
@@ -145,4 +145,24 @@ t.test("unknown outcomes, a stale list and other faults never leave a change und
     t.notOk(records.some(({ healed }) => healed === false));
     t.ok(records.some(({ effect, effective }) => effect.joined && effective));
   }
+});
+
+t.test("with roles, a change picks a role that has spares, and leaves one member", async (t) => {
+  const roles = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
+  const groups = Object.entries(roles).map(([name, all]) => ({
+    name,
+    nodes: all.slice(0, 2),
+    quorum: 0,
+  }));
+  for (const parameters of [{ as: "replaced" }, { as: "removed", nodes: "all" }]) {
+    const faults = [entry("membership", parameters, [6000, 1000])];
+    const { records, end } = run({ faults }, {}, { ...plain, roles, groups });
+    t.same(end, restored);
+    t.match(records, Array(5).fill({ effective: true, healed: true, targets: { length: 1 } }));
+  }
+});
+
+t.test("a spare that has left is no replica of its shard", async (t) => {
+  const shard = { shard: "a", nodes: ["n1", "n5"], leader: "n1" };
+  t.same(new Roster(original, plain).electorates([shard]), [{ ...shard, nodes: ["n1"] }]);
 });

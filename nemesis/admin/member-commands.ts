@@ -108,8 +108,12 @@ function drawChange(
 ): Instance | string {
   if (view.effects.some(({ joined }) => joined !== undefined)) return inProgress;
   const { spares: all = [], groups } = view.topology;
-  const whyNot = (node: NodeName) =>
-    members.planOf(node) ? whyAsleep(view)(node) : "has no `join` and `leave`";
+  const needsSpare = parameters["as"] === "added" || parameters["as"] === "replaced";
+  const whyNot = (node: NodeName) => {
+    if (!members.planOf(node)) return "has no `join` and `leave`";
+    const hasSpare = roster.peersOf(node).some((peer) => all.includes(peer));
+    return needsSpare && !hasSpare ? "has no `spares`" : whyAsleep(view)(node);
+  };
   const among = parameters["as"] === "added" ? { ...view, nodes: roster.nodes } : view;
   const drawn = drawNodes(parameters["nodes"], among, rng, whyNot);
   if (typeof drawn === "string") return drawn;
@@ -117,14 +121,16 @@ function drawChange(
   const chosen = rng.shuffle(drawn.filter((node) => peers.includes(node)));
   const spares = [...new Set([...chosen, ...peers])].filter((node) => all.includes(node));
   const group = groups.find(({ nodes }) => nodes.some((node) => peers.includes(node)));
-  const [removed, added] = [group ? spareCount(group) : 0, spares.length];
+  // Even with `needs: 0`, one member must remain to run the commands.
+  const removed = group ? Math.min(spareCount(group), group.nodes.length - 1) : 0;
+  const added = spares.length;
   const limits: Record<string, number> = { removed, added, replaced: Math.min(removed, added) };
   const possible = Object.keys(limits).filter((word) => Number(limits[word]) > 0);
   const as = String(
     drawEntry(parameters["as"] ?? (possible.length > 0 ? possible : "removed"), rng),
   );
   const count = Math.min(chosen.length, limits[as] ?? 1);
-  if (count <= 0 && as !== "removed" && added === 0) return "the system file has no `spares`";
+  if (count <= 0 && as !== "removed" && added === 0) return `${chosen[0]} has no \`spares\``;
   if (count <= 0) return "fewer members would remain than the system `needs`";
   const targets = (as === "added" ? spares : chosen).slice(0, count);
   const detail = { as, ...(as === "replaced" && { spares: spares.slice(0, count) }) };

@@ -1,7 +1,7 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { linksIn } from "../effect.ts";
-import type { FaultContext, Instance } from "../fault.ts";
+import type { ElectorateView, FaultContext, Instance } from "../fault.ts";
 
 /** Tracks which nodes are in a cluster whose members change through `join` and `leave` commands. */
 export class Roster {
@@ -37,6 +37,12 @@ export class Roster {
     const { groups } = this.#declared;
     const current = groups.map((group) => ({ ...group, nodes: this.membersLike(group.nodes) }));
     return { ...this.#declared, groups: current };
+  }
+
+  /** A silent node stays in its shard, but one that has left must not count as a replica or be selected. */
+  electorates(reported: readonly ElectorateView[]): ElectorateView[] {
+    const isInside = (node: NodeName): boolean => !this.outside.has(node);
+    return reported.map((one) => ({ ...one, nodes: one.nodes.filter(isInside) }));
   }
 
   /** The targets that another fault can no longer act on. The links of a node outside the cluster still exist. */

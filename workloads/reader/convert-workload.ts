@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
+import { nodeNames } from "../../cluster/interfaces/topology.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import type { Workload } from "../workload.ts";
 import { hasFinalReads, modelOf } from "../workload-model.ts";
@@ -14,7 +15,6 @@ import {
   type WrittenGroupsAndPhases,
 } from "./load/convert.ts";
 import { loadKeys } from "./load/schema.ts";
-import { nodeNames } from "./nemesis-context.ts";
 import { storeKeys } from "./operation-schema.ts";
 import { formatPhaseFaults } from "./phase-faults.ts";
 import type { Registries } from "./registries.ts";

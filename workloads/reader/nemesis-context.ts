@@ -1,5 +1,5 @@
 import { containersOf } from "../../cluster/interfaces/deployment.ts";
-import type { Topology } from "../../cluster/interfaces/topology.ts";
+import { nodeNames, type Topology } from "../../cluster/interfaces/topology.ts";
 import { initialVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { durationIn } from "../yaml/units.ts";
@@ -33,7 +33,7 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   const { duration, nodes = subject?.nodesDefault } = workload;
   const { protocol, deployment, adminCommands: orders } = subject ?? {};
   const versions = deployment && containersOf({ deployment })?.versions;
-  const names = typeof nodes === "number" ? nodeNames(nodes) : undefined;
+  const names = typeof nodes === "number" ? nodeNames(Math.min(nodes, nodesMax)) : undefined;
   return {
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
@@ -44,8 +44,4 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
     topology: names && subject?.topology?.(names, {}),
     durationMs: durationIn(duration) ?? phasesDurationMs(workload),
   };
-}
-
-export function nodeNames(count: number): string[] {
-  return Array.from({ length: Math.min(count, nodesMax) }, (_, at) => `n${at + 1}`);
 }

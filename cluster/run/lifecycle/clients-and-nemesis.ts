@@ -145,7 +145,7 @@ export function createClientsAndNemesis(options: {
     faults: context.faults,
     control,
     topology: topologyOf(context),
-    electorates: () => leadership.seats(),
+    electorates: () => roster?.electorates(leadership.seats()) ?? leadership.seats(),
     clock: env.clock,
     ...requestsOf(subject, nemesisEnv, options.runOrder),
     simulated: simulatedOf(context, options),

@@ -253,7 +253,8 @@ function demandOfIntactNodes(
 ): void {
   const damaged = [...damagedNodes(nemesis.records())];
   const topology = topologyOf({ subject, workload });
-  const excused = tolerates(withShards(topology, leadership.seats()), damaged) ? damaged : [];
+  const seats = nemesis.roster?.electorates(leadership.seats()) ?? leadership.seats();
+  const excused = tolerates(withShards(topology, seats), damaged) ? damaged : [];
   const core = membersOf(topology).filter((node) => !excused.includes(node));
   const withinMs = checkOption(workload, "liveness", "withinMs", 10_000);
   const { record } = recorder;

@@ -10,8 +10,9 @@ import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
-import { nodeNames, topologyOf } from "./node-names.ts";
+import { topologyOf } from "./node-names.ts";
 
 type Run = Pick<RunRequest, "driver" | "subject" | "faults">;
 

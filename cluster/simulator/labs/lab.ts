@@ -2,8 +2,8 @@ import { encodeFrame } from "../../interfaces/frame-stream.ts";
 import type { Json, Network, NodeName } from "../../interfaces/node-env.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
 import { createRng, type Rng } from "../../interfaces/rng.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
 import { recoverWal } from "../../raft/write-ahead-log.ts";
-import { nodeNames } from "../../run/planning/node-names.ts";
 import { ScriptedCluster } from "../scripted-cluster.ts";
 import { type BackgroundFaults, calm } from "../world/background-faults.ts";
 

@@ -24,7 +24,7 @@ export function readShards(given: unknown): NonNullable<NodeStatus["shards"]> {
       `it reports ${entries.length} shards, and the limit is ${shardsMax}. Report only those that hold the test's keys`,
     );
   return Object.fromEntries(
-    entries.map(([name, { leader, term }]) => [plainText(name), { leader, ...readTerm(term) }]),
+    entries.map(([name, { leader, term }]) => [nameOf(name), { leader, ...readTerm(term) }]),
   );
 }
 
@@ -36,7 +36,12 @@ export function readTerm(given: unknown): Pick<NodeStatus, "term"> {
 
 /** Reads the `shard` of a response. */
 export function readShard(given: unknown): Pick<Completion, "shard"> {
-  return typeof given === "string" || typeof given === "number"
-    ? { shard: plainText(String(given)) }
+  return (typeof given === "string" && given !== "") || typeof given === "number"
+    ? { shard: nameOf(String(given)) }
     : {};
+}
+
+/** The names come from the system under test, and appear in many one-line messages. */
+function nameOf(given: string): string {
+  return plainText(given).replace(/[\p{Cc}\p{Cf}]/gu, encodeURIComponent);
 }

@@ -23,6 +23,7 @@ export class RunClients {
   readonly #system: System;
   readonly #addresses: Readonly<Record<NodeName, Address>>;
   readonly #entry: readonly NodeName[];
+  readonly #spares: readonly NodeName[];
   readonly #probeProcess: ClientEnv["probeProcess"];
   readonly #places: Readonly<Record<NodeName, PlaceValues>>;
   readonly #versions = new VersionNumbers();
@@ -43,8 +44,9 @@ export class RunClients {
     this.#logIn = system.logIn && new LogIn(system.logIn);
     this.#addresses = addresses;
     const nodes = Object.keys(addresses);
-    const { entry = nodes, roles } = system.topology(nodes);
+    const { entry = nodes, spares = [], roles } = system.topology(nodes);
     this.#entry = entry;
+    this.#spares = spares;
     this.#probeProcess = env.probeProcess;
     this.#places = requestValues(system, addresses);
     this.programs =
@@ -92,7 +94,9 @@ export class RunClients {
   /** Resolves when the client programs of these users, those for `status` and the spares are ready. */
   async start(users: readonly ProgramUser[]): Promise<void> {
     const status = this.#status;
-    const respondsToStatus = await this.programs?.start([...users, ...(status?.users ?? [])]);
+    // A program may wait for its node before it responds, and a spare node may not be running.
+    const asked = status?.users.filter(({ home }) => !this.#spares.includes(home)) ?? [];
+    const respondsToStatus = await this.programs?.start([...users, ...asked]);
     if (respondsToStatus === true) status?.reset();
   }
 

@@ -1,11 +1,12 @@
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { type Diagnostic, type Path, unexpected } from "../../../workloads/yaml/diagnostic.ts";
 import { parseDurationMs } from "../../../workloads/yaml/units.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
 import { checkMembership } from "../membership.ts";
 import { runningPlaces } from "../running-nodes.ts";
 import type { NeedsConfig, SystemConfig } from "../system-config.ts";
 import { nodeNamed } from "./convert-topology.ts";
-import { countOf, namesOf, type RoleFile, roleFiles, withAllNodes } from "./role-files.ts";
+import { countOf, type RoleFile, roleFiles, withAllNodes } from "./role-files.ts";
 
 function problem(path: Path, text: string): Diagnostic {
   return { path, message: `${path.join(".")}: ${text}`, at: "key" };
@@ -103,7 +104,7 @@ function* checkZones(written: SystemConfig, count: number): Generator<Diagnostic
   for (const [zone, names] of Object.entries(zones)) {
     for (const [at, name] of names.entries()) {
       const [node, path] = [nodeNamed(written, name), ["zones", zone, at]];
-      if (!namesOf(count).includes(node))
+      if (!nodeNames(count).includes(node))
         yield unexpected(path, `a node from n1 to n${count}`, name);
       else if (seen.has(node))
         yield { path, message: `${name} is already in the zone ${seen.get(node)}` };

@@ -2,11 +2,17 @@ import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { parseDurationMs } from "../../../workloads/yaml/units.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
-import { type Group, membersOf, type Quorum, type Topology } from "../../interfaces/topology.ts";
+import {
+  type Group,
+  membersOf,
+  nodeNames,
+  type Quorum,
+  type Topology,
+} from "../../interfaces/topology.ts";
 import { sparesOf } from "../membership.ts";
 import type { System } from "../system.ts";
 import type { NeedsConfig, SystemConfig } from "../system-config.ts";
-import { countOf, namesOf, roleFiles } from "./role-files.ts";
+import { countOf, roleFiles } from "./role-files.ts";
 
 /** The sizes and the shape of the cluster. `written.nodes` includes the nodes of all roles. */
 export function convertTopology(
@@ -78,5 +84,5 @@ function zonesOf(written: SystemConfig, nodes: readonly NodeName[]): Record<stri
 
 /** Translates the name of a Compose service. Any other name is unchanged. */
 export function nodeNamed({ nodes }: SystemConfig, name: string): NodeName {
-  return Array.isArray(nodes) ? (namesOf(nodes.length)[nodes.indexOf(name)] ?? name) : name;
+  return Array.isArray(nodes) ? (nodeNames(nodes.length)[nodes.indexOf(name)] ?? name) : name;
 }

@@ -1,6 +1,7 @@
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
 import type { RoleConfig, SystemConfig } from "../system-config.ts";
 
 /** A role as a system file of its own, so that the code for a file without roles can check and convert it. */
@@ -21,10 +22,6 @@ export function countOf(nodes: SystemConfig["nodes"] = 3): number {
   return typeof nodes === "number" ? nodes : nodes.length;
 }
 
-export function namesOf(count: number, after = 0): NodeName[] {
-  return Array.from({ length: count }, (_, at) => `n${after + at + 1}`);
-}
-
 /** Sets `nodes` to the total of the roles' nodes, or to all their services. */
 export function withAllNodes(written: SystemConfig): SystemConfig {
   if (written.roles === undefined) return written;
@@ -39,7 +36,7 @@ export function roleFiles(written: SystemConfig): RoleFile[] {
   let count = 0;
   return Object.entries(written.roles ?? {}).map(([name, own]) => {
     const { nodes: size, port = top.port, data, leader, env, files, ...replaced } = own;
-    const nodes = namesOf(countOf(size), count);
+    const nodes = nodeNames(count + countOf(size)).slice(count);
     count += nodes.length;
     const merged = {
       ...top,

@@ -6,6 +6,7 @@ import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { probeOf } from "../../interfaces/ready.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { withImage } from "../../run/planning/with-image.ts";
 import { rolesContract } from "../../testing/roles-contract.ts";
@@ -14,7 +15,6 @@ import { readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
 import { systemSubject } from "../system-subject.ts";
 import { listen } from "../testing/etag-store.ts";
-import { namesOf } from "./role-files.ts";
 
 const base = `system: store
 image: store
@@ -44,14 +44,14 @@ function read(t: Test, text: string, inherited = ""): System {
   return readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)));
 }
 
-const placeOf = (node: string) => ({ node, nodes: namesOf(6), ip: "" });
+const placeOf = (node: string) => ({ node, nodes: nodeNames(6), ip: "" });
 
 t.test("roles, zones and shards become the topology", async (t) => {
   const system = read(t, "zoneLatency: 20ms\nshards: { needs: any, failovers: 2 }", three);
   const roles = { meta: ["n1", "n2", "n3"], gateway: ["n4", "n5"], worker: ["n6"] };
 
   t.same(system.nodeCounts, [6]);
-  t.same(system.topology(namesOf(6)), {
+  t.same(system.topology(nodeNames(6)), {
     groups: [
       { name: "meta", nodes: roles.meta, quorum: "majority" },
       { name: "gateway", nodes: roles.gateway, quorum: 1 },
@@ -77,7 +77,9 @@ t.test("each node runs its role's keys over the top-level keys", async (t) => {
   t.same(Object.keys(ownImages ?? {}), ["n1", "n2", "n3"]);
   t.has(ofRole, { n1: { port: 90 }, n4: { port: 80, dataBytes: 2 ** 26 }, n6: { port: 0 } });
   t.same(
-    namesOf(6).flatMap((node) => ofRole?.[node]?.setup(placeOf(node)).map(({ script }) => script)),
+    nodeNames(6).flatMap((node) =>
+      ofRole?.[node]?.setup(placeOf(node)).map(({ script }) => script),
+    ),
     ["init n1"],
   );
   t.same(
@@ -95,7 +97,7 @@ t.test("roles and zones can name Compose services", async (t) => {
   const roles = "roles: { db: { nodes: [y, x] }, proxy: { nodes: [z], port: 80 } }";
   const system = read(t, `compose: compose.yaml\n${roles}\nzones: { a: [x, n3] }`, "nodes: 5");
 
-  t.has(system.topology(namesOf(3)), { entry: ["n3"], zones: { a: ["n2", "n3"] } });
+  t.has(system.topology(nodeNames(3)), { entry: ["n3"], zones: { a: ["n2", "n3"] } });
 });
 
 t.test("a mistake is reported once, with its line", async (t) => {

@@ -1,8 +1,10 @@
-import { type ContainerPlan, planOf } from "../../../interfaces/container.ts";
+import { mapValues } from "../../../interfaces/callbacks.ts";
+import { type ContainerPlan, type NodePlace, planOf } from "../../../interfaces/container.ts";
 import type { BootOptions, Control } from "../../../interfaces/control.ts";
 import { containersOf } from "../../../interfaces/deployment.ts";
 import { hasMemberCommands, type MemberControl, type Move } from "../../../interfaces/members.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { hideSecrets } from "../../../interfaces/secrets.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
 import type { RealCluster } from "../../real-cluster.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
@@ -59,11 +61,7 @@ function memberControl(
   }
 
   async function isListed(move: Move, on: NodeName): Promise<boolean> {
-    const { hostname = move.node, aliases = [] } = plan.topology?.places[move.node] ?? {};
-    const names = [move.node, placeOf(move).ip, hostname, ...aliases];
-    const words = (await run("members", move, on)).split(/[^\w.-]+/);
-    // A name may have a domain.
-    return words.some((word) => names.some((name) => `${word}.`.startsWith(`${name}.`)));
+    return listsNode(await run("members", move, on), placeOf(move), plan.topology?.places);
   }
 
   return {
@@ -84,4 +82,20 @@ function memberControl(
       });
     },
   };
+}
+
+/** Whether the output of `members` names a node. Compose services may share an alias, which then names none of them. */
+export function listsNode(
+  output: string,
+  { node, ip }: Pick<NodePlace, "node" | "ip">,
+  places: Readonly<Record<string, { hostname: string; aliases: readonly string[] }>> = {},
+): boolean {
+  const { [node]: own, ...others } = mapValues(places, (one) => [one.hostname, ...one.aliases]);
+  const shared = Object.values(others).flat();
+  // The output is masked, and a password such as `postgres` may be part of a name.
+  const masked = (text: string): string => hideSecrets(text).replaceAll("***", "_");
+  const names = [node, ip, ...(own ?? []).filter((name) => !shared.includes(name))].map(masked);
+  const words = masked(output).split(/[^\w.-]+/);
+  // A name may have a domain.
+  return words.some((word) => names.some((name) => `${word}.`.startsWith(`${name}.`)));
 }
