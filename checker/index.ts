@@ -1,7 +1,7 @@
 export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
 export { HistoryError, messageOf } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
-export { outagesIn, stallsIn } from "./checkers/evidence/excuses.ts";
+export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 export type { EndOfRounds, Round } from "./checkers/evidence/replicas/replica-reads.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export type { CheckedLog } from "./checkers/logs.ts";
@@ -56,7 +56,7 @@ export type {
 export type { Operations } from "./history/operations.ts";
 export { forms, outcomes } from "./history/operations.ts";
 export { operationsOf, toColumns } from "./history/operations-of.ts";
-export { type Outage, Outages } from "./history/outages.ts";
+export { clientNotReady, type Outage, Outages } from "./history/outages.ts";
 export { pairOperations } from "./history/pairing.ts";
 // `onlyLooks` is the former name, which released programs use.
 export { isServed } from "./history/served.ts";

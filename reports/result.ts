@@ -151,6 +151,8 @@ export type Exercised = {
   }[];
   /** Present if several nodes of the healthy cluster claimed to lead, and named no shards: those nodes. */
   readonly claimants?: readonly string[];
+  /** Present if the nodes reported shards, but the shard of some writes is unknown. */
+  readonly shardsUnknown?: true;
   /** The shards without a failover, because they served no writes or exceeded `shards.failovers`. */
   readonly shardsLeftOut?: {
     readonly idle: readonly string[];

@@ -29,6 +29,9 @@ type Lane = Pick<Outage, "of" | "shard"> & {
   open: Outage[];
 };
 
+/** The error of an operation that waited in vain for its own client. It says nothing about the system. */
+export const clientNotReady = "not sent: the client program is still starting";
+
 /** A request that is served within this time shows only latency. */
 const latencyNsMax = 1e8;
 /** Service may have returned at any time during a longer pause of the clients. */
@@ -68,7 +71,7 @@ export class Outages {
     if (op.process === "nemesis") return;
     if (op.type === "invoke") this.#requests.set(op.process, op);
     const request = this.#requests.get(op.process);
-    if (request === undefined || request === op) return;
+    if (request === undefined || request === op || op.error === clientNotReady) return;
     const shard = this.#shards.shardOf(op) ?? hindsight?.shardOf(op);
     if (shard !== undefined) this.#complete(this.#laneOf(request, shard), request, op);
     this.#complete(this.#laneOf(request, undefined), request, op);

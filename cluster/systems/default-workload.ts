@@ -67,12 +67,14 @@ function scheduleOf(
     ...until,
     for: hold,
   };
+  // A random node may have a role without traffic, so that no delay would be seen.
+  const slowed = ofRoles.length > 0 && { nodes: "all" };
   const faults = [
     { fault: "partition", shape: "isolate-leader", ...until, for: hold },
     { fault: "kill", nodes: "leader", ...until, for: hold },
     { fault: "pause", nodes: "leader", ...until, for: hold },
     loseMessages,
-    { fault: "slow-links", delayUpTo: "100ms", for: "3s" },
+    { fault: "slow-links", ...slowed, delayUpTo: "100ms", for: "3s" },
     { fault: "partition", shape: "halves", for: "4s" },
     ...ofRoles,
     ...Object.keys(zones).map((zone) => ({ ...loss, nodes: { zone }, unless: "unavailable" })),

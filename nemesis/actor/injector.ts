@@ -42,6 +42,9 @@ export type Shortened = Record<string, { readonly plannedMs: number; readonly he
 /** Every probe and injection takes a moment. A fault counts as shortened if it loses more than both of these. */
 const toleratedLoss = { ms: 250, share: 0.2 };
 
+/** Two rounds of status requests, and less than a fault waits for a target. */
+const firstReportsNs = 7e8;
+
 /** Runs the fault instances of all schedules of a run, and records them. */
 export class Injector {
   readonly active: ActiveFaults = new ActiveFaults();
@@ -66,6 +69,7 @@ export class Injector {
       nodes: control.nodes,
       topology: options.topology ?? oneGroup(control.nodes),
       electorates: options.electorates,
+      isStarting: () => !options.simulated && options.clock.now() - this.startedNs < firstReportsNs,
       roster,
       faultLimits: "within",
       hasRealDisks: control.probeDisk !== undefined,

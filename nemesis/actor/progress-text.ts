@@ -1,3 +1,4 @@
+import { type Electorate, electorateName } from "porcupine-ts";
 import { currentName } from "../../cluster/interfaces/aliases.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
@@ -18,7 +19,15 @@ export function progressText(
   const nodes = [targets].flat().join(", ");
   if (f === "inject") {
     const cause = causeText(value["trigger"] as Triggered | undefined);
-    return [name, nodes, ...settings(detail), cause].filter(Boolean).join(" ");
+    return [
+      name,
+      nodes,
+      leadsText(value["leads"] as Electorate[] | undefined),
+      ...settings(detail),
+      cause,
+    ]
+      .filter(Boolean)
+      .join(" ");
   }
   if (f === "judge" && value["healed"] === false) {
     if (traitsOf(fault).cutsPower)
@@ -29,6 +38,12 @@ export function progressText(
   if (value["error"] !== undefined) return `cannot heal ${name} ${nodes}: ${value["error"]}`;
   if ((effect as Effect).damaged !== undefined) return `restart ${nodes}`;
   return `${traitsOf(fault).healVerb ?? `heal ${name}`} ${nodes}`;
+}
+
+function leadsText(leads: readonly Electorate[] = []): string {
+  const [first, ...others] = leads.map(electorateName).filter(Boolean);
+  if (first === undefined) return "";
+  return oneLine(`(leading ${first}${others.length === 0 ? "" : ` and ${others.length} more`})`);
 }
 
 function causeText(trigger: Triggered | undefined): string {

@@ -15,6 +15,8 @@ export type Known = {
   /** Returns the current effects of all instances. */
   readonly effects: () => readonly Effect[];
   readonly topology: Topology;
+  /** Whether the first role reports may still be missing. */
+  readonly isStarting?: () => boolean;
   readonly roster?: Roster | undefined;
   /** According to the latest role reports. */
   readonly electorates?: (() => ClusterView["electorates"]) | undefined;
@@ -41,7 +43,7 @@ export function findLeader(
 ): void {
   const mute = muteOf(known);
   if (but !== null) mute.add(but);
-  queryAll(nodesIn(known), mute, context, (probes) => done(leaderAmong(probes)?.leader ?? null));
+  queryAll(nodesIn(known), mute, context, (probes) => done(leadOf(known, probes)?.leader ?? null));
 }
 
 /** The current members. */
@@ -80,6 +82,15 @@ export function leaderAmong(probes: Probes): Lead | null {
   return lead;
 }
 
+/** Several claimants at the start may lead different shards. It is too early to say which of them matter. */
+function leadOf({ isStarting }: Known, probes: Probes): Lead | null {
+  const isClaim = (probe: StatusProbe) =>
+    probe.kind === "answers" && probe.status.role === "leader";
+  return isStarting?.() && Object.values(probes).filter(isClaim).length > 1
+    ? null
+    : leaderAmong(probes);
+}
+
 /** The view of a healthy cluster. A script that chooses its own targets ignores other active faults. */
 export function wholeView(known: Known, leader: NodeName | null): ClusterView {
   return { ...viewOf({ ...known, effects: () => [] }, {}), leader };
@@ -90,7 +101,7 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
   const { roster, faultLimits } = known;
   const nodes = nodesIn(known);
   const effects = known.effects();
-  const lead = leaderAmong(probes);
+  const lead = leadOf(known, probes);
   const refusing = nodes.filter((node) => probes[node]?.kind === "refused");
   // Behind a proxy, a node that refuses to start is silent.
   const broken = marked(effects, "damaged").filter((node) => probes[node]?.kind === "silent");

@@ -45,6 +45,8 @@ export class Claimants {
       name: `${whole.shard === undefined ? "the shard" : whole.name} of ${first}`,
       leader: claiming.includes(leader) ? leader : null,
       isSettled: claiming.includes(leader) && claiming.length <= this.nodes.length,
+      nodes: whole.nodes.filter((node) => node === leader || !this.#ledBy(node)),
+      wasForced: rest.failovers.length > 0,
       canFailOver: this.hasFollowers,
     }));
   }
@@ -57,7 +59,8 @@ export class Claimants {
     if (shard !== undefined && other === undefined) this.#hit = { shard, before: { ...shard } };
   }
 
-  onChange(change: Claim, isLeader: boolean): void {
+  /** `isInFault`: the latest fault is still active. */
+  onChange(change: Claim, isLeader: boolean, isInFault: boolean): void {
     const hit = this.#hit;
     const own = this.#ledBy(change.node);
     if (hit !== null && own !== undefined && own !== hit.shard && !isLeader) {
@@ -65,7 +68,7 @@ export class Claimants {
       Object.assign(hit.shard, hit.before);
       this.#hit = null;
     } else if (hit !== null && own === undefined && hit.shard.leader === hit.before.leader) {
-      if (isLeader) hit.candidate = change;
+      if (isLeader && isInFault) hit.candidate = change;
       else if (hit.candidate?.node === change.node) hit.candidate = undefined;
     }
     this.#fillVacancies();

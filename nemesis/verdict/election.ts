@@ -1,5 +1,6 @@
 import { type Electorate, electorateName, type RoleReport } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { Effect } from "../effect.ts";
 import { Claimants } from "./claimants.ts";
 import type { Claim, Failover, Seat, Write } from "./seat.ts";
 
@@ -22,7 +23,12 @@ export class Election {
   readonly #failovers: Failover[] = [];
   #leader: NodeName | null = null;
   /** A node that claims to lead, but has not confirmed that with a write yet. */
-  #candidate: Claim | null = null;
+  #candidate: (Claim & { readonly isForced: boolean }) | null = null;
+  /** The targets of the latest fault, while it is active. */
+  #disabled: readonly NodeName[] = [];
+  #wasForced = false;
+  /** Whether the claimants predate the first fault. Later ones may be a split brain, which ends. */
+  #startedDivided = false;
   #hasFaults: boolean;
 
   constructor({ shard, group }: Electorate, hasFaults: boolean) {
@@ -44,12 +50,15 @@ export class Election {
       isServing: true,
       // A shard can move to a node that is not yet its member.
       canFailOver: this.#roles.size > 1 || this.electorate.shard !== undefined,
+      wasForced: this.#wasForced,
       failovers: this.#failovers,
     };
     return this.claimants?.seats(whole) ?? [whole];
   }
 
-  onFault(targets: readonly NodeName[], down: readonly NodeName[], isFullStop: boolean): void {
+  onFault(targets: readonly NodeName[], { down = [], slow }: Effect, isFullStop: boolean): void {
+    if (!this.#hasFaults) this.#startedDivided = this.claimants !== null;
+    this.#disabled = slow === undefined ? targets : [];
     this.#hasFaults = true;
     for (const node of targets) this.#untouched.delete(node);
     this.claimants?.onFault(targets);
@@ -59,6 +68,10 @@ export class Election {
     // After a full stop the nodes elect a leader from scratch, which is no failover.
     this.#leader = null;
     this.#candidate = null;
+  }
+
+  onHeal(): void {
+    this.#disabled = [];
   }
 
   onRole(report: RoleReport, time: number): void {
@@ -74,19 +87,25 @@ export class Election {
     this.#silent.delete(node);
     if (role === "none") this.#roles.delete(node);
     else this.#roles.set(node, { ...report, since: isRepeated ? before.since : time });
-    if (before?.role !== role) {
-      if (this.#hasFaults) this.claimants?.onChange({ node, since: time }, role === "leader");
-      else this.claimants = null;
-    }
+    if (before?.role !== role)
+      this.#onChange({ node, since: time }, role === "leader", before === undefined);
     if (this.#candidate?.node === node && role !== "leader") this.#candidate = null;
     if (role !== "leader") return;
     this.hasHadLeader = true;
-    // A node's first report describes the cluster that has passed the health check.
-    if (!this.#untouched.has(node) && (!this.#hasFaults || before?.role !== role))
-      this.#untouched.set(node, before === undefined && !this.#hasFaults ? -Infinity : time);
+    if (!this.#hasFaults && !this.#untouched.has(node)) this.#untouched.set(node, time);
     if (isRepeated && this.#leader !== null) return;
+    const isForced = this.#disabled.includes(this.#leader ?? "") && !this.#disabled.includes(node);
     if (this.#highestClaims().some((claim) => claim.node === node))
-      this.#candidate = { node, since: time };
+      this.#candidate = { node, since: time, isForced };
+  }
+
+  #onChange(change: Claim, isLeader: boolean, isFirst: boolean): void {
+    // A node's first report describes the cluster that has passed the health check.
+    if (isLeader)
+      this.#untouched.set(change.node, isFirst && !this.#hasFaults ? -Infinity : change.since);
+    if (!this.#hasFaults) this.claimants = this.#steadyClaimants(change.since);
+    else if (!this.#startedDivided && this.#claims().length < 2) this.claimants = null;
+    else this.claimants?.onChange(change, isLeader, this.#disabled.length > 0);
   }
 
   onWrite(write: Write): void {
@@ -100,6 +119,7 @@ export class Election {
     if (from !== null && write.node === from && from !== to) return;
     if (this.#hasFaults && from !== null && from !== to)
       this.#failovers.push({ from, to, at: write.at, ...this.electorate });
+    this.#wasForced ||= candidate.isForced;
     this.#candidate = null;
     this.#leader = to;
   }

@@ -7,7 +7,7 @@ function follow(...steps: string[]): Leadership {
   const leadership = new Leadership(3);
   let time = 0;
   const push = (op: Partial<Op>): void => leadership.push({ index: 0, time, ...op } as Op);
-  for (const [first, second, term] of steps.map((step) => step.split(" "))) {
+  for (const [first, second, term, shard] of steps.map((step) => step.split(" "))) {
     time += first === "wait" ? 2e9 : 1e8;
     if (first === "write") {
       push({ process: 0, type: "invoke", f: "write" });
@@ -15,10 +15,12 @@ function follow(...steps: string[]): Leadership {
     } else if (first === "fault" || first === "stop") {
       const effect = first === "stop" ? { down: ["n1", "n2", "n3"] } : {};
       push({ process: "nemesis", f: "inject", value: { effect, targets: [second] } });
-    } else if (first !== "wait") {
+    } else if (first === "heal") push({ process: "nemesis", f: "heal" });
+    else if (first !== "wait") {
       const value = {
         node: first,
         role: second,
+        shard,
         ...(term !== undefined && { term: Number(term) }),
       };
       push({ process: "nemesis", f: "role", value });
@@ -82,4 +84,31 @@ t.test("a promotion counts for a claimant only if no other stepped down", async 
   t.same(failovers(follow(...promoted, "write n2")), []);
   t.same(failovers(follow(...promoted, "write n3")), ["n1>n3"]);
   t.same(failovers(follow(...promoted, "write n3", "n2 follower")), []);
+});
+
+t.test("a long split brain does not leave the cluster divided", async (t) => {
+  const split = [
+    "n3 follower",
+    "n2 leader 2",
+    "n1 follower",
+    "write",
+    "n1 leader 1",
+    ...Array(6).fill("wait"),
+    "write",
+  ];
+  const leadership = follow(...reported, ...split, "n1 follower");
+  t.same([leadership.isDivided, failovers(leadership)], [false, ["n1>n2"]]);
+});
+
+t.test("a planned handover is not a forced failover", async (t) => {
+  const wasForced = (...faults: string[]) =>
+    follow("n1 leader 1 a", "write", ...faults, "n2 leader 2 a", "write").seats()[0]?.wasForced;
+  t.same(
+    [wasForced("fault n1"), wasForced("fault n3"), wasForced("fault n1", "heal")],
+    [true, false, false],
+  );
+});
+
+t.test("a claimant is not another claimant's follower", async (t) => {
+  t.same(follow(...undeclared).seats()[0]?.nodes, ["n1", "n3"]);
 });

@@ -50,6 +50,7 @@ export class Leadership {
   /** The leader according to the writes. */
   #leader: Claim | null = null;
   #isReported = false;
+  #areShardsNamed = false;
   #hasFaults = false;
   #writesBeforeFaults = 0;
   #hasSeveralWriters = false;
@@ -119,12 +120,16 @@ export class Leadership {
 
   /** The seats whose leaders a sequential schedule must hit. The limit keeps the first shards to serve, so that the choice is stable. */
   targets(): Seat[] {
-    const serving = this.seats().filter(({ isServing }) => isServing);
+    const serving = this.seats().filter(
+      ({ isServing, shard }) => isServing || this.#mayGetForwarded(shard),
+    );
     const present = new Set(serving.flatMap(({ shard }) => shard ?? []));
     const chosen = [...new Set([...this.#written, ...present])]
       .filter((shard) => present.has(shard))
       .slice(0, this.#topology.shards?.failovers ?? shardFailoversDefault);
-    return serving.filter(({ shard }) => shard === undefined || chosen.includes(shard));
+    return serving
+      .filter(({ shard }) => shard === undefined || chosen.includes(shard))
+      .sort((one, other) => Number(other.isServing) - Number(one.isServing));
   }
 
   /** The current leader, or one of the leaders of a divided cluster. Null while a leader is missing or disputed, or a shard fails writes. */
@@ -159,6 +164,7 @@ export class Leadership {
     if (op.process === "nemesis") {
       if (op.f === "role") this.#onRole(op.value as RoleReport, op.time);
       else if (op.f === "inject") this.#onFault(op.value as Partial<FaultRecord>);
+      else if (op.f === "heal") for (const election of this.#elections.values()) election.onHeal();
       return;
     }
     if (op.type === "invoke") {
@@ -168,20 +174,26 @@ export class Leadership {
     const invokedAt = this.#invokedAt.get(op.process);
     if (invokedAt === undefined) return;
     this.#invokedAt.delete(op.process);
+    this.#areShardsNamed ||= op.shard !== undefined;
     const shard = this.#shardMap.shardOf(op);
     if (shard !== undefined) this.#failing[isServed(op) ? "delete" : "add"](shard);
     if (op.type === "ok") this.#onWrite({ node: op.node ?? null, invokedAt, at: op.time }, shard);
+  }
+
+  /** A shard whose nodes never respond to a write may still get writes through other nodes. */
+  #mayGetForwarded(shard: string | undefined): boolean {
+    return shard !== undefined && !this.#areShardsNamed && !this.#written.has(shard);
   }
 
   #led(): Election[] {
     return [...this.#elections.values()].filter(({ hasHadLeader }) => hasHadLeader);
   }
 
-  #onFault({ targets = [], effect: { down = [] } = {} }: Partial<FaultRecord>): void {
+  #onFault({ targets = [], effect = {} }: Partial<FaultRecord>): void {
     this.#hasFaults = true;
-    const isFullStop = down.length === this.#nodeCount;
+    const isFullStop = effect.down?.length === this.#nodeCount;
     if (isFullStop) this.#leader = null;
-    for (const election of this.#elections.values()) election.onFault(targets, down, isFullStop);
+    for (const election of this.#elections.values()) election.onFault(targets, effect, isFullStop);
   }
 
   #onRole(report: RoleReport, time: number): void {
@@ -199,7 +211,11 @@ export class Leadership {
     if (shard === undefined) this.#unattributed.add(write.node);
     else this.#written.add(shard);
     for (const election of this.#elections.values())
-      if (shard === undefined || (election.electorate.shard ?? shard) === shard)
+      if (
+        shard === undefined ||
+        (election.electorate.shard ?? shard) === shard ||
+        this.#mayGetForwarded(election.electorate.shard)
+      )
         election.onWrite(write);
     if (!this.#isReported && write.node !== null) this.#inferLeader(write.node, write);
     this.#writes.set(write.node, write);

@@ -29,5 +29,7 @@ export type Seat = Electorate & {
   /** Whether it may have served writes. */
   readonly isServing: boolean;
   readonly canFailOver: boolean;
+  /** Whether a fault on its leader caused a failover. A planned handover does not count. */
+  readonly wasForced: boolean;
   readonly failovers: readonly Failover[];
 };

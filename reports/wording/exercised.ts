@@ -66,7 +66,7 @@ function describeOutages({ outages = [] }: Exercised): Line[] {
 function describeOutage({ of, shard, fromNs, toNs, fault, unended }: LongestOutage): string {
   const what = shard === undefined ? of : `${of} in shard ${shard}`;
   const length = `${unended ? "at least " : ""}${formatMoment(toNs - fromNs, 1)}`;
-  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "no fault"})`;
+  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "while no fault was active"})`;
 }
 
 function describeShortened({ faults }: RunResult): Line[] {
@@ -134,7 +134,7 @@ function describeFailovers({ leader, failovers }: Exercised): string {
   return `${formatCount(failovers.length)} ${how} (${firstFew(all)})`;
 }
 
-function describeShards({ claimants = [], shardsLeftOut }: Exercised): Line[] {
+function describeShards({ claimants = [], shardsLeftOut, shardsUnknown }: Exercised): Line[] {
   const { idle = [], overLimit = [] } = shardsLeftOut ?? {};
   const leftOut = (names: readonly string[], why: string): Line[] =>
     names.length === 0
@@ -147,6 +147,14 @@ function describeShards({ claimants = [], shardsLeftOut }: Exercised): Line[] {
         ];
   return [
     ...(claimants.length === 0 ? [] : [["Shards", declareShards(claimants)] as const]),
+    ...(shardsUnknown
+      ? [
+          [
+            "Not tested",
+            "the availability of each shard, because responses do not name their `shard`",
+          ] as const,
+        ]
+      : []),
     ...leftOut(idle, "without writes"),
     ...leftOut(overLimit, "over the limit `shards.failovers`"),
   ];

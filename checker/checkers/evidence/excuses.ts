@@ -23,7 +23,7 @@ export function majorityIn({ process, f, value }: Op): boolean | null {
 }
 
 /** The periods in which nemesis lines report no connected majority. A store need not respond during them. */
-export function outagesIn(ops: readonly Op[]): Stretch[] {
+export function quorumLossesIn(ops: readonly Op[]): Stretch[] {
   const outages: Stretch[] = [];
   let lostNs: number | null = null;
   for (const op of ops) {

@@ -6,7 +6,7 @@ import type { Op } from "../../history/history.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime } from "../../history/unavailability.ts";
-import { outagesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
+import { quorumLossesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { roundsIn } from "../evidence/replicas/replica-reads.ts";
@@ -130,7 +130,7 @@ type Call = { readonly ms: number; readonly isServed: boolean };
 
 /** The operations for which the system is responsible, and the number of the others. The history ends at `endNs`. */
 function callsIn(ops: readonly Op[], endNs: number) {
-  const coming = [...stallsIn(ops), ...outagesIn(ops)].sort((a, b) => a.fromNs - b.fromNs);
+  const coming = [...stallsIn(ops), ...quorumLossesIn(ops)].sort((a, b) => a.fromNs - b.fromNs);
   const invokedNs = new Map<Op["process"], number>();
   const calls: Call[] = [];
   const skipped = { "during-a-stall-or-without-a-majority": 0, "still-in-flight": 0 };

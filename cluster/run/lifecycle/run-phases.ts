@@ -145,10 +145,12 @@ function untilServed(
 
   function awaitShards(): void {
     const waiting = outages.unwrittenSince(healedAt);
-    const withinMs = recoveryMs - (clock.now() - healedAt) / 1e6;
-    // A shard that clients stopped asking may have recovered unnoticed.
-    const stuck = waiting.find(({ toNs }) => toNs >= healedAt + (recoveryMs * 1e6) / 2);
-    if (waiting.length > 0 && withinMs > 0 && !isOver())
+    const failedAfter = (ms: number) => waiting.find(({ toNs }) => toNs >= healedAt + ms * 1e6);
+    const stuck = failedAfter(recoveryMs);
+    // A rarely used shard may have recovered unnoticed, so its first request after the limit decides.
+    const limitMs = recoveryMs * (failedAfter(recoveryMs / 2) ? 1.5 : 1);
+    const withinMs = limitMs - (clock.now() - healedAt) / 1e6;
+    if (stuck === undefined && waiting.length > 0 && withinMs > 0 && !isOver())
       interpreter.runUntilServed({ sinceNs: clock.now() + 1, withinMs }, awaitShards);
     else if (stuck === undefined) done({ isServing: true });
     else

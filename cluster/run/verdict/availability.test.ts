@@ -104,7 +104,7 @@ t.test("the summary shows a write outage during which other requests were served
 
   t.equal(result.verdict, "valid");
   t.match(linesOf(result), {
-    Outage: /^no writes in shard b for 2\d\.\d s \(from 15\.\d s, no fault\)/,
+    Outage: /^no writes in shard b for 2\d\.\d s \(from 15\.\d s, while no fault was active\)/,
     "Too long": /although enough nodes were connected for 2\d\.\d s/,
   });
 });

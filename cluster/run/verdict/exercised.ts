@@ -87,8 +87,13 @@ function missedFailover(
     return `no other node became the leader and served writes during ${held.map(describe).join(", ")}`;
   }
   // Without a known leader, a missing failover only shows as an outage that lasts as long as the fault.
-  const isOwed = ({ effect }: FaultRecord) =>
-    topology.groups.length === 1 || hasQuorums(topology, [effect]);
+  // Nothing can replace a whole role, or more nodes than `needs` allows to lose. A missing `needs` is no such statement.
+  const isOwed = ({ effect, groups = topology.groups }: FaultRecord): boolean => {
+    const least = groups.map(({ isDefault, ...group }) =>
+      isDefault ? { ...group, quorum: 1 } : group,
+    );
+    return groups.length === 1 || hasQuorums({ groups: least }, [effect]);
+  };
   const outage = held.find((record) => isOwed(record) && !wasWritten(load, record));
   return outage === undefined ? null : `no write succeeded during ${describe(outage)}`;
 }

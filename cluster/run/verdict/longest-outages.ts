@@ -1,4 +1,4 @@
-import { isReadOnly, type Outage, Outages, outagesIn, stallsIn } from "porcupine-ts";
+import { isReadOnly, type Outage, Outages, quorumLossesIn, stallsIn } from "porcupine-ts";
 import type { LongestOutage } from "../../../reports/result.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import type { Load } from "../run-request.ts";
@@ -16,7 +16,7 @@ export function longestOutages({
   const hasLimit = workload.check.some(({ checker }) => checker === "recovery");
   const limitMs = hasLimit ? checkOption(workload, "recovery", "withinMs", 10_000) : Infinity;
   const all = new Outages(isReadOnly).read(load.ops).filter((one) => lengthOf(one) >= shownNsMin);
-  const excused = [...outagesIn(load.ops), ...stallsIn(load.ops)];
+  const excused = [...quorumLossesIn(load.ops), ...stallsIn(load.ops)];
   const longest = new Map<string, LongestOutage>();
   for (const outage of all.sort((a, b) => lengthOf(b) - lengthOf(a))) {
     const { of, shard, fromNs, toNs } = outage;

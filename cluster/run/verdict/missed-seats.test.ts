@@ -5,7 +5,7 @@ const shards = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
 const firstTargets = ({ records }: VirtualRun, count: number) =>
   records.slice(0, count).map(({ fault, targets }) => `${fault} ${targets}`);
 
-for (const names of [["shards"], []] as const) {
+for (const names of [["shards", "shard"], []] as const) {
   const kind = names.length === 0 ? "undeclared" : "declared";
 
   t.test(`each ${kind} shard fails over`, async (t) => {
@@ -64,4 +64,27 @@ t.test("the leader of another shard is not a script's new leader", async (t) => 
     { duration: "10s", nemesis },
   );
   t.same(firstTargets(run, 2), ["kill n3", "pause n4"]);
+});
+
+t.test("a shard that seems idle may get forwarded writes", async (t) => {
+  const run = runVirtualSystem({ shards, names: ["shards"], busy: ["b"] });
+  t.same([run.verdict, ...firstTargets(run, 2)], ["valid", "partition n3", "partition n1"]);
+});
+
+t.test("a fault at the very start waits to see which claimant serves writes", async (t) => {
+  const nemesis = { script: [{ after: "0s", fault: "kill", nodes: "leader" }] };
+  const run = runVirtualSystem({ shards, busy: ["b"] }, {}, { duration: "5s", nemesis });
+  t.same(firstTargets(run, 1), ["kill n3"]);
+});
+
+t.test("roles without `needs` still need a failover, unless a whole role is lost", async (t) => {
+  const reasons = (...roles: string[][]) => {
+    const groups = roles.map(
+      (nodes) => ({ name: `${nodes}`, nodes, quorum: "all", isDefault: true }) as const,
+    );
+    const file = { survives: ["kill"], topology: () => ({ groups }) };
+    return runVirtualSystem({ failoverMs: Infinity, reveals: "nothing" }, file).vacuous.join();
+  };
+  t.match(reasons(shards.a, shards.b), /no write succeeded during kill-1/);
+  t.notMatch(reasons(["n1"], ["n2", ...shards.b]), /no failover/);
 });

@@ -10,18 +10,20 @@ import type { Workload } from "../../../workloads/workload.ts";
 export function seatsIn(
   leadership: Leadership,
   workload: Workload,
-): Pick<Exercised, "claimants" | "shardsLeftOut"> {
+): Pick<Exercised, "claimants" | "shardsLeftOut" | "shardsUnknown"> {
   const { claimants } = leadership;
   const targets = leadership.targets().map(({ name }) => name);
   const left = leadership
     .seats()
-    .filter(({ name, failovers }) => !targets.includes(name) && failovers.length === 0);
+    .filter(({ name, wasForced }) => !targets.includes(name) && !wasForced);
   const [idle = [], overLimit = []] = [false, true].map((serves) =>
     left.flatMap(({ shard, isServing }) => (isServing === serves ? (shard ?? []) : [])).sort(),
   );
+  const hasShards = leadership.seats().some(({ shard }) => shard !== undefined);
   const hasLeftOut = idle.length + overLimit.length > 0 && entriesOnEachLeader(workload).length > 0;
   return {
     ...(claimants.length > 0 && { claimants }),
+    ...(hasShards && !leadership.knowsShards && { shardsUnknown: true }),
     ...(hasLeftOut && { shardsLeftOut: { idle, overLimit } }),
   };
 }
@@ -37,11 +39,11 @@ export function missedSeats(leadership: Leadership, workload: Workload, advice: 
   }
   const missed = leadership
     .targets()
-    .filter(({ canFailOver, failovers }) => canFailOver && failovers.length === 0);
+    .filter(({ canFailOver, wasForced }) => canFailOver && !wasForced);
   if (missed.length > 0) {
     const names = missed.map(({ name, nodes }) => name || `the group of ${firstFew(nodes)}`);
     const sentences = [
-      `no failover happened in ${firstFew(names.sort())}: no other node became the leader and served writes`,
+      `no failover happened in ${firstFew(names.sort())}: no other node took over and served writes during a fault on the leader`,
       claimants.length > 0 ? `The nodes ${declareShards(claimants)}` : [],
       workload.endsWithSchedule === true
         ? []

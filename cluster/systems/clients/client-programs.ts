@@ -1,5 +1,6 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { clientNotReady } from "porcupine-ts";
 import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
@@ -51,7 +52,7 @@ const hung = "did not respond in time";
 
 const notSent: ProgramAnswer = {
   type: "fail",
-  error: "not sent: the client program is still starting",
+  error: clientNotReady,
 };
 
 /** Since when a shared process has not responded, and how many responses it had written by then. */

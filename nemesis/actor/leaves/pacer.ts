@@ -109,7 +109,7 @@ export class Pacer {
         turn?.runs.push(run);
         const hit = leadership
           .seats()
-          .filter(({ isServing }) => isServing)
+          .filter(({ name, isServing }) => isServing || name === seat?.name)
           .flatMap((one) => (run.instance.targets.includes(one.leader ?? "") ? one.name : []));
         yield* this.#hold(run, entry, limitMs, hit);
         // A node that leads several shards needs only one fault for all of them.
@@ -246,10 +246,10 @@ export class Pacer {
   /** The first failover of each seat gets all the time that it needs. Otherwise the faults share what is left of the load. */
   #limitMs({ forMs, until }: FaultSpec, seat: Seat | undefined): number {
     const { spec, durationMs } = this.#scope.options;
-    const { knowsLeader } = this.#load.leadership;
-    const { failovers } = seat ?? this.#load.leadership;
+    const { knowsLeader, failovers } = this.#load.leadership;
     const wantedMs = Math.min(drawMs(forMs, this.#rng), this.#endMs - this.#scope.nowMs());
-    const isFirstFailover = until === "failover" && knowsLeader && failovers.length === 0;
+    const isFirstFailover =
+      until === "failover" && knowsLeader && !(seat?.wasForced ?? failovers.length > 0);
     if (isFirstFailover && hasRoomForFailover(spec, durationMs)) return wantedMs;
     return Math.min(wantedMs, Math.max(holdMsMin, (this.#shareMs() * 2) / 3));
   }
