@@ -5,7 +5,7 @@ import type { OperationSpec } from "../../workloads/operation-spec.ts";
 import { formatCheck } from "../../workloads/reader/check-entries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
-import type { Topology } from "../interfaces/topology.ts";
+import { nodeNames, type Topology } from "../interfaces/topology.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -38,7 +38,7 @@ export function promises(
  */
 function scheduleOf(
   system: System,
-  { roles = {}, zones = {} }: Topology,
+  { roles = {}, zones = {}, spares = [] }: Topology,
 ): readonly { readonly fault: string }[] {
   const { nodesDefault, hasFailover, allowsRestartAll, timeouts } = system;
   const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
@@ -46,7 +46,7 @@ function scheduleOf(
   const blackout = { ...powerLoss, nodes: "all", for: "1s" };
   // A store that syncs on a timer may have done so just before one of them.
   const blackouts = [blackout, { ...blackout }];
-  if (nodesDefault === 1) {
+  if (nodesDefault - spares.length === 1) {
     const kill = { fault: "kill", nodes: "all", for: "1s..2s" };
     const pause = { fault: "pause", nodes: "all", for: "5s" };
     return [kill, pause, kill, loseMessages, kill, ...blackouts];
@@ -113,7 +113,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const { name, promise, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
   const { keys, operations, ratePerSecond } = model === null ? customLoad : models[model].load;
-  const nodes = Array.from({ length: system.nodesDefault }, (_, at) => `n${at + 1}`);
+  const nodes = nodeNames(system.nodesDefault);
   const topology = system.topology(nodes);
   const requests = Object.values(system.leaders ?? [system.leader]).filter((one) => one !== false);
   const hasShards = topology.shards !== undefined || requests.some((one) => one?.shards);

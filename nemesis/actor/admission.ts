@@ -74,7 +74,9 @@ export class Admission {
     const fault = this.faultCalled(name);
     const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
     if (typeof effect === "string") return effect;
-    const whyNot = hasLimits(this.#options.spec, this.#known.hasRealDisks)
+    // A member that leaves by the system's own commands may lose its files, as on a real disk.
+    const isErased = this.#known.roster !== undefined && effect.away !== undefined;
+    const whyNot = hasLimits(this.#options.spec, this.#known.hasRealDisks || isErased)
       ? this.#whyNot(effect)
       : whyNotRestarted(this.#known.effects(), effect);
     return whyNot ?? this.#fit(fault, { ...instance, effect });

@@ -167,9 +167,7 @@ export class Injector {
 
   #topology(): Known["topology"] {
     const { roster, topology, electorates } = this.known;
-    const isInside = (node: string): boolean => !roster?.outside.has(node);
-    const current = electorates?.().map((one) => ({ ...one, nodes: one.nodes.filter(isInside) }));
-    return withShards(roster?.topology() ?? topology, current);
+    return withShards(roster?.topology() ?? topology, electorates?.());
   }
 
   #leadsOf({ instance }: Target): Observation {

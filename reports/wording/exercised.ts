@@ -23,6 +23,14 @@ export function exercisedLines(result: RunResult): Line[] {
   });
   const coverage = describeCoverage(result);
   return [
+    ...(result.interrupted
+      ? [
+          [
+            "Stopped",
+            "by an interruption, so the verdict covers only what had happened by then",
+          ] as const,
+        ]
+      : []),
     ...describeEarlyStop(exercised),
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ...describeShards(exercised),

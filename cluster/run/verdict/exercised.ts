@@ -21,7 +21,8 @@ export function exercisedIn(
   load: Load,
 ): { readonly exercised: Omit<Exercised, "skipped">; readonly vacuous: readonly string[] } {
   const { ops, records, nodes } = load;
-  const leadership = new Leadership(nodes.length, topology);
+  const members = nodes.filter((node) => !topology.spares?.includes(node));
+  const leadership = new Leadership(members.length, topology);
   for (const op of ops) leadership.push(op);
   const stayedDown = nodes.filter((node) => hasStayedDown(node, load));
   const restarted = records.flatMap(({ fault, targets, effect, effective, healed, looks }) => {
@@ -35,7 +36,6 @@ export function exercisedIn(
     return [down.filter((node) => !silent.includes(node))];
   });
   const needsMs = tooShortForFailover(workload);
-  const members = nodes.filter((node) => !topology.spares?.includes(node));
   const exercised = {
     leader: leadership.source,
     failovers: leadership.knowsLeader ? leadership.failovers : [],
@@ -46,7 +46,8 @@ export function exercisedIn(
     ...(needsMs !== null && { failoverNeedsMs: needsMs }),
   };
   const limitMs = failoverLimitMs(workload.nemesis);
-  if (limitMs === null || nodes.length === 1 || needsMs !== null) return { exercised, vacuous: [] };
+  if (limitMs === null || members.length === 1 || needsMs !== null)
+    return { exercised, vacuous: [] };
   const problem = missedFailover(leadership, load, limitMs, topology);
   const advice =
     `If the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(limitMs)}). ` +

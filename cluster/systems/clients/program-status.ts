@@ -3,7 +3,7 @@ import type { NodeStatus } from "../../interfaces/subject.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import type { ClientPrograms, ProgramUser } from "./client-programs.ts";
 import type { ProgramAnswer } from "./program-process.ts";
-import { readShards } from "./read-shards.ts";
+import { isShardRoles, readShards } from "./read-shards.ts";
 
 /** After this many useless responses and no useful one, assume that the program does not implement `status`. */
 const unhelpfulMax = 5;
@@ -68,7 +68,8 @@ export class ProgramStatus {
 function statusIn({ type, value }: ProgramAnswer): NodeStatus | null {
   if (type !== "ok" || typeof value !== "object" || value === null) return null;
   const { leader, term, shards, clock } = value as Readonly<Record<string, unknown>>;
-  const hasShards = typeof shards === "object" && shards !== null;
+  // Next to `leader`, a program may pass on a `shards` field that means something else.
+  const hasShards = typeof leader === "boolean" ? isShardRoles(shards) : shards instanceof Object;
   if (typeof leader !== "boolean" && typeof clock !== "number" && !hasShards) return null;
   return {
     ...(hasShards && { shards: readShards(shards) }),

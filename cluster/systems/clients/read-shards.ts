@@ -7,18 +7,22 @@ const shardsMax = 1000;
 /** The `shards` of a status have the wrong form. */
 export class ShardsError extends Error {}
 
+export function isShardRoles(
+  given: unknown,
+): given is Record<string, { leader: boolean; term?: unknown }> {
+  const isMapping = typeof given === "object" && given !== null && !Array.isArray(given);
+  return isMapping && Object.values(given).every((role) => typeof role?.leader === "boolean");
+}
+
 /** Reads the `shards` that a `leader` request or a client's `status` gives for one node. */
 export function readShards(given: unknown): NonNullable<NodeStatus["shards"]> {
-  const isMapping = typeof given === "object" && given !== null && !Array.isArray(given);
-  const entries: [string, { leader: boolean; term?: unknown }][] = isMapping
-    ? Object.entries(given)
-    : [];
-  if (!isMapping || entries.some(([, role]) => typeof role?.leader !== "boolean")) {
+  if (!isShardRoles(given)) {
     const got = plainText(String(JSON.stringify(given))).slice(0, 100);
     throw new ShardsError(
       `\`shards\` must be a mapping such as {"a":{"leader":true,"term":3}}, but is ${got}`,
     );
   }
+  const entries = Object.entries(given);
   if (entries.length > shardsMax)
     throw new ShardsError(
       `it reports ${entries.length} shards, and the limit is ${shardsMax}. Report only those that hold the test's keys`,

@@ -208,7 +208,10 @@ export class Pacer {
     yield* this.#poll(() => run.injectedNs !== null || run.phase === "finished");
     const sinceNs = run.injectedNs ?? 0;
     const waits = entry.until === "failover" && run.phase === "active";
-    const what = this.#load.leadership.knowsLeader ? "a failover" : "writes to continue";
+    const leader = this.#load.leadership.leaderAt(sinceNs);
+    const isSpared = hit.length === 0 && leader !== null && !run.instance.targets.includes(leader);
+    const what =
+      this.#load.leadership.knowsLeader && !isSpared ? "a failover" : "writes to continue";
     if (waits) onProgress?.(`${run.id}: waiting up to ${Math.round(limitMs / 1000)} s for ${what}`);
     const hasTakenOver = (): boolean => waits && this.#hasTakenOver(run, sinceNs, hit);
     yield* this.#poll(() => run.phase !== "active" || hasTakenOver(), sinceNs / 1e6 + limitMs);
