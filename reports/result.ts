@@ -153,9 +153,10 @@ export type Exercised = {
   readonly claimants?: readonly string[];
   /** Present if the nodes reported shards, but the shard of some writes is unknown. */
   readonly shardsUnknown?: true;
-  /** The shards without a failover, because they served no writes or exceeded `shards.failovers`. */
+  /** The shards without a failover, because they served no writes, disappeared, or exceeded `shards.failovers`. */
   readonly shardsLeftOut?: {
     readonly idle: readonly string[];
+    readonly gone: readonly string[];
     readonly overLimit: readonly string[];
   };
   /** Present if the run was too short to wait for a failover: the minimum duration. */

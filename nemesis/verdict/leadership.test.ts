@@ -112,3 +112,8 @@ t.test("a planned handover is not a forced failover", async (t) => {
 t.test("a claimant is not another claimant's follower", async (t) => {
   t.same(follow(...undeclared).seats()[0]?.nodes, ["n1", "n3"]);
 });
+
+t.test("a shard that was merged away is no target, but is remembered", async (t) => {
+  const leadership = follow("n1 leader 1 a", "n2 leader 1 b", "write", "n2 none 1 b");
+  t.same([leadership.targets().map(({ shard }) => shard), leadership.goneShards], [["a"], ["b"]]);
+});

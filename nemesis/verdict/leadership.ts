@@ -102,6 +102,14 @@ export class Leadership {
     );
   }
 
+  /** The shards that lost all their nodes, as in a merge, before a fault made them fail over. */
+  get goneShards(): string[] {
+    const seats = this.#led().flatMap((election) => election.seats());
+    return seats.flatMap(({ shard, nodes, wasForced }) =>
+      nodes.length > 0 || wasForced ? [] : (shard ?? []),
+    );
+  }
+
   get failovers(): readonly Failover[] {
     if (!this.#isReported) return this.#inferredFailovers;
     const all = this.#led().flatMap((one) => one.seats().flatMap(({ failovers }) => failovers));

@@ -23,14 +23,7 @@ export function exercisedLines(result: RunResult): Line[] {
   });
   const coverage = describeCoverage(result);
   return [
-    ...(result.interrupted
-      ? [
-          [
-            "Stopped",
-            "by an interruption, so the verdict covers only what had happened by then",
-          ] as const,
-        ]
-      : []),
+    ...describeUncheckedEnd(result),
     ...describeEarlyStop(exercised),
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ...describeShards(exercised),
@@ -42,6 +35,21 @@ export function exercisedLines(result: RunResult): Line[] {
     ...describeShortened(result),
     ...reasons,
     ...(coverage === null ? [] : [["Examined", coverage] as const]),
+  ];
+}
+
+function describeUncheckedEnd({ interrupted, driver, verdict, checks }: RunResult): Line[] {
+  if (interrupted)
+    return [
+      ["Stopped", "by an interruption, so the verdict covers only what had happened by then"],
+    ];
+  const isChecked = checks.some(({ checker }) => checker === "availability");
+  if (isChecked || driver === "sim" || verdict !== "valid") return [];
+  return [
+    [
+      "Not tested",
+      "whether the system served requests at the end, and whether every key could still be read",
+    ],
   ];
 }
 
@@ -67,7 +75,8 @@ function describeOutages({ outages = [] }: Exercised): Line[] {
   if (late?.overLimit === undefined) return [line];
   const { owedMs, limitMs } = late.overLimit;
   const owed = `enough nodes were connected for ${formatMoment(owedMs * 1e6, 1)} of that time`;
-  const limit = `The recovery limit is ${formatMoment(limitMs * 1e6, 1)}. If the system needs more nodes, set \`needs\``;
+  const advice = late.fault === undefined ? "" : ". If the system needs more nodes, set `needs`";
+  const limit = `The recovery limit is ${formatMoment(limitMs * 1e6, 1)}${advice}`;
   return [line, ["Too long", `${describeOutage(late)}, although ${owed}. ${limit}`]];
 }
 
@@ -143,7 +152,7 @@ function describeFailovers({ leader, failovers }: Exercised): string {
 }
 
 function describeShards({ claimants = [], shardsLeftOut, shardsUnknown }: Exercised): Line[] {
-  const { idle = [], overLimit = [] } = shardsLeftOut ?? {};
+  const { idle = [], overLimit = [], gone = [] } = shardsLeftOut ?? {};
   const leftOut = (names: readonly string[], why: string): Line[] =>
     names.length === 0
       ? []
@@ -164,6 +173,7 @@ function describeShards({ claimants = [], shardsLeftOut, shardsUnknown }: Exerci
         ]
       : []),
     ...leftOut(idle, "without writes"),
+    ...leftOut(gone, "that disappeared during the run"),
     ...leftOut(overLimit, "over the limit `shards.failovers`"),
   ];
 }

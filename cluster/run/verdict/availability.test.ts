@@ -130,3 +130,20 @@ t.test("killing the only gateway is an outage that raises no alarm", async (t) =
   });
   t.equal(run({ failoverMs: Infinity }, keys).verdict, "vacuous", "the default majority was up");
 });
+
+t.test("keys that cannot be read are named, or the summary says that nobody checked", async (t) => {
+  const hangs = ({ f, key }: { f: string; key?: string }, nowMs: number) =>
+    nowMs > 5000 && f === "read" && key === "k1";
+  const nemesis = { faults: [{ fault: "pause", nodes: "n5", for: "1s" }] };
+  const keys = { duration: "10s", keys: { count: 3 }, nemesis };
+  t.match(
+    runVirtualSystem({ hangs }, {}, keys).checks.at(-1)?.summary,
+    /unreadable: k1 \(timeout\)/,
+  );
+  const beyond = runVirtualSystem(
+    { hangs },
+    {},
+    { ...keys, nemesis: { ...nemesis, faultLimits: "beyond" } },
+  );
+  t.match(linesOf(beyond), { "Not tested": /every key could still be read/ });
+});

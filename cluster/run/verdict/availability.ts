@@ -4,6 +4,7 @@ import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { formatMoment, plural } from "../../../reports/wording/describe.ts";
+import { firstFew } from "../../../reports/wording/exercised.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
@@ -64,7 +65,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const last = end.unwritten
     ? ""
     : `; the last successful response came at ${formatMoment(served.time)}`;
-  const summary = `${problem}${last}${adviceOf(workload, load)}`;
+  const summary = `${problem}${last}${unreadKeys(load.ops, end)}${adviceOf(workload, load)}`;
   const anomaly: Anomaly = {
     kind: "stuck",
     since: end.healedAt,
@@ -88,6 +89,20 @@ function problemOf({ healedAt, withinMs, isServing, reads, unwritten }: EndOfRun
   const what = total > failed || unwritten ? "writes" : "requests";
   const who = unwritten?.shard === undefined ? "the system" : `shard ${unwritten.shard}`;
   return `${who} served no ${what} for ${limit}, although ${since}${failed === 0 ? "" : `; ${unread}`}`;
+}
+
+/** Where only some keys fail, their error shows whether the data is unreachable or gone. */
+function unreadKeys(ops: readonly Op[], { healedAt, reads }: EndOfRun): string {
+  if (reads === null || reads.failed === 0 || reads.failed === reads.total) return "";
+  const late = ops.filter(
+    ({ time, type, key }) => time >= healedAt && type !== "invoke" && key !== undefined,
+  );
+  const failed = [...new Map(late.map((op) => [op.key, op])).values()].filter(
+    (op) => !isServed(op),
+  );
+  const [first] = failed;
+  if (first === undefined) return "";
+  return `; unreadable: ${firstFew(failed.map(({ key = "" }) => key))} (${first.error ?? "no error given"})`;
 }
 
 function successOf({ reads }: EndOfRun): string {

@@ -11,7 +11,7 @@ export function seatsIn(
   leadership: Leadership,
   workload: Workload,
 ): Pick<Exercised, "claimants" | "shardsLeftOut" | "shardsUnknown"> {
-  const { claimants } = leadership;
+  const { claimants, goneShards: gone } = leadership;
   const targets = leadership.targets().map(({ name }) => name);
   const left = leadership
     .seats()
@@ -20,11 +20,12 @@ export function seatsIn(
     left.flatMap(({ shard, isServing }) => (isServing === serves ? (shard ?? []) : [])).sort(),
   );
   const hasShards = leadership.seats().some(({ shard }) => shard !== undefined);
-  const hasLeftOut = idle.length + overLimit.length > 0 && entriesOnEachLeader(workload).length > 0;
+  const hasLeftOut =
+    idle.length + gone.length + overLimit.length > 0 && entriesOnEachLeader(workload).length > 0;
   return {
     ...(claimants.length > 0 && { claimants }),
     ...(hasShards && !leadership.knowsShards && { shardsUnknown: true }),
-    ...(hasLeftOut && { shardsLeftOut: { idle, overLimit } }),
+    ...(hasLeftOut && { shardsLeftOut: { idle, gone, overLimit } }),
   };
 }
 
