@@ -67,6 +67,7 @@ export class Outages {
   }
 
   push(op: Op, hindsight?: ShardMap): void {
+    const former = this.#shards.shardOfKey(op.key);
     this.#shards.push(op);
     if (op.process === "nemesis") return;
     if (op.type === "invoke") this.#requests.set(op.process, op);
@@ -74,6 +75,9 @@ export class Outages {
     if (request === undefined || request === op || op.error === clientNotReady) return;
     const shard = this.#shards.shardOf(op) ?? hindsight?.shardOf(op);
     if (shard !== undefined) this.#complete(this.#laneOf(request, shard), request, op);
+    // The key has moved. A failure would have counted against its former shard, so the success counts for it too.
+    if (former !== undefined && former !== shard && isServed(op))
+      this.#complete(this.#laneOf(request, former), request, op);
     this.#complete(this.#laneOf(request, undefined), request, op);
   }
 

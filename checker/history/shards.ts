@@ -44,7 +44,11 @@ export class ShardMap {
 
   /** The shard that the response names, or the only shard of the node that served it, or the last known shard of its key. */
   shardOf(op: Op): string | undefined {
-    return this.#servedBy(op) ?? (op.key === undefined ? undefined : this.#byKey.get(op.key));
+    return this.#servedBy(op) ?? this.shardOfKey(op.key);
+  }
+
+  shardOfKey(key: string | undefined): string | undefined {
+    return key === undefined ? undefined : this.#byKey.get(key);
   }
 
   #servedBy({ shard, type, node }: Op): string | undefined {

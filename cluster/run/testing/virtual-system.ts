@@ -130,7 +130,7 @@ export function runVirtualSystem(
   ];
   const durationMs = clock.now() / 1e6;
   const judged = explainRun(
-    evaluateRunNow({ topology: oneGroup(fiveNodes), workload, load, checks }),
+    evaluateRunNow({ topology: subject.topology(fiveNodes, {}), workload, load, checks }),
     { durationMs, outages: longestOutages({ workload, load }) },
   );
   return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };

@@ -2,6 +2,8 @@ import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { subsetsIn } from "../../../nemesis/targets/roles.ts";
 import { tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import type { Exercised, FaultResult, RunResult } from "../../../reports/result.ts";
+import type { RunEvidence } from "./run-evidence.ts";
+import type { VacuousReason } from "./vacuous-reasons.ts";
 
 /** Names the roles that no fault hit, and the zones whose turn in the schedule never came. */
 export function uncovered(
@@ -25,4 +27,24 @@ export function uncovered(
       .flatMap(subsetsIn)
       .flatMap(({ zone }) => (zone ? { fault: `loss of zone ${zone}`, reason: tooLate } : [])),
   ];
+}
+
+/** An entry with `unless: covered` promises its fault to a role, from that entry or from an earlier one. */
+export function rolesNeverHit({ workload, topology, load }: RunEvidence): VacuousReason[] {
+  const missed = workload.nemesis.faults
+    .filter(({ unless }) => unless === "covered")
+    .flatMap((entry) =>
+      subsetsIn(entry).flatMap(({ role }) => (role ? { fault: entry.fault, role } : [])),
+    )
+    .filter(({ fault, role }) => {
+      const hit = load.records.flatMap((one) =>
+        one.effective && one.fault === fault ? one.targets : [],
+      );
+      return !topology.roles?.[role]?.some((node) => hit.includes(node));
+    });
+  const advice = workload.endsWithSchedule ? "" : ". Set a longer `duration`";
+  return missed.map(({ fault, role }) => ({
+    code: `role-not-hit:${fault}`,
+    text: `no ${fault} fault hit the role ${role}${advice}`,
+  }));
 }

@@ -10,6 +10,7 @@ import { incompleteLoad } from "./incomplete-load.ts";
 import type { CheckedRange, RunEvidence } from "./run-evidence.ts";
 import { unlessMadeUp } from "./stalled-faults.ts";
 import { customReasons } from "./unchecked.ts";
+import { rolesNeverHit } from "./uncovered.ts";
 import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
 import {
   failedWithoutFaults,
@@ -54,6 +55,7 @@ const rules: readonly Rule[] = [
   },
   { needs: "promisesEachFault", speed: "too-little", find: neverBegun },
   { needs: "promisesEachFault", speed: "too-little", find: neverEffective },
+  { needs: "isWhole", speed: "too-little", find: rolesNeverHit },
   { speed: "missed", find: (run) => unlessMadeUp(notSeen, run, run.load) },
   {
     needs: "promisesEachFault",

@@ -26,7 +26,7 @@ export function coreLabel(
   if (part === "culprit" && mistake !== undefined) return mistakes[mistake.kind];
   if (part === "culprit") return culpritLabel(operation, finding, copies);
   if (operation.index === rival?.index) return rivalLabel(operation, finding, copies);
-  if (finding.class === "stuck") return "first success after the stall";
+  if (finding.class === "stuck") return "success next to the outage";
   const seen = asVersioned(culprit?.output)?.version;
   const isSource =
     (operation.index === source?.index && mistake === undefined) ||

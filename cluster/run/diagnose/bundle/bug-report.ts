@@ -18,6 +18,7 @@ import {
 import type { RunFiles } from "../../../../reports/run-files.ts";
 import type { ViewModel } from "../../../../reports/view-model.ts";
 import { asSentence } from "../../../../reports/wording/describe.ts";
+import { describeNodes, nameIn } from "../../../../reports/wording/node-list.ts";
 import { withVariantName } from "../../../../reports/wording/variant.ts";
 import type { Mapping } from "../../../../workloads/yaml/yaml-source.ts";
 import type { SharedRun } from "../../../interfaces/shared-run.ts";
@@ -95,7 +96,7 @@ export function formatBugReport(facts: BugFacts): string {
     section("Observed result", say(short(observed, 1200)), ...evidence),
     section("Versions", versions(view)),
     section("Run the test", ...howToRun(facts)),
-    addresses(facts),
+    addresses(facts, view),
     section("Log lines", ...logExcerpts(facts.files, view)),
     // One section each, so that a long file does not displace the others.
     section("Configuration"),
@@ -110,8 +111,15 @@ export function formatBugReport(facts: BugFacts): string {
   return compose(sections, { bytesMax: 60_000, leftOut: "The rest is in the archive." });
 }
 
-function addresses({ starts }: BugFacts): Block[] {
-  const rows = starts.map(({ address, node }) => [code(String(address)), text(String(node))]);
+function addresses({ starts }: BugFacts, { result }: ViewModel): Block[] {
+  const label = (node: string): string => {
+    const zone = nameIn(result.zones, node);
+    return describeNodes([node], result) + (zone === undefined ? "" : ` in zone ${zone}`);
+  };
+  const rows = starts.map(({ address, node }) => [
+    code(String(address)),
+    text(label(String(node))),
+  ]);
   return rows.length === 0 ? [] : section("Nodes", table([["Address", "Node"].map(text), ...rows]));
 }
 
