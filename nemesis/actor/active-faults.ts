@@ -50,6 +50,15 @@ export class ActiveFaults {
     return [...this.#runs].some((run) => run.fault === fault && run.isUnproven);
   }
 
+  /** Links on which a round trip can take `timeoutMs` or longer. To a client, they are as good as cut. */
+  tooSlow(timeoutMs: number): Effect[] {
+    return [...this.#runs].flatMap(({ phase, instance: { effect, detail } }) =>
+      phase === "active" && effect.slow && 2 * Number(detail["delayMaxMs"]) >= timeoutMs
+        ? { cut: effect.slow }
+        : [],
+    );
+  }
+
   /** Kills that are healed, but whose nodes do not respond yet. */
   restarting(): FaultRun[] {
     return [...this.#runs].filter(

@@ -207,6 +207,8 @@ export class Injector {
   #noteQuorum(): void {
     const restarting = this.#options.restartMs === undefined ? [] : this.active.restarting();
     const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
+    const { operationMs } = this.#options;
+    if (operationMs !== undefined) effects.push(...this.active.tooSlow(operationMs));
     const majority = !this.known.roster?.isChanging && hasQuorums(this.#topology(), effects);
     if (majority !== this.#hasMajority) this.emit("quorum", { majority });
     this.#hasMajority = majority;

@@ -18,6 +18,8 @@ export type NemesisOptions = Requests & {
   readonly isRepeat?: boolean;
   /** The `timeouts.restart` of a system file. With it, a killed node counts as down until it is ready again. */
   readonly restartMs?: number | undefined;
+  /** The clients' timeout. With it, nodes count as connected only over links that are fast enough for a request. */
+  readonly operationMs?: number | undefined;
   /** Additional options for a sequential schedule. */
   readonly sequence?: {
     readonly leadership: Leadership;

@@ -131,6 +131,7 @@ export function createClientsAndNemesis(options: {
     events,
     spec: workload.nemesis,
     durationMs: loadLimitMs(workload),
+    operationMs: subject.source === null ? undefined : workload.timeoutMs,
     restartMs: subject.timeouts?.restartMs,
     survivesDataLoss: subject.guarantees.survivesDataLoss,
     sequence: {

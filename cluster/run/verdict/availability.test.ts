@@ -147,3 +147,19 @@ t.test("keys that cannot be read are named, or the summary says that nobody chec
   );
   t.match(linesOf(beyond), { "Not tested": /every key could still be read/ });
 });
+
+t.test("no recovery is due over links that are slower than the clients' timeout", async (t) => {
+  const recovery = (latency: string) => {
+    const faults = [
+      { at: "2s", fault: "slow-links", nodes: "all", latency, for: "20s" },
+      { at: "4s", fault: "pause", nodes: "all", for: "2s" },
+    ];
+    const keys = {
+      duration: "30s",
+      nemesis: { overlap: true, faults },
+      check: [{ checker: "recovery" }],
+    };
+    return run({ hangs: (_, nowMs) => nowMs > 4000 && nowMs < 22_000 }, keys).checks[0]?.verdict;
+  };
+  t.same([recovery("1500ms"), recovery("50ms")], ["valid", "invalid"]);
+});
