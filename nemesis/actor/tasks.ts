@@ -4,7 +4,7 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { subsetsIn } from "../targets/roles.ts";
 import type { Subset } from "../targets/subsets.ts";
-import { faultRecords } from "../verdict/fault-records.ts";
+import { faultRecords, isCovered } from "../verdict/fault-records.ts";
 import type { FaultRun } from "./fault-run.ts";
 import { type Routine, resultOf, sleep } from "./interpreter.ts";
 import type { Scope } from "./scope.ts";
@@ -68,11 +68,7 @@ export function unlessCovered(scope: Scope, entry: FaultCall, body: Task): Task 
   let seenCount = lines.length;
   return parentOf([body], function* () {
     const nodes = yield* scope.nodesIn(subsetsIn(entry));
-    const isCovered = faultRecords(lines.slice(seenCount)).some(
-      ({ fault, effective, targets }) =>
-        fault === entry.fault && effective && targets.every((node) => nodes.includes(node)),
-    );
-    if (!isCovered) yield* body.run();
+    if (!isCovered(faultRecords(lines.slice(seenCount)), entry.fault, nodes)) yield* body.run();
     seenCount = lines.length;
     return true;
   });

@@ -15,13 +15,14 @@ type Shard = {
 export class Claimants {
   readonly nodes: readonly NodeName[];
   /** Without followers, every node leads and nothing can fail over. */
-  readonly hasFollowers: boolean;
+  hasFollowers: boolean;
   readonly #claiming: () => readonly NodeName[];
   readonly #shards: Shard[];
   /** The only shard whose leader the latest fault hit, with its state at that time. */
   #hit: { readonly shard: Shard; readonly before: Shard; candidate?: Claim | undefined } | null =
     null;
   #hasFaults = false;
+  #isForwarding = false;
 
   constructor(claiming: () => readonly NodeName[], hasFollowers: boolean) {
     this.#claiming = claiming;
@@ -82,9 +83,11 @@ export class Claimants {
     }
     const hit = this.#hit;
     // In a healthy cluster, this node has forwarded the write to any of the shards. Later, it may just have been promoted.
-    if (!this.#hasFaults || node === null) for (const shard of this.#shards) shard.isServing = true;
+    this.#isForwarding ||= !this.#hasFaults || node === null;
+    if (this.#isForwarding) for (const shard of this.#shards) shard.isServing = true;
     if (hit?.candidate === undefined || invokedAt < hit.candidate.since) return;
     const { shard, candidate } = hit;
+    if (node !== candidate.node && !this.#isForwarding) return;
     shard.failovers = [...shard.failovers, { from: shard.leader, to: candidate.node, at }];
     shard.leader = candidate.node;
     hit.candidate = undefined;

@@ -26,6 +26,7 @@ export class Election {
   #candidate: (Claim & { readonly isForced: boolean }) | null = null;
   /** The targets of the latest fault, while it is active. */
   #disabled: readonly NodeName[] = [];
+  #isLeaderHit = false;
   #wasForced = false;
   /** Whether the claimants predate the first fault. Later ones may be a split brain, which ends. */
   #startedDivided = false;
@@ -59,6 +60,7 @@ export class Election {
   onFault(targets: readonly NodeName[], { down = [], slow }: Effect, isFullStop: boolean): void {
     if (!this.#hasFaults) this.#startedDivided = this.claimants !== null;
     this.#disabled = slow === undefined ? targets : [];
+    this.#isLeaderHit = targets.includes(this.#candidate?.node ?? this.#leader ?? "");
     this.#hasFaults = true;
     for (const node of targets) this.#untouched.delete(node);
     this.claimants?.onFault(targets);
@@ -94,7 +96,8 @@ export class Election {
     this.hasHadLeader = true;
     if (!this.#hasFaults && !this.#untouched.has(node)) this.#untouched.set(node, time);
     if (isRepeated && this.#leader !== null) return;
-    const isForced = this.#disabled.includes(this.#leader ?? "") && !this.#disabled.includes(node);
+    const isForced =
+      this.#isLeaderHit && this.#disabled.length > 0 && !this.#disabled.includes(node);
     if (this.#highestClaims().some((claim) => claim.node === node))
       this.#candidate = { node, since: time, isForced };
   }
@@ -103,6 +106,7 @@ export class Election {
     // A node's first report describes the cluster that has passed the health check.
     if (isLeader)
       this.#untouched.set(change.node, isFirst && !this.#hasFaults ? -Infinity : change.since);
+    if (isFirst && !isLeader && this.claimants !== null) this.claimants.hasFollowers = true;
     if (!this.#hasFaults) this.claimants = this.#steadyClaimants(change.since);
     else if (!this.#startedDivided && this.#claims().length < 2) this.claimants = null;
     else this.claimants?.onChange(change, isLeader, this.#disabled.length > 0);

@@ -117,6 +117,18 @@ export function faultRecords(
   return [...records.values()];
 }
 
+/** Whether a fault of this kind took effect on some of these nodes, and on no others. */
+export function isCovered(
+  records: readonly FaultRecord[],
+  kind: string,
+  nodes: readonly string[],
+): boolean {
+  return records.some(
+    ({ fault, effective, targets }) =>
+      fault === kind && effective && targets.every((node) => nodes.includes(node)),
+  );
+}
+
 type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
 /** Applies one line to its record. */

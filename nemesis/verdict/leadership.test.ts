@@ -81,7 +81,7 @@ t.test("a higher term does not hide another steady claimant", async (t) => {
 
 t.test("a promotion counts for a claimant only if no other stepped down", async (t) => {
   const promoted = [...undeclared, "fault n1", "n3 leader 2"];
-  t.same(failovers(follow(...promoted, "write n2")), []);
+  t.same(failovers(follow(...promoted, "write n2", "write n4")), []);
   t.same(failovers(follow(...promoted, "write n3")), ["n1>n3"]);
   t.same(failovers(follow(...promoted, "write n3", "n2 follower")), []);
 });
@@ -116,4 +116,24 @@ t.test("a claimant is not another claimant's follower", async (t) => {
 t.test("a shard that was merged away is no target, but is remembered", async (t) => {
   const leadership = follow("n1 leader 1 a", "n2 leader 1 b", "write", "n2 none 1 b");
   t.same([leadership.targets().map(({ shard }) => shard), leadership.goneShards], [["a"], ["b"]]);
+});
+
+t.test("a follower that reports late still reveals undeclared shards", async (t) => {
+  t.same(follow("n1 leader", "n2 leader", "write", "fault n1", "n3 follower").claimants, [
+    "n1",
+    "n2",
+  ]);
+});
+
+t.test("a leader that has not written yet can be forced out", async (t) => {
+  t.ok(
+    follow(
+      "n1 leader 1 a",
+      "write",
+      "n2 leader 2 a",
+      "fault n2",
+      "n3 leader 3 a",
+      "write",
+    ).seats()[0]?.wasForced,
+  );
 });

@@ -88,3 +88,18 @@ t.test("roles without `needs` still need a failover, unless a whole role is lost
   t.match(reasons(shards.a, shards.b), /no write succeeded during kill-1/);
   t.notMatch(reasons(["n1"], ["n2", ...shards.b]), /no failover/);
 });
+
+t.test("each shard that a schedule names must fail over", async (t) => {
+  const reasons = (...names: string[]) => {
+    const faults = names.map((shard) => ({
+      fault: "kill",
+      nodes: { shard, pick: "leader" },
+      until: "failover",
+      for: "10s",
+    }));
+    const lonely = { shards: { a: ["n1"], b: shards.b }, names: ["shards", "shard"] } as const;
+    return runVirtualSystem(lonely, {}, { nemesis: { sequential: true, faults } }).vacuous;
+  };
+  t.match(reasons("b", "a"), [/^no failover happened in shard a:/]);
+  t.same(reasons("b"), []);
+});

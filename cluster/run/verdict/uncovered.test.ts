@@ -79,6 +79,6 @@ t.test("a wrong selector is refused with its line, or makes the run vacuous", as
 t.test("a default run that had no time for a role is vacuous", async (t) => {
   t.match(
     run({ duration: "8s" }).vacuous.join(),
-    "no kill fault hit the role gateway. Set a longer",
+    "no kill fault targeted the role gateway. Set a longer",
   );
 });

@@ -1,6 +1,6 @@
 import type { NemesisSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import { subsetsIn } from "../../../nemesis/targets/roles.ts";
-import { tooLate } from "../../../nemesis/verdict/fault-records.ts";
+import { isCovered, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import type { Exercised, FaultResult, RunResult } from "../../../reports/result.ts";
 import type { RunEvidence } from "./run-evidence.ts";
 import type { VacuousReason } from "./vacuous-reasons.ts";
@@ -36,15 +36,10 @@ export function rolesNeverHit({ workload, topology, load }: RunEvidence): Vacuou
     .flatMap((entry) =>
       subsetsIn(entry).flatMap(({ role }) => (role ? { fault: entry.fault, role } : [])),
     )
-    .filter(({ fault, role }) => {
-      const hit = load.records.flatMap((one) =>
-        one.effective && one.fault === fault ? one.targets : [],
-      );
-      return !topology.roles?.[role]?.some((node) => hit.includes(node));
-    });
+    .filter(({ fault, role }) => !isCovered(load.records, fault, topology.roles?.[role] ?? []));
   const advice = workload.endsWithSchedule ? "" : ". Set a longer `duration`";
   return missed.map(({ fault, role }) => ({
     code: `role-not-hit:${fault}`,
-    text: `no ${fault} fault hit the role ${role}${advice}`,
+    text: `no ${fault} fault targeted the role ${role}${advice}`,
   }));
 }

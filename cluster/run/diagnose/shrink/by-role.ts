@@ -132,7 +132,7 @@ function subsetOf(
   source: Mapping,
 ): unknown {
   const named = leads?.find(({ shard }) => shard === shardIn(source));
-  const led = leads?.length === 1 ? leads[0] : named;
+  const led = named ?? leads?.[0];
   if (targets.length > 1) {
     const isLost = (name: string) => String(zones[name]?.toSorted()) === String(targets.toSorted());
     const zone = Object.keys(zones).find(isLost);
