@@ -130,6 +130,7 @@ t.test("a leader that has not written yet can be forced out", async (t) => {
     follow(
       "n1 leader 1 a",
       "write",
+      "n1 follower 2 a",
       "n2 leader 2 a",
       "fault n2",
       "n3 leader 3 a",
