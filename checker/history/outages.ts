@@ -29,7 +29,7 @@ type Lane = Pick<Outage, "of" | "shard"> & {
   open: Outage[];
 };
 
-/** The error of an operation that waited in vain for its own client. It says nothing about the system. */
+/** The error of an operation whose own client was not ready. It says nothing about the system. */
 export const clientNotReady = "not sent: the client program is still starting";
 
 /** A request that is served within this time shows only latency. */

@@ -32,9 +32,9 @@ export type Topology = {
   /** The nodes that start outside the cluster. They are in no group. */
   readonly spares?: readonly NodeName[];
   readonly shards?: {
-    /** Of each shard's nodes. */
+    /** The quorum of each shard's nodes. */
     readonly needs?: Quorum;
-    /** Of the nodes that lead a shard. */
+    /** The quorum of the nodes that lead a shard. */
     readonly leaders?: Quorum;
     /** The most shards in which a sequential schedule forces a failover. */
     readonly failovers?: number;

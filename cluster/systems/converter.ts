@@ -66,7 +66,7 @@ export type Context = {
   readonly report: (finding: Diagnostic) => void;
   /** The `variant` object of templates. */
   readonly variant?: object | undefined;
-  /** Of the largest possible cluster. The role and zone of a node do not depend on the size. */
+  /** Describes the largest possible cluster. The role and zone of a node do not depend on the size. */
   readonly topology: Topology;
 };
 

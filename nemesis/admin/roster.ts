@@ -9,7 +9,7 @@ export class Roster {
   readonly nodes: readonly NodeName[];
   /** A node is outside from just before its `leave` until it has joined and is ready. */
   readonly outside: Set<NodeName>;
-  /** Whether a node is joining or leaving. Nobody knows the quorum then. */
+  /** Whether a node is joining or leaving. The quorum is then unknown. */
   isChanging = false;
   readonly #declared: Topology;
   readonly #listeners: (() => void)[] = [];
