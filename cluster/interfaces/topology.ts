@@ -31,6 +31,13 @@ export type Topology = {
   readonly entry?: readonly NodeName[];
   /** The nodes that start outside the cluster. They are in no group. */
   readonly spares?: readonly NodeName[];
+  /** Present for an application, in which each Compose service is a role. */
+  readonly application?: {
+    /** The services that get no faults. */
+    readonly excluded: readonly string[];
+    /** The data stores that do not promise to survive a kill. */
+    readonly unkillable: readonly string[];
+  };
   readonly shards?: {
     /** The quorum of each shard's nodes. */
     readonly needs?: Quorum;
