@@ -12,6 +12,7 @@ import {
 import { durationText } from "../interfaces/timeouts.ts";
 import { type CommandEnd, describeFailure } from "./command-end.ts";
 import type { NodeOutput } from "./node-output.ts";
+import type { RealNode } from "./real-node.ts";
 
 /** How a driver lets a probe reach its nodes. */
 export type ReadyAccess = {
@@ -23,6 +24,7 @@ export type ReadyAccess = {
 
 type Means = ReadyAccess &
   Pick<NodeOutput, "hasMatched"> & {
+    readonly nodes?: ReadonlyMap<NodeName, RealNode>;
     readonly onDetail: BootOptions["onDetail"];
     /** Aborted when the cluster is taken down. */
     readonly signal: AbortSignal;
@@ -38,9 +40,8 @@ export function createReadyCheck(
   const reported = new Map<NodeName, string>();
   return async (node) => {
     const probe = probeOf(probes, node);
-    if (probe === null) return { isReady: true };
     const found = await checkOnce(probe, node, means).catch((error: unknown) =>
-      probe.kind === "log" ? Promise.reject(error) : notReady(messageOf(error)),
+      probe?.kind === "log" ? Promise.reject(error) : notReady(messageOf(error)),
     );
     const result = found.isReady
       ? found
@@ -52,7 +53,14 @@ export function createReadyCheck(
   };
 }
 
-async function checkOnce(probe: ReadyProbe, node: NodeName, means: Means): Promise<Readiness> {
+async function checkOnce(
+  probe: ReadyProbe | null,
+  node: NodeName,
+  means: Means,
+): Promise<Readiness> {
+  const unhealthy = await means.nodes?.get(node)?.whyUnhealthy?.();
+  if (unhealthy) return notReady(unhealthy);
+  if (probe === null) return { isReady: true };
   if (probe.kind === "http") return probe.check(node, means.addresses, means.signal);
   if (probe.kind === "log") {
     if (means.hasMatched(node)) return { isReady: true };

@@ -189,7 +189,7 @@ async function undoBoot(
 /** The `ready` probe as the cluster and its control offer it. Adds the end of checks in flight to `detachers`. */
 function readinessOf(
   { ready: probe, onDetail }: BootOptions,
-  { ready, clients }: RealCluster,
+  { ready, clients, nodes }: RealCluster,
   { hasMatched }: NodeOutput,
   detachers: Creation["detachers"],
 ): Pick<Cluster, "checkReady"> & { readonly control?: Pick<Control, "isReady"> } {
@@ -199,7 +199,7 @@ function readinessOf(
   setMaxListeners(0, over.signal);
   detachers.push(() => over.abort());
   const means = { ...(ready ?? { addresses: clients }), hasMatched, onDetail, signal: over.signal };
-  const checkReady = createReadyCheck(probe, means);
+  const checkReady = createReadyCheck(probe, { ...means, nodes });
   const isReady: Control["isReady"] = (node, done) =>
     void checkReady(node).then(
       (result) => done(result.isReady),

@@ -19,6 +19,8 @@ export type RealNode = {
   readonly readClock?: () => Promise<number | null>;
   /** Asks the engine or the kernel. Absent for a node of an existing cluster. */
   readonly state?: () => Promise<"running" | "paused" | "gone">;
+  /** For a service of an application: why its health check does not pass, or null. */
+  readonly whyUnhealthy?: () => Promise<string | null>;
   /** Its pid on this machine; null if it is down or runs on another machine. */
   pid(): number | null;
   /** The end of a file, starting at a line boundary, even if the node is down. Empty if there is no file. */

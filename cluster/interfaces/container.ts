@@ -50,6 +50,16 @@ export type ContainerSettings = {
   readonly hasInit?: boolean;
 };
 
+/** How a node of an application is stopped and restarted. Null stands for the image's value or Docker's default. */
+export type ServiceSettings = {
+  readonly name: string;
+  readonly restarts: "never" | "on-failure" | "always";
+  readonly restartsMax: number | null;
+  readonly stopSignal: string | null;
+  readonly stopWithinMs: number | null;
+  readonly isKnownStore: boolean;
+};
+
 export type FileAccess = { readonly mode: number; readonly uid: number; readonly gid: number };
 
 /** A resource limit such as `nofile`. -1 means unlimited. */
@@ -125,6 +135,8 @@ export type ComposeTopology = {
   readonly ipRange?: string;
   readonly gateway?: string;
   readonly sidecars: readonly SidecarContainer[];
+  /** Present for an application. */
+  readonly services?: Readonly<Record<NodeName, ServiceSettings>>;
   /** Keyed by the name of a node or side container. */
   readonly places: Readonly<Record<string, NetworkPlace>>;
   /** The dependencies have no cycles. */

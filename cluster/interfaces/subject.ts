@@ -6,7 +6,7 @@ import type { Protocol } from "./protocol.ts";
 import type { ReadyProbes } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
 import type { Timeouts } from "./timeouts.ts";
-import type { Topology } from "./topology.ts";
+import type { NamedNodes, Topology } from "./topology.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation that the interpreter invokes. */
@@ -204,7 +204,7 @@ type Source = {
 export type UsedEnvironment = Readonly<Record<string, string | null>>;
 
 /** A system under test: what runs on its nodes, what it guarantees, and how a client talks to it. */
-export type Subject = {
+export type Subject = NamedNodes & {
   /** In kebab-case. */
   readonly name: string;
   readonly summary: string;

@@ -48,11 +48,14 @@ export type Topology = {
   };
 };
 
+export type NamedNodes = { readonly nodeNames?: readonly NodeName[] | undefined };
+
 /**
  * `n1`, `n2`, ... The names are taken from object keys, which V8 interns and compares by address. This matters because a
- * simulation compares and looks up names for every message.
+ * simulation compares and looks up names for every message. The nodes of an application have the names of its services instead.
  */
-export function nodeNames(count: number): NodeName[] {
+export function nodeNames(count: number, system?: NamedNodes): NodeName[] {
+  if (system?.nodeNames !== undefined) return [...system.nodeNames];
   const names = Array.from({ length: count }, (_, at) => [`n${at + 1}`, null]);
   return Object.keys(Object.fromEntries(names));
 }

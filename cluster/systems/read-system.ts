@@ -32,6 +32,7 @@ import { builtInModels, checkCustomOperations, checkOperationNames } from "./cus
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
+import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
 import { checkTopology } from "./roles/check-topology.ts";
 import { roleFiles, withAllNodes } from "./roles/role-files.ts";
 import { checkRunningNodes, ownNodeKeys, runningPlaces } from "./running-nodes.ts";
@@ -65,10 +66,9 @@ export function readSystem(
   const { source, chosen } = readVariant(path, variant);
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
   throwIfAny([...checkTopology(source.value as SystemConfig)].map(source.locate));
-  const written = withAllNodes(source.value as SystemConfig);
-  throwIfAny(checkWithRoles(written, checkCompose).map(source.locate));
   const folderOf = (path: Path): string =>
     dirname(resolve(source.locate({ path, message: "" }).file));
+  const { written, compose } = readNodes(source, folderOf, kept);
   const problems = [
     ...checkOperationNames(written),
     ...checkCustomOperations(written),
@@ -81,7 +81,6 @@ export function readSystem(
     ...checkVersions(written),
     ...checkRunningNodes(written),
   ];
-  const compose = composeOf(written, folderOf, kept);
   const placeOf = (path: Path): string => {
     const { file, line, column } = source.locate({ path, message: "", at: "key" });
     return `${file}:${line}:${column}`;
@@ -197,22 +196,40 @@ function copiedFiles(written: SystemConfig, folderOf: (path: Path) => string): s
   );
 }
 
+/** The file with all its nodes in `nodes`, and its Compose file. Only the Compose file knows the nodes of an application. */
+function readNodes(
+  source: YamlSource,
+  folderOf: (path: Path) => string,
+  kept: System["variables"] | undefined,
+): { readonly written: SystemConfig; readonly compose: Compose | null } {
+  const file = source.value as SystemConfig;
+  const written = isApplication(file)
+    ? { services: {}, ...file, nodes: [...entryPorts(file).keys()] }
+    : withAllNodes(file);
+  throwIfAny(checkWithRoles(written, checkCompose).map(source.locate));
+  const compose = composeOf(written, folderOf, kept);
+  if (compose === null || !isApplication(file)) return { written, compose };
+  throwIfAny(compose.problems);
+  return { written: withAllNodes(withServiceRoles(file, compose)), compose };
+}
+
 /** Null if the nodes are not Compose services. */
 function composeOf(
-  { compose, nodes, ignore = [] }: SystemConfig,
+  { compose, nodes, services: application, ignore = [] }: SystemConfig,
   folderOf: (path: Path) => string,
   kept: System["variables"] | undefined,
 ): Compose | null {
   if (compose === undefined || typeof nodes !== "object") return null;
   if (runningPlaces({ compose, nodes }) !== null) return null;
   const file = resolve(folderOf(["compose"]), compose);
-  return readCompose(file, readText(file), { nodes, ignored: ignore, kept });
+  return readCompose(file, readText(file), { nodes, ignored: ignore, kept, application });
 }
 
 /** Nodes of an existing cluster need no image, and Compose services define their own. */
 function schemaOf(value: unknown, models: ModelFunctions): Schema {
   const written = mappingIn(value) as Partial<SystemConfig>;
-  if (written.roles !== undefined) return systemSchema(models.keys(), "roles");
+  if (written.roles !== undefined || isApplication(written))
+    return systemSchema(models.keys(), "roles");
   if (runningPlaces(written) !== null) return systemSchema(models.keys(), "running");
   return systemSchema(models.keys(), written.compose === undefined ? "whole" : "compose");
 }

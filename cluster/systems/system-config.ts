@@ -1,5 +1,6 @@
 import type { WrittenCheck } from "../../workloads/reader/check-entries.ts";
 import type { ImageConfig } from "../../workloads/reader/image.ts";
+import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
 
@@ -55,6 +56,11 @@ export type RoleConfig = VersionConfig &
     readonly leader?: SystemConfig["leader"] | false;
   };
 
+type ServiceConfig = Pick<SystemConfig, "survives"> & {
+  readonly faults?: boolean;
+  readonly job?: boolean;
+};
+
 type MembershipConfig = { readonly spares?: number } & {
   readonly [key in "join" | "leave" | "members" | "joinCommand"]?: string;
 };
@@ -80,6 +86,9 @@ export type SystemConfig = MembershipConfig & {
   readonly nodes?: number | readonly string[];
   readonly roles?: Readonly<Record<string, RoleConfig>>;
   readonly entry?: string | readonly string[];
+  readonly services?: Readonly<Record<string, ServiceConfig>>;
+  /** Not a key: `withServiceRoles` adds it. The roles then list the names of their nodes. */
+  readonly application?: Topology["application"];
   readonly needs?: NeedsConfig;
   readonly zones?: string[] | Readonly<Record<string, readonly string[]>>;
   readonly zoneLatency?: string;

@@ -29,12 +29,14 @@ export function systemSubject(system: System): Subject {
     return clients;
   };
   const { customOperations } = system;
-  const hasLeaderRequest = Object.values(system.leaders ?? [system.leader]).some(Boolean);
+  const leaders = Object.values(system.leaders ?? [system.leader]);
+  const mayReportLeader = system.client.kind === "program" && system.nodeNames === undefined;
   return {
     customOperations,
     valueBytesMax: system.valueBytesMax,
     name: system.name,
     summary: system.summary,
+    nodeNames: system.nodeNames,
     nodeCounts: system.nodeCounts,
     nodesDefault: system.nodesDefault,
     models: Object.fromEntries(
@@ -58,7 +60,7 @@ export function systemSubject(system: System): Subject {
     adminCommands: adminCommandsOf(system),
     schedules: defaultSchedules(system),
     timeouts: system.timeouts,
-    leaderFrom: hasLeaderRequest || system.client.kind === "program" ? "status" : null,
+    leaderFrom: leaders.some(Boolean) || mayReportLeader ? "status" : null,
     ...(system.ready !== null && { ready: system.ready }),
     bugs: [],
     options: {},

@@ -7,7 +7,7 @@ import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
-import type { Topology } from "../interfaces/topology.ts";
+import type { NamedNodes, Topology } from "../interfaces/topology.ts";
 import type { Dimensions, Variant } from "../interfaces/variants.ts";
 import type { Tls } from "./clients/tls.ts";
 import type { Template } from "./compile-template.ts";
@@ -84,7 +84,7 @@ export type SystemPart = {
 };
 
 /** A parsed system file: how to run an unmodified store and send it requests. */
-export type System = {
+export type System = NamedNodes & {
   readonly name: string;
   readonly summary: string;
   /** Absolute path of the file. */

@@ -23,7 +23,7 @@ const kinds = {
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
   system: {
-    keys: "image compose ignore extends command local consistency auth commands admin orders user env files data versions variants port setup restart leader promise delivery order survives failover restartAll timeouts ready headers tls client fail tryNextNode elsewhere logs version maxValueSize assertions check roles entry needs zones zoneLatency shards spares join leave members joinCommand",
+    keys: "image compose ignore extends command local consistency auth commands admin orders user env files data versions variants port setup restart leader promise delivery order survives failover restartAll timeouts ready headers tls client fail tryNextNode elsewhere logs version maxValueSize assertions check roles entry services needs zones zoneLatency shards spares join leave members joinCommand",
     needs: "system, image, port, model and operations",
     command: "whitewater run FILE",
   },
@@ -31,10 +31,11 @@ const kinds = {
 const names = Object.keys(kinds) as FileKind[];
 
 const aboutCompose =
-  "this is a Compose file: write a system file that sets compose to this file and lists the node services in nodes";
+  "this is a Compose file: write a system file that sets compose to this file and has either entry (an application) or nodes (a cluster)";
 
 function isCompose(value: unknown): boolean {
-  return isMapping(mappingIn(value)["services"]);
+  const { services, system, compose, extends: base } = mappingIn(value);
+  return isMapping(services) && (system ?? compose ?? base) === undefined;
 }
 
 /**

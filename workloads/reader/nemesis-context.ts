@@ -33,7 +33,8 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   const { duration, nodes = subject?.nodesDefault } = workload;
   const { protocol, deployment, adminCommands: orders } = subject ?? {};
   const versions = deployment && containersOf({ deployment })?.versions;
-  const names = typeof nodes === "number" ? nodeNames(Math.min(nodes, nodesMax)) : undefined;
+  const names =
+    typeof nodes === "number" ? nodeNames(Math.min(nodes, nodesMax), subject) : undefined;
   return {
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),

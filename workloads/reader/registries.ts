@@ -6,6 +6,7 @@ import type { Fault } from "../../nemesis/fault.ts";
 export type RegisteredSubject = Pick<
   Subject,
   | "name"
+  | "nodeNames"
   | "nodeCounts"
   | "nodesDefault"
   | "search"

@@ -137,7 +137,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
     ...(ready !== null && { ready }),
     ...(output.detail !== undefined && { onDetail: output.detail }),
     subject: system.name,
-    nodes: nodeNames(system.nodesDefault),
+    nodes: nodeNames(system.nodesDefault, system),
     needs: new Set(),
     seed: 0,
     onProgress: output.progress,

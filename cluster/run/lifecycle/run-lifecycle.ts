@@ -152,7 +152,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
   const cluster = await driver.boot({
     run: request.run,
     subject: subject.name,
-    nodes: nodeNames(workload.nodes),
+    nodes: nodeNames(workload.nodes, subject),
     deployment: subject.deployment,
     timeouts: subject.timeouts,
     ready: subject.ready,

@@ -121,7 +121,7 @@ export function whyBeyondLimits(
   if (fault === undefined || !hasLimits(entry.schedule ?? workload.nemesis, hasRealDisks))
     return null;
   return whyAlwaysBeyond(fault, entry, {
-    nodes: nodeNames(workload.nodes),
+    nodes: nodeNames(workload.nodes, subject),
     topology: topologyOf({ subject, workload }),
     hasRealDisks,
     survivesDataLoss: subject.guarantees.survivesDataLoss,

@@ -26,8 +26,9 @@ export function withImage(subject: Subject, text: string | undefined): Subject {
   };
 }
 
-/** A role with its own image runs other software, so it keeps that image. */
+/** A role with its own image runs other software, so it keeps that image. So does a service without the image of the entry. */
 function imagesOfRoles({ ofRole, ownImages = {}, topology: compose }: ContainerPlan) {
+  if (compose?.services !== undefined) return ownImages;
   const count = Object.keys(ownImages).length;
   if (ofRole === undefined || count === 0) return {};
   if (compose === undefined && count < Object.keys(ofRole).length) return ownImages;

@@ -10,7 +10,7 @@ import { imageOf } from "./build.ts";
 import { type ComposeSource, pairsOf } from "./compose-source.ts";
 import type { Variables } from "./fill-variables.ts";
 import { readGrantedFiles } from "./granted-files.ts";
-import { limitsOf } from "./limits.ts";
+import { limitsOf, refuseReplicas } from "./limits.ts";
 import { readMounts } from "./mounts.ts";
 import { readEnvFile, readRawEnvFile } from "./read-env-file.ts";
 import { type Restart, restartOf } from "./restart.ts";
@@ -35,12 +35,17 @@ export function convertService(
   source: ComposeSource,
   name: string,
   ignored: readonly string[],
+  isApplication = false,
 ): Service {
   const path = ["services", name];
   const all = source.names(...path).filter((key) => key !== "profiles" && !ignored.includes(key));
-  for (const key of all) if (idleKeys.includes(key)) source.noteUnused([...path, key]);
+  const idle = idleKeys.filter((key) => !(isApplication && key.startsWith("stop_")));
+  // Nearly every application has these keys, and no run needs them.
+  const unsaid = isApplication ? ["ports", "expose", "develop"] : [];
+  for (const key of all)
+    if (idle.includes(key) && !unsaid.includes(key)) source.noteUnused([...path, key]);
   // An unset variable is harmless in an ignored key.
-  const keys = all.filter((key) => !idleKeys.includes(key));
+  const keys = all.filter((key) => !idle.includes(key));
   const written = Object.fromEntries(keys.map((key) => [key, source.read(...path, key)]));
   for (const finding of findSchemaProblems(written, serviceSchema)) {
     source.refuse([...path, ...finding.path], finding.message);
@@ -54,6 +59,7 @@ export function convertService(
     const advice = `to run without it, write \`ignore: [${key}]\` in the system file`;
     source.refuse([...path, key], `${key}: ${why}; ${advice}`);
   }
+  if (!isApplication) refuseReplicas(source, written, path);
   const { user, working_dir: workingFolder, entrypoint, init, platform } = written;
   return {
     name,
@@ -62,7 +68,7 @@ export function convertService(
       ...imageOf(source, written, path),
       ...(platform ? { platform: String(platform) } : {}),
     },
-    restart: restartOf(source, written, path),
+    restart: restartOf(source, written, path, isApplication),
     container: {
       command: written["command"] == null ? null : wordsOf(written["command"]),
       user: user === undefined ? null : String(user),

@@ -8,13 +8,18 @@ const ulimitNames = [
   ...["nproc", "rss", "rtprio", "rttime", "sigpending", "stack"],
 ];
 
-/** The resource limits of a service. */
-export function limitsOf(source: ComposeSource, written: Mapping, path: Path): ContainerSettings {
-  const { deploy, scale = 1, shm_size: shared, ulimits } = written;
-  const { resources, replicas = 1 } = mappingIn(deploy);
+export function refuseReplicas(source: ComposeSource, written: Mapping, path: Path): void {
+  const { deploy, scale = 1 } = written;
+  const { replicas = 1 } = mappingIn(deploy);
   const advice = "write a service for each node, so that `nodes` can name them";
   if (Number(scale) !== 1) source.refuse([...path, "scale"], `scale: ${advice}`);
   if (Number(replicas) !== 1) source.refuse([...path, "deploy", "replicas"], `replicas: ${advice}`);
+}
+
+/** The resource limits of a service. */
+export function limitsOf(source: ComposeSource, written: Mapping, path: Path): ContainerSettings {
+  const { deploy, shm_size: shared, ulimits } = written;
+  const { resources } = mappingIn(deploy);
   const inDeploy = [...path, "deploy", "resources", "limits"];
   if (deploy !== undefined) {
     source.noteOtherKeys([...path, "deploy"], ["resources", "replicas", "restart_policy"]);

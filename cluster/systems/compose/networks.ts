@@ -17,11 +17,13 @@ type Pool = Addressing & { readonly subnet: string; readonly path: Path };
 export function readPlaces(
   source: ComposeSource,
   services: readonly Service[],
-  nameOf: (service: string) => string,
+  nodesOf: (service: string) => readonly string[],
 ): Pick<ComposeTopology, "places"> & Addressing {
   const links = services.flatMap(({ written }) => listIn(written["links"]).map(String));
-  const places = services.map(
-    (service) => [nameOf(service.name), placeOf(service, links)] as const,
+  const places = services.flatMap((service) =>
+    nodesOf(service.name).map((node, _, { length }) => {
+      return [node, placeOf(service, links, length > 1 ? node : service.name)] as const;
+    }),
   );
   const owners = new Map<string, string>();
   const pools = new Map<string, Pool>();
@@ -31,6 +33,8 @@ export function readPlaces(
       const owner = owners.get(ip);
       if (owner !== undefined)
         source.refuse(path, `ipv4_address: ${name} and ${owner} both have ${ip}`);
+      if (nodesOf(name).length > 1)
+        source.refuse(path, `ipv4_address: the replicas of ${name} cannot share ${ip}`);
       owners.set(ip, name);
       const pool = poolOf(source, network, ip);
       if (pool === undefined) {
@@ -82,8 +86,8 @@ function noteNetworks(source: ComposeSource, services: readonly Service[], pool:
 }
 
 /** `links`: `service` or `service:alias`, as any service has them. */
-function placeOf({ name, written }: Service, links: readonly string[]): NetworkPlace {
-  const { hostname = name, container_name: containerName = name, networks } = written;
+function placeOf({ name, written }: Service, links: readonly string[], host: string): NetworkPlace {
+  const { hostname = host, container_name: containerName = name, networks } = written;
   const aliases = Object.values(mappingIn(networks)).flatMap((network) =>
     listIn(mappingIn(network)["aliases"]),
   );

@@ -1,11 +1,14 @@
 import { existsSync } from "node:fs";
 import { join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { type Problem, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ComposeTopology, ContainerPlan, NodeContainer } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { System } from "../system.ts";
+import type { SystemConfig } from "../system-config.ts";
+import { isJob, isStore, replicaDisks, replicasOf, settingsOf } from "./application-services.ts";
 import { ComposeSource } from "./compose-source.ts";
 import { convertService, type Service } from "./convert-service.ts";
 import { healthOf, healthyWithinMs } from "./health.ts";
@@ -17,6 +20,8 @@ import { dependenciesOf, readStartsAfter } from "./starts-after.ts";
 export type Compose = Pick<System, "parts" | "variables"> & {
   readonly run: Pick<ContainerPlan, "images" | "ownImages">;
   readonly containers: Readonly<Record<NodeName, NodeContainer>>;
+  /** The services that are nodes. */
+  readonly services: Readonly<Record<string, { nodes: readonly NodeName[]; isStore: boolean }>>;
   readonly isRestarted: boolean;
   /** The longest time that a health check allows a service to take. */
   readonly healthyWithinMs: number;
@@ -30,6 +35,8 @@ export type Compose = Pick<System, "parts" | "variables"> & {
 type Choice = {
   /** The services that are tested, and are n1, n2, ... in a run. */
   readonly nodes: readonly string[];
+  /** Set for an application: `nodes` has its entry services, and every long-running service is tested. */
+  readonly application?: SystemConfig["services"];
   /** The keys and side services to leave out. */
   readonly ignored: readonly string[];
   /** For a copy stored with a run: that run's variables. */
@@ -37,65 +44,63 @@ type Choice = {
 };
 
 /** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or needs `include`. */
-export function readCompose(file: string, text: string, { nodes, ignored, kept }: Choice): Compose {
+export function readCompose(file: string, text: string, choice: Choice): Compose {
+  const { nodes, ignored, kept, application } = choice;
   const source = new ComposeSource(file, text, kept);
   checkTopLevel(source, ignored);
   throwIfAny(source.problems);
-  const known = source.names("services");
-  for (const name of nodes.filter((name) => !known.includes(name))) {
-    source.refuse(
-      ["services"],
-      `services: the system file names ${name}, but the services are: ${known.join(", ") || "none"}`,
-    );
-  }
-  const services = nodes
-    .filter((name) => known.includes(name))
-    .map((name) => convertService(source, name, ignored));
-  const sidecars = chooseSideServices(source, services, ignored);
+  const { services, sidecars, nodesOf } = chooseServices(source, choice);
   const all = [...services, ...sidecars];
-  /** Nodes are renamed to n1, n2, ... Other services keep their names. */
-  const nameOf = (name: string): string => {
-    const at = nodes.indexOf(name);
-    return at === -1 ? name : `n${at + 1}`;
-  };
-  for (const { name } of all) {
-    const other = all.find((other) => other.name !== name && nameOf(other.name) === name);
-    if (other === undefined) continue;
-    const message = `${name}: Whitewater uses this name for the node ${other.name}. Rename the service`;
-    source.refuse(["services", name], message);
-  }
+  const entries = services.filter(({ name }) => nodes.includes(name));
+  const byNode = <Value>(some: readonly Service[], of: (one: Service, node: NodeName) => Value) =>
+    Object.fromEntries(
+      some.flatMap((one) => nodesOf(one.name).map((node) => [node, of(one, node)])),
+    );
   const startsAfter = readStartsAfter(source, all);
   const waitedFor = new Set(
     [...startsAfter.values()]
       .flat()
       .flatMap(({ name, until }) => (until === "healthy" ? name : [])),
   );
+  if (application) for (const { name } of services) waitedFor.add(name);
   const checks = new Map(all.map((one) => [one, healthOf(source, one, waitedFor.has(one.name))]));
   const containerOf = (service: Service): NodeContainer => {
     const health = checks.get(service);
     return { ...service.container, ...sharedDisksOf(service, all), ...(health && { health }) };
   };
   noteOverride(source, file);
+  const images = services.slice(0, 1).map(({ image }) => image);
+  const others = services.filter(({ image }) => !isDeepStrictEqual(image, images[0]));
   return {
-    run: imagesOf(services, nameOf),
-    containers: Object.fromEntries(
-      services.map((service) => [nameOf(service.name), containerOf(service)]),
+    run: {
+      images,
+      ...(others.length > 0 && { ownImages: byNode(others, ({ image }) => [image]) }),
+    },
+    services: Object.fromEntries(
+      services.map((one) => [
+        one.name,
+        { nodes: nodesOf(one.name), isStore: isStore(one, entries) },
+      ]),
     ),
-    isRestarted: areNodesRestarted(source, services),
+    containers: byNode(services, (service, node) => ({
+      ...containerOf(service),
+      ...(application && { disks: replicaDisks(service, node) }),
+    })),
+    isRestarted: !application && areNodesRestarted(source, services),
     healthyWithinMs: Math.max(0, ...[...checks.values()].map(healthyWithinMs)),
     topology: {
-      ...readPlaces(source, all, nameOf),
+      ...readPlaces(source, all, nodesOf),
+      ...(application && { services: byNode(services, (one) => settingsOf(source, one)) }),
       sidecars: sidecars.map((service) => ({
         name: service.name,
         images: [service.image],
         container: containerOf(service),
-        restarts: sideRestarts(source, service),
+        restarts: application ? "on-failure" : sideRestarts(source, service),
       })),
-      startsAfter: Object.fromEntries(
-        [...startsAfter].map(([name, waits]) => [
-          nameOf(name),
-          waits.map((wait) => ({ ...wait, name: nameOf(wait.name) })),
-        ]),
+      startsAfter: byNode(all, (service) =>
+        (startsAfter.get(service.name) ?? []).flatMap((wait) =>
+          nodesOf(wait.name).map((name) => ({ ...wait, name })),
+        ),
       ),
     },
     parts: source.parts,
@@ -118,17 +123,39 @@ function sharedDisksOf(
   return shared.length === 0 ? {} : { sharedDisks: Object.fromEntries(shared) };
 }
 
-function imagesOf(
-  [first, ...others]: readonly Service[],
-  nameOf: (service: string) => NodeName,
-): Compose["run"] {
-  const own = others
-    .filter(({ image }) => !isDeepStrictEqual(image, first?.image))
-    .map(({ name, image }) => [nameOf(name), [image]] as const);
-  return {
-    images: first === undefined ? [] : [first.image],
-    ...(own.length === 0 ? {} : { ownImages: Object.fromEntries(own) }),
-  };
+/** Divides the services that run into nodes and side services, and names their containers. */
+function chooseServices(source: ComposeSource, choice: Choice) {
+  const { nodes, ignored, application } = choice;
+  const known = source.names("services");
+  for (const name of [...nodes, ...Object.keys(application ?? {})]) {
+    const message = `services: the system file names ${name}, but the services are: ${known.join(", ") || "none"}`;
+    if (!known.includes(name)) source.refuse(["services"], message);
+  }
+  const listed = nodes
+    .filter((name) => known.includes(name))
+    .map((name) => convertService(source, name, ignored, application !== undefined));
+  const others = chooseSideServices(source, listed, choice).filter(
+    (one) => replicasOf(source, one).length > 0,
+  );
+  const all = [...listed, ...others];
+  const sidecars = others.filter(
+    (one) => !application || (application[one.name]?.job ?? isJob(source, one, all)),
+  );
+  const services = all.filter((one) => !sidecars.includes(one));
+  const names = new Map(
+    services.map((one, at) => [one.name, application ? replicasOf(source, one) : [`n${at + 1}`]]),
+  );
+  const nodesOf = (name: string): readonly NodeName[] => names.get(name) ?? [name];
+  for (const { name } of all) {
+    const refuse = (text: string): void => source.refuse(["services", name], `${name}: ${text}`);
+    const other = all.find((other) => other.name !== name && nodesOf(other.name).includes(name));
+    if (other) refuse(`Whitewater uses this name for the node ${other.name}. Rename the service`);
+    if (nodesOf(name).length === 0) refuse("an entry service needs at least one replica");
+  }
+  const { length } = [...names.values()].flat();
+  if (length > nodesMax)
+    source.refuse(["services"], `services: expected at most ${nodesMax} replicas, got ${length}`);
+  return { services, sidecars, nodesOf };
 }
 
 const sections = ["services", "networks", "volumes", "configs", "secrets"];
@@ -168,7 +195,7 @@ function noteOverride(source: ComposeSource, file: string): void {
 function chooseSideServices(
   source: ComposeSource,
   nodes: readonly Service[],
-  ignored: readonly string[],
+  { ignored, application }: Choice,
 ): Service[] {
   const profilesOf = (name: string): string[] =>
     listIn(source.read("services", name, "profiles")).map(String);
@@ -190,11 +217,13 @@ function chooseSideServices(
   // The loop also visits the names that it adds.
   for (const name of wanted) {
     if (!candidates.includes(name)) continue;
-    // The nodes may do without a service that cannot run as it is written.
-    const service = source.attempt(
-      () => convertService(source, name, ignored),
-      ({ message }) => source.note(["services", name], `${name} is ignored: ${message}`),
-    );
+    // The nodes may do without a service that cannot run as it is written. An application needs all its services.
+    const service = application
+      ? convertService(source, name, ignored, true)
+      : source.attempt(
+          () => convertService(source, name, ignored),
+          ({ message }) => source.note(["services", name], `${name} is ignored: ${message}`),
+        );
     if (service === null) continue;
     chosen.push(service);
     for (const other of requiredBy(service)) wanted.add(other);

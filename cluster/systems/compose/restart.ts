@@ -6,7 +6,7 @@ import type { ComposeSource } from "./compose-source.ts";
 export type Restart = {
   readonly when: "never" | "on-failure" | "always";
   /** `on-failure:3` limits the attempts. */
-  readonly hasLimit?: boolean;
+  readonly attemptsMax?: number;
   /** Where the policy is written; null if the service has none. */
   readonly path: Path | null;
 };
@@ -20,22 +20,31 @@ const policies: ReadonlyMap<string, Restart["when"]> = new Map([
 ]);
 
 /** `deploy.restart_policy` takes precedence over `restart`. */
-export function restartOf(source: ComposeSource, written: Mapping, service: Path): Restart {
+export function restartOf(
+  source: ComposeSource,
+  written: Mapping,
+  service: Path,
+  isApplication: boolean,
+): Restart {
   const { restart_policy: policy } = mappingIn(written["deploy"]);
   if (policy === undefined && written["restart"] === undefined)
     return { when: "never", path: null };
   const path = [...service, ...(policy === undefined ? ["restart"] : ["deploy", "restart_policy"])];
   const text =
     policy === undefined ? written["restart"] : (mappingIn(policy)["condition"] ?? "any");
-  source.noteOtherKeys(path, ["condition"]);
-  const [name = "", attempts] = String(text).split(":");
+  source.noteOtherKeys(path, ["condition", ...(isApplication ? ["max_attempts"] : [])]);
+  const [name = "", attempts = mappingIn(policy)["max_attempts"]] = String(text).split(":");
   const when = policies.get(name);
   if (when === undefined) {
     const expected =
       policy === undefined ? "no, always, unless-stopped or on-failure" : "none, any or on-failure";
     source.refuse(path, `${path.at(-1)}: expected ${expected}, got ${text}`);
   }
-  return { when: when ?? "never", path, ...(attempts !== undefined && { hasLimit: true }) };
+  return {
+    when: when ?? "never",
+    path,
+    ...(Number(attempts) > 0 && { attemptsMax: Number(attempts) }),
+  };
 }
 
 /** A run has one policy for all nodes: it restarts them after any exit, or never. */
@@ -60,8 +69,8 @@ export function sideRestarts(
   source: ComposeSource,
   service: Service,
 ): SidecarContainer["restarts"] {
-  const { when, path, hasLimit } = service.restart;
-  if (path !== null && (when === "never" || hasLimit)) {
+  const { when, path, attemptsMax } = service.restart;
+  if (path !== null && (when === "never" || attemptsMax)) {
     const message = `${path.at(-1)}: Whitewater retries a service that is not a node until it exits with code 0`;
     source.note(path, message);
   }

@@ -67,6 +67,8 @@ const obeyed: KeySchemas = {
     start_interval: text,
     disable: boolean,
   }),
+  stop_signal: scalar,
+  stop_grace_period: text,
   cap_add: names,
   mem_limit: scalar,
   shm_size: scalar,

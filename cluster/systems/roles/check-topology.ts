@@ -5,6 +5,7 @@ import { nodeNames } from "../../interfaces/topology.ts";
 import { checkMembership } from "../membership.ts";
 import { runningPlaces } from "../running-nodes.ts";
 import type { NeedsConfig, SystemConfig } from "../system-config.ts";
+import { checkApplication, isApplication } from "./application.ts";
 import { nodeNamed } from "./convert-topology.ts";
 import { countOf, type RoleFile, roleFiles, withAllNodes } from "./role-files.ts";
 
@@ -14,6 +15,9 @@ function problem(path: Path, text: string): Diagnostic {
 
 /** The rules for roles, zones and `needs` that the schema cannot express. */
 export function* checkTopology(written: SystemConfig): Generator<Diagnostic> {
+  if (isApplication(written)) return yield* checkApplication(written);
+  if (written.services !== undefined)
+    yield problem(["services"], "needs `compose` and `entry`, without `nodes` or `roles`");
   const whole = withAllNodes(written);
   const { roles, entry, needs } = written;
   const shards = written.shards || {};

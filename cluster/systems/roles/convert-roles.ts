@@ -30,14 +30,18 @@ export function convertRoles(
     const message = `versions.${name}.image: applies to all nodes, but the roles' services have different images. Remove this key`;
     outer.report({ path: ["versions", name, "image"], message, at: "key" });
   }
-  const deployment = combinePlans(whole.deployment, roles);
+  // In an application, `image` replaces only the image of the entry.
+  const ownImages = written.application && compose?.run.ownImages;
+  const deployment = combinePlans({ ...whole.deployment, ...(ownImages && { ownImages }) }, roles);
   const probes = byNode(roles, ({ merged, context, compile }) =>
     convertReady(merged, { ...context, deployment, tls: whole.tls, compile }),
   );
-  const hasProbe = Object.values(probes).some((probe) => probe !== null);
+  // The driver adds the health checks of an application's services.
+  const hasProbe = written.application || Object.values(probes).some((probe) => probe !== null);
+  const place = outer.placeOf([written.application ? "compose" : "roles"]);
   return {
     deployment,
-    ready: hasProbe ? { kind: "by-node", place: outer.placeOf(["roles"]), probes } : null,
+    ready: hasProbe ? { kind: "by-node", place, probes } : null,
     leaders: byNode(roles, ({ name, own: { leader }, merged, compile }) => {
       if (leader === false || merged.port === 0) return false;
       return leader === undefined ? whole.leader : { ...compile.leader(leader), group: name };

@@ -17,8 +17,8 @@ import { countOf, roleFiles } from "./role-files.ts";
 /** The sizes and the shape of the cluster. `written.nodes` includes the nodes of all roles. */
 export function convertTopology(
   written: SystemConfig,
-): Pick<System, "nodesDefault" | "nodeCounts" | "topology"> {
-  const { nodes, roles, needs, zones, zoneLatency, shards } = written;
+): Pick<System, "nodesDefault" | "nodeCounts" | "nodeNames" | "topology"> {
+  const { nodes, roles, needs, zones, zoneLatency, shards, application } = written;
   const isFixed = Array.isArray(nodes) || roles !== undefined || !Array.isArray(zones ?? []);
   const { needs: ofShard, leaders } = shards || {};
   const limits = [needs, ofShard, leaders, Object.keys(zones ?? []).length];
@@ -26,12 +26,14 @@ export function convertTopology(
   const sizes = Array.from({ length: nodesMax - least + 1 }, (_, at) => least + at);
   const spares = sparesOf(written);
   return {
+    ...(application && { nodeNames: membersOf(rolesOf(written)) }),
     nodesDefault: countOf(nodes),
     nodeCounts: isFixed || spares.length > 0 ? [countOf(nodes)] : sizes,
     topology: (all) =>
       withSpares(spares, {
         groups: [groupOf("cluster", all, needs, "majority")],
         ...(roles && rolesOf(written)),
+        ...(application && { application }),
         ...(zones && { zones: zonesOf(written, all) }),
         ...(zoneLatency !== undefined && { zoneLatencyMs: parseDurationMs(zoneLatency) }),
         ...(shards && { shards: mapValues(shards, quorumOf) }),

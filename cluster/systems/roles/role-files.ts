@@ -36,7 +36,8 @@ export function roleFiles(written: SystemConfig): RoleFile[] {
   let count = 0;
   return Object.entries(written.roles ?? {}).map(([name, own]) => {
     const { nodes: size, port = top.port, data, leader, env, files, ...replaced } = own;
-    const nodes = nodeNames(count + countOf(size)).slice(count);
+    const numbered = nodeNames(count + countOf(size)).slice(count);
+    const nodes = top.application && typeof size !== "number" ? size : numbered;
     count += nodes.length;
     const merged = {
       ...top,

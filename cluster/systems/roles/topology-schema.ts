@@ -1,10 +1,12 @@
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import {
+  boolean,
   duration,
   integer,
   type KeySchemas,
   key,
   mapping,
+  oneOf,
   type Schema,
   sentence,
   when,
@@ -28,6 +30,18 @@ const needs: Schema = {
   title: "majority, all, any or a number of nodes",
   anyOf: [{ enum: ["majority", "all", "any"] }, integer(0, nodesMax)],
 };
+
+const service = mapping("a mapping with faults, survives or job", {
+  faults: key(boolean, "Whether faults may target the service.", true),
+  survives: key(
+    { title: "[kill] or []", type: "array", items: oneOf(["kill"]) },
+    "With `[kill]`, the default run may kill the service. With `[]`, it only restarts the service gracefully. Default: `[]` for a data store, otherwise `[kill]`.",
+  ),
+  job: key(
+    boolean,
+    "Whether the service runs once and exits. Default: `true` if another service waits for its completion, or if it has a name such as `migrate` or `db-init`.",
+  ),
+});
 
 /** Not `anyOf`, which would hide the mistake inside a mapping. */
 function orFalse(schema: Schema): Schema {
@@ -86,8 +100,12 @@ export function topologyKeys(top: KeySchemas): KeySchemas {
       "The kinds of node by name, instead of `nodes`. The nodes are named `n1`, `n2` and so on in the order of the roles. Not available for an existing cluster.",
     ),
     entry: key(
-      { title: "a role, or a list of roles", anyOf: [sentence, names] },
-      "The role or roles that clients connect to. Default: all roles with a port.",
+      { title: "SERVICE:PORT, a role, or a list of these", anyOf: [sentence, names] },
+      "Where clients connect: one value or a list. For an application (`compose` without `nodes` or `roles`), a service and its container port, such as `api:8080`. Otherwise a role. Default: all roles with a port.",
+    ),
+    services: key(
+      { title: "a mapping of services by name", type: "object", additionalProperties: service },
+      "For an application: settings for its Compose services, by name.",
     ),
     needs: key(
       needs,

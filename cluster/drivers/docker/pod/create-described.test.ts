@@ -22,7 +22,13 @@ function mockEngine({ apiVersion = "1.44", failure = "error setting rlimit type 
     },
   } as unknown as Engine;
   const onLeftOut = (warning: string) => warnings.push(warning);
-  const plan = { boot: "b", image: "base", labels: {}, onLeftOut } as unknown as PodPlan;
+  const plan = {
+    boot: "b",
+    image: "base",
+    labels: {},
+    topology: {},
+    onLeftOut,
+  } as unknown as PodPlan;
   const create = async (name: string, settings: ContainerSettings) => {
     const described = { command: null, user: null, env: {}, files: {}, ...settings };
     await createDescribed(engine, plan, { name, image: "store", described, network: {} });

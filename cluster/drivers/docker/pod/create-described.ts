@@ -15,6 +15,8 @@ import type { Container } from "./pod-software.ts";
 
 /** Docker's default for `start_interval`. */
 const defaultStartEveryMs = 5_000;
+/** The engine still merges such a check with that of the image, but only `createHealthCheck` runs it. */
+const onDemand: HealthCheck = { everyMs: 86_400_000, startPeriodMs: 0, startEveryMs: 0 };
 
 /** Creates a third-party container from its description, with the files that it needs, and does not start it. */
 export async function createDescribed(
@@ -42,7 +44,9 @@ export async function createDescribed(
   const { HostConfig: settings, ...what } = optionsOf(described);
   const mounts = mountsOf(described, plan);
   const path = dataVolume === null ? null : await findDataPath(engine, image, described);
-  const { health, ulimits = [] } = described;
+  const { ulimits = [] } = described;
+  const service = plan.topology.services?.[name];
+  const health = service ? { ...described.health, ...onDemand } : described.health;
   const granted = await grantUlimits(engine, plan, ulimits);
   const container = await engine.createContainer({
     name: volumeOf(plan, name),
@@ -51,6 +55,7 @@ export async function createDescribed(
     Labels: { ...plan.labels, ...labels },
     ...what,
     ...(health !== undefined && { Healthcheck: await healthOptions(engine, health) }),
+    ...(service?.stopSignal && { StopSignal: service.stopSignal }),
     ...network,
     HostConfig: {
       LogConfig: { Type: "json-file", Config: { "max-size": "8m", "max-file": "2" } },

@@ -19,6 +19,8 @@ import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
 import { processState } from "./process-state.ts";
 import { readLogs } from "./read-logs.ts";
+import { nextRestart, noRestarts, type Restarts } from "./restart-policy.ts";
+import { createHealthCheck } from "./service-health.ts";
 
 const readWithinMs = scaled(120_000);
 const restartPauseMs = 500;
@@ -27,6 +29,7 @@ const exitGraceMs = 10_000;
 
 /** One execution of a node's process, from start to exit. */
 type Life = {
+  readonly startedMs: number;
   isEndExpected: boolean;
   /** Until then, a fault gives the process a reason to exit. */
   mayExitUntilMs: number;
@@ -64,28 +67,33 @@ export function createNodeContainer(
   const left = new AbortController();
   const exitCauses = new Set<string>();
 
-  async function watch(watched: Life): Promise<void> {
-    const exit = await untilExit(pod, {
-      isExpected: () => watched.isEndExpected || performance.now() < watched.mayExitUntilMs,
-      signal: left.signal,
-    });
-    if (exit === null) return;
-    watched.hasCrashed = !isRestarted;
-    onExit(isRestarted ? { ...exit, isStartedAgain: true } : exit);
-    if (isRestarted) void startAgain(watched, exit);
+  async function watch(watched: Life, restarts: Restarts): Promise<void> {
+    const ended = await untilExit(pod, watched, left.signal);
+    if (ended === null) return;
+    const { status, ...exit } = ended;
+    const ranMs = performance.now() - watched.startedMs;
+    const next =
+      pod.service && status !== undefined
+        ? nextRestart(pod.service, restarts, { status, ranMs })
+        : isRestarted && { count: 0, pauseMs: restartPauseMs };
+    if (typeof next === "object") return void startAgain(watched, exit, next);
+    watched.hasCrashed = true;
+    onExit(next === false ? exit : { ...exit, reason: `${exit.reason}. ${next}` });
   }
 
-  async function startAgain(ended: Life, exit: ProcessExit): Promise<void> {
-    await sleep(restartPauseMs, undefined, { ref: false });
+  async function startAgain(ended: Life, exit: ProcessExit, next: Restarts): Promise<void> {
+    onExit({ ...exit, isStartedAgain: true });
+    await sleep(next.pauseMs, undefined, { ref: false });
     await inTurn(async () => {
       // Restart it, unless a fault keeps it down or has already started it.
-      if (life === ended && !left.signal.aborted) await start();
+      if (life === ended && !left.signal.aborted) await start(next);
     }).catch((error: Error) => onExit(notRestarted(exit, error)));
   }
 
-  async function kill(): Promise<void> {
+  async function stop({ isGraceful }: { readonly isGraceful: boolean }): Promise<void> {
     if (life === null) return;
     life.isEndExpected = true;
+    if (isGraceful) await askToStop(pod, life.ended);
     pid = null;
     const call = pod.container.kill({ signal: "SIGKILL" });
     await reach(pod, { aim: (state) => !state.Running, what: "killed", call });
@@ -94,17 +102,7 @@ export function createNodeContainer(
     life = null;
   }
 
-  /** A process that ignores SIGTERM is killed. That includes a container's first process if it has no handler. */
-  async function terminate(): Promise<void> {
-    if (life === null) return;
-    life.isEndExpected = true;
-    const call = pod.container.kill({ signal: "SIGTERM" });
-    await reach(pod, { aim: (state) => !state.Running, what: "terminated", call });
-    await Promise.race([life.ended, sleep(terminateWithinMs, undefined, { ref: false })]);
-    await kill();
-  }
-
-  async function start(): Promise<void> {
+  async function start(restarts = noRestarts): Promise<void> {
     const { container } = pod;
     await pod.beforeStart?.();
     await clock.beforeStart();
@@ -116,7 +114,7 @@ export function createNodeContainer(
     const isNew = await reach(pod, { aim: (state) => state.Running, what: "started", call });
     if (isNew) {
       life = newLife(exitCauses);
-      life.ended = watch(life);
+      life.ended = watch(life, restarts);
       onStart(pod.node);
     }
     await clock.afterStart();
@@ -124,14 +122,15 @@ export function createNodeContainer(
   }
 
   return {
-    kill: () => inTurn(kill),
-    terminate: () => inTurn(terminate),
-    start: () => inTurn(start),
+    kill: () => inTurn(() => stop({ isGraceful: false })),
+    terminate: () => inTurn(() => stop({ isGraceful: true })),
+    start: () => inTurn(() => start()),
     pause: () => inTurn(() => pause(pod)),
     resume: () => inTurn(() => resume(pod)),
     setClock: (setting) => inTurn(() => clock.set(setting)),
     ...(pod.turnsClocks && { readClock: () => pod.agent.ask("wall", {}) }),
     state: () => processState(pod.container, pid),
+    ...(pod.service && { whyUnhealthy: createHealthCheck(pod) }),
     pid: () => pid,
     hasCrashed: () => life?.hasCrashed === true,
     allowExit(cause, isAllowed, hasGrace = true) {
@@ -154,6 +153,7 @@ function notRestarted(exit: ProcessExit, { message }: Error): ProcessExit {
 
 function newLife(exitCauses: ReadonlySet<string>): Life {
   return {
+    startedMs: performance.now(),
     isEndExpected: false,
     mayExitUntilMs: exitDeadline(exitCauses, 0),
     ended: Promise.resolve(),
@@ -166,6 +166,16 @@ export function exitDeadline(
   nowMs: number = performance.now(),
 ): number {
   return causes.size > 0 ? Number.POSITIVE_INFINITY : Math.min(untilMs, nowMs + exitGraceMs);
+}
+
+/** Sends the stop signal, and waits for `ended` during the grace period. A container's first process ignores a signal that it does not handle. */
+async function askToStop(pod: Pod, ended: Promise<void>): Promise<void> {
+  const { container, service } = pod;
+  const config = service && ((await container.inspect()).Config as { StopSignal?: string });
+  const call = container.kill({ signal: config?.StopSignal || "SIGTERM" });
+  await reach(pod, { aim: (state) => !state.Running, what: "terminated", call });
+  const graceMs = service?.stopWithinMs ?? terminateWithinMs;
+  await Promise.race([ended, sleep(graceMs, undefined, { ref: false })]);
 }
 
 async function pause(pod: Pod): Promise<void> {
@@ -245,20 +255,21 @@ const linesRead = 2000;
 /** Waits until a node's process exits, and returns how. Null if the exit was expected by then, or `signal` is aborted. */
 async function untilExit(
   { node, container, originNs, version }: Pod,
-  { isExpected, signal }: { readonly isExpected: () => boolean; readonly signal: AbortSignal },
-): Promise<ProcessExit | null> {
+  life: Life,
+  signal: AbortSignal,
+): Promise<(ProcessExit & { readonly status?: number }) | null> {
   const now = (): number => Number(process.hrtime.bigint()) - originNs;
   try {
     const { StatusCode } = (await container.wait({ abortSignal: signal })) as {
       readonly StatusCode: number;
     };
     const atNs = now();
-    if (isExpected()) return null;
+    if (life.isEndExpected || performance.now() < life.mayExitUntilMs) return null;
     const { State } = await container.inspect();
     const log = (await readContainerLog(container, { tail: linesRead })).toString("utf8");
     const isOutOfMemory = State.OOMKilled;
     const exit = processExit({ node, atNs, ending: endingOf(StatusCode), isOutOfMemory, log });
-    if (version === undefined) return exit;
+    if (version === undefined) return { ...exit, status: StatusCode };
     return { ...exit, reason: `${exit.reason}, after its restart into the version ${version}` };
   } catch (error) {
     if (signal.aborted) return null;

@@ -1,7 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type Docker from "dockerode";
 import { type Pack, pack } from "tar-stream";
-import type { ComposeTopology, NodeContainer } from "../../../interfaces/container.ts";
+import type {
+  ComposeTopology,
+  NodeContainer,
+  ServiceSettings,
+} from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled, timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
 import { type Agent, openAgent } from "../agent/agent-client.ts";
@@ -64,6 +68,7 @@ export type Holder = {
   } | null;
   readonly agent: Agent;
   readonly containerId: string;
+  readonly service?: ServiceSettings | undefined;
 };
 
 /** A holder, and a node's container. */
@@ -117,6 +122,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
           : await waitForPorts(holder, settings.Ports, plan.portsOf(node)),
       agent,
       containerId: holder.id,
+      service: plan.topology.services?.[node],
     };
   } catch (error) {
     agent?.close();

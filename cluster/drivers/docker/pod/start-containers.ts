@@ -10,7 +10,7 @@ import { followContainer } from "./follow-container.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Pod, PodPlan } from "./pod.ts";
 import { readLogs } from "./read-logs.ts";
-import { type Startable, type StartLimits, startInOrder } from "./start-in-order.ts";
+import { type Startable, type StartLimits, startInOrder, untilReached } from "./start-in-order.ts";
 
 /** Starts the nodes and the side containers in dependency order. Returns the side containers. */
 export async function startContainers(
@@ -19,14 +19,12 @@ export async function startContainers(
   {
     pods,
     nodes,
-    isRestarted,
     images,
     limits,
     creation,
   }: {
     readonly pods: readonly Pod[];
     readonly nodes: ReadonlyMap<NodeName, NodeContainer>;
-    /** Whether the nodes are restarted when they exit. */
     readonly isRestarted: boolean;
     readonly images: SystemImages;
     readonly limits: StartLimits;
@@ -35,9 +33,10 @@ export async function startContainers(
 ): Promise<ReadonlyMap<string, Sidecar>> {
   const others = await createSidecars(engine, plan, images, creation);
   const own = pods.map(({ node, container }) => {
-    return [node, { container, isRestarted, start: async () => nodes.get(node)?.start() }] as const;
+    const { start, hasCrashed, whyUnhealthy } = memberOf(nodes, node);
+    return [node, { container, start, hasCrashed, whyUnhealthy }] as const;
   });
-  const all = new Map([...own, ...others]);
+  const all = new Map<string, Startable>([...own, ...others]);
   const sidecars = [...others].map(([name, { container }]) => {
     const read = async (file: string): Promise<Buffer> =>
       file === "log" ? readLogs(container, []) : Buffer.alloc(0);
@@ -45,6 +44,12 @@ export async function startContainers(
   });
   for (const [name, source] of [...nodes, ...sidecars]) creation.sources.set(name, source);
   await startInOrder(all, plan.topology.startsAfter, { ...limits, onLeftOut: plan.onLeftOut });
+  // The side services of an application are jobs, such as a migration.
+  for (const [name, job] of plan.topology.services ? others : []) {
+    const waits = Object.values(plan.topology.startsAfter).flat();
+    if (waits.some((wait) => wait.name === name && wait.until === "ended")) continue;
+    await untilReached(job, { ...limits, name, until: "ended", waiting: "the run" });
+  }
   return new Map(sidecars);
 }
 
@@ -95,7 +100,7 @@ async function createSidecars(
       if (watchOutput !== null) detachers.push(await followContainer(container, watchOutput(name)));
       await container.start();
     };
-    return [name, { container, isRestarted: true, start }] as const;
+    return [name, { container, start }] as const;
   });
   // The cleanup would miss containers that are still being created.
   await Promise.allSettled(created);

@@ -12,7 +12,7 @@ t.test("a container stops waiting for a node that has exited for good", async (t
   const started: string[] = [];
   const startable = (name: string) => ({
     container,
-    isRestarted: false,
+    hasCrashed: () => true,
     start: async () => started.push(name),
   });
   const containers = new Map([
@@ -36,7 +36,7 @@ t.test(
       }),
       logs: async () => Buffer.from("\u0001\0\0\0\0\0\0\u000c\u001b[31mloading"),
     } as unknown as Container;
-    const startable = { container, isRestarted: false, start: async () => undefined };
+    const startable = { container, hasCrashed: () => true, start: async () => undefined };
     const containers = new Map(["n1", "n2"].map((name) => [name, startable]));
     const startsAfter = { n2: [{ name: "n1", until: "healthy" }] } as const;
     await t.rejects(startInOrder(containers, startsAfter, { startMs: 1, signal }), {
@@ -55,10 +55,7 @@ t.test("a container starts without an optional dependency that fails", async (t)
   } as unknown as Container;
   const started: string[] = [];
   const containers = new Map(
-    ["metrics", "n1"].map((name) => [
-      name,
-      { container, isRestarted: true, start: async () => started.push(name) },
-    ]),
+    ["metrics", "n1"].map((name) => [name, { container, start: async () => started.push(name) }]),
   );
   const warnings: string[] = [];
   await startInOrder(

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ComposeTopology, StartsAfter } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
+import type { RealNode } from "../../real-node.ts";
 import { readLastLines } from "../engine/container-log.ts";
 import type { Container } from "./pod-software.ts";
 
@@ -9,8 +10,10 @@ import type { Container } from "./pod-software.ts";
 export type Startable = {
   readonly container: Container;
   readonly start: () => Promise<unknown>;
-  /** Whether it is restarted when it exits on its own. */
-  readonly isRestarted: boolean;
+  /** Whether it has exited and is not restarted. */
+  readonly hasCrashed?: () => boolean;
+  /** Replaces the engine's health status. */
+  readonly whyUnhealthy?: RealNode["whyUnhealthy"];
 };
 
 /** `startMs` is `timeouts.start`, the limit of each wait. */
@@ -51,8 +54,8 @@ export async function startInOrder(
   await Promise.all(starts.values());
 }
 
-async function untilReached(
-  { container, isRestarted }: Startable,
+export async function untilReached(
+  { container, hasCrashed, whyUnhealthy }: Startable,
   {
     name,
     until,
@@ -68,13 +71,16 @@ async function untilReached(
   for (;;) {
     signal.throwIfAborted();
     const { State: state } = await container.inspect();
+    // Without a check nobody can say more than that it runs.
+    const isHealthy = whyUnhealthy
+      ? (await whyUnhealthy().catch(String)) === null
+      : (state.Health?.Status ?? "healthy") === "healthy";
     const isReached =
       until === "ended"
         ? state.Status === "exited" && state.ExitCode === 0
-        : // Without a check nobody can say more than that it runs.
-          state.Running && (state.Health === undefined || state.Health.Status === "healthy");
+        : state.Running && isHealthy;
     if (isReached) return;
-    const hasEnded = state.Status === "exited" && !isRestarted;
+    const hasEnded = state.Status === "exited" && hasCrashed?.() === true;
     const isLate = performance.now() > endMs;
     const hasFailed = state.ExitCode !== 0 || state.Health?.Status === "unhealthy";
     if (isOptional && (hasEnded || hasFailed || isLate)) {

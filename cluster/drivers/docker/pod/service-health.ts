@@ -1,0 +1,58 @@
+import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { describeFailure } from "../../command-end.ts";
+import { agentPort } from "../agent/agent-protocol.ts";
+import { runScript } from "../engine/run-script.ts";
+import type { Pod } from "./pod.ts";
+import type { Container } from "./pod-software.ts";
+
+/** Docker's default for both `timeout` and `interval`. */
+const defaultMs = scaled(30_000);
+
+/**
+ * Runs the health check of a service on demand, because the engine would notice a start only after a whole interval. A process
+ * that has passed is not checked again. The function returns why the service is not ready, or null.
+ */
+export function createHealthCheck(
+  pod: Pick<Pod, "container" | "service">,
+): () => Promise<string | null> {
+  let life = { startedAt: "", seenMs: 0, hasPassed: false };
+  let pending: Promise<string | null> | null = null;
+
+  async function check(): Promise<string | null> {
+    const { State: state, Config: config } = await pod.container.inspect();
+    if (!state.Running || state.Paused) return "it is not running";
+    if (life.startedAt !== state.StartedAt)
+      life = { startedAt: state.StartedAt, seenMs: performance.now(), hasPassed: false };
+    if (life.hasPassed) return null;
+    // The images of PostgreSQL, MySQL and MongoDB first run a temporary local server, which passes the usual checks.
+    const needsPort = pod.service?.isKnownStore && performance.now() < life.seenMs + defaultMs;
+    if (needsPort && !(await mayListen(pod.container))) return "it listens on no port";
+    const { Test: [kind, ...words] = [], Timeout: timeoutNs = 0 } = config.Healthcheck ?? {};
+    if (words.length > 0) {
+      const withinMs = scaled(timeoutNs / 1e6) || defaultMs;
+      const end = await runScript(pod.container, kind === "CMD" ? words : words.join(" "), {
+        withinMs,
+      });
+      if (end.code !== 0) return `its health check ${describeFailure(end, "timed out")}`;
+    }
+    life.hasPassed = true;
+    return null;
+  }
+
+  return () => {
+    pending ??= check().finally(() => {
+      pending = null;
+    });
+    return pending;
+  };
+}
+
+/** False if the kernel lists no TCP port that other services can reach. An image without `cat` cannot show the list. */
+async function mayListen(container: Container): Promise<boolean> {
+  const { said } = await runScript(container, ["cat", "/proc/net/tcp", "/proc/net/tcp6"]);
+  const reachable = [...said.matchAll(/ (\w+):(\w+) 0+:0000 0A /g)].filter(
+    ([, address = "", port]) =>
+      !/(7F|01000000)$/.test(address) && Number(`0x${port}`) !== agentPort,
+  );
+  return reachable.length > 0 || !said.includes("local_address");
+}
