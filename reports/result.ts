@@ -1,4 +1,5 @@
 import type { Accounting, Anomaly, Progress, Verdict } from "porcupine-ts";
+import type { ApplicationResult, Attribution } from "./application-result.ts";
 import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
 
 // `npm run schemas` turns these types and their doc comments into result.schema.json, which validates every stored run. A new
@@ -101,6 +102,8 @@ export type CheckerResult = {
   readonly accounting?: Accounting;
   /** The class of the first anomaly, as in the report. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
+  /** For a failed check of an application: the suspect edge or service, and the failed calls. */
+  readonly attribution?: Attribution;
   /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */
   readonly progress?: Progress;
   /** For the `assertions` check: all assertions that the run saw, with the failed ones first. */
@@ -138,6 +141,8 @@ export type LongestOutage = {
 
 /** What a run put the system through. */
 export type Exercised = {
+  /** Present for an application: its call graph, and the faults of each service and edge. */
+  readonly application?: ApplicationResult;
   /** How the leader is known: nodes report it, only one accepts writes, several accept writes, or not at all. */
   readonly leader: "reported" | "inferred" | "several" | "unknown";
   /** Another node became the leader and acknowledged a write at `at`, nanoseconds. Empty if no leader is known. */

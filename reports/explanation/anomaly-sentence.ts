@@ -81,7 +81,8 @@ export function dataSoundIn(checks: readonly CheckerResult[]): boolean {
 /** Explains one anomaly in one sentence of at most about 350 characters. */
 export function describeAnomaly(check: CheckerResult, anomaly: Anomaly, all: RunFacts): Explained {
   const plain = explainAnomaly(check, anomaly, all.lookup, all.copies);
-  const facts = { ...all, bands: bandsFor(plain, all) };
+  // An attribution weighs all failed calls, so the fault near this one must not compete with it.
+  const facts = { ...all, bands: check.attribution ? [] : bandsFor(plain, all) };
   const explained = withClock(describeWithoutGroups(check, anomaly, facts), anomaly, facts);
   const { culprit, rival, sentence, cause = "" } = explained;
   const groups = groupClause(facts.groups ?? {}, [culprit?.process, rival?.process]);

@@ -16,6 +16,7 @@ import {
   withClients,
   writtenVersion,
 } from "../wording/describe.ts";
+import { type SuspectView, suspectView } from "../wording/suspect.ts";
 import { endOf, type Lookup, seenBy } from "./anomaly-analysis.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
@@ -63,6 +64,8 @@ export type Focus = {
   readonly serving: Serving | null;
   /** The id of the fault that the summary names. */
   readonly fault: string | null;
+  /** For an application: the faults that coincide with the failures of the whole check. */
+  readonly suspect?: SuspectView;
   /** `index` of the operation that contradicts `operation` most directly. */
   readonly rival: number | null;
   readonly key: string | null;
@@ -170,6 +173,7 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     gap: explained.gap === undefined ? null : `${capitalized(explained.gap)}.`,
     serving: explained.serving,
     fault: explained.fault?.band.id ?? null,
+    ...(check.attribution && { suspect: suspectView(check.attribution, facts.bands) }),
     rival: explained.rival?.index ?? null,
     key,
     shards: shardsOf(explained),

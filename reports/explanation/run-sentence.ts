@@ -19,6 +19,7 @@ import {
 } from "../wording/describe.ts";
 import type { ClusterShape } from "../wording/node-list.ts";
 import { overloadSentence } from "../wording/overload.ts";
+import { suspectClause } from "../wording/suspect.ts";
 import { lookupOf } from "./anomaly-analysis.ts";
 import { headlineOf } from "./anomaly-classes.ts";
 import {
@@ -213,6 +214,7 @@ function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): strin
   const clauses = [
     (phase === null ? "" : `In phase ${phase}: `) +
       withoutStop(exampleOf(check, lostWritesClause(checks), facts)),
+    suspectClause(check.attribution),
     keysClause(checks),
     otherCrashes(checks).map(describeCrash).join(", "),
     otherFailedRestarts(checks, check),

@@ -24,6 +24,7 @@ import {
   heading,
   list,
   paragraph,
+  prose,
   short,
   strong,
   table,
@@ -60,11 +61,22 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
     ...(focus.details === null ? [] : [verbatim(`Details: ${focus.details}`)]),
+    ...suspectBlocks(focus),
     ...logExcerpt(focus),
     ...storyBlocks(focus),
     ...core(focus),
     ...argument(focus),
     ...records(focus),
+  ];
+}
+
+function suspectBlocks({ suspect }: Focus): Block[] {
+  if (suspect === undefined) return [];
+  return [
+    paragraph(strong(`${suspect.title}.`), ...prose(` ${suspect.reason}`)),
+    ...suspect.calls
+      .slice(0, 1)
+      .map((one) => verbatim([one.text, one.fault, ...one.logs].join("\n"))),
   ];
 }
 

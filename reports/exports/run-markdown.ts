@@ -10,7 +10,7 @@ import { formatCount, formatMoment, plural, withClients } from "../wording/descr
 import { exercisedLines } from "../wording/exercised.ts";
 import { faultEvidence } from "../wording/fault-evidence.ts";
 import { type Diagnosis, nextSteps } from "../wording/next-steps.ts";
-import { describeNodes } from "../wording/node-list.ts";
+import { describeTargets } from "../wording/node-list.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
@@ -22,6 +22,7 @@ import {
   heading,
   list,
   paragraph,
+  prose,
   quote,
   shell,
   short,
@@ -195,7 +196,7 @@ function phaseTable(phases: ViewModel["phases"]): Block[] {
 function faults(result: RunResult): Block[] {
   const { faults: all } = result;
   const lines = exercisedLines(result).map(([label, line]) =>
-    paragraph(strong(`${label}:`), text(` ${short(line)}`)),
+    paragraph(strong(`${label}:`), ...prose(` ${short(line)}`)),
   );
   const blocks: Block[] = [heading(2, text("Faults")), ...lines.slice(0, reasonsMax)];
   if (all.length === 0) return [...blocks, paragraph(text("No faults were scheduled."))];
@@ -212,7 +213,7 @@ function faultRow(fault: FaultResult, result: RunResult) {
   const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return [
     text(fault.id),
-    text(short(describeNodes(fault.targets, result)) || "–"),
+    text(short(describeTargets(fault, result)) || "–"),
     moment(fault.injectedAt),
     moment(fault.healedAt),
     text(fault.skipped === null ? effect : "skipped"),

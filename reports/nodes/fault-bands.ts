@@ -1,6 +1,6 @@
 import type { FaultResult, LinkResult } from "../result.ts";
 import { formatMoment, formatValue } from "../wording/describe.ts";
-import { type ClusterShape, describeNodes } from "../wording/node-list.ts";
+import { type ClusterShape, describeNodes, describeTargets } from "../wording/node-list.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
 import { compareNodes } from "./node-order.ts";
 
@@ -118,7 +118,7 @@ function labelOf(fault: FaultResult, cluster: ClusterShape): string {
   const shape = shapeOf(fault);
   const words = [fault.display?.name ?? fault.fault];
   if (shape !== null && shape !== fault.fault) words.push(shape);
-  if (fault.targets.length > 0) words.push(describeNodes(fault.targets, cluster));
+  if (fault.targets.length > 0) words.push(describeTargets(fault, cluster));
   return words.join(" ");
 }
 
@@ -139,8 +139,8 @@ function wordingOf({ fault, detail, display }: FaultResult): Wording {
 }
 
 function shapeOf(fault: FaultResult): string | null {
-  const { shape: named, point, kind, order } = fault.detail;
-  const shape = wordingOf(fault).shape ?? named ?? point ?? kind ?? order;
+  const { shape: named, point, kind, order, signal } = fault.detail;
+  const shape = wordingOf(fault).shape ?? named ?? point ?? kind ?? order ?? signal;
   return typeof shape === "string" ? shape : null;
 }
 

@@ -1,4 +1,5 @@
 import { groupBy } from "../group-by.ts";
+import type { RunResult } from "../result.ts";
 import { formatKey } from "../wording/describe.ts";
 import { type ClusterShape, nameIn } from "../wording/node-list.ts";
 import type { NodeLane } from "./node-lanes.ts";
@@ -8,7 +9,7 @@ import type { ReportedRoles } from "./reported-roles.ts";
 /** Labels the lanes, and groups them by role, then by shard if a node only ever had one, then by zone. */
 export function groupNodes(
   lanes: readonly NodeLane[],
-  { roles, zones }: ClusterShape,
+  { roles, zones, exercised }: ClusterShape & Pick<RunResult, "exercised">,
   reported: ReportedRoles | undefined,
 ): NodeLane[] {
   return groupBy(lanes, ({ node }) => nameIn(roles, node)).flatMap((ofRole) => {
@@ -18,7 +19,9 @@ export function groupNodes(
       );
       const shard = first !== undefined && second === undefined && `shard ${formatKey(first)}`;
       const zone = nameIn(zones, lane.node);
-      const heading = [nameIn(roles, lane.node), shard].filter(Boolean).join(", ");
+      // The nodes of an application are named after their services.
+      const role = exercised?.application ? undefined : nameIn(roles, lane.node);
+      const heading = [role, shard].filter(Boolean).join(", ");
       return { ...lane, ...(heading && { heading }), ...(zone && { zone }) };
     });
     return labelled.sort(

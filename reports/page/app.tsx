@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
+import { Services } from "./application/service-graph.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
 import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-sections.tsx";
 import { LinearizationSection } from "./orders/linearization.tsx";
@@ -88,6 +89,7 @@ export function App({ data }: { data: PageData }): VNode {
       <NothingClaimed result={result} />
       {anomaly}
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
+      <Services result={result} />
       <Exercised result={result} />
       <Timeline timeline={timeline} moves={moves} />
       <Phases phases={view.phases} onShow={(phase) => showPhase(phase, moves)} />

@@ -1,8 +1,11 @@
 import { electorateName } from "porcupine-ts";
+import type { ApplicationResult } from "../application-result.ts";
+import { groupBy } from "../group-by.ts";
 import { faultBands } from "../nodes/fault-bands.ts";
 import type { Exercised, LongestOutage, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";
 import { formatCount, formatMoment, plural } from "./describe.ts";
+import { placeName } from "./node-list.ts";
 import { shortageFigures } from "./overload.ts";
 
 const shownMax = 6;
@@ -22,20 +25,52 @@ export function exercisedLines(result: RunResult): Line[] {
     return ["Skipped", `${[...new Set(faults)].join(", ")}: ${why}`] as const;
   });
   const coverage = describeCoverage(result);
-  return [
-    ...describeUncheckedEnd(result),
-    ...describeEarlyStop(exercised),
+  const ofCluster: Line[] = [
     ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised) + short] as const]),
     ...describeShards(exercised),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...(exercised.stayedDown === undefined ? [] : [describeStayedDown(exercised.stayedDown)]),
     ...describeOutages(exercised),
+  ];
+  return [
+    ...describeUncheckedEnd(result),
+    ...describeEarlyStop(exercised),
+    ...(exercised.application ? describeApplication(exercised.application) : ofCluster),
     ...describeOverload(result),
     ...describePowerLosses(result),
     ...describeShortened(result),
     ...reasons,
     ...(coverage === null ? [] : [["Examined", coverage] as const]),
   ];
+}
+
+export const whyNotTested = {
+  excluded: "excluded by `faults: false`",
+  "no-fault": "no fault took effect",
+  "seen-late": "no faults, because the first traffic came after the warm-up",
+  "not-killed": "not killed. If the data must survive a kill, set `survives: [kill]`",
+  "timeout-not-reached":
+    "the caller never timed out during a delay. If it has a timeout, set `timeouts.call` to it",
+};
+
+function describeApplication({ services, edges, notTested }: ApplicationResult): Line[] {
+  const share = (all: readonly { faults: object }[], noun: string) =>
+    `${all.filter(({ faults }) => Object.keys(faults).length > 0).length} of ${plural(all.length, noun)}`;
+  const lines: Line[] = [
+    ["Tested", `${share(services, "service")} and ${share(edges, "edge")} got faults`],
+  ];
+  for (const all of groupBy(notTested, ({ reason }) => reason)) {
+    const names = firstFew(all.map(({ place }) => placeName(place)));
+    lines.push(["Not tested", `${names}: ${whyNotTested[all[0].reason]}`]);
+  }
+  for (const all of groupBy(edges, ({ silentAfter }) => silentAfter)) {
+    const [names, id] = [firstFew(all.map(placeName)), all[0].silentAfter];
+    if (id !== undefined)
+      lines.push(["Silent", `${names}: the traffic did not resume after ${id}`]);
+  }
+  const exited = services.flatMap(({ service, exits }) => (exits ? `${exits} of ${service}` : []));
+  if (exited.length > 0) lines.push(["Exits", `${firstFew(exited)}, covered by a restart policy`]);
+  return lines;
 }
 
 function describeUncheckedEnd({ interrupted, driver, verdict, checks }: RunResult): Line[] {

@@ -1,5 +1,6 @@
+import type { Place } from "../application-result.ts";
 import { groupBy } from "../group-by.ts";
-import type { RunResult } from "../result.ts";
+import type { FaultResult, RunResult } from "../result.ts";
 
 export type ClusterShape = { readonly [key in "roles" | "zones"]?: RunResult[key] | undefined };
 
@@ -25,11 +26,31 @@ export function describeNodes(
   }
   const parts = groupBy(nodes, (node) => nameIn(roles, node)).map((some) => {
     const role = nameIn(roles, some[0]);
-    if (role === undefined) return some.join(separator);
+    // The nodes of an application are named after their services.
+    if (role === undefined || some[0] === role || some[0].startsWith(`${role}-`))
+      return some.join(separator);
     const all = roles?.[role] ?? [];
     if (some.length > 1 && isWhole(all)) return `all ${role} nodes`;
     if (some.length > namesMax) return `${some.length} of ${all.length} ${role} nodes`;
     return `${some.join(separator)} (${role})`;
   });
   return parts.join(", ");
+}
+
+/** The caller of an application's entry. No Compose service can have this name. */
+export const clients = "test clients";
+
+/** `worker → postgres`, or `postgres`. */
+export function placeName(place: Place): string {
+  return "service" in place ? place.service : `${place.caller} → ${place.callee}`;
+}
+
+export function edgeOf({ detail: { caller, callee } }: Pick<FaultResult, "detail">): Place | null {
+  return typeof caller === "string" && typeof callee === "string" ? { caller, callee } : null;
+}
+
+/** The edge of a fault, or its nodes. */
+export function describeTargets(fault: FaultResult, cluster: ClusterShape): string {
+  const edge = edgeOf(fault);
+  return edge === null ? describeNodes(fault.targets, cluster) : placeName(edge);
 }

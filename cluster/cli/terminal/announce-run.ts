@@ -30,6 +30,7 @@ import {
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
+import type { SuspectView } from "../../../reports/wording/suspect.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { models } from "../../../workloads/models.ts";
 import { currentName } from "../../interfaces/aliases.ts";
@@ -52,7 +53,8 @@ export async function announceRun(
   const { workload, subject, bug, nodes, driver, seed, checks } = result;
   const system =
     bug === null ? withVariantName(subject, result.variant) : `${subject} with planted bug ${bug}`;
-  const size = plural(nodes.length, "node");
+  const services = result.exercised?.application?.services;
+  const size = services ? plural(services.length, "service") : plural(nodes.length, "node");
   output.paragraph(`${workload} · ${system} · ${size} · ${driver} driver · seed ${seed}`);
   for (const text of overloadFirst(result)) output.paragraph(`\n${text}`, "  ");
   // After a disk error the files may be incomplete, and that must not hide the verdict.
@@ -137,6 +139,15 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
   if (focus.details !== null) output.say(`    Details: ${truncated(focus.details, 500)}`);
   if (focus.logged !== null) output.say(["", ...logExcerpt(focus.logged)].join("\n    "));
+  if (focus.suspect !== undefined) printSuspect(output, focus.suspect);
+}
+
+/** The report shows more calls. */
+function printSuspect(output: Output, { title, reason, calls }: SuspectView): void {
+  output.say(`\n  ${title}`);
+  output.paragraph(reason, "    ");
+  for (const { text, fault, logs } of calls.slice(0, 1))
+    output.say([`    For example, at ${text}`, fault, ...logs].join("\n      "));
 }
 
 /** The report shows more lines. */

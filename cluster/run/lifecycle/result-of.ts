@@ -86,6 +86,8 @@ function withPlannedSkips(
     fault,
     reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
   }));
+  // An application lists its untested services itself, and is never stopped as a whole.
+  if (exercised.application) return { ...exercised, skipped: [...skipped, ...exercised.skipped] };
   const isOptedOut = !subject.guarantees.allowsRestartAll && workload.nodes > 1;
   if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
     skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });

@@ -12,6 +12,7 @@ import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import type { Load } from "../run-request.ts";
+import { applicationCoverage } from "./application/coverage.ts";
 import { silentIn } from "./failed-restarts.ts";
 import { missedSeats, seatsIn } from "./missed-seats.ts";
 
@@ -37,6 +38,7 @@ export function exercisedIn(
   });
   const needsMs = tooShortForFailover(workload);
   const exercised = {
+    ...(topology.application && { application: applicationCoverage(topology, load) }),
     leader: leadership.source,
     failovers: leadership.knowsLeader ? leadership.failovers : [],
     ...seatsIn(leadership, workload),

@@ -24,6 +24,7 @@ import { formatMoment } from "../../../reports/wording/describe.ts";
 import { currentName } from "../../interfaces/aliases.ts";
 import { labelsOf } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
+import { attributed } from "./application/attribute.ts";
 import { testsDurability, unsyncedLostIn } from "./durability.ts";
 import type { Evaluation } from "./evaluate-run.ts";
 import { damagedNodes } from "./failed-restarts.ts";
@@ -72,7 +73,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       known === null
         ? checks
         : classified(
-            checks,
+            attributed(checks, run, known.table),
             lookupOf(known.table, locatorFor(ops, roles)),
             options.traces,
             known.copies,
@@ -108,8 +109,10 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
 }
 
 /** What the run did not test, and why. */
-function leftOut({ load, whyNoPowerLoss }: Evaluation["run"], unpromisedFaults: readonly string[]) {
-  const { records, stoppedEarly } = load;
+function leftOut(run: Evaluation["run"], unpromisedFaults: readonly string[]) {
+  const { records, stoppedEarly } = run.load;
+  // The durability of its data stores is not what the test of an application is about.
+  const whyNoPowerLoss = run.topology.application ? undefined : run.whyNoPowerLoss;
   const remaining = stoppedEarly ? records.filter(({ skipped }) => skipped === tooLate) : [];
   const notTested = remaining.map(({ fault }) => currentName("faults", fault));
   const skipped = [

@@ -6,7 +6,8 @@ import { type ComparedRow, compareRuns } from "../../campaign/compare-runs.ts";
 import type { CompareData } from "../../campaign/page-data.ts";
 import { fileHref } from "../../wording/campaign-format.ts";
 import { plural } from "../../wording/describe.ts";
-import { OutcomeChip, prose } from "./marks.tsx";
+import { prose } from "../shared/prose.tsx";
+import { OutcomeChip } from "./marks.tsx";
 
 type Side = { readonly run: CampaignRun; readonly report: string | null };
 

@@ -3,7 +3,7 @@ import { type Outcome, outcomes } from "../../campaign/campaign.ts";
 import type { OutcomeCounts } from "../../campaign/cells.ts";
 import { type Finding, isSeen } from "../../campaign/findings/findings-over.ts";
 import { stateNames } from "../../campaign/findings/list-findings.ts";
-import { capitalized, formatCount, splitCode } from "../../wording/describe.ts";
+import { capitalized, formatCount } from "../../wording/describe.ts";
 import { verdictMarks } from "../../wording/verdict-mark.ts";
 
 /** A symbol for each outcome, so that none is identified by colour alone. */
@@ -13,11 +13,6 @@ export const outcomeMarks: Readonly<Record<Outcome, string>> = {
   // A dash before a count would read as a minus sign.
   skipped: "⊘",
 };
-
-/** A message, with the parts between backticks as code. */
-export function prose(text: string): (string | VNode)[] {
-  return splitCode(text).map((part, at) => (at % 2 === 0 ? part : <code key={at}>{part}</code>));
-}
 
 /** Mark and word. */
 export function OutcomeChip({ outcome }: { outcome: Outcome }): VNode {

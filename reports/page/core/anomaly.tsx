@@ -8,6 +8,7 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
+import { Suspect } from "../application/suspect.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { numeric, Table } from "../shared/table.tsx";
 import { Argument } from "../transactions/argument.tsx";
@@ -60,6 +61,7 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
+      {focus.suspect && <Suspect suspect={focus.suspect} onSelect={onSelect} />}
       {focus.details !== null && <pre class="last-lines">Details: {focus.details}</pre>}
       {focus.logged !== null && <LogExcerpt logged={focus.logged} />}
       {focus.lastLines.length > 0 && (

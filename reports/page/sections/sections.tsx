@@ -6,9 +6,10 @@ import { checkName } from "../../wording/check-name.ts";
 import { formatCount, formatMoment, plural, withClients } from "../../wording/describe.ts";
 import { exercisedLines } from "../../wording/exercised.ts";
 import { faultEvidence } from "../../wording/fault-evidence.ts";
-import { describeNodes } from "../../wording/node-list.ts";
+import { describeTargets } from "../../wording/node-list.ts";
 import { overloadFirst } from "../../wording/overload.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
+import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 import { Figures } from "./figures.tsx";
 
@@ -36,7 +37,7 @@ export function NothingClaimed({ result }: { result: RunResult }): VNode | null 
       <p class="meaning">{isVacuous ? meanings.vacuous : meanings.unknown}</p>
       <ul>
         {[...overloadFirst(result), ...reasons, ...result.environment].map((reason) => (
-          <li key={reason}>{reason}</li>
+          <li key={reason}>{prose(reason)}</li>
         ))}
       </ul>
     </Section>
@@ -52,7 +53,7 @@ export function Exercised({ result }: { result: RunResult }): VNode | null {
       <ul>
         {lines.map(([label, text]) => (
           <li key={text}>
-            <b>{label}:</b> {text}
+            <b>{label}:</b> {prose(text)}
           </li>
         ))}
       </ul>
@@ -83,7 +84,7 @@ export function Faults({ view }: { view: ViewModel }): VNode {
             <FaultRow
               key={fault.id}
               fault={fault}
-              targets={describeNodes(fault.targets, view.result)}
+              targets={describeTargets(fault, view.result)}
               met={view.operationsDuring[fault.id]}
               isGone={!environment.some((trouble) => isNotGone(trouble, fault.id))}
             />
@@ -114,7 +115,7 @@ function SkippedFaults({ faults }: { faults: readonly FaultResult[] }) {
       <ul>
         {faults.map(({ id, skipped }) => (
           <li key={id}>
-            {id}: {skipped}
+            {id}: {prose(skipped ?? "")}
           </li>
         ))}
       </ul>
@@ -132,7 +133,7 @@ type FaultRowProps = {
 
 function FaultRow({ fault, targets, met, isGone }: FaultRowProps) {
   const from = fault.injectedAt;
-  const shape = fault.detail["shape"] ?? fault.detail["kind"];
+  const shape = fault.detail["shape"] ?? fault.detail["kind"] ?? fault.detail["signal"];
   const effect = { true: "✓ yes", false: "✕ no", null: "not verified" }[`${fault.effective}`];
   return (
     <tr>
@@ -191,7 +192,7 @@ export function Checks({ result: { checks, writes } }: { result: RunResult }): V
               <span class={`chip ${check.verdict}`}>{check.verdict}</span>
             </td>
             <td>
-              {withClients(check.summary)}
+              {prose(withClients(check.summary))}
               {check.accounting && <div>Examined {describeAccounting(check.accounting)}</div>}
             </td>
             <td class="figures">
@@ -241,7 +242,7 @@ export function Environment({ result }: { result: RunResult }): VNode {
       {troubles.length > 0 && (
         <ul class="troubles">
           {troubles.map((trouble) => (
-            <li key={trouble}>{trouble}</li>
+            <li key={trouble}>{prose(trouble)}</li>
           ))}
         </ul>
       )}

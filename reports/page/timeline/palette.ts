@@ -31,6 +31,11 @@ const faultHues = new Map([
   ["throttle-cpu", 8],
   ["limit-memory", 8],
   ["upgrade", 9],
+  ["drop-requests", 1],
+  ["delay-responses", 3],
+  ["refuse-requests", 4],
+  ["kill-caller", 8],
+  ["lose-responses", 9],
 ]);
 
 /** Reads the current colours, which depend on the colour scheme. */

@@ -7,7 +7,7 @@ import { type VariantValue, variantsOfFinding } from "../../../campaign/variants
 import { type AnomalyClass, classNamed } from "../../../explanation/anomaly-classes.ts";
 import { fileHref, formatDay } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
-import { prose } from "../marks.tsx";
+import { prose } from "../../shared/prose.tsx";
 import { Command } from "../runs.tsx";
 
 export type DetailsProps = {

@@ -10,8 +10,9 @@ import { type FindingLists, listTitles } from "../../../campaign/findings/list-f
 import { isKnown } from "../../../campaign/findings/notes.ts";
 import { fileHref, formatShare } from "../../../wording/campaign-format.ts";
 import { formatCount, plural, splitClause } from "../../../wording/describe.ts";
+import { prose } from "../../shared/prose.tsx";
 import { Section } from "../../shared/table.tsx";
-import { prose, StateTag, titleOfFinding } from "../marks.tsx";
+import { StateTag, titleOfFinding } from "../marks.tsx";
 import { Cause, type DetailsProps, FindingDetails } from "./finding-diagnosis.tsx";
 
 type ListProps = DetailsProps & {

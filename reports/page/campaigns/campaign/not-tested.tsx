@@ -4,8 +4,8 @@ import { runInWords } from "../../../campaign/cells.ts";
 import type { UntestedRuns } from "../../../campaign/untested-runs.ts";
 import { fileHref } from "../../../wording/campaign-format.ts";
 import { asSentence, plural } from "../../../wording/describe.ts";
+import { prose } from "../../shared/prose.tsx";
 import { Section } from "../../shared/table.tsx";
-import { prose } from "../marks.tsx";
 
 const reasonsMax = 3;
 

@@ -1,0 +1,92 @@
+import assert from "node:assert/strict";
+import type { Anomaly, CheckedLog } from "porcupine-ts";
+import t from "tap";
+import { symptomsOf } from "../../../../reports/campaign/files/digest.ts";
+import { tableOf } from "../../../../reports/operations/table-builder.ts";
+import { suspectClause, suspectView } from "../../../../reports/wording/suspect.ts";
+import { addSecret } from "../../../interfaces/secrets.ts";
+import { applicationRun, type Planned } from "../../testing/application-run.ts";
+import { attributed } from "./attribute.ts";
+
+const faults: Planned[] = [
+  [5, "refuse-requests", "api db"],
+  [6.5, "kill-caller", "worker queue"],
+  [10, "kill", "db"],
+  [13, "lose-responses", "worker queue"],
+  [16, "drop-requests", "api db"],
+  [18, "lose-responses", "api db"],
+  [25, "drop-requests", "api queue", { effective: null, missed: "no traffic" }],
+];
+const plain = applicationRun(faults);
+const range = (from: number, to: number) => Array.from({ length: to - from }, (_, n) => from + n);
+
+function attribute(anomaly: Anomaly, run = plain, logs: CheckedLog[] = []) {
+  const check = {
+    checker: "c",
+    verdict: "invalid",
+    summary: "",
+    anomalies: [anomaly],
+    tookMs: 0,
+  } as const;
+  const checks = attributed([check], { ...run, logs: () => logs }, tableOf(run.load.ops));
+  assert(checks[0]?.attribution);
+  return { ...checks[0].attribution, symptoms: symptomsOf({ checks }) };
+}
+
+t.test("the suspect has the faults that coincide best with all failed calls", async (t) => {
+  const cases: [string, number[], string][] = [
+    ["during a fault", [55], "suspect: api → db"],
+    ["queued work meets the next fault", [62], "suspect: worker → queue"],
+    ["the first call does not decide", [52, 64, 129], "suspect: worker → queue"],
+    ["a broken connection outlasts its fault", [111], "suspect: db"],
+    ["everything fails from some moment on", [20, ...range(104, 300)], "suspect: db"],
+    ["one of two replicas fails from then on", range(52, 150).map((n) => 2 * n), "suspect: db"],
+    ["everything fails from the start", range(1, 300), "no fault was active"],
+    ["a fault without traffic", [255], "no fault was active"],
+    ["mostly without faults", [10, 55, 280], "no fault was active during most of the failed calls"],
+  ];
+  for (const [title, numbers, expected] of cases) {
+    const found = attribute(plain.failed(numbers));
+    t.equal(suspectClause(found), expected, title);
+    t.same(found.symptoms, [{ checker: "c", class: "custom", rule: null }], "the same finding");
+  }
+  t.equal(
+    suspectView(attribute(plain.failed([10, 52, 64, 129])), []).reason,
+    "2 of 4 failed calls ran during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
+      "1 while no fault was active). This is a coincidence in time, not proof of the cause.",
+  );
+});
+
+t.test("an outage points to the fault at its start, and a crash to no later fault", async (t) => {
+  const down = applicationRun(faults, { downFrom: 10.5 });
+  const outage = attribute({ kind: "stuck", since: 26e9, related: [] }, down);
+  t.match(outage, { basis: "onset", faults: ["kill-3"] });
+
+  const detail = { kind: "exit", reason: "", isCorrupt: false } as const;
+  const crash = attribute({ kind: "gave-up", time: 6.4e9, related: [], detail });
+  t.same(crash.faults, ["refuse-requests-1"]);
+});
+
+t.test("an invariant leads to calls through its values, or else to a silent edge", async (t) => {
+  const output = (observed: string): Anomaly => ({ kind: "custom", related: [], observed });
+  t.match(attribute(output("v105|2\nipv4 v55x")), { failed: 1, suspect: { service: "db" } });
+  t.match(attribute(output("17")), { basis: "none", suspect: null });
+
+  const edges = [{ caller: "worker", callee: "db", perSecond: 9, silentAfter: "kill-3" }];
+  const silent = attribute(output("17"), applicationRun(faults, { edges }));
+  t.match(silent, { basis: "silence", faults: ["kill-3"] });
+});
+
+t.test("log lines match whole values, and are capped, masked and escaped", async (t) => {
+  addSecret("attribution-password");
+  const log = (node: string, texts: string[]) => ({ node, lines: texts.map((text) => ({ text })) });
+  const found = attribute(plain.failed([2]), plain, [
+    log("api", ["v21", "GET /v2/x", "node v2.1", "dev2", "job_v2 attribution-password\u0007"]),
+    log("db", [`${"x".repeat(900)} v2 ${"y".repeat(900)}`, ...Array(8).fill("ref=v2.")]),
+  ]);
+
+  const [first, long, ...rest] = suspectView(found, []).calls[0]?.logs ?? [];
+  t.equal(first, "api | job_v2 ***\\u0007");
+  t.match(long, /^db {2}\| …x{149} v2 y{145}…$/);
+  t.same(rest, [...Array(5).fill("db  | ref=v2."), "3 more lines in logs/"]);
+});

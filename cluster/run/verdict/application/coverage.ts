@@ -1,0 +1,89 @@
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type {
+  ApplicationResult,
+  NotTested,
+  Place,
+} from "../../../../reports/application-result.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import { clients, edgeOf, placeName } from "../../../../reports/wording/node-list.ts";
+import type { CallsLine, ObservedEdge } from "../../../interfaces/calls.ts";
+import { labelOf, type Topology } from "../../../interfaces/topology.ts";
+import type { Load } from "../../run-request.ts";
+
+export function observedEdges({ ops }: Load): readonly ObservedEdge[] {
+  const line = ops.findLast(({ process, f }) => process === "nemesis" && f === "calls");
+  return (line?.value as CallsLine | undefined)?.edges ?? [];
+}
+
+function servicesOf(nodes: readonly string[], { roles }: Topology): string[] {
+  return [...new Set(nodes.flatMap((node) => labelOf(roles, node) ?? []))];
+}
+
+/** The edges or services that a fault acts on. */
+export function placesOf(
+  record: FaultRecord,
+  topology: Topology,
+  edges: readonly ObservedEdge[],
+): Place[] {
+  const edge = edgeOf(record);
+  if (edge !== null) return [edge];
+  const { cut = [], slow = [], lossy = [], reset = [], degraded = [] } = record.effect;
+  const links = [...cut, ...slow, ...lossy, ...reset, ...degraded];
+  if (links.length > 0) {
+    const pairs = links.map(({ from, to }) => servicesOf([from, to], topology).sort().join());
+    return edges
+      .filter(({ caller, callee }) => pairs.includes([...new Set([caller, callee])].sort().join()))
+      .map(({ caller, callee }) => ({ caller, callee }));
+  }
+  // A fault without marks only affects client traffic.
+  const isOnClients = Object.keys(record.effect).length === 0;
+  return servicesOf(record.targets, topology).map((service) =>
+    isOnClients ? { caller: clients, callee: service } : { service },
+  );
+}
+
+/** The services and edges of an application, with the faults that they got and those that they did not get. */
+export function applicationCoverage(topology: Topology, load: Load): ApplicationResult {
+  const { excluded = [], unkillable = [] } = topology.application ?? {};
+  const observed = observedEdges(load);
+  const hits = load.records
+    .filter(({ effective }) => effective === true)
+    .map((record) => ({ record, names: placesOf(record, topology, observed).map(placeName) }));
+  const faultsOn = (place: Place) =>
+    hits.flatMap(({ record, names }) => (names.includes(placeName(place)) ? record : []));
+  const tally = (place: Place) =>
+    Object.fromEntries(groupBy(faultsOn(place), kindOf).map((all) => [kindOf(all[0]), all.length]));
+  const notTested: NotTested[] = [];
+
+  const services = Object.entries(topology.roles ?? {}).map(([service, nodes]) => {
+    const place = { service };
+    const own = faultsOn(place);
+    const wasKilled = own.some((record) => record.effect.down && kindOf(record) !== "restart");
+    if (excluded.includes(service)) notTested.push({ place, reason: "excluded" });
+    else if (own.length === 0) notTested.push({ place, reason: "no-fault" });
+    if (unkillable.includes(service) && !excluded.includes(service) && !wasKilled)
+      notTested.push({ place, reason: "not-killed" });
+    const exits = load.exits.filter((exit) => exit.isStartedAgain && nodes.includes(exit.node));
+    return { service, faults: tally(place), exits: exits.length };
+  });
+
+  const entries = servicesOf(topology.entry ?? [], topology).map(
+    (callee): ObservedEdge => ({ caller: clients, callee, perSecond: 1 }),
+  );
+  const edges = [...entries, ...observed].map(({ caller, callee, perSecond, silentAfter }) => {
+    const place = { caller, callee };
+    const own = faultsOn(place);
+    const delays = own.filter(({ fault }) => fault === "delay-responses");
+    const isExcluded = excluded.includes(caller) || excluded.includes(callee);
+    const reason = isExcluded ? "excluded" : perSecond === 0 ? "seen-late" : "no-fault";
+    if (own.length === 0) notTested.push({ place, reason });
+    if (delays.length > 0 && delays.every(({ looks }) => looks.after?.["abandoned"] === 0))
+      notTested.push({ place, reason: "timeout-not-reached" });
+    return { ...place, faults: tally(place), ...(silentAfter && { silentAfter }) };
+  });
+  return { services, edges, notTested };
+}
+
+function kindOf({ fault, detail }: FaultRecord): string {
+  return detail["signal"] === "SIGTERM" ? "restart" : fault;
+}

@@ -1,0 +1,73 @@
+import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+
+export type Call = {
+  readonly op: Op;
+  readonly from: number;
+  to: number;
+  isServed: boolean;
+  readonly values: readonly string[];
+};
+
+/** The calls that one failure may stem from, such as a booking and its cancellation, in time order. */
+export type Failure = readonly [Call, ...Call[]];
+
+/** `v42`, but no part of `v421`, `ipv4`, `v20.1` or `/api/v1/`. */
+export const uniqueValue: RegExp = /(?<![a-zA-Z\d])(?!(?<=\/)v[1-3]\/)v\d+(?![a-zA-Z\d]|\.\d)/g;
+
+/** Failures with fewer successful calls than this between them are one streak. One of several replicas may still work. */
+const streakGap = 12;
+const streakMin = 10;
+
+export function callsIn(ops: readonly Op[]): Call[] {
+  const calls: Call[] = [];
+  const open = new Map<Op["process"], Call>();
+  for (const op of ops) {
+    if (op.type === "invoke") {
+      const values = JSON.stringify(op.value)?.match(uniqueValue) ?? [];
+      const call = { op, from: op.time, to: op.time, isServed: false, values };
+      calls.push(call);
+      open.set(op.process, call);
+    } else Object.assign(open.get(op.process) ?? {}, { to: op.time, isServed: isServed(op) });
+  }
+  return calls;
+}
+
+/** The calls that a check lists, or else those whose unique values it quotes. */
+export function failuresIn({ anomalies, stats }: CheckerResult, calls: readonly Call[]): Failure[] {
+  const named = anomalies.flatMap(({ operation, related }) => [operation, ...related]);
+  // A check keeps only its first anomalies.
+  const indexes = new Set([stats?.["failedCalls"] ?? named].flat());
+  const listed = calls.filter(({ op }) => indexes.has(op.index));
+  const quoted = new Set(anomalies.flatMap(({ observed }) => observed?.match(uniqueValue) ?? []));
+  const found =
+    listed.length > 0 ? listed : calls.filter(({ values }) => values.some((v) => quoted.has(v)));
+  // A read only reveals the damage, possibly much later.
+  const writes = found.filter(({ op }) => !isReadOnly(op));
+  return groupBy(writes.length > 0 ? writes : found, (call) => call.values.join() || call);
+}
+
+/** The longest series of unserved calls of one operation around `sinceNs`. Other operations may not need the broken service. */
+export function outageAt(sinceNs: number, calls: readonly Call[]): Failure[] {
+  const series = groupBy(calls, ({ op }) => op.f).map((all) => {
+    const rest = all.slice(all.findLastIndex((call) => call.isServed && call.from <= sinceNs) + 1);
+    const end = rest.findIndex((call) => call.isServed);
+    return end < 0 ? rest : rest.slice(0, end);
+  });
+  return (series.sort((a, b) => b.length - a.length)[0] ?? []).map((call) => [call]);
+}
+
+/** The streak of failures that lasts until the end of the load, if most failures are in it. Otherwise empty. */
+export function finalStreak(failures: readonly Failure[], calls: readonly Call[]): Failure[] {
+  const failed = new Set(failures.flat());
+  const [commonest] = groupBy([...failed], ({ op }) => op.f).sort((a, b) => b.length - a.length);
+  let [sinceNs, gap] = [Number.POSITIVE_INFINITY, 0];
+  for (const call of calls.toReversed()) {
+    if (failed.has(call)) [sinceNs, gap] = [call.from, 0];
+    else if (call.isServed && call.op.f === commonest?.[0].op.f) gap += 1;
+    if (gap === streakGap) break;
+  }
+  const streak = failures.filter(([first]) => first.from >= sinceNs);
+  return streak.length >= Math.max(streakMin, failures.length / 2) ? streak : [];
+}

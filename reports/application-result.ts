@@ -1,0 +1,67 @@
+// The parts of `result.json` that only the run of an application has.
+
+/** An edge of the call graph, or a service. Whitewater's own clients are the caller `test clients`. */
+export type Place =
+  | { readonly caller: string; readonly callee: string }
+  | { readonly service: string };
+
+/** The number of effective faults of each kind. A kill with the stop signal counts as `restart`. */
+export type FaultTally = Readonly<Record<string, number>>;
+
+export type ServiceResult = {
+  readonly service: string;
+  readonly faults: FaultTally;
+  /** How often the service exited by itself and its restart policy started it again. */
+  readonly exits: number;
+};
+
+export type EdgeResult = {
+  readonly caller: string;
+  readonly callee: string;
+  readonly faults: FaultTally;
+  /** The id of the fault after which the traffic did not resume. */
+  readonly silentAfter?: string;
+};
+
+export type NotTested = {
+  readonly place: Place;
+  readonly reason: "excluded" | "no-fault" | "seen-late" | "not-killed" | "timeout-not-reached";
+};
+
+export type ApplicationResult = {
+  readonly services: readonly ServiceResult[];
+  readonly edges: readonly EdgeResult[];
+  readonly notTested: readonly NotTested[];
+};
+
+export type FailedCall = {
+  /** The history index of the invocation. */
+  readonly index: number;
+  /** When it was sent, in nanoseconds. */
+  readonly at: number;
+  readonly text: string;
+  /** The id of the fault at that time. Null if there was none. */
+  readonly fault: string | null;
+  /** The first log lines of each node that mention a unique value of the call. */
+  readonly logs: readonly { readonly node: string; readonly text: string }[];
+  readonly omittedLines: number;
+};
+
+/** The faults that coincide with the failures of a check. That does not prove that they are the cause. */
+export type Attribution = {
+  /** Null if no fault was active, or if the time of the failures is unknown. */
+  readonly suspect: Place | null;
+  /**
+   * `calls`: the times of all failed calls. `onset`: the first of them, because the failures never stopped. `silence`: traffic
+   * that did not resume. `event`: the time of a crash or an error. `none`: nothing has a time.
+   */
+  readonly basis: "calls" | "onset" | "silence" | "event" | "none";
+  /** The ids of the suspect's faults that coincide with failures. */
+  readonly faults: readonly string[];
+  /** The number of failed calls. */
+  readonly failed: number;
+  /** How many of them coincide with the faults of each place, with the suspect first. */
+  readonly places: readonly { readonly place: Place; readonly calls: number }[];
+  /** Up to five examples. */
+  readonly calls: readonly FailedCall[];
+};
