@@ -1,4 +1,5 @@
 import type { Electorate } from "porcupine-ts";
+import type { ObservedEdge } from "../cluster/interfaces/calls.ts";
 import type { Capability, Control, Done } from "../cluster/interfaces/control.ts";
 import type { Clock, Json, NodeName } from "../cluster/interfaces/node-env.ts";
 import type { Rng } from "../cluster/interfaces/rng.ts";
@@ -28,6 +29,8 @@ export type ClusterView = {
   readonly topology: Topology;
   /** Empty unless the cluster has shards or several leaders. `leader` is then one of their leaders. */
   readonly electorates: readonly ElectorateView[];
+  /** The call graph of an application. */
+  readonly edges?: readonly ObservedEdge[];
   /** The nodes that a fault has stopped, or that are down for any other reason. */
   readonly down: ReadonlySet<NodeName>;
   /** The effects of the other instances. Query them with `marked`. */
@@ -147,6 +150,8 @@ export type FaultTraits = {
   readonly hasOwnTo?: true;
   /** Set if its probes cannot distinguish two instances that overlap. */
   readonly isExclusive?: boolean;
+  /** Set if it takes a `caller` and a `callee` instead of nodes. */
+  readonly onEdge?: "traps" | "kills-caller";
   /** Set if it cuts the power. Its targets must recover from the files that are left. */
   readonly cutsPower?: true;
   /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */
@@ -200,7 +205,9 @@ export type Fault = FaultTraits & {
    */
   effectOf?(
     instance: Instance,
-    view: Pick<ClusterView, "nodes" | "faultLimits" | "hasRealDisks">,
+    view: Pick<ClusterView, "nodes" | "faultLimits" | "hasRealDisks"> & {
+      readonly topology?: Pick<Topology, "roles"> | undefined;
+    },
   ): Effect | string;
   /**
    * Creates one instance, taking all randomness from `rng`. Returns a short reason if there is no target, such as `no leader

@@ -4,18 +4,23 @@ import { fault as clock } from "./faults/clock.ts";
 import { fault as clog } from "./faults/clog.ts";
 import { fault as crash } from "./faults/crash.ts";
 import { fault as crashPoint } from "./faults/crash-point.ts";
+import { fault as delayResponses } from "./faults/delay-responses.ts";
 import { fault as disk } from "./faults/disk.ts";
+import { fault as dropRequests } from "./faults/drop-requests.ts";
 import { fault as kill } from "./faults/kill.ts";
+import { fault as killCaller } from "./faults/kill-caller.ts";
 import { fault as lateMessages } from "./faults/late-messages.ts";
 import { fault as lateRequests } from "./faults/late-requests.ts";
 import { fault as limitMemory } from "./faults/limit-memory.ts";
 import { fault as loseMessages } from "./faults/lose-messages.ts";
+import { fault as loseResponses } from "./faults/lose-responses.ts";
 import { fault as lossyLinks } from "./faults/lossy-links.ts";
 import { fault as membership } from "./faults/membership.ts";
 import { fault as order } from "./faults/order.ts";
 import { fault as partition } from "./faults/partition.ts";
 import { fault as pause } from "./faults/pause.ts";
 import { fault as powerLoss } from "./faults/power-loss.ts";
+import { fault as refuseRequests } from "./faults/refuse-requests.ts";
 import { fault as reset } from "./faults/reset.ts";
 import { fault as slowLinks } from "./faults/slow-links.ts";
 import { fault as throttleCpu } from "./faults/throttle-cpu.ts";
@@ -29,18 +34,23 @@ const builtIn: readonly Fault[] = [
   clog,
   crash,
   crashPoint,
+  delayResponses,
   disk,
+  dropRequests,
   kill,
+  killCaller,
   lateMessages,
   lateRequests,
   limitMemory,
   loseMessages,
+  loseResponses,
   lossyLinks,
   membership,
   order,
   partition,
   pause,
   powerLoss,
+  refuseRequests,
   reset,
   slowLinks,
   throttleCpu,

@@ -1,4 +1,11 @@
-import type { Capability, Control, Done, Link, LinkState } from "../interfaces/control.ts";
+import type {
+  CallControl,
+  Capability,
+  Control,
+  Done,
+  Link,
+  LinkState,
+} from "../interfaces/control.ts";
 import { type Counters, noCounters } from "../interfaces/counters.ts";
 import type { LinkShape } from "../interfaces/link-shape.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
@@ -25,6 +32,8 @@ export type RealLinks = {
   cut(links: readonly Link[]): Promise<unknown>;
   join(links: readonly Link[]): Promise<unknown>;
   probe(links: readonly Link[]): Promise<readonly LinkState[]>;
+  readonly reset?: (links: readonly Link[]) => Promise<unknown>;
+  readonly calls?: CallControl;
   /** Absent if links can only be cut. */
   readonly shaping?: {
     shape(links: readonly Link[], shape: LinkShape | null): Promise<void>;
@@ -38,11 +47,13 @@ export function createRealControl(
   links: RealLinks,
   proxy: ClientProxy | null,
 ): Control {
-  const { shaping } = links;
+  const { shaping, reset, calls } = links;
   const count = proxy?.count;
   return {
     shapeLinks: (_links, _shape, done) => done(unsupported("shape the links between nodes")),
-    resetLinks: (_links, done) => done(unsupported("reset connections")),
+    resetLinks: (some, done) =>
+      reset ? finish(reset(some), done) : done(unsupported("reset connections")),
+    ...(calls && { calls }),
     setDisk: (_node, _shape, done) => done(unsupported("inject disk faults")),
     losePower: (_node, _survives, done) => done(unsupported("simulate a power loss")),
     crashAt: (_node, _point, done) => done(unsupported("crash a node at a crash point")),

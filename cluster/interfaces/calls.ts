@@ -10,3 +10,33 @@ export type ObservedEdge = Edge & {
 
 /** The value of a `calls` line in the history. Each line replaces the previous one. */
 export type CallsLine = { readonly edges: readonly ObservedEdge[] };
+
+export function edgeName({ caller, callee }: Edge): string {
+  return `${caller} → ${callee}`;
+}
+
+/** What happens to the TCP connections of an edge. A trap sits at the receiver, so it also catches connections that are open. */
+export type Trap = {
+  readonly side: "requests" | "responses";
+  /** `reset` discards a message and resets its connection. For requests, it also refuses new connections. */
+  readonly action: "reset" | "drop" | "hold";
+  /** A random number of messages, up to this, first passes on each connection. */
+  readonly passMax: number;
+};
+
+/** What the latest trap on some links did. */
+export type TrapState = {
+  readonly isSet: boolean;
+  /** The affected connections. */
+  readonly caught: number;
+  /** The connections that the receiver closed while their messages were held. Known once the trap is removed. */
+  readonly abandoned: number;
+};
+
+export function sumOfTraps(states: readonly TrapState[]): TrapState {
+  return {
+    isSet: states.some(({ isSet }) => isSet),
+    caught: states.reduce((sum, { caught }) => sum + caught, 0),
+    abandoned: states.reduce((sum, { abandoned }) => sum + abandoned, 0),
+  };
+}

@@ -1,3 +1,4 @@
+import type { Trap, TrapState } from "./calls.ts";
 import type { ContainerPlan } from "./container.ts";
 import type { Counters } from "./counters.ts";
 import type { Deployment, RealDeployment } from "./deployment.ts";
@@ -51,6 +52,8 @@ const realCapabilities = [
   "limit-memory",
   "upgrade",
   "exec",
+  // Observing the calls between services, and faults on them.
+  "calls",
 ] as const;
 
 /** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
@@ -112,6 +115,18 @@ export const crashPoints = [
   "after-replace",
 ] as const;
 export type CrashPoint = (typeof crashPoints)[number];
+
+/** Links lead from the caller's node to the callee's. */
+export type CallControl = {
+  /** The requests and responses since the boot, by `linkKey`. */
+  count(done: (error: Error | null, counts: Readonly<Record<string, number>>) => void): void;
+  setTrap(links: readonly Link[], trap: Trap, isSet: boolean, done: Done): void;
+  probeTrap(
+    links: readonly Link[],
+    trap: Trap,
+    done: (error: Error | null, state: TrapState) => void,
+  ): void;
+};
 
 /** Runs a program in a node until it exits or `signal` is aborted. Resolves with its output, or rejects if it fails. */
 export type Exec = (
@@ -199,6 +214,8 @@ export type Control = {
   readonly versions?: VersionControl;
   /** Present if the system file has `join` and `leave`. */
   readonly members?: MemberControl;
+  /** Present with `calls`. */
+  readonly calls?: CallControl;
   /** Present with `exec`. */
   readonly exec?: Exec;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */

@@ -8,6 +8,8 @@ export type Timeouts = {
   readonly restartMs: number;
   /** How long the default schedule holds a fault while it waits for a failover. */
   readonly failoverMs: number;
+  /** The longest timeout of a call from one service to another. */
+  readonly callMs?: number;
   /** For one client operation. Absent: the workload's default applies. */
   readonly operationMs?: number;
   /** From the end of an outage until the system serves requests. Absent: the workload's default applies. */

@@ -6,6 +6,7 @@ import { formatCheck } from "../../workloads/reader/check-entries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
+import { applicationFaults, applicationRatePerSecond, promisedWith } from "./application-faults.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -113,7 +114,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const { name, promise, checkOptions } = system;
   const model = system.model === customModel ? null : (system.model as ModelName);
   const { keys, operations, ratePerSecond } = model === null ? customLoad : models[model].load;
-  const nodes = nodeNames(system.nodesDefault);
+  const nodes = nodeNames(system.nodesDefault, system);
   const topology = system.topology(nodes);
   const requests = Object.values(system.leaders ?? [system.leader]).filter((one) => one !== false);
   const hasShards = topology.shards !== undefined || requests.some((one) => one?.shards);
@@ -130,6 +131,9 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const unpromised = unpromisedFaults(system);
   const isPromised = (fault: string): boolean =>
     fault === "power-loss" ? promises(system, fault) : !unpromised.includes(fault);
+  const faults = topology.application
+    ? applicationFaults(topology, system.timeouts)
+    : scheduleOf(system, topology);
   return {
     // A workload's name is in kebab-case, but a system may be called `MyStore` or `nats-2.9.10`.
     name:
@@ -139,12 +143,13 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
         ?.join("-") ?? "default",
     system: name,
     ...(model !== null && { model }),
+    ...(topology.application && { rate: `${applicationRatePerSecond}/s` }),
     ...(ratePerSecond !== undefined && { rate: `${ratePerSecond}/s` }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
     nemesis: {
       sequential: true,
-      faults: scheduleOf(system, topology).filter(({ fault }) => isPromised(fault)),
+      faults: faults.filter(({ fault }) => isPromised(promisedWith[fault] ?? fault)),
     },
     ...(needsNoPause && { after: { settle: "0s" } }),
     check: [

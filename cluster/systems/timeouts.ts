@@ -7,8 +7,10 @@ import { defaultStartMs, durationText, type Timeouts } from "../interfaces/timeo
 type WithDefault = Record<"setup" | "restart" | "failover", string>;
 
 export type TimeoutsConfig = Readonly<
-  Partial<WithDefault & Record<"start" | "operation" | "recovery", string>>
+  Partial<WithDefault & Record<"start" | "call" | "operation" | "recovery", string>>
 >;
+
+export const callDefaultMs = 2000;
 
 const keys = {
   start: key(
@@ -27,6 +29,10 @@ const keys = {
     "60s",
   ),
   failover: key(duration, "How long the default run waits for another node to take over.", "30s"),
+  call: key(
+    duration,
+    `The longest timeout with which an application's services call each other. The default run delays responses beyond it. Default: \`${durationText(callDefaultMs)}\`.`,
+  ),
   operation: key(
     duration,
     "The limit for one client operation, unless the workload sets `timeout`. It also raises the limits for status requests and for operations during startup. Default: `1s`.",
@@ -60,6 +66,7 @@ export function parseTimeouts(
     setupMs: waitMs("setup"),
     restartMs: waitMs("restart"),
     failoverMs: parseDurationMs(filled.failover),
+    ...(written.call !== undefined && { callMs: parseDurationMs(written.call) }),
     ...(operation !== undefined && { operationMs: parseDurationMs(operation) }),
     ...(recovery !== undefined && { recoveryMs: parseDurationMs(recovery) }),
   };

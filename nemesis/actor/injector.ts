@@ -71,6 +71,7 @@ export class Injector {
       electorates: options.electorates,
       isStarting: () => !options.simulated && options.clock.now() - this.startedNs < firstReportsNs,
       roster,
+      calls: options.calls,
       faultLimits: "within",
       hasRealDisks: control.probeDisk !== undefined,
       effects: () => this.active.effects(),
@@ -179,12 +180,12 @@ export class Injector {
   }
 
   #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {
-    const { clock, roster } = this.#options;
+    const { clock, roster, calls } = this.#options;
     const requests = own ?? this.#options;
     const { status } = requests;
     const admin = createAdmin(this.known, { status, clock }, requests);
     return {
-      fault,
+      fault: calls?.needingTraffic(fault) ?? fault,
       instance,
       context: { control: this.#sharedControl.forInstance(id), clock, status, admin },
       others: () => this.active.othersThan(id),

@@ -1,5 +1,6 @@
 import { type Electorate, electorateName } from "porcupine-ts";
 import { currentName } from "../../cluster/interfaces/aliases.ts";
+import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
 import type { NemesisLine, Triggered } from "../verdict/fault-records.ts";
@@ -16,14 +17,16 @@ export function progressText(
   );
   const { fault, targets = [], detail = {}, effect = {} } = injected?.value ?? {};
   const name = currentName("faults", fault);
-  const nodes = [targets].flat().join(", ");
+  const { onEdge } = traitsOf(fault);
+  const namesEdge = onEdge === "traps" || (onEdge !== undefined && f === "inject");
+  const nodes = namesEdge ? edgeName(detail as Edge) : [targets].flat().join(", ");
   if (f === "inject") {
     const cause = causeText(value["trigger"] as Triggered | undefined);
     return [
       name,
       nodes,
       leadsText(value["leads"] as Electorate[] | undefined),
-      ...settings(detail),
+      ...(namesEdge ? [] : settings(detail)),
       cause,
     ]
       .filter(Boolean)

@@ -106,9 +106,9 @@ function exclusiveFor(id: string) {
     };
 }
 
-/** Only one instance at a time controls a node's CPU or memory. */
-function shareEngine({ resources, versions }: Control, inTurn: Turns): Share {
-  const [cpus, memories] = [new Claims(), new Claims()];
+/** Only one instance at a time controls a node's CPU or memory, or one side of an edge. */
+function shareEngine({ resources, versions, calls }: Control, inTurn: Turns): Share {
+  const [cpus, memories, traps] = [new Claims(), new Claims(), new Claims()];
   return (id) => {
     const set = exclusiveFor(id);
     return {
@@ -122,6 +122,16 @@ function shareEngine({ resources, versions }: Control, inTurn: Turns): Share {
           limitMemory: (node, limit, done) => {
             const call: Call = (next) => resources.limitMemory(node, limit, next);
             inTurn(node, done, set(memories, "memory", node, limit === null, call));
+          },
+        },
+      }),
+      ...(calls !== undefined && {
+        calls: {
+          ...calls,
+          setTrap: (links, trap, isSet, done) => {
+            const call: Call = (next) => calls.setTrap(links, trap, isSet, next);
+            const side = `${links.map(linkKey).join(", ")} (${trap.side})`;
+            inTurn(side, done, set(traps, "calls", side, !isSet, call));
           },
         },
       }),

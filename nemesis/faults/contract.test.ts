@@ -2,6 +2,7 @@ import { Ajv } from "ajv";
 import t from "tap";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import type { ClusterView, Fault, Instance, Observation } from "../fault.ts";
+import { fiveServices } from "../testing/fake-calls.ts";
 import { createFakeCluster, type FakeCluster, fiveNodes } from "../testing/fake-cluster.ts";
 import { healthyView } from "../testing/healthy-view.ts";
 import { loadFaults } from "../testing/load-faults.ts";
@@ -9,7 +10,12 @@ import { loadFaults } from "../testing/load-faults.ts";
 // The contract that every fault in this folder must satisfy (nemesis/README.md).
 
 /** A view in which every fault can create an instance. */
-const view: ClusterView = { ...healthyView, faultLimits: "beyond" };
+const view: ClusterView = {
+  ...healthyView,
+  faultLimits: "beyond",
+  topology: { ...healthyView.topology, roles: fiveServices },
+  edges: ["api", "worker"].map((caller) => ({ caller, callee: "db", perSecond: 9 })),
+};
 /** Parameters that give an effect to the faults that have no defaults. */
 const parameters: Observation = {
   order: "promote",

@@ -5,6 +5,7 @@ import type { Topology } from "../../cluster/interfaces/topology.ts";
 import type { Roster } from "../admin/roster.ts";
 import { type Effect, marked } from "../effect.ts";
 import type { ClusterView, FaultContext, FaultLimits, Lead } from "../fault.ts";
+import type { CallGraph } from "./call-graph.ts";
 import { queryStatus } from "./status-probe.ts";
 
 /** What the nemesis knows without contacting the nodes. */
@@ -18,6 +19,7 @@ export type Known = {
   /** Whether the first role reports may still be missing. */
   readonly isStarting?: () => boolean;
   readonly roster?: Roster | undefined;
+  readonly calls?: Pick<CallGraph, "edges"> | undefined;
   /** According to the latest role reports. */
   readonly electorates?: (() => ClusterView["electorates"]) | undefined;
 };
@@ -111,6 +113,7 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
     ...(roster && { outside: [...roster.outside] }),
     topology: roster?.topology() ?? known.topology,
     electorates: known.electorates?.() ?? [],
+    ...(known.calls && { edges: known.calls.edges }),
     voters: lead?.members?.voters ?? null,
     down: new Set([...refusing, ...broken, ...marked(effects, "down")]),
     effects,

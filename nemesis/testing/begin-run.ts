@@ -1,9 +1,11 @@
+import type { CallsLine } from "../../cluster/interfaces/calls.ts";
 import { allCapabilities, type Capability } from "../../cluster/interfaces/control.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import type { NemesisOptions } from "../actor/nemesis-options.ts";
 import type { Fault, Observation } from "../fault.ts";
 import type { FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
+import { CallGraph } from "../probes/call-graph.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
 import { createFakeCluster, type FakeCluster } from "./fake-cluster.ts";
 import { type FakeDiskOptions, withFakeDisks } from "./fake-disks.ts";
@@ -18,6 +20,7 @@ export type Run = {
   readonly lines: readonly Line[];
   /** Runs to the end of the schedule, stops the nemesis and returns its records. */
   finish(): FaultRecord[];
+  finalEdges(): CallsLine["edges"] | undefined;
 };
 
 /** A schedule entry with a period and a length, in milliseconds. */
@@ -58,7 +61,15 @@ export function beginRun(
   const cluster = createFakeCluster(`${seed}/cluster`);
   const { clock } = cluster;
   const lines: Line[] = [];
+  const { topology } = others;
+  const graphs: CallsLine[] = [];
+  const calls =
+    topology?.application &&
+    new CallGraph(cluster.traffic, topology, clock, (line) => graphs.push(line));
+  calls?.beginWarmUp(() => clock.run(4000));
+  calls?.endWarmUp(() => undefined);
   const nemesis = new Nemesis({
+    calls,
     spec: { quiet: { firstMs: 1000, lastMs: 2000 }, overlap: true, faults: [], ...spec },
     durationMs,
     rng: createRng(seed),
@@ -80,6 +91,10 @@ export function beginRun(
     cluster,
     nemesis,
     lines,
+    finalEdges() {
+      calls?.finish(() => undefined);
+      return graphs.at(-1)?.edges;
+    },
     finish() {
       let isDone = false;
       clock.run(durationMs);
@@ -122,7 +137,7 @@ export const everything: FaultSpec[] = [
   entry("late-requests", {}, [21_000, 2000]),
 ];
 // Any other fault runs with its defaults.
-for (const name of faults.keys()) {
-  if (name !== "wipe" && !everything.some(({ fault }) => fault === name))
+for (const [name, { onEdge }] of faults) {
+  if (name !== "wipe" && !onEdge && !everything.some(({ fault }) => fault === name))
     everything.push(entry(name, {}, [22_000, 2000]));
 }

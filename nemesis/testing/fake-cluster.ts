@@ -18,6 +18,7 @@ import { majoritySize } from "../../cluster/interfaces/topology.ts";
 import { createAdmin, type SendOrder, wordsOf } from "../admin/admin.ts";
 import type { Standing } from "../admin/change-member.ts";
 import type { FaultContext } from "../fault.ts";
+import { createFakeCalls, type FakeCalls } from "./fake-calls.ts";
 import { createFakeCounters } from "./fake-counters.ts";
 import { createFakeEngine } from "./fake-engine.ts";
 import { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";
@@ -33,6 +34,7 @@ const probeTimeoutMs = 1000;
 
 /** A cluster without processes that tracks every fault: what is down, paused, cut, skewed or lossy. */
 export type FakeCluster = FaultContext & {
+  readonly traffic: FakeCalls;
   readonly order: SendOrder;
   readonly runOrder: RunScript;
   readonly clock: VirtualClock;
@@ -98,12 +100,15 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   let leader: NodeName | null = names[0] ?? null;
 
   const engine = createFakeEngine(call, nodeOf);
+  const traffic = createFakeCalls(call, clock);
   const cluster: FakeCluster = {
+    traffic,
     clock,
     calls,
     failing: () => null,
     isWhole: () =>
       engine.isWhole() &&
+      traffic.isWhole() &&
       cutLinks.size === 0 &&
       shapes.size === 0 &&
       [...nodes.values()].every(
@@ -145,6 +150,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     };
     return {
       ...engine.control,
+      calls: traffic,
       nodes: names,
       capabilities: new Set(allCapabilities),
       kill: change("kill", { isDown: true }),

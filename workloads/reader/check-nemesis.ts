@@ -142,6 +142,7 @@ function* checkFault(
     yield* checkNodes(fault["order"], [...path, "order"], orders, orders);
   }
   if (steps !== undefined) yield* checkNodes(fault["step"], [...path, "step"], steps, steps);
+  if (traitsOf(fault["fault"]).onEdge) yield* checkEdge(fault, path, topology);
   if (fault["fault"] === "upgrade") yield* checkVersion(fault, path, versions);
   const named: Mapping = traitsOf(fault["fault"]).hasOwnTo ? { nodes: fault["nodes"] } : fault;
   const { from, to, nodes: some, direction } = named;
@@ -159,6 +160,19 @@ function* checkFault(
     const used = extra.filter((role) => given.includes(role));
     yield* checkNodes(named[key], [...path, key], [...nodes, ...used], [...known, ...used]);
   }
+}
+
+/** A system that is not an application does not support the fault at all, which is reported when the run is planned. */
+function* checkEdge(
+  fault: Mapping,
+  path: Path,
+  topology: NemesisContext["topology"],
+): Generator<Diagnostic> {
+  const { roles = {}, application } = topology ?? {};
+  if (application === undefined) return;
+  const services = Object.keys(roles).filter((name) => !application.excluded.includes(name));
+  for (const key of ["caller", "callee"])
+    yield* checkNodes(fault[key], [...path, key], services, services);
 }
 
 function* checkPartition({ shape, groups, nodes }: Mapping, path: Path): Generator<Diagnostic> {

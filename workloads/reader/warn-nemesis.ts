@@ -46,7 +46,7 @@ function warnEndless({ everyMs, forMs }: FaultSpec, at: number): Diagnostic {
 /** Warns about steps that `checkScript` accepts but are probably unintended: faults that do nothing or never run. */
 function* warnScript(
   script: readonly ScriptStep[],
-  { faults, nodes = [], durationMs = Number.POSITIVE_INFINITY }: NemesisContext,
+  { faults, nodes = [], topology, durationMs = Number.POSITIVE_INFINITY }: NemesisContext,
 ): Generator<Diagnostic> {
   const planned = replaySchedule(script, durationMs);
   const pathOf = ({ id }: ScriptedFault, key: string): Path => {
@@ -68,7 +68,9 @@ function* warnScript(
   const last = new Map<string, ScriptedFault>();
   for (const one of planned) {
     const { id, fault, instance } = one;
-    const effect = faults.get(fault)?.effectOf?.(instance, { nodes, faultLimits: "within" });
+    const effect = faults
+      .get(fault)
+      ?.effectOf?.(instance, { nodes, topology, faultLimits: "within" });
     if (typeof effect === "string") {
       yield { path: pathOf(one, "instance"), message: `${id} has no effect: ${effect}` };
     }

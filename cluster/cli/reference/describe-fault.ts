@@ -50,7 +50,7 @@ async function driverSupport(
   };
   // A stand-in for a system file, with only the fields that `whyNot` reads.
   const works = (driver: typeof sim, deployment: object, adminCommands: string[] = []): boolean => {
-    const subject = { order: null, adminCommands, deployment };
+    const subject = { order: null, adminCommands, deployment, topology: () => ({}) };
     return whyNot(fault, { driver, subject: subject as unknown as Subject }) === null;
   };
   const worksOnExisting = (...names: string[]): boolean => {
@@ -61,7 +61,8 @@ async function driverSupport(
     return works(runningDriver(running as RunningCluster), running, names);
   };
   const containers = { kind: "containers" };
-  const withJoin = fault.usesMemberCommands ? "with `join` and `leave`" : "no";
+  const asApplication = fault.onEdge ? "applications" : "no";
+  const withJoin = fault.usesMemberCommands ? "with `join` and `leave`" : asApplication;
   const withVersions = works(docker, { ...containers, versions: {} })
     ? "with `versions`"
     : withJoin;

@@ -29,6 +29,7 @@ import { keepPods } from "./pod/keep-pods.ts";
 import { startingPods, withMemberCommands } from "./pod/member-control.ts";
 import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
+import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
@@ -41,7 +42,9 @@ const capabilities = [
   ...loopCapabilities,
   ...fuseCapabilities,
   ...engineCapabilities,
-];
+  "reset-links",
+  "calls",
+] as const;
 
 /**
  * Runs each node in a real container. A one-way cut drops the packets of one direction, which include the acknowledgements for
@@ -170,7 +173,7 @@ async function createContainers(
     nodes: containers,
     sidecars: others,
     clockErrorNs: clock.errorNs,
-    links: createPodLinks(podOf),
+    links: linksOf(podOf, boot),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
     clients: clients.addresses,
     ready: {
@@ -197,6 +200,10 @@ async function createContainers(
   };
   const extended = await withEngineFaults(cluster, engine, { ...parts, containers });
   return withMemberCommands(disks.addTo(extended, containers), boot, podOf, containers);
+}
+
+function linksOf(pods: ReadonlyMap<string, Pod>, { needs }: BootOptions): RealCluster["links"] {
+  return { ...createPodLinks(pods), ...(needs.has("calls") && { calls: createPodCalls(pods) }) };
 }
 
 function trackLeftOut(onProgress: BootOptions["onProgress"]) {
@@ -236,6 +243,7 @@ async function startPods(
 ) {
   await delayZones(pods, boot);
   await introducePeers(pods);
+  await watchCalls(pods, boot);
   const isRestarted = containersOf(boot)?.isRestarted === true;
   let hasEnded = false;
   const onExit = (exit: ProcessExit): void => {
@@ -283,7 +291,7 @@ type Wants = "wantsFirewall" | "wantsShaping" | "wantsClock" | "turnsClocks";
 function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
   return {
     wantsFirewall: needs.has("cut"),
-    wantsShaping: needs.has("shape-links"),
+    wantsShaping: needs.has("shape-links") || needs.has("reset-links"),
     wantsClock: needs.has("clock"),
     turnsClocks: needs.has("clock") && boot.deployment.kind === "containers",
   };

@@ -77,6 +77,7 @@ export function planRun(options: {
     checkZoneLatency(subject, driver);
     needs.add("shape-links");
   }
+  if (topologyOf({ subject, workload }).application) needs.add("calls");
   // The default faults of a system file were not requested by the user.
   const isRequested =
     flags.nemesis !== undefined || registries.systemFiles?.has(resolve(file)) !== true;

@@ -53,6 +53,11 @@ export function whyNot(
     if (deployment.versions === undefined)
       return `${subject.name} has no \`versions\` in its system file`;
   }
+  if (
+    need === "calls" &&
+    !subject.topology(nodeNames(subject.nodesDefault, subject), {}).application
+  )
+    return `${subject.name} is not an application, whose system file has \`entry: SERVICE:PORT\``;
   if (need === "exec" && !driver.capabilities.has(need))
     return "a custom fault needs nodes that Whitewater starts in Docker";
   if (deployment.kind === "external" && !driver.capabilities.has(need ?? "kill")) {
@@ -136,7 +141,8 @@ export function whyUnsupported(
   const instead = new Set<string>();
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
-    if (["orders", "written-orders", "crash-step"].includes(need)) instead.add("another system");
+    if (["orders", "written-orders", "crash-step", "calls"].includes(need))
+      instead.add("another system");
     else if (need !== "limits" && subject.source === null)
       instead.add(need === "upgrade" ? "another system" : "another driver");
   }

@@ -12,6 +12,7 @@ import { unlessMadeUp } from "./stalled-faults.ts";
 import { customReasons } from "./unchecked.ts";
 import { rolesNeverHit } from "./uncovered.ts";
 import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
+import { untestedEdges } from "./untested-edges.ts";
 import {
   failedWithoutFaults,
   neverBegun,
@@ -53,6 +54,7 @@ const rules: readonly Rule[] = [
     find: ({ records, promisesEachFault }) =>
       neverHappened(records.filter(({ unmet }) => promisesEachFault || unmet !== "trigger")),
   },
+  { needs: "isWhole", speed: "missed", find: untestedEdges },
   { needs: "promisesEachFault", speed: "too-little", find: neverBegun },
   { needs: "promisesEachFault", speed: "too-little", find: neverEffective },
   { needs: "isWhole", speed: "too-little", find: rolesNeverHit },

@@ -1,4 +1,5 @@
 import { isReadOnly, type Op } from "porcupine-ts";
+import { linksIn } from "../../../nemesis/effect.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { type FaultRecord, tooLate } from "../../../nemesis/verdict/fault-records.ts";
 import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
@@ -145,8 +146,12 @@ export function neverEffective(run: Run): VacuousReason[] {
 /** A sequential schedule adapts to the system, so it lists such a fault as skipped if another one took effect. */
 function missedTraffic(
   { records, isSequential }: Run,
-  { fault, missed }: FaultRecord,
+  { fault, missed, effect }: FaultRecord,
 ): VacuousReason[] {
+  if (linksIn(effect) !== null) {
+    const text = `${fault} had no effect: ${missed}. Target services that call each other`;
+    return [reason(`no-effect:${fault}`, text)];
+  }
   if (isSequential === true && records.some(({ effective }) => effective === true)) return [];
   return [
     reason(
@@ -227,7 +232,9 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
 
 /** No operation was invoked during a fault that lasted at least a second. */
 export function noOperations({ calls }: Run, checked: readonly Window[]): VacuousReason[] {
+  // A fault on an edge is proven by the calls that it affected.
   return checked
+    .filter(({ record }) => !traitsOf(record.fault).onEdge)
     .filter(({ from, to }) => to - from >= windowMinNs)
     .filter((window) => !calls.some(({ at }) => isWithin(at, window)))
     .map(({ record, from, to }) => {

@@ -12,12 +12,15 @@ import { type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
+import { forEachEdge, isOnQuietEdge, untilCallsResume } from "./pace-edges.ts";
 
 const pollMs = 100;
 /** A `ready` probe may start a process in the node. */
 const readyPollMs = 500;
 /** The healthy time between two faults. */
 const gapMs: Range = { from: 1500, to: 2500 };
+/** An application gets many short faults, and its call graph shows when it works again. */
+const applicationGapMs: Range = { from: 200, to: 400 };
 /** A fault lasts this much longer after the failover, so that clients use the old and the new leader side by side. */
 const overlapMs: Range = { from: 2000, to: 4000 };
 /** Where no failover can be observed, a write this long after the injection takes its place. */
@@ -61,6 +64,7 @@ export class Pacer {
   readonly #absent = new Set<NodeName>();
   /** The seats that have had their turn. */
   readonly #tried = new Set<string>();
+  #latestId: string | undefined;
 
   constructor(scope: Scope, entries: readonly FaultSpec[], load: Load, rng: Rng) {
     const { spec, durationMs } = scope.options;
@@ -85,9 +89,13 @@ export class Pacer {
     const { leadership, waitsForWriters } = this.#load;
     const later = this.#entries
       .slice(index + 1)
+      .flatMap((one) => forEachEdge(scope, one))
       .flatMap((one) => (namesRole(one.parameters, "each") ? nodes.map(() => one) : one));
     later.unshift(...Array<FaultSpec>(turn?.leftCount ?? 0).fill(entry));
-    this.#pending = [entry, ...later].map((one) => ({ entry: one, count: 1 }));
+    this.#pending = [...forEachEdge(scope, entry), ...later].map((one) => ({
+      entry: one,
+      count: 1,
+    }));
     while (this.#pending.length > later.length && !turn?.runs.at(-1)?.isStuck) {
       const healedNs = scope.nowNs();
       yield* this.#untilRecovered(Math.min(this.#gapMs, this.#shareMs() / 3));
@@ -107,6 +115,7 @@ export class Pacer {
         yield* sleep(pollMs);
       } else {
         turn?.runs.push(run);
+        this.#latestId = run.id;
         const hit = leadership
           .seats()
           .filter(({ name, isServing }) => isServing || name === seat?.name)
@@ -115,10 +124,10 @@ export class Pacer {
         // A node that leads several shards needs only one fault for all of them.
         if (run.isEffective)
           this.#pending = this.#pending.filter((one) => !hit.some((name) => name === one.seat));
-        else if (attempt.count < attemptsMax)
+        else if (attempt.count < attemptsMax && !isOnQuietEdge(scope, attempt.entry))
           this.#pending.unshift({ ...attempt, count: attempt.count + 1 });
       }
-      this.#gapMs = drawMs(gapMs, this.#rng);
+      this.#gapMs = drawMs(scope.options.calls ? applicationGapMs : gapMs, this.#rng);
     }
     return true;
   }
@@ -164,9 +173,16 @@ export class Pacer {
       leadership.hasWrittenSince(sinceNs) &&
       this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
       (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
+    const { calls } = scope.options;
     yield* this.#poll(isRecovered, untilMs);
-    yield* sleep(healthyMs);
+    if (calls === undefined) yield* sleep(healthyMs);
+    else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latestId });
     yield* this.#poll(isRecovered, untilMs);
+    // A later restart would repair a client that never reconnects, and hide the bug.
+    if (calls !== undefined && (calls.hasBrokenEdge || !isRecovered())) {
+      this.#load.onEnd();
+      yield* resultOf(() => undefined);
+    }
     yield* this.#untilReady(untilMs);
   }
 

@@ -23,6 +23,11 @@ export type Palette = Readonly<Record<(typeof names)[number], string>> & {
 const faultHues = new Map([
   ["partition", 1],
   ["kill", 2],
+  ["kill-caller", 2],
+  ["refuse-requests", 1],
+  ["drop-requests", 1],
+  ["delay-responses", 3],
+  ["lose-responses", 4],
   ["pause", 3],
   ["clock", 4],
   ["power-loss", 6],

@@ -9,9 +9,17 @@ import { serveLines } from "../../rpc.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
 import { listenForBeacons, receiveBeacons, sendBeacons } from "./beacons.ts";
 import { formatClockFile } from "./clock-file.ts";
+import { countCalls, watchCalls } from "./count-calls.ts";
 import { requireFirewall, setDropped } from "./drop-packets.ts";
 import { pinNeighbours } from "./pin-neighbours.ts";
-import { countsOf, requireShaping, setLatency, setShape } from "./shape-packets.ts";
+import {
+  countsOf,
+  requireShaping,
+  resetConnections,
+  setLatency,
+  setShape,
+} from "./shape-packets.ts";
+import { probeTrap, removeTrap, setTrap } from "./trap-connections.ts";
 import { readClock, turnClocks, watchPrograms } from "./turn-clocks.ts";
 
 // Runs in a pod's holder, in the network namespace that the node shares. Reads one JSON request per line on standard input and
@@ -41,6 +49,11 @@ const calls: AgentCalls = {
   shape: ({ sources, shape }) => inTurn(() => setShape(sources, shape)),
   delay: ({ sources, ms }) => inTurn(() => setLatency(sources, ms)),
   count: async ({ source }) => countsOf(source),
+  reset: ({ sources }) => inTurn(() => resetConnections(sources)),
+  watch: ({ peers }) => watchCalls(peers),
+  calls: countCalls,
+  trap: ({ sources, trap, isSet }) => inTurn(() => (isSet ? setTrap : removeTrap)(sources, trap)),
+  trapped: ({ sources, trap }) => probeTrap(sources, trap),
   beacon: sendBeacons,
   hear: receiveBeacons,
   clock: ({ offsetMs, rate, sinceMs, startedAtMs }) =>

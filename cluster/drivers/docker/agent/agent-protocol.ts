@@ -1,3 +1,4 @@
+import type { Trap, TrapState } from "../../../interfaces/calls.ts";
 import type { Counters } from "../../../interfaces/counters.ts";
 import type { LinkShape } from "../../../interfaces/link-shape.ts";
 
@@ -24,6 +25,13 @@ export type AgentCalls = {
   delay(args: { readonly sources: readonly string[]; readonly ms: number }): Promise<void>;
   /** Counts what `shape` did to packets from this address. */
   count(args: { readonly source: string }): Promise<Counters>;
+  reset(args: { readonly sources: readonly string[] }): Promise<void>;
+  /** Starts counting the messages on the connections that this pod opens to these addresses. */
+  watch(args: { readonly peers: readonly string[] }): Promise<void>;
+  /** Those counts, by address. */
+  calls(args: Readonly<Record<string, never>>): Promise<Record<string, number>>;
+  trap(args: TrapArgs & { readonly isSet: boolean }): Promise<void>;
+  trapped(args: TrapArgs): Promise<TrapState>;
   /** Sends beacons to these addresses repeatedly for `forMs`. */
   beacon(args: {
     readonly nonce: string;
@@ -57,6 +65,8 @@ export type AgentCalls = {
   /** Keeps the agent running after its input closes, so that it holds the pod's network until the container is removed. */
   stay(args: Readonly<Record<string, never>>): Promise<void>;
 };
+
+type TrapArgs = { readonly sources: readonly string[]; readonly trap: Trap };
 
 export type AgentKind = keyof AgentCalls;
 

@@ -1,12 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { headBytes } from "./tcp-segment.ts";
 
 // The kernel passes packets that match an NFQUEUE rule to a netlink socket, and holds each until it gets a verdict
 // (linux/netfilter/nfnetlink_queue.h). Node cannot open such a socket, so Perl, which Debian always has, relays the messages.
 // Outgoing messages are padded to one length, so that each is written whole.
 
-const sentBytes = 32;
+const sentBytes = 80;
 const relay = `
 socket(N, 16, 3, 12) or die "cannot open a netlink socket: $!\\n";
 setsockopt(N, 1, 33, pack("i", 1 << 23));
@@ -27,16 +28,24 @@ const errorKind = 2;
 const headerBytes = 20;
 const packetsMax = 100_000;
 
-/** `head` has the IPv4 header and the two ports that follow it. */
+/** `head` has the IPv4 header and the 20 bytes that follow it. */
 export type Packet = { readonly id: number; readonly source: string; readonly head: Buffer };
 
 export type PacketQueue = {
-  /** Accepts or drops a held packet. */
-  decide(id: number, passes: boolean): void;
+  /** Accepts or drops a held packet. A `replacement` of up to `headBytes` is delivered in its place. */
+  decide(id: number, passes: boolean, replacement?: Buffer): void;
 };
 
-/** Receives the packets of queue 0. Rejects if the kernel has no such queue. */
-export async function openPacketQueue(onPacket: (packet: Packet) => void): Promise<PacketQueue> {
+/** The end of an iptables rule that sends packets to this queue. They pass if this process is gone. */
+export function queueTarget(number: number): string[] {
+  return ["-j", "NFQUEUE", "--queue-num", String(number), "--queue-bypass"];
+}
+
+/** Receives the packets of a queue. Rejects if the kernel has no such queues. */
+export async function openPacketQueue(
+  number: number,
+  onPacket: (packet: Packet) => void,
+): Promise<PacketQueue> {
   const { stdin, stdout, stderr } = spawn("perl", ["-e", relay]).on("error", (error) =>
     stdout.destroy(error),
   );
@@ -47,6 +56,7 @@ export async function openPacketQueue(onPacket: (packet: Packet) => void): Promi
     message.writeUInt32LE(headerBytes + attribute.length, 0);
     message.writeUInt16LE(kind, 4);
     message.writeUInt16LE(flags, 6);
+    message.writeUInt16BE(number, 18);
     attribute.copy(message, headerBytes);
     stdin.write(message);
   };
@@ -61,10 +71,10 @@ export async function openPacketQueue(onPacket: (packet: Packet) => void): Promi
       else if (kind === kinds.packet) onPacket(readPacket(message));
     }
   });
-  // Bind to the queue, copy the first 24 bytes of each packet, and allow a long queue.
+  // Bind to the queue, copy the start of each packet, and allow a long queue.
   const settings = [
     attributeOf(1, [1, 0, 0, 2]),
-    attributeOf(2, [0, 0, 0, 24, 2]),
+    attributeOf(2, [0, 0, 0, headBytes, 2]),
     attributeOf(3, [0, packetsMax >> 16, (packetsMax >> 8) & 255, packetsMax & 255]),
   ];
   for (const setting of settings) {
@@ -75,11 +85,12 @@ export async function openPacketQueue(onPacket: (packet: Packet) => void): Promi
     if (error !== 0) throw new Error(`the kernel has no packet queue (NFQUEUE): error ${-error}`);
   }
   return {
-    decide(id, passes) {
+    decide(id, passes, replacement) {
       const verdict = Buffer.alloc(8);
       verdict.writeUInt32BE(passes ? 1 : 0, 0);
       verdict.writeUInt32BE(id, 4);
-      send(kinds.verdict, attributeOf(2, verdict));
+      const payload = replacement === undefined ? [] : [attributeOf(10, replacement)];
+      send(kinds.verdict, Buffer.concat([attributeOf(2, verdict), ...payload]));
     },
   };
 }
@@ -103,7 +114,7 @@ function attributeOf(type: number, value: Uint8Array | readonly number[]): Buffe
 
 function readPacket(message: Buffer): Packet {
   let id = 0;
-  const head = Buffer.alloc(24);
+  const head = Buffer.alloc(headBytes);
   for (let at = headerBytes; at + 4 <= message.length; ) {
     const size = message.readUInt16LE(at);
     const type = message.readUInt16LE(at + 2);

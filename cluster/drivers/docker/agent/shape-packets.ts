@@ -5,7 +5,8 @@ import { createTurns } from "../../in-turn.ts";
 import { agentPort } from "./agent-protocol.ts";
 import { iptables } from "./drop-packets.ts";
 import { PacketLine } from "./packet-line.ts";
-import { openPacketQueue, type Packet, type PacketQueue } from "./packet-queue.ts";
+import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./packet-queue.ts";
+import { asReset, readSegment } from "./tcp-segment.ts";
 
 /** Keyed by source address. */
 const lines = new Map<string, PacketLine<Packet>>();
@@ -18,13 +19,17 @@ const limiters = new Map<
   string,
   { nsPerByte: number; readonly waiting: { id: number; atMs: number }[] }
 >();
+/** By source address: until when its connections are reset, and the ports of those that already were. */
+const resets = new Map<string, { readonly untilMs: number; readonly done: Set<string> }>();
+/** A reset replaces a connection's next message, if that arrives within this time. */
+const resetWithinMs = 20;
 /** A read of the kernel's byte counters also resets them, so reads must not overlap. */
 const inTurn = createTurns();
 let queue: PacketQueue | null = null;
 
 /** Rejects if packets cannot be delayed, so that this shows at boot and not at the first fault. */
 export async function requireShaping(): Promise<void> {
-  queue ??= await openPacketQueue(receive);
+  queue ??= await openPacketQueue(0, receive);
   // No packet has this source address.
   await setRule("-A", ["0.0.0.0/32"]);
   await setRule("-D", ["0.0.0.0/32"]);
@@ -36,8 +41,29 @@ export async function setLatency(addresses: readonly string[], ms: number): Prom
   await takePackets(addresses, true);
 }
 
+/** Resets the connections on which these addresses are sending. Their packets stay in the queue, because resets come in series. */
+export async function resetConnections(addresses: readonly string[]): Promise<void> {
+  await takePackets(addresses, true);
+  const untilMs = performance.now() + resetWithinMs;
+  for (const address of addresses)
+    resets.set(address, { untilMs, done: resets.get(address)?.done ?? new Set() });
+}
+
+function tryReset({ id, source, head }: Packet): boolean {
+  const reset = resets.get(source);
+  if (reset === undefined || head[9] !== 6) return false;
+  const { ports, hasData, opens } = readSegment(head);
+  if (opens) reset.done.delete(ports);
+  if (!hasData || reset.done.has(ports) || performance.now() > reset.untilMs) return false;
+  reset.done.add(ports);
+  lineOf(source).counts.linksReset += 1;
+  queue?.decide(id, true, asReset(head));
+  return true;
+}
+
 /** The latency comes before the faults and spares the beacons, so it shows in no evidence. Equal timers fire in order. */
 function receive(packet: Packet): void {
+  if (tryReset(packet)) return;
   const take = (): void => void lineOf(packet.source).take(packet);
   const ms = latencies.get(packet.source);
   if (ms === undefined || isBeacon(packet.head)) take();
@@ -83,10 +109,9 @@ async function takePackets(addresses: readonly string[], isTaken: boolean): Prom
   }
 }
 
-/** The rule is in a table that precedes the partition rules. Packets pass if this process is gone. */
+/** The rule is in a table that precedes the partition rules. */
 async function setRule(change: "-A" | "-D", addresses: readonly string[]): Promise<void> {
-  const target = ["-j", "NFQUEUE", "--queue-num", "0", "--queue-bypass"];
-  await iptables(["-t", "mangle", change, "INPUT", "-s", addresses.join(","), ...target]);
+  await iptables(["-t", "mangle", change, "INPUT", "-s", addresses.join(","), ...queueTarget(0)]);
 }
 
 /** 0 removes the limit. The kernel counts only while the limit is in place, so the final burst is left out. */
@@ -113,7 +138,9 @@ async function setBandwidth(addresses: readonly string[], nsPerByte: number): Pr
 
 async function countArrived(): Promise<void> {
   const rules = await iptables(["-nvx", "-L", "INPUT", "-Z"]);
-  for (const [, bytes, source = ""] of rules.matchAll(/^ *\d+ +(\d+) (?!DROP).*?(\d+\.[\d.]+)/gm))
+  for (const [, bytes, source = ""] of rules.matchAll(
+    /^ *\d+ +(\d+) (?!DROP|REJECT).*?(\d+\.[\d.]+)/gm,
+  ))
     addTo(lineOf(source).counts, "nsPerByte.met", Number(bytes));
 }
 

@@ -38,7 +38,7 @@ const diskNeeds =
 const trials: readonly Trial[] = [
   {
     name: "slow-links",
-    covers: ["shape-links"],
+    covers: ["shape-links", "reset-links", "calls"],
     question: "whether packet delay and loss work",
     needs:
       "the Docker host's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the node image needs perl",

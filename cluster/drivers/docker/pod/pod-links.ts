@@ -32,31 +32,15 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
   // All agents share the CPU, and a late beacon would make an open link look cut.
   const forMs = Math.round(probeForMs * Math.max(1, pods.size / 20));
 
-  /** Calls each node at this end of a link once, with the addresses of the other ends. */
-  function askEach<Answer>(
-    links: readonly Link[],
-    end: keyof Link,
-    ask: (pod: Pod, others: readonly string[]) => Promise<Answer>,
-  ): ReadonlyMap<NodeName, Promise<Answer>> {
-    const otherEnd = end === "to" ? "from" : "to";
-    const nodes = [...new Set(links.map((link) => link[end]))];
-    return new Map(
-      nodes.map((node) => {
-        const own = links.filter((link) => link[end] === node);
-        const others = own.map((link) => memberOf(pods, link[otherEnd]).address);
-        return [node, ask(memberOf(pods, node), others)];
-      }),
-    );
-  }
-
-  const change = (kind: "block" | "unblock", links: readonly Link[]): Promise<unknown> =>
+  const change = (kind: "block" | "unblock" | "reset", links: readonly Link[]): Promise<unknown> =>
     Promise.all(
-      askEach(links, "to", ({ agent }, sources) => agent.ask(kind, { sources })).values(),
+      askEach(pods, links, "to", ({ agent }, sources) => agent.ask(kind, { sources })).values(),
     );
 
   return {
     cut: (links) => change("block", links),
     join: (links) => change("unblock", links),
+    reset: (links) => change("reset", links),
     shaping: {
       async shape(links, shape) {
         const { duplicatePermille = 0, ...rest } = shape ?? {};
@@ -65,7 +49,7 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
             "the docker driver can drop and delay packets, but cannot duplicate them",
           );
         }
-        const asked = askEach(links, "to", ({ agent }, sources) =>
+        const asked = askEach(pods, links, "to", ({ agent }, sources) =>
           agent.ask("shape", { sources, shape }),
         );
         await Promise.all(asked.values());
@@ -88,11 +72,11 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
      */
     probe(links) {
       const nonce = `probe-${++probes}`;
-      const heard = askEach(links, "to", ({ agent }, from) =>
+      const heard = askEach(pods, links, "to", ({ agent }, from) =>
         // If the agent is gone, the link's state is unknown.
         agent.ask("hear", { nonce, from, withinMs: forMs }).catch(() => null),
       );
-      const sent = askEach(links, "from", ({ agent }, to) =>
+      const sent = askEach(pods, links, "from", ({ agent }, to) =>
         agent.ask("beacon", { nonce, to, forMs }).then(
           () => true,
           () => false,
@@ -109,4 +93,22 @@ export function createPodLinks(pods: ReadonlyMap<NodeName, Pod>): RealLinks {
       );
     },
   };
+}
+
+/** Calls each node at this end of a link once, with the addresses of the other ends. */
+export function askEach<Answer>(
+  pods: ReadonlyMap<NodeName, Pod>,
+  links: readonly Link[],
+  end: keyof Link,
+  ask: (pod: Pod, others: readonly string[]) => Promise<Answer>,
+): ReadonlyMap<NodeName, Promise<Answer>> {
+  const otherEnd = end === "to" ? "from" : "to";
+  const nodes = [...new Set(links.map((link) => link[end]))];
+  return new Map(
+    nodes.map((node) => {
+      const own = links.filter((link) => link[end] === node);
+      const others = own.map((link) => memberOf(pods, link[otherEnd]).address);
+      return [node, ask(memberOf(pods, node), others)];
+    }),
+  );
 }

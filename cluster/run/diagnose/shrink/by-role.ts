@@ -1,4 +1,5 @@
 import { basename } from "node:path";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { faultFilesIn } from "../../../../workloads/fault-files.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../../workloads/yaml/yaml-source.ts";
@@ -61,6 +62,7 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
     ...without(source, ...timingKeys),
     ...Object.fromEntries(words.filter(([, value]) => /string|boolean/.test(typeof value))),
   };
+  if (traitsOf(fault).onEdge) return entry;
   const role = roleOf(run, injection, naming, source);
   const custom = faultFilesIn(run.workload).find(({ file }) => basename(file) === fault);
   if (custom !== undefined) {

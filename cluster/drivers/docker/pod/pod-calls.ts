@@ -1,0 +1,57 @@
+import { sumOfTraps, type Trap } from "../../../interfaces/calls.ts";
+import {
+  type BootOptions,
+  type CallControl,
+  type Link,
+  linkKey,
+} from "../../../interfaces/control.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import { deliver, finish } from "../../real-control.ts";
+import type { Pod } from "./pod.ts";
+import { askEach } from "./pod-links.ts";
+
+/** Must precede the start of the nodes, so that the kernel knows the caller of every pooled connection. */
+export async function watchCalls(pods: readonly Pod[], { needs }: BootOptions): Promise<void> {
+  if (!needs.has("calls")) return;
+  const all = pods.map(({ address }) => address);
+  await Promise.all(
+    pods.map(({ agent }, at) => agent.ask("watch", { peers: all.toSpliced(at, 1) })),
+  );
+}
+
+export function createPodCalls(pods: ReadonlyMap<NodeName, Pod>): CallControl {
+  const all = [...pods.values()];
+
+  async function count(): Promise<Record<string, number>> {
+    const counts = await Promise.all(all.map(({ agent }) => agent.ask("calls", {})));
+    return Object.fromEntries(
+      all.flatMap(({ node: from }, at) =>
+        all.map(({ node: to, address }) => [linkKey({ from, to }), counts[at]?.[address] ?? 0]),
+      ),
+    );
+  }
+
+  function askReceivers<Answer>(
+    links: readonly Link[],
+    { side }: Trap,
+    ask: (pod: Pod, sources: readonly string[]) => Promise<Answer>,
+  ): Promise<Answer[]> {
+    return Promise.all(askEach(pods, links, side === "requests" ? "to" : "from", ask).values());
+  }
+
+  return {
+    count: (done) => deliver(count(), {}, done),
+    setTrap(links, trap, isSet, done) {
+      const asked = askReceivers(links, trap, ({ agent }, sources) =>
+        agent.ask("trap", { sources, trap, isSet }),
+      );
+      finish(asked, done);
+    },
+    probeTrap(links, trap, done) {
+      const asked = askReceivers(links, trap, ({ agent }, sources) =>
+        agent.ask("trapped", { sources, trap }),
+      );
+      deliver(asked.then(sumOfTraps), sumOfTraps([]), done);
+    },
+  };
+}

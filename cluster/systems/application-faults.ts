@@ -1,0 +1,45 @@
+import { formatDuration } from "../../workloads/yaml/units.ts";
+import type { Timeouts } from "../interfaces/timeouts.ts";
+import type { Topology } from "../interfaces/topology.ts";
+import { callDefaultMs } from "./timeouts.ts";
+
+/** Workers must keep up. With a backlog, a fault would hit calls from long before it. */
+export const applicationRatePerSecond = 40;
+
+/** A connection may take this long to use up the messages that pass first. */
+const catchMs = 1000;
+
+/** The entry of `survives` that covers each fault on edges. */
+export const promisedWith: Readonly<Record<string, string>> = {
+  "kill-caller": "kill",
+  "refuse-requests": "partition",
+  "drop-requests": "partition",
+  "lose-responses": "lose-messages",
+  "delay-responses": "slow-links",
+};
+
+/**
+ * The default schedule of an application. A restart can empty a stale cache, or repair a client that never reconnects. The
+ * faults that restart nothing therefore come last.
+ */
+export function applicationFaults(
+  { roles = {}, application }: Topology,
+  { callMs = callDefaultMs }: Timeouts,
+): { readonly fault: string }[] {
+  const services = Object.keys(roles).filter((name) => !application?.excluded.includes(name));
+  const killable = services.filter((name) => !application?.unkillable.includes(name));
+  const kill = (role: string) => ({ fault: "kill", nodes: { role }, for: "200ms" });
+  const onServices = [
+    ...services.map((role) => ({ ...kill(role), signal: "SIGTERM" })),
+    ...killable.map(kill),
+    { fault: "lose-messages", replies: "20%", for: "1s" },
+  ];
+  const onEdges = [
+    { fault: "kill-caller", for: "200ms" },
+    { fault: "delay-responses", for: formatDuration(callMs + catchMs) },
+    { fault: "drop-requests", for: "900ms" },
+    { fault: "refuse-requests", for: "1s" },
+    { fault: "lose-responses", for: "1500ms" },
+  ];
+  return services.length > 1 ? [...onServices, ...onEdges] : onServices;
+}

@@ -1,0 +1,67 @@
+import t from "tap";
+import { oneGroup } from "../../../cluster/interfaces/topology.ts";
+import type { FaultSpec } from "../../plan/nemesis-spec.ts";
+import { beginRun } from "../../testing/begin-run.ts";
+import { fiveServices } from "../../testing/fake-calls.ts";
+import { fiveNodes } from "../../testing/fake-cluster.ts";
+import { Leadership } from "../../verdict/leadership.ts";
+
+const forMs = { from: 500, to: 500 };
+
+function begin(entries: [string, FaultSpec["parameters"]?][], limits = {}) {
+  const application = { excluded: [], unkillable: [], ...limits };
+  const topology = { ...oneGroup(fiveNodes), roles: fiveServices, application };
+  const leadership = Object.assign(new Leadership(5, topology), { hasWrittenSince: () => true });
+  const faults = entries.map(([fault, parameters = {}]) => ({ fault, parameters, forMs }));
+  const sequence = { leadership, recoveryMs: 3000, writesMin: 0, onEnd: () => undefined };
+  return beginRun({ sequential: true, faults }, { topology, sequence });
+}
+
+function hits(run: ReturnType<typeof begin>) {
+  const effective = run.finish().filter((record) => record.effective);
+  return [
+    ...new Set(
+      effective.map(({ fault, detail }) => `${fault} ${detail["caller"]} → ${detail["callee"]}`),
+    ),
+  ];
+}
+
+t.test("an entry repeats for each matching edge", async (t) => {
+  t.same(hits(begin([["lose-responses"], ["kill-caller", { callee: "queue" }]])), [
+    "lose-responses api → db",
+    "lose-responses worker → db",
+    "lose-responses worker → queue",
+    "kill-caller worker → queue",
+  ]);
+});
+
+t.test("excluded services and data stores are spared", async (t) => {
+  const run = begin([["kill-caller"]], { excluded: ["queue"], unkillable: ["api"] });
+  t.same(hits(run), ["kill-caller worker → db"]);
+});
+
+t.test("a network fault between services that never talk has no effect", async (t) => {
+  const records = begin([
+    ["drop-requests", { caller: "api", callee: "queue" }],
+    ["clog", { from: "n1", to: "n2" }],
+    ["slow-links", { from: "n4", to: "n1" }],
+  ]).finish();
+  const first = (name: string) => records.find(({ fault }) => fault === name);
+  t.match(first("drop-requests"), { effective: null, missed: "api → queue had no requests" });
+  t.match(first("clog"), { effective: null, missed: "did not call each other" });
+  t.equal(first("slow-links")?.effective, true);
+});
+
+t.test("no restart follows a fault after which an edge stays silent", async (t) => {
+  const run = begin([["refuse-requests", { callee: "queue" }], ["kill-caller"]]);
+  while (!run.lines.some(({ f }) => f === "judge")) run.cluster.clock.run(10);
+  run.cluster.traffic.busy.delete("n3>n5");
+  t.same(hits(run), ["refuse-requests worker → queue"]);
+  run.cluster.traffic.busy.add("n1>n5");
+  t.match(run.finalEdges(), [
+    { caller: "api", callee: "db", perSecond: 2000, silentAfter: undefined },
+    { caller: "api", callee: "queue", perSecond: 0 },
+    { caller: "worker", callee: "db" },
+    { caller: "worker", callee: "queue", silentAfter: "refuse-requests-1" },
+  ]);
+});

@@ -1,0 +1,90 @@
+import {
+  type Edge,
+  edgeName,
+  type Trap,
+  type TrapState,
+} from "../../../cluster/interfaces/calls.ts";
+import { type Link, linkKey } from "../../../cluster/interfaces/control.ts";
+import { type Effect, marked } from "../../effect.ts";
+import type { ClusterView, Fault } from "../../fault.ts";
+import { linksOf, matchingEdges } from "../../targets/edges.ts";
+import { partOf } from "./engine-states.ts";
+
+/** More than the statements of a typical transaction, so that its `COMMIT` is as likely to be hit as its `BEGIN`. */
+export const passMax = 7;
+
+const service = { title: "the name of a service", type: "string" };
+
+type EdgeFault = Pick<Fault, "name" | "summary" | "examples" | "onEdge"> & {
+  readonly trap: Trap;
+  /** Describes the affected connections, such as `3 connections`, in a sentence. */
+  evidence(connections: string, state: Partial<TrapState>): string;
+};
+
+/** A fault on the calls from one service to another. Its evidence is the traffic that it affected. */
+export function edgeFault({ trap, evidence, onEdge = "traps", ...named }: EdgeFault): Fault {
+  const effectOn = (degraded: readonly Link[]): Effect =>
+    onEdge === "traps" ? { degraded } : { degraded, down: callersOf(degraded) };
+  return {
+    ...named,
+    onEdge,
+    needs: "calls",
+    parameters: {
+      caller: { ...service, description: "The service that opens the connections. Default: any." },
+      callee: { ...service, description: "The service that accepts them. Default: any." },
+    },
+    required: [],
+
+    resolve(view, parameters, rng) {
+      const edges = matchingEdges(view, parameters, { onEdge });
+      if (edges.length === 0) return "no matching services called each other in the warm-up";
+      const free = edges.filter((edge) => areFree(linksOf(edge, view.topology.roles), view));
+      if (free.length === 0) return "another fault was active on the edge";
+      const edge = rng.pick(free);
+      const links = linksOf(edge, view.topology.roles);
+      return { targets: callersOf(links), detail: edge, effect: effectOn(links) };
+    },
+
+    detail: () => ({ caller: service, callee: service }),
+
+    effectOf({ targets, detail }, { topology }) {
+      const all = linksOf(detail as Edge, topology?.roles);
+      const links = all.filter(({ from }) => targets.includes(from));
+      return links.length > 0
+        ? effectOn(links)
+        : "caller and callee must be two services, and the targets must be nodes of the caller";
+    },
+
+    inject: ({ control }, { effect: { degraded = [] } }, done) =>
+      partOf(control, "calls").setTrap(degraded, trap, true, done),
+
+    heal: ({ control }, { effect: { degraded = [] } }, done) =>
+      partOf(control, "calls").setTrap(degraded, trap, false, done),
+
+    probe: ({ control }, { effect: { degraded = [] } }, done) =>
+      partOf(control, "calls").probeTrap(degraded, trap, done),
+
+    judge({ detail }, { during, after }) {
+      // Probing stops at the first catch, so the total is known only after the heal.
+      const state: Partial<TrapState> = during["isSet"] === true ? { ...during, ...after } : {};
+      const { caught = 0 } = state;
+      const missed = `${edgeName(detail as Edge)} had no ${trap.side} during the fault`;
+      const connections = caught === 1 ? "1 connection" : `${caught} connections`;
+      return {
+        ...(caught > 0 ? { effective: true } : { effective: null, missed }),
+        healed: after["isSet"] === false,
+        evidence: () => (caught > 0 ? evidence(connections, state) : missed),
+      };
+    },
+  };
+}
+
+function callersOf(links: readonly Link[]): string[] {
+  return [...new Set(links.map(({ from }) => from))];
+}
+
+function areFree(links: readonly Link[], { effects, down }: ClusterView): boolean {
+  const taken = marked(effects, "degraded").map(linkKey);
+  const asleep = [...down, ...marked(effects, "paused")];
+  return links.every((link) => !taken.includes(linkKey(link)) && !asleep.includes(link.from));
+}

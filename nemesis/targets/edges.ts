@@ -1,0 +1,29 @@
+import type { Edge } from "../../cluster/interfaces/calls.ts";
+import type { Link } from "../../cluster/interfaces/control.ts";
+import type { Topology } from "../../cluster/interfaces/topology.ts";
+import type { ClusterView, FaultTraits, Observation } from "../fault.ts";
+
+/** The links from each replica of the caller to each replica of the callee. */
+export function linksOf({ caller, callee }: Edge, roles: Topology["roles"] = {}): Link[] {
+  const links = (roles[caller] ?? []).flatMap((from) =>
+    (roles[callee] ?? []).map((to) => ({ from, to })),
+  );
+  return links.filter(({ from, to }) => from !== to);
+}
+
+/** The edges that an entry may hit. An entry that names both ends gets its edge even if the warm-up did not use it. */
+export function matchingEdges(
+  { edges = [], topology }: Pick<ClusterView, "edges" | "topology">,
+  { caller, callee }: Observation,
+  { onEdge }: FaultTraits,
+): Edge[] {
+  if (typeof caller === "string" && typeof callee === "string") return [{ caller, callee }];
+  const { excluded = [], unkillable = [] } = topology.application ?? {};
+  const spared = onEdge === "kills-caller" && caller === undefined ? unkillable : [];
+  return edges
+    .filter((edge) => edge.perSecond > 0 && !spared.includes(edge.caller))
+    .filter((edge) => !excluded.includes(edge.caller) && !excluded.includes(edge.callee))
+    .filter((edge) => edge.caller === (caller ?? edge.caller))
+    .filter((edge) => edge.callee === (callee ?? edge.callee))
+    .map((edge) => ({ caller: edge.caller, callee: edge.callee }));
+}
