@@ -70,6 +70,14 @@ export function isPlainMajority({ groups }: Topology): boolean {
   return groups.every(({ isDefault, quorum }) => isDefault && quorum === "majority");
 }
 
+/** Leaves out the nodes of the services that have `faults: false`. */
+export function faultableNodes(
+  nodes: readonly NodeName[],
+  { roles, application }: Partial<Topology> = {},
+): NodeName[] {
+  return nodes.filter((node) => !application?.excluded.includes(labelOf(roles, node) ?? ""));
+}
+
 /** The role or the zone of a node. */
 export function labelOf(labels: NodesByName | undefined, node: NodeName): string | undefined {
   return labels && Object.keys(labels).find((name) => labels[name]?.includes(node));

@@ -1,4 +1,4 @@
-import { isPlainMajority, oneGroup } from "../../cluster/interfaces/topology.ts";
+import { faultableNodes, isPlainMajority, oneGroup } from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
 import { membershipByCommands } from "../admin/member-commands.ts";
 import type { Effect } from "../effect.ts";
@@ -66,7 +66,7 @@ export class Injector {
     const { control, roster } = options;
     this.#options = options;
     this.known = {
-      nodes: control.nodes,
+      nodes: faultableNodes(control.nodes, options.topology),
       topology: options.topology ?? oneGroup(control.nodes),
       electorates: options.electorates,
       isStarting: () => !options.simulated && options.clock.now() - this.startedNs < firstReportsNs,

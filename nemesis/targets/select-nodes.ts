@@ -17,6 +17,12 @@ export const selectors = ["leader", "follower", "minority", "majority", "random"
 /** What other protocols call their leader. */
 export const leaderNames: readonly string[] = ["coordinator", "primary", "master"];
 
+/** The words that a schedule never reads as the name of a node or service. */
+export const reservedNames: readonly string[] = [
+  ...[...selectors, ...leaderNames, "each", "event-node"],
+  ...["old-leader", "new-leader", "other-follower"],
+];
+
 type Word = (typeof selectors)[number];
 
 /** One choice of a parameter that takes nodes. */
@@ -121,10 +127,14 @@ export function selectNodes(
   }
 }
 
-/** Replaces the subsets in a list with the nodes that they pick. Returns a short reason if one of them picks none. */
+/** Replaces the subsets and services in a list with the nodes that they pick. Returns a short reason if one of them picks none. */
 export function namesIn(list: readonly Json[], view: ClusterView, rng: Rng): NodeName[] | string {
+  const { application, roles = {} } = view.topology;
+  const services = new Map(application && Object.entries(roles));
   const picked = list.map((one) =>
-    isSubset(one) ? pickFrom(one, view, rng, () => null) : [String(one)],
+    isSubset(one)
+      ? pickFrom(one, view, rng, () => null)
+      : (services.get(String(one)) ?? [String(one)]),
   );
   return picked.find((one) => typeof one === "string") ?? picked.flat();
 }

@@ -11,7 +11,7 @@ import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.
 import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
 import { checkSteps, refuseEventNode } from "./check-steps.ts";
-import { checkSubsets } from "./check-subset.ts";
+import { checkServices, checkSubsets } from "./check-subset.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
@@ -150,15 +150,19 @@ function* checkFault(
     yield { path, message: "expected from and to, or nodes and direction, got both" };
   }
   if (nodes === undefined) return;
-  const known = [...new Set([...selectors, ...others, ...nodes])];
+  const services = Object.keys((topology?.application && topology.roles) ?? {});
+  const names = [...new Set([...services, ...nodes])];
+  const known = [...new Set([...selectors, ...others, ...names])];
   for (const key of nodeKeysOf(fault["fault"])) {
     yield* checkSubsets(named[key], [...path, key], topology);
-    if (named[key] === "each" || named[key] === "event-node") continue;
+    const refused = [...checkServices(named[key], [...path, key], topology)];
+    yield* refused;
+    if (refused.length > 0 || named[key] === "each" || named[key] === "event-node") continue;
     // A list is a random choice, so `each` in it would not visit every node. Groups are not a choice.
     const extra = key === "groups" ? ["event-node", "each"] : ["event-node"];
     const given = [named[key]].flat(2);
     const used = extra.filter((role) => given.includes(role));
-    yield* checkNodes(named[key], [...path, key], [...nodes, ...used], [...known, ...used]);
+    yield* checkNodes(named[key], [...path, key], [...names, ...used], [...known, ...used]);
   }
 }
 

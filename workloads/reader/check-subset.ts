@@ -1,4 +1,5 @@
-import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
+import { labelOf, type Topology } from "../../cluster/interfaces/topology.ts";
+import { leaderNames, reservedNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { isSubset, subsetKeys, subsetName } from "../../nemesis/targets/subsets.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { mapping, oneOf } from "../yaml/schema.ts";
@@ -7,6 +8,25 @@ import { isMapping, listIn } from "../yaml/yaml-source.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
 
 const name = { title: "a name", type: ["string", "integer"] };
+
+/** Refuses a service of an application that gets no faults, or whose name is also a selector. */
+export function* checkServices(
+  value: unknown,
+  path: Path,
+  { roles = {}, application }: Partial<Topology> = {},
+): Generator<Diagnostic> {
+  for (const one of application ? [value].flat(2) : []) {
+    const given = String(isSubset(one) ? one.role : one);
+    const service = labelOf(roles, given) ?? given;
+    if (one === service && reservedNames.includes(service) && service in roles)
+      yield { path, message: `${one} is also a selector. For the service, write { role: ${one} }` };
+    else if (application?.excluded.includes(service))
+      yield {
+        path,
+        message: `${given} gets no faults, because services.${service}.faults is false`,
+      };
+  }
+}
 
 /** Checks the selectors with a role, shard or zone in a parameter. A list is a random choice, so it allows no `each`. */
 export function* checkSubsets(

@@ -1,5 +1,5 @@
 import { containersOf } from "../../cluster/interfaces/deployment.ts";
-import { nodeNames, type Topology } from "../../cluster/interfaces/topology.ts";
+import { faultableNodes, nodeNames, type Topology } from "../../cluster/interfaces/topology.ts";
 import { initialVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { durationIn } from "../yaml/units.ts";
@@ -10,7 +10,7 @@ import { nodesMax, type Registries } from "./registries.ts";
 /** The facts that a nemesis is validated against. A field is undefined if the workload's value for it is invalid. */
 export type NemesisContext = {
   readonly faults: ReadonlyMap<string, Fault>;
-  /** The names of the nodes. */
+  /** The names of the nodes that faults may target. */
   readonly nodes: readonly string[] | undefined;
   readonly topology?: Pick<Topology, "roles" | "zones" | "entry" | "application"> | undefined;
   readonly durationMs: number | undefined;
@@ -35,14 +35,15 @@ export function nemesisContext(written: unknown, { subjects, faults }: Registrie
   const versions = deployment && containersOf({ deployment })?.versions;
   const names =
     typeof nodes === "number" ? nodeNames(Math.min(nodes, nodesMax), subject) : undefined;
+  const topology = names && subject?.topology?.(names, {});
   return {
     ...(versions !== undefined && { versions: [...Object.keys(versions), initialVersion] }),
     ...(orders !== undefined && { orders }),
     ...(protocol !== undefined && { steps: protocol.steps }),
     events: subject?.events,
     faults,
-    nodes: names,
-    topology: names && subject?.topology?.(names, {}),
+    nodes: names && faultableNodes(names, topology),
+    topology,
     durationMs: durationIn(duration) ?? phasesDurationMs(workload),
   };
 }

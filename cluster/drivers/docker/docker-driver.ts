@@ -262,7 +262,6 @@ async function startPods(
     startContainers(engine, plan, {
       pods: startingPods(boot, pods, containers),
       nodes: containers,
-      isRestarted,
       images,
       limits,
       creation,

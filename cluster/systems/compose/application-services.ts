@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { reservedNames } from "../../../nemesis/targets/select-nodes.ts";
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
@@ -10,11 +11,11 @@ import { storeOf } from "./known-stores.ts";
 import { dependenciesOf } from "./starts-after.ts";
 import { readDuration } from "./units.ts";
 
-/** `api`, or `api-1`, `api-2` and so on. Empty for a service with 0 replicas. */
+/** `api`, or `api-1`, `api-2` and so on. A node is never called like a selector. */
 export function replicasOf(source: ComposeSource, { name, written }: Service): NodeName[] {
   const { scale, deploy } = written;
   const text = String(scale ?? mappingIn(deploy)["replicas"] ?? 1);
-  if (text === "1") return [name];
+  if (text === "1" && !reservedNames.includes(name)) return [name];
   if (/^\d+$/.test(text) && Number(text) <= nodesMax)
     return Array.from({ length: Number(text) }, (_, at) => `${name}-${at + 1}`);
   const path = ["services", name, ...(scale === undefined ? ["deploy", "replicas"] : ["scale"])];
@@ -23,13 +24,15 @@ export function replicasOf(source: ComposeSource, { name, written }: Service): N
 }
 
 const jobName = /(^|[-_])(migrat(e|or|ions?)|seed(er)?|init|setup|bootstrap|flyway)([-_]?db)?$/;
+const jobCommand = /[ ,:](migrate([ ,](up|deploy|--no-?input))?|upgrade[ ,]head)["']?$/;
 
-/** Whether a service runs once. Compose has no key for that, so the name decides if no other service waits for the exit. */
+/** Whether a service runs once. Compose has no key for that, so the name and the command decide if no other service waits for the exit. */
 export function isJob(source: ComposeSource, service: Service, all: readonly Service[]): boolean {
   const { name, restart, written } = service;
   const waits = all.flatMap(dependenciesOf).filter((wait) => wait.name === name);
   if (waits.some(({ condition }) => condition === "service_completed_successfully")) return true;
-  if (!jobName.test(name) || restart.when === "always" || "healthcheck" in written) return false;
+  const seemsJob = jobName.test(name) || jobCommand.test(String(written["command"]).trim());
+  if (!seemsJob || restart.when === "always" || "healthcheck" in written) return false;
   const advice = `If it keeps running, set services.${name}.job to false in the system file`;
   source.note(["services", name], `${name} is treated as a one-shot job. ${advice}`);
   return true;

@@ -5,6 +5,7 @@ import type Docker from "dockerode";
 import { type Headers, pack as packFiles } from "tar-fs";
 import { type Pack, pack } from "tar-stream";
 import type { FileCopy, HealthCheck, NodeContainer } from "../../../interfaces/container.ts";
+import { createTurns } from "../../in-turn.ts";
 import type { Engine } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
 import type { Labels } from "../run-labels.ts";
@@ -17,6 +18,8 @@ import type { Container } from "./pod-software.ts";
 const defaultStartEveryMs = 5_000;
 /** The engine still merges such a check with that of the image, but only `createHealthCheck` runs it. */
 const onDemand: HealthCheck = { everyMs: 86_400_000, startPeriodMs: 0, startEveryMs: 0 };
+/** The services of an application often mount one source folder, and parallel copies into its volume would collide. */
+const inTurn = createTurns();
 
 /** Creates a third-party container from its description, with the files that it needs, and does not start it. */
 export async function createDescribed(
@@ -73,7 +76,10 @@ export async function createDescribed(
     },
   });
   try {
-    for (const copy of described.copies ?? []) await send(container, packCopy(copy));
+    for (const copy of described.copies ?? []) {
+      const write = (): Promise<void> => send(container, packCopy(copy));
+      await (plan.topology.services ? inTurn(write) : write());
+    }
     if (Object.keys(described.files).length > 0) await send(container, packContents(described));
   } catch (error) {
     throw engineError(`cannot copy files into ${name}`, error);

@@ -30,9 +30,8 @@ export function createHealthCheck(
     const { Test: [kind, ...words] = [], Timeout: timeoutNs = 0 } = config.Healthcheck ?? {};
     if (words.length > 0) {
       const withinMs = scaled(timeoutNs / 1e6) || defaultMs;
-      const end = await runScript(pod.container, kind === "CMD" ? words : words.join(" "), {
-        withinMs,
-      });
+      const shell = kind === "CMD" ? [] : ((config as { Shell?: string[] }).Shell ?? ["sh", "-c"]);
+      const end = await runScript(pod.container, [...shell, ...words], { withinMs });
       if (end.code !== 0) return `its health check ${describeFailure(end, "timed out")}`;
     }
     life.hasPassed = true;

@@ -25,7 +25,6 @@ export async function startContainers(
   }: {
     readonly pods: readonly Pod[];
     readonly nodes: ReadonlyMap<NodeName, NodeContainer>;
-    readonly isRestarted: boolean;
     readonly images: SystemImages;
     readonly limits: StartLimits;
     readonly creation: Creation;

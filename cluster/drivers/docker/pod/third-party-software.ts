@@ -33,7 +33,7 @@ export function thirdPartySoftware(
     provenance: {
       system: [...new Set(described)].join(", "),
       ...Object.fromEntries([...digests, ...tagsOf(containers, images)]),
-      ...(topology === undefined ? {} : { nodes: names.join(", ") }),
+      ...(topology === undefined || topology.services ? {} : { nodes: names.join(", ") }),
     },
     ...describedNodes(engine, boot, images),
     async describeStart(pod) {

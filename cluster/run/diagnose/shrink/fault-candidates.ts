@@ -68,7 +68,7 @@ export function randomFaults(run: FailingRun, most: number, rng: Rng): Variation
   // A smaller test is cheaper to run, and its clients are more likely to meet the faulty node and each other.
   const { nodes, keys } = workload;
   const smaller = {
-    ...(rng.chance(1, 3) && { nodes: Math.min(3, Number(nodes)) }),
+    ...(rng.chance(1, 3) && !run.result.roles && { nodes: Math.min(3, Number(nodes)) }),
     ...(rng.chance(1, 3) && { keys: { ...mappingIn(keys), count: 1 } }),
   };
   const seed = rng.chance(1, 3) ? run.seed : rng.int(1, 99_999);

@@ -19,8 +19,11 @@ type LoadPass = "duration" | "nodes" | "clients" | "keys" | "tidy";
 /** The candidates of each pass after `faults`, boldest first. */
 export const loadPasses: Readonly<Record<LoadPass, (run: FailingRun) => Variation[]>> = {
   duration: shorter,
+  // The roles of a system file fix the number of nodes.
   nodes: (run) =>
-    smaller(sizeOf(run).nodes, "node", [4, 5], (nodes) => ({ ...run.workload, nodes })),
+    run.result.roles
+      ? []
+      : smaller(sizeOf(run).nodes, "node", [4, 5], (nodes) => ({ ...run.workload, nodes })),
   clients: fewerClients,
   keys: (run) =>
     smaller(sizeOf(run).keys, "key", [], (count) => ({

@@ -1,0 +1,126 @@
+import { join } from "node:path";
+import { models } from "porcupine-ts";
+import t, { type Test } from "tap";
+import { drawNodes } from "../../../nemesis/targets/select-nodes.ts";
+import { healthyView } from "../../../nemesis/testing/healthy-view.ts";
+import { checkNemesis } from "../../../workloads/reader/check-nemesis.ts";
+import { nemesisContext } from "../../../workloads/reader/nemesis-context.ts";
+import type { ContainerPlan } from "../../interfaces/container.ts";
+import { createRng } from "../../interfaces/rng.ts";
+import { loadRegistries } from "../../registry/registry.ts";
+import { withImage } from "../../run/planning/with-image.ts";
+import { storeOf } from "../compose/known-stores.ts";
+import { readSystem } from "../read-system.ts";
+import { systemSubject } from "../system-subject.ts";
+
+const compose = `volumes: { files: {}, index: {} }
+services:
+  primary: { image: "postgres:16", shm_size: 256mb, networks: [back] }
+  search: { image: unheard-of, volumes: ["index:/data"] }
+  schema: { image: app }
+  django: { image: app, command: python manage.py migrate }
+  db-seed: { image: app }
+  unused: { image: app, scale: 0 }
+  api:
+    image: app
+    build: { context: ., target: web }
+    init: true
+    ports: ["80:8080"]
+    develop: { watch: [] }
+    deploy: { replicas: 2 }
+    volumes: [/scratch, "files:/files"]
+    depends_on: { schema: { condition: service_completed_successfully } }
+  worker:
+    image: app
+    volumes: ["files:/files"]
+    restart: on-failure:3
+    stop_signal: SIGQUIT
+    stop_grace_period: 1m
+    depends_on: [api]
+`;
+
+function read(t: Test, { keys = "", entry = "api:8080", more = "" } = {}) {
+  const folder = t.testdir({
+    "compose.yaml": compose + more,
+    "system.yaml": `system: shop\ncompose: compose.yaml\nentry: ${entry}\noperations: { buy: { http: POST /, args: { ref: unique } } }\n${keys}`,
+  });
+  const system = readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)), () => {});
+  const plan = system.deployment as ContainerPlan;
+  return { subject: systemSubject(system), topology: system.topology([]), plan };
+}
+
+t.test("long-running services become roles, and jobs do not", async (t) => {
+  const { subject, topology, plan } = read(t);
+
+  t.same(subject.nodeNames, ["api-1", "api-2", "primary-1", "search", "worker"]);
+  t.same(topology.entry, ["api-1", "api-2"]);
+  t.same(topology.application, { excluded: [], unkillable: ["primary", "search"] });
+  t.same(
+    plan.topology?.sidecars.map(({ name }) => name),
+    ["schema", "django", "db-seed"],
+  );
+  t.has(plan.topology, {
+    places: { "api-2": { hostname: "api-2", aliases: ["api"] } },
+    startsAfter: { worker: [{ name: "api-1" }, { name: "api-2" }] },
+    services: { worker: { restartsMax: 3, stopSignal: "SIGQUIT", stopWithinMs: 60_000 } },
+  });
+  const disks = (node: string) => plan.containerOf({ node, nodes: [], ip: "" }).disks ?? {};
+  t.same(disks("api-1")["/files"], disks("api-2")["/files"]);
+  t.notSame(disks("api-1")["/scratch"], disks("api-2")["/scratch"]);
+});
+
+t.test("the file overrides each guess", async (t) => {
+  const keys = `services: { primary: { survives: [kill] }, worker: { survives: [] }, search: { job: true }, db-seed: { job: false, faults: false } }`;
+  t.same(read(t, { keys }).topology.application, { excluded: ["db-seed"], unkillable: ["worker"] });
+});
+
+t.test("another image replaces only the image of the entry", async (t) => {
+  const byFlag = withImage(read(t).subject, "next").deployment as ContainerPlan;
+  for (const { images, ownImages = {} } of [byFlag, read(t, { keys: "image: next" }).plan])
+    t.same([images, Object.keys(ownImages)], [[{ name: "next" }], ["primary-1", "search"]]);
+});
+
+t.test("mistakes in an application are named", async (t) => {
+  for (const [given, message] of [
+    [{ entry: "api" }, /a service and its container port/],
+    [{ entry: "[api:1, api:2]" }, /each service once/],
+    [{ entry: "web:80" }, /names web, but the services are/],
+    [{ entry: "unused:80" }, /at least one replica/],
+    [{ keys: "services: { wroker: {} }" }, /names wroker/],
+    [{ keys: "port: 80" }, /port: does not apply/],
+    [{ more: "  api-2: { image: x }" }, /Rename the service/],
+    [{ more: "  x: { image: x, scale: -1 }" }, /scale: expected a number/],
+    [{ more: "  x: { image: x, privileged: true }" }, /privileged/],
+  ] as const)
+    t.throws(() => read(t, given), { message });
+});
+
+t.test("schedules name services and their nodes, unless those get no faults", async (t) => {
+  const { subject, topology } = read(t, { keys: "services: { search: { faults: false } }" });
+  const registries = { ...(await loadRegistries()), subjects: new Map([["shop", subject]]) };
+  const context = nemesisContext({ system: "shop" }, registries);
+  const problems = (schedule: object) =>
+    [...checkNemesis(schedule, context)].map((one) => one.message).join();
+  const ofKill = (nodes: unknown) => problems({ faults: [{ fault: "kill", nodes }] });
+
+  for (const nodes of ["api", ["api-1"], [["api", "worker"]], { role: "primary" }])
+    t.equal(ofKill(nodes), "");
+  for (const nodes of ["search", [["api", "search"]], { role: "search" }])
+    t.equal(ofKill(nodes), "search gets no faults, because services.search.faults is false");
+  t.match(ofKill("primary"), "write { role: primary }");
+  const step = { at: "1s", action: "inject", id: "a", fault: "kill" };
+  t.match(problems({ script: [{ ...step, instance: { targets: ["search"] } }] }), 'got "search"');
+  const view = { ...healthyView, topology, nodes: context.nodes ?? [] };
+  t.same(drawNodes("api", view, createRng(1)), ["api-1", "api-2"]);
+});
+
+t.test("stores are recognized, but their clients are not", async (t) => {
+  for (const [written, store] of [
+    [{ image: "localhost:5000/bitnami/postgresql:16@sha256:ab" }, "postgres"],
+    [{ image: "rabbitmq:3-management" }, "rabbitmq"],
+    [{ command: ["/usr/bin/valkey-server", "--save"] }, "redis"],
+    [{ image: "someone/redis_exporter" }, null],
+    [{ command: "worker --broker redis" }, null],
+  ] as const)
+    t.equal(storeOf("x", written), store);
+});
