@@ -20,7 +20,7 @@ type Schedule = { readonly scope: Scope; readonly tree: Task };
 /** A replay is never exact. If a fault ended right at its anomaly, every slightly slower replay would miss the anomaly. */
 const replayMarginMs = 3000;
 
-/** The actor that runs a fault schedule against a booted cluster. It starts when it is created. */
+/** The actor that runs a fault schedule against a booted cluster. It starts when it is created, unless it is held. */
 export class Nemesis {
   readonly roster: NemesisOptions["roster"];
   readonly #options: NemesisOptions;
@@ -37,15 +37,28 @@ export class Nemesis {
   #quietTimer: Timer | undefined;
   #isStopping = false;
   #isSkipping = false;
+  /** How long it was held. Null until `start`. */
+  #heldNs: number | null;
 
-  constructor(options: NemesisOptions) {
+  constructor({ isHeld, ...options }: NemesisOptions & { readonly isHeld?: boolean }) {
     this.roster = options.roster;
     this.#injector = new Injector(options);
     this.#options = { ...options, faults: this.#injector.faults };
     // A restart that nobody has watched would be reported in a later phase.
     const ready = watchedBy(options.spec).find(({ kind }) => kind === "ready");
     this.#unwatch = ready && options.events?.watch(ready, () => undefined);
-    this.#whole = this.#run(options.spec, options.durationMs, options.rng);
+    this.#heldNs = isHeld ? null : 0;
+    const { quiet, overlap } = options.spec;
+    const spec = isHeld ? { faults: [], quiet, overlap } : options.spec;
+    this.#whole = this.#run(spec, options.durationMs, options.rng);
+  }
+
+  /** Starts a held nemesis. The times of its schedule count from now. */
+  start(): void {
+    const { spec, durationMs, rng, clock } = this.#options;
+    this.#whole.scope.stop(this.#whole.tree);
+    this.#heldNs = clock.now() - this.#injector.startedNs;
+    this.#whole = this.#run(spec, durationMs, rng);
   }
 
   /**
@@ -84,7 +97,7 @@ export class Nemesis {
 
   /** Whether the load is still running, as far as the schedule knows. */
   get isRunning(): boolean {
-    return !this.#isStopping && this.#endMs === undefined;
+    return this.#heldNs !== null && !this.#isStopping && this.#endMs === undefined;
   }
 
   /** Skips the remaining faults, heals the active ones shortly afterwards, and ends the load after its final quiet period. */
@@ -131,7 +144,7 @@ export class Nemesis {
     return this.#injector.healedNs;
   }
 
-  /** The faults so far, with times in nanoseconds since the nemesis started. */
+  /** The faults so far, with times in nanoseconds since the nemesis was created. */
   records(): FaultRecord[] {
     return faultRecords(this.#injector.lines);
   }
@@ -147,8 +160,10 @@ export class Nemesis {
 
   /** The faults so far, as the text of `schedule.yaml`. */
   schedule(): string {
-    const { lines, started } = this.#injector;
-    const ended = this.#endMs === undefined ? {} : { endMs: this.#endMs };
+    const { started } = this.#injector;
+    const heldNs = this.#heldNs ?? 0;
+    const lines = this.#injector.lines.map((line) => ({ ...line, time: line.time - heldNs }));
+    const ended = this.#endMs === undefined ? {} : { endMs: this.#endMs - heldNs / 1e6 };
     const swarm = this.#options.spec.swarm === true;
     return formatSchedule(recordedScript(lines, started), { swarm, ...ended });
   }

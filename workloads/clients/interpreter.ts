@@ -7,6 +7,7 @@ import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.
 import type { FinalReadsOutcome } from "./final-reads.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
+import { type ServeEachPlan, serveEach } from "./serve-each.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 
 type OperationCounts = {
@@ -21,6 +22,10 @@ type OperationCounts = {
 export type Interpreter = {
   /** Runs the load. Calls `onEnd` once, after the duration or `stop`, when no operation is in flight. */
   start(onEnd: () => void): void;
+  /** Before `start`: runs the load until `stop`. */
+  warmUp(onEnd: () => void): void;
+  /** Call it only while the other clients are idle. */
+  serveEach(plan: ServeEachPlan): void;
   /** While this is on, no requests pile up behind a slow system. */
   backOff(isOn: boolean): void;
   hasBackedOff(): boolean;
@@ -123,6 +128,13 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
 
   return {
     start: (onEnd) => load.start(onEnd),
+    warmUp: (onEnd) => {
+      running = load;
+      load.warmUp(onEnd);
+    },
+    serveEach: (plan) => {
+      running = serveEach({ ...workload, workers, generator, clock, nodes }, plan);
+    },
     backOff: (isOn) => {
       load.backsOff = isOn;
       hasBackedOff ||= isOn;
@@ -142,10 +154,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     runUntilServed: ({ sinceNs, withinMs }, onEnd) => {
       const fromNs = Math.max(sinceNs, clock.now() - recentNs);
       const wasServed = (): boolean => servedNs >= fromNs;
-      if (wasServed()) {
-        onEnd(true);
-        return;
-      }
+      if (wasServed()) return onEnd(true);
       const deadline = clock.setTimer(withinMs, () => running.stop());
       resume(wasServed, () => {
         deadline.cancel();

@@ -4,6 +4,7 @@ import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import {
   type ClientGroup,
   followsRole,
+  type GroupLoad,
   groupLoad,
   groupsOf,
   type LoadPhase,
@@ -36,6 +37,7 @@ export class Load {
   #deadline: Timer | null = null;
   #isStopped = false;
   #isExtended = false;
+  #isWarmingUp = false;
 
   constructor(options: LoadOptions) {
     const { workload, rng } = options;
@@ -63,6 +65,8 @@ export class Load {
   start(onEnd: () => void): void {
     const { workload, clock } = this.#options;
     this.#onEnd = onEnd;
+    if (this.#isWarmingUp) this.#isStopped = false;
+    this.#isWarmingUp = false;
     if (workload.phases !== undefined) return;
     this.enter(undefined);
     // A group that is still waiting for its node cannot end the load.
@@ -70,6 +74,12 @@ export class Load {
     const limitMs = loadLimitMs(workload);
     if (isWaiting && Number.isFinite(limitMs))
       this.#deadline = clock.setTimer(limitMs, () => this.stop());
+  }
+
+  warmUp(onEnd: () => void): void {
+    this.#isWarmingUp = true;
+    this.#onEnd = onEnd;
+    this.enter(undefined);
   }
 
   extend(onEnd: () => void): void {
@@ -119,14 +129,27 @@ export class Load {
   #run(team: Team, startNs: number): void {
     if (this.#current === null || this.#isStopped || isHomeless(team)) return;
     const { phase } = this.#current;
-    const load = groupLoad(team.group, this.#groups, phase);
+    const load = this.#isWarmingUp
+      ? this.#warmUpLoad(team)
+      : groupLoad(team.group, this.#groups, phase);
     const passedMs = (startNs - this.#current.startNs) / 1e6;
     const leftMs = (phase?.durationMs ?? loadLimitMs(this.#options.workload)) - passedMs;
     // A closed loop continues until the next phase replaces it, even if that phase starts late.
-    const isOpenEnded = this.#isExtended || (phase !== undefined && load?.rate === undefined);
+    const isOpenEnded =
+      this.#isExtended || this.#isWarmingUp || (phase !== undefined && load?.rate === undefined);
     const timing = { startNs, durationMs: isOpenEnded ? Infinity : leftMs };
     const backsOff = (): boolean => this.#isExtended || this.backsOff;
     this.#runners.get(team)?.run(load && { ...load, ...timing, backsOff });
+  }
+
+  /** All of the group's operations, at the mean rate of its first phase. */
+  #warmUpLoad(team: Team): GroupLoad | null {
+    const phases = this.#options.workload.phases ?? [undefined];
+    const [first] = phases.flatMap((phase) => groupLoad(team.group, this.#groups, phase) ?? []);
+    if (first === undefined) return null;
+    const mean = first.rate && (first.rate.from + first.rate.to) / 2;
+    const operations = this.#operations.get(team) ?? [];
+    return mean === undefined ? { operations } : { operations, rate: { from: mean, to: mean } };
   }
 
   readonly #endIfIdle = (): void => {

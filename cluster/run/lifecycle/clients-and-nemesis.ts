@@ -60,7 +60,7 @@ const probeTimeoutMs = 500;
 /** An admin command may wait for a commit or for a new leader. */
 const orderTimeoutMs = 1000;
 
-/** Creates the clients and the nemesis. The nemesis starts immediately; the caller starts the clients. */
+/** Creates the clients and the nemesis. The caller starts the clients, and the nemesis of an application. Any other starts immediately. */
 export function createClientsAndNemesis(options: {
   readonly context: RunContext;
   readonly control: Control;
@@ -127,6 +127,7 @@ export function createClientsAndNemesis(options: {
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
   roster?.onServingChange(entry, interpreter.reopenClients);
   const nemesis = new Nemesis({
+    isHeld: topologyOf(context).application !== undefined,
     roster,
     events,
     spec: workload.nemesis,

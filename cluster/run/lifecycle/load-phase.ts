@@ -29,7 +29,8 @@ import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 import { writeMaskedHistory } from "./masked-history.ts";
-import { type PhasesOptions, runPhases } from "./run-phases.ts";
+import type { PhasesOptions } from "./phases-options.ts";
+import { runPhases } from "./run-phases.ts";
 import { type HostWatch, watchHost } from "./watch-host.ts";
 import { watchRoles } from "./watch-roles.ts";
 

@@ -1,30 +1,15 @@
+import { type Routine, Interpreter as Routines } from "../../../nemesis/actor/interpreter.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
-import type { Workload } from "../../../workloads/workload.ts";
-import type { Clock, Timer } from "../../interfaces/node-env.ts";
-import type { Subject } from "../../interfaces/subject.ts";
+import type { Timer } from "../../interfaces/node-env.ts";
+import { topologyOf } from "../planning/node-names.ts";
 import { type EndOfRun, owesService, whatIsUnhealed } from "../verdict/availability.ts";
-import { type ClientsAndNemesis, withTimestamps } from "./clients-and-nemesis.ts";
+import { withTimestamps } from "./clients-and-nemesis.ts";
+import type { PhasesOptions } from "./phases-options.ts";
 import { runLoadPhases } from "./run-load-phases.ts";
-
-export type PhasesOptions = {
-  readonly actors: ClientsAndNemesis;
-  readonly workload: Workload;
-  readonly subject: Subject;
-  readonly clock: Clock;
-  /** Called at the planned end of the load. It may run more load before it calls back. */
-  readonly extendLoad?: (done: () => void) => void;
-  /** Called when the load has ended, before the faults are healed. */
-  readonly onLoadEnd?: () => void;
-  /** The second phase of a run: the healed nodes must serve requests. */
-  readonly demandLiveness: (done: () => void) => void;
-  /** Whether the run is ending early. */
-  readonly isOver: () => boolean;
-  /** Null if progress is not displayed. */
-  readonly onProgress: ((line: string) => void) | null;
-};
+import { warmUp } from "./warm-up.ts";
 
 export type Phases = {
   /** Call once `isOver` is true. No new operation starts, and those in flight end. */
@@ -37,9 +22,27 @@ export type Phases = {
  * The phases of a run, in order: load under faults, heal, wait for service, settle, liveness (if checked), final reads. Calls
  * `done` once, when nothing is in flight. The caller closes the actors.
  */
-export function runPhases(options: PhasesOptions, done: () => void): Phases {
-  const { actors, workload, clock, extendLoad = (next) => next() } = options;
-  const onProgress = options.onProgress && withTimestamps(clock, options.onProgress);
+export function runPhases(given: PhasesOptions, done: () => void): Phases {
+  const { actors, clock } = given;
+  const options = {
+    ...given,
+    isOver: () => given.isOver() || actors.failure.error !== null,
+    onProgress: given.onProgress && withTimestamps(clock, given.onProgress),
+  };
+  if (topologyOf(options).application === undefined) return runFromLoad(options, done);
+  let current: Phases = { end: actors.interpreter.stop, endLoad: () => undefined };
+
+  function* run(): Routine {
+    if ((yield* warmUp(options)) === null) return done();
+    actors.nemesis.start();
+    current = runFromLoad(options, done);
+  }
+  new Routines(clock).spawn(run());
+  return { end: () => current.end(), endLoad: () => current.endLoad() };
+}
+
+function runFromLoad(options: PhasesOptions, done: () => void): Phases {
+  const { actors, workload, clock, isOver, onProgress, extendLoad = (next) => next() } = options;
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
   let settling: Timer | null = null;
@@ -48,10 +51,6 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
   let healedAt = 0;
   let isOwed = false;
   let service: Service = { isServing: null };
-
-  function isOver(): boolean {
-    return options.isOver() || actors.failure.error !== null;
-  }
 
   function heal(): void {
     isLoading = false;
@@ -73,7 +72,7 @@ export function runPhases(options: PhasesOptions, done: () => void): Phases {
       return;
     }
     onProgress?.("waiting until the system serves requests");
-    untilServed({ ...options, isOver }, healedAt, (outcome) => {
+    untilServed(options, healedAt, (outcome) => {
       service = outcome;
       settle();
     });

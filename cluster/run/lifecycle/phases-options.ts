@@ -1,0 +1,21 @@
+import type { Workload } from "../../../workloads/workload.ts";
+import type { Clock } from "../../interfaces/node-env.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
+
+export type PhasesOptions = {
+  readonly actors: ClientsAndNemesis;
+  readonly workload: Workload;
+  readonly subject: Subject;
+  readonly clock: Clock;
+  /** Called at the planned end of the load. It may run more load before it calls back. */
+  readonly extendLoad?: (done: () => void) => void;
+  /** Called when the load has ended, before the faults are healed. */
+  readonly onLoadEnd?: () => void;
+  /** The second phase of a run: the healed nodes must serve requests. */
+  readonly demandLiveness: (done: () => void) => void;
+  /** Whether the run is ending early. */
+  readonly isOver: () => boolean;
+  /** Null if progress is not displayed. */
+  readonly onProgress: ((line: string) => void) | null;
+};

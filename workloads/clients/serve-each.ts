@@ -1,0 +1,75 @@
+import { isServed } from "porcupine-ts";
+import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
+import type { OperationSpec } from "../operation-spec.ts";
+import type { Loop } from "./closed-loop.ts";
+import type { Generator } from "./generator.ts";
+import type { Worker, Workers } from "./workers.ts";
+
+/** One operation at one node. `error` is from the latest attempt. */
+export type Demand = {
+  readonly f: string;
+  readonly node: NodeName;
+  isServed: boolean;
+  error?: string | undefined;
+};
+
+export type ServeEachPlan = {
+  readonly withinMs: number;
+  /** Whether to keep trying a demand that has not been served. */
+  readonly isOwed: (demand: Demand, all: readonly Demand[]) => boolean;
+  readonly onEnd: (demands: readonly Demand[]) => void;
+};
+
+type Clients = {
+  readonly workers: Workers;
+  readonly generator: Generator;
+  readonly clock: Clock;
+  readonly nodes: readonly NodeName[];
+  readonly operations: readonly OperationSpec[];
+};
+
+const retryMs = 200;
+
+/**
+ * Sends each operation to each node until it is served. It uses pinned clients, because the regular ones move away from a broken
+ * node. The last round starts after the limit, so that one operation's timeouts cannot use up the time of another.
+ */
+export function serveEach(clients: Clients, { withinMs, isOwed, onEnd }: ServeEachPlan): Loop {
+  const { workers, generator, clock, nodes, operations } = clients;
+  const names = [...new Set(operations.map(({ f }) => f))];
+  const all: Demand[] = nodes.flatMap((node) => names.map((f) => ({ f, node, isServed: false })));
+  const endNs = clock.now() + withinMs * 1e6;
+  let active = nodes.length;
+  let isStopped = false;
+  const openAt = ({ team }: Worker) =>
+    all.filter((one) => one.node === team.home && !one.isServed && isOwed(one, all));
+
+  function send(worker: Worker, [demand, ...rest]: readonly Demand[], isLast: boolean): void {
+    if (demand !== undefined && !isStopped) {
+      const mix = operations.filter(({ f }) => f === demand.f);
+      // The generator may substitute an operation that has to come first.
+      workers.perform(worker, generator.next(worker, mix), (_worker, { f }, completion) => {
+        const tried = openAt(worker).find((one) => one.f === f);
+        if (tried)
+          Object.assign(tried, { isServed: isServed(completion), error: completion.error });
+        send(worker, rest, isLast);
+      });
+    } else if (!isLast && !isStopped && openAt(worker).length > 0) {
+      clock.setTimer(retryMs, () => send(worker, openAt(worker), clock.now() >= endNs));
+    } else if (--active === 0) {
+      generator.replaceBlocked();
+      onEnd(all);
+    }
+  }
+
+  const group = { name: "", clients: 1, clientsMax: 1, route: "pinned", operations } as const;
+  for (const home of nodes) {
+    const worker = workers.add({ group, home });
+    clock.setTimer(0, () => send(worker, openAt(worker), false));
+  }
+  return {
+    stop: () => {
+      isStopped = true;
+    },
+  };
+}
