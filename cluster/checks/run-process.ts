@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { Readable } from "node:stream";
+import { environment } from "../interfaces/environment.ts";
 
 export type ProcessJob = {
   readonly words: readonly string[];
@@ -39,7 +40,7 @@ require("node:child_process").spawn(command, args, { stdio: descriptors })
 export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
   const { words, cwd, input, timeoutMs, replyOn, signal } = job;
   // Python's cache files would change a run's folder, which would then no longer be trusted.
-  const env = { ...process.env, PYTHONDONTWRITEBYTECODE: "1" };
+  const env = { ...environment(), PYTHONDONTWRITEBYTECODE: "1" };
   const descriptors = replyOn === 3 ? [0, 1, 2, 3] : [0, 1, 2];
   const child = spawn(process.execPath, ["-e", guard, JSON.stringify([descriptors, ...words])], {
     cwd,

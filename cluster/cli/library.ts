@@ -1,4 +1,8 @@
+import { isMapping } from "../../workloads/yaml/yaml-source.ts";
+import { withEnvironment } from "../interfaces/environment.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { learnSecret } from "../systems/archive/redact.ts";
+import { isSecretName } from "../systems/system-secrets.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
@@ -8,6 +12,9 @@ import { visible } from "./terminal/output.ts";
 
 export * from "../checks/api.ts";
 export type { RunOutcome } from "./run-outcome.ts";
+
+/** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */
+export type InlineWorkload = Readonly<Record<string, unknown>>;
 
 /** The flags of `whitewater run`, with the same defaults. */
 export type RunOptions = {
@@ -48,25 +55,48 @@ export type RunOptions = {
    * started.
    */
   readonly signal?: AbortSignal;
+  /**
+   * Environment variables of this run, in addition to `process.env`, which does not change. Compose files, `secret.NAME`, local
+   * client programs and custom checks get them. `undefined` unsets a variable.
+   */
+  readonly env?: Readonly<Record<string, string | undefined>>;
   /** Receives each progress line. */
   readonly onProgress?: (line: string) => void;
 };
 
 /**
- * Runs a workload or a system file once, and writes its report. `workload` is the argument of `whitewater run`.
+ * Runs a workload or a system file once, and writes its report. `workload` is the argument of `whitewater run`, or an object.
  *
  * An anomaly is a result (`verdict`), not an error. Rejects if the run is not possible, with a message that gives the problem
  * and a remedy. The error's name is `InputError` or `WorkloadError` for bad input, and `ClusterError` for a problem with the machine.
  */
-export async function run(workload: string, options: RunOptions = {}): Promise<RunOutcome> {
-  const { system, signal, trust, onProgress = () => undefined, ...named } = options;
-  if (typeof workload !== "string") {
-    throw new InputError(`run takes the path or name of a workload, got ${typeof workload}`);
+export async function run(
+  workload: string | InlineWorkload,
+  { env, ...options }: RunOptions = {},
+): Promise<RunOutcome> {
+  if (typeof workload !== "string" && !isMapping(workload)) {
+    const got = JSON.stringify(workload);
+    throw new InputError(`run takes the path or name of a workload, or its keys, got ${got}`);
   }
+  if (env === undefined) return runOnce(workload, options);
+  if (!isMapping(env)) throw new InputError('env: expected an object such as { NAME: "value" }');
+  for (const [name, value = ""] of Object.entries(env)) {
+    if (typeof value !== "string")
+      throw new InputError(`env.${name}: expected a string, got ${typeof value}`);
+    // `bundle` cannot find these values in its own environment later.
+    if (isSecretName(name)) learnSecret(value);
+  }
+  return withEnvironment(env, () => runOnce(workload, options));
+}
+
+async function runOnce(given: string | InlineWorkload, options: RunOptions): Promise<RunOutcome> {
+  const { system, signal, trust, onProgress = () => undefined, ...named } = options;
+  const workload = typeof given === "string" ? given : "inline workload";
+  const inline = typeof given === "string" ? undefined : { name: "inline", ...given };
   if (system !== undefined && named.subject !== undefined) {
     throw new InputError("subject is the old name of system, and both are set; remove subject");
   }
-  const flags = { driver: "auto", ...named, subject: system ?? named.subject };
+  const flags = { driver: "auto", ...named, inline, subject: system ?? named.subject };
   if (trust !== true)
     await reviewRun(
       workload,

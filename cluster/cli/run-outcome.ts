@@ -16,6 +16,14 @@ export type RunOutcome = {
   readonly arrivals?: number;
   /** How many of those were dropped because no client was free. */
   readonly droppedArrivals: number;
+  /** Each check's result. A run can be `vacuous` although all its checks are `valid`. */
+  readonly checks: readonly {
+    readonly checker: string;
+    readonly verdict: RunOutcome["verdict"];
+    readonly summary: string;
+    /** The class of the first anomaly. */
+    readonly class?: string;
+  }[];
   readonly faults: readonly {
     readonly id: string;
     readonly fault: string;

@@ -4,10 +4,11 @@ import type { RunResult } from "../../reports/result.ts";
 import { writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
 import { seedMax } from "../interfaces/rng.ts";
+import { hideSecrets } from "../interfaces/secrets.ts";
 import { executeRun, withFolder } from "../run/execute/executor.ts";
-import type { PlanFlags } from "../run/planning/repeat-command.ts";
+import { type PlanFlags, repeatCommand } from "../run/planning/repeat-command.ts";
 import { shellWord } from "../run/planning/shell-word.ts";
-import { prepareRun, type RunWatcher } from "../run/prepare/prepare-run.ts";
+import { prepareRun, type RunSettings, type RunWatcher } from "../run/prepare/prepare-run.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { openTestbed } from "./choose-driver.ts";
 import type { RunOutcome } from "./run-outcome.ts";
@@ -21,6 +22,7 @@ export type RunFlags = Omit<PlanFlags, "nodes"> & {
   readonly nodes?: string | number;
   readonly seed?: string | number;
   readonly out?: string;
+  readonly inline?: RunSettings["inline"];
 };
 
 /** Plans a run and creates its folder. Throws an `InputError` or a `ClusterError`. */
@@ -36,7 +38,11 @@ export async function prepareSingleRun(
   };
   const plan = await prepareRun(name, settings, await openTestbed(watcher));
   const live = !plan.driver.isSimulated && { onViolation: warnOnce(plan, watcher) };
-  return withFolder(plan, { ...watcher, ...live }, out);
+  const request = await withFolder(plan, { ...watcher, ...live }, out);
+  if (flags.inline === undefined) return request;
+  // Only the run's folder has this workload as a file.
+  const stored = { source: relative(".", request.runDir), flags: {} };
+  return { ...request, repeat: repeatCommand({ ...plan, ...stored }) };
 }
 
 /** The summary explains the anomaly. Until then, the user only needs to know that waiting is optional. */
@@ -87,7 +93,7 @@ function outcomeOf(
   const page = writtenPage(runDir);
   return {
     verdict: result.verdict,
-    sentence: result.sentence,
+    sentence: hideSecrets(result.sentence),
     report: page === null ? null : relative(".", page),
     runDir: relative(".", runDir),
     seed: result.seed,
@@ -95,6 +101,12 @@ function outcomeOf(
     operations: result.operations,
     ...(result.arrivals === undefined ? {} : { arrivals: result.arrivals }),
     droppedArrivals: result.droppedArrivals,
+    checks: result.checks.map((check) => ({
+      checker: check.checker,
+      verdict: check.verdict,
+      summary: hideSecrets(check.summary),
+      ...(check.class === undefined ? {} : { class: check.class }),
+    })),
     faults: result.faults,
     ...(result.exercised === undefined ? {} : { exercised: result.exercised }),
     ...(kept.length === 0 ? {} : { kept: { nodes: kept, remove: removalOf(run) } }),

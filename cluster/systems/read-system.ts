@@ -26,6 +26,7 @@ import { InputError } from "../interfaces/errors.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
 import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
+import { findOverride } from "./compose/compose-files.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
 import { builtInModels, checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
@@ -221,8 +222,18 @@ function composeOf(
 ): Compose | null {
   if (compose === undefined || typeof nodes !== "object") return null;
   if (runningPlaces({ compose, nodes }) !== null) return null;
-  const file = resolve(folderOf(["compose"]), compose);
-  return readCompose(file, readText(file), { nodes, ignored: ignore, kept, application });
+  const [file = "", ...others] = [compose]
+    .flat()
+    .map((name) => resolve(folderOf(["compose"]), name));
+  // A list is complete, like Compose's -f flags. A cluster gets an override file only from a list.
+  const override = application && !Array.isArray(compose) ? findOverride(file) : undefined;
+  const overrides = (override ? [override] : others).map((file) => ({
+    file,
+    text: readText(file),
+  }));
+  const choice = { nodes, ignored: ignore, kept, application };
+  const isComplete = override !== undefined || Array.isArray(compose);
+  return readCompose(file, readText(file), { ...choice, ...(isComplete && { overrides }) });
 }
 
 /** Nodes of an existing cluster need no image, and Compose services define their own. */

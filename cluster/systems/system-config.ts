@@ -70,7 +70,7 @@ export type SystemConfig = MembershipConfig & {
   readonly system: string;
   readonly summary?: string;
   readonly image: ImageConfig | readonly ImageConfig[];
-  readonly compose?: string;
+  readonly compose?: string | readonly string[];
   readonly ignore?: readonly string[];
   readonly command?: string;
   readonly local?: string;

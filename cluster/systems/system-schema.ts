@@ -100,8 +100,11 @@ const software: KeySchemas = {
     "The nodes' image: a name, `{ build: FOLDER }` for a folder with a Dockerfile, or `{ packages: [...] }` for Debian packages. For a list, Whitewater uses the first image that is available. It uses an image for another CPU architecture only if no later entry works. Not needed with `compose` or for an existing cluster.",
   ),
   compose: key(
-    text,
-    "A Docker Compose file, instead of `image`, `command`, `user`, `env`, `files` and `restart`. List the services that are nodes in `nodes`.",
+    {
+      title: "a file, or a list of files",
+      anyOf: [text, { type: "array", minItems: 1, items: text }],
+    },
+    "A Docker Compose file or a list of files to merge, instead of `image`, `command`, `user`, `env`, `files` and `restart`. List the services that are nodes in `nodes`.",
   ),
   ignore: key(
     { title: "a list of keys and services", type: "array", items: text },

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { stringify } from "yaml";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
+import { environment } from "../interfaces/environment.ts";
 import { addSecret, hideSecrets, secretLengthMin } from "../interfaces/secrets.ts";
 
 /** Names of variables and headers whose values are secrets, wherever they come from. */
@@ -15,7 +16,7 @@ export function isSecretName(name: string): boolean {
 const expression = /(?<!\$)\$\{([\s\S]*?)\}/g;
 const secretUse = /\bsecret\.(\w+)/g;
 
-/** The `secret` object of templates. It reads this process's environment, and hides each value from its first use. */
+/** The `secret` object of templates. It reads the run's environment, and hides each value from its first use. */
 export const secrets: Readonly<Record<string, unknown>> = new Proxy(
   {},
   {
@@ -23,7 +24,7 @@ export const secrets: Readonly<Record<string, unknown>> = new Proxy(
       if (typeof name !== "string") return undefined;
       const problem = findSecretProblem(name);
       if (problem !== null) throw new Error(problem);
-      return process.env[name];
+      return environment()[name];
     },
   },
 );
@@ -40,7 +41,7 @@ export function secretProblems(text: string): string[] {
 }
 
 function findSecretProblem(name: string): string | null {
-  const value = process.env[name];
+  const value = environment()[name];
   if (value === undefined) {
     return `secret.${name}: the environment variable ${name} is not set. Set it for this command: ${name}=... npx whitewater ...`;
   }
@@ -80,6 +81,6 @@ function hideTexts(texts: object): unknown {
 export function hideDeclaredSecrets(runDir: string): string[] {
   const file = join(runDir, "system.yaml");
   const names = existsSync(file) ? [...secretsUsedIn(readFileSync(file, "utf8"))] : [];
-  for (const name of names) addSecret(process.env[name] ?? "");
+  for (const name of names) addSecret(environment()[name] ?? "");
   return names;
 }

@@ -17,7 +17,7 @@ import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { tooShortForFailover } from "../verdict/exercised.ts";
 import { readNamed } from "./named-file.ts";
 import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
-import { addSystem, type WithSystems, withSystem } from "./with-system.ts";
+import { addSystem, isSystemFile, type WithSystems, withSystem } from "./with-system.ts";
 import { withVariant } from "./with-variant.ts";
 
 /** What a caller can choose about a run. */
@@ -27,6 +27,8 @@ export type RunSettings = PlanFlags & {
   readonly seed?: number;
   /** For a stored run: replaces the contents of its `workload.yaml`. */
   readonly workload?: Mapping;
+  /** A workload that has no file. Its paths are relative to the working directory. */
+  readonly inline?: Mapping | undefined;
   /** For a stored run: reads the user's system file instead of the run's copy. */
   readonly isCurrent?: boolean;
 };
@@ -57,7 +59,7 @@ export async function prepareRun(
   const workload = loadWorkload({
     file,
     text,
-    value: settings.workload,
+    value: settings.workload ?? settings.inline,
     registries,
     overrides: { subject, nemesis, duration, nodes },
     isSimulated: flags.driver === "sim",
@@ -110,7 +112,13 @@ async function readWorkload(
     const driver = flags.driver === "auto" ? stored.flags.driver : flags.driver;
     return { ...stored, flags: { ...stored.flags, ...flags, driver }, isWritten: false };
   }
-  const named = await readNamed(name, "workloads");
+  const named = flags.inline
+    ? { file: name, text: JSON.stringify(flags.inline) }
+    : await readNamed(name, "workloads");
+  if (flags.inline && isSystemFile(named))
+    throw new InputError(
+      `${name}: expected a workload, got a system. Write the system to a file, and set \`system\` to its path`,
+    );
   const known = isFile ? addSystem(subject, loaded).registries : loaded;
   const { text, registries } = withSystem(named, known, onNote);
   return {

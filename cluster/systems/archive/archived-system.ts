@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { chmod, mkdir, writeFile } from "node:fs/promises";
 import { dirname, isAbsolute, join, relative } from "node:path";
 import { mapValues } from "../../interfaces/callbacks.ts";
+import { environment } from "../../interfaces/environment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { plannedImages } from "../../interfaces/planned-images.ts";
 import type { UsedEnvironment } from "../../interfaces/subject.ts";
@@ -64,7 +65,7 @@ export function environmentOf({ variables, text }: System): UsedEnvironment {
     /^(|yes|no|true|false|v?\d{1,3}(\.\d{1,3}){0,2})$/.test(value) && !isSecret(name, value);
   return Object.fromEntries([
     ...[...variables]
-      .filter(([name]) => name in process.env)
+      .filter(([name]) => environment()[name] !== undefined)
       .map(([name, value]) => [name, isPlain(name, value) ? value : null]),
     ...[...secretsUsedIn(text)].map((name) => [name, null]),
   ]);
@@ -120,7 +121,7 @@ export function readArchivedSystem(
   const head = `${runDir} does not include secrets or large files. Restore the following, then run this command again:`;
   if (missing.length > 0) throw new InputError([head, ...missing].join("\n  "));
   const variables = Object.entries(contents.variables).map(
-    ([name, value]) => [name, value ?? process.env[name] ?? ""] as const,
+    ([name, value]) => [name, value ?? environment()[name] ?? ""] as const,
   );
   return { system: readSystem(file, models, undefined, new Map(variables), variant), otherImage };
 }
@@ -151,7 +152,7 @@ export function readContents(runDir: string): Contents | null {
 
 function* findMissing({ variables, hidden, lacks }: Contents, folder: string): Generator<string> {
   for (const [name, value] of Object.entries(variables)) {
-    if (value === null && process.env[name] === undefined)
+    if (value === null && environment()[name] === undefined)
       yield `${name}: set this environment variable`;
   }
   for (const [name, hash] of Object.entries(hidden)) {

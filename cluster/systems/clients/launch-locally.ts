@@ -1,5 +1,6 @@
 import { spawn } from "node:child_process";
 import type { LaunchProgram } from "../../interfaces/client-launcher.ts";
+import { environment } from "../../interfaces/environment.ts";
 
 /** How long output is read after the exit, in case a process that was left behind keeps it open. */
 const lastOutputMs = 500;
@@ -20,7 +21,7 @@ export function launchLocally(folder: string): LaunchProgram {
     const child = spawn("sh", ["-c", endWithParent, "sh", "sh", "-c", command], {
       cwd: folder,
       detached: true,
-      env: { ...process.env, ...env },
+      env: { ...environment(), ...env },
       stdio: ["pipe", "pipe", "pipe", "pipe"],
     });
     const { pid, stdin, stdout, stderr } = child;

@@ -20,7 +20,7 @@ export function imageOf(
 ): ImageSource {
   if (build !== undefined) return buildOf(source, build, [...path, "build"]);
   if (image === undefined) {
-    // A service with `extends` is already rejected for that.
+    // `extends` remains only if it failed, which is already reported.
     if (other === undefined) source.refuse(path, `${path.at(-1)}: expected image or build`);
     return { name: "" };
   }
@@ -43,16 +43,23 @@ function fullName(image: unknown): string {
 function buildOf(source: ComposeSource, written: unknown, path: Path): ImageBuild {
   const options = isMapping(written) ? written : { context: written };
   source.noteOtherKeys(path, buildKeys);
-  const { context = ".", dockerfile, dockerfile_inline: inline, target, args, network } = options;
+  const {
+    context = source.scopeOf(path).project,
+    dockerfile,
+    dockerfile_inline: inline,
+    target,
+    args,
+    network,
+  } = options;
   const { secrets, additional_contexts: contexts } = options;
   const contextsPath = [...path, "additional_contexts"];
   if (url.test(String(context))) source.refuse(path, `build: expected a folder, got ${context}`);
   return {
-    build: source.resolve(String(context)),
+    build: source.resolve(String(context), [...path, "context"]),
     ...(dockerfile === undefined ? {} : { dockerfile: String(dockerfile) }),
     ...(inline === undefined ? {} : { dockerfileInline: String(inline) }),
     ...(target === undefined ? {} : { target: String(target) }),
-    ...(args === undefined ? {} : { args: source.withValues(pairsOf(args)) }),
+    ...(args === undefined ? {} : { args: source.withValues(pairsOf(args), [...path, "args"]) }),
     ...(network === undefined ? {} : { network: String(network) }),
     ...(secrets === undefined ? {} : { secrets: secretsOf(source, secrets, [...path, "secrets"]) }),
     ...(contexts === undefined ? {} : { contexts: contextsOf(source, contexts, contextsPath) }),
@@ -67,9 +74,12 @@ function secretsOf(
   const secrets = listIn(written).map((entry, at) => {
     source.noteOtherKeys([...path, at], ["source", "target"]);
     const { source: name, target = name } = isMapping(entry) ? entry : { source: entry };
-    const { file, environment } = mappingIn(source.read("secrets", String(name)));
-    if (typeof file === "string") return [target, { file: source.resolve(file) }];
-    const value = typeof environment === "string" ? source.variable(environment) : undefined;
+    const place = ["secrets", String(name)];
+    const { file, environment } = mappingIn(source.read(...place));
+    if (typeof file === "string")
+      return [target, { file: source.resolve(file, [...place, "file"]) }];
+    const value =
+      typeof environment === "string" ? source.scopeOf(place).variables(environment) : undefined;
     if (value !== undefined) addSecret(value);
     else source.refuse([...path, at], `secrets.${name}: expected file or environment with a value`);
     return [target, { value: value ?? "" }];
@@ -84,6 +94,6 @@ function contextsOf(source: ComposeSource, written: unknown, path: Path): Record
       const message = `additional_contexts: ${context} is not supported. Build that image first, and name it with docker-image://`;
       source.refuse([...path, name], message);
     }
-    return url.test(context) ? context : source.resolve(context);
+    return url.test(context) ? context : source.resolve(context, [...path, name]);
   });
 }

@@ -1,6 +1,6 @@
 // Compares the reader with `docker compose config` on each file in testing/samples. In a sample, services named db* are
 // the nodes, and `# warning` or `# error` marks each line that the reader must report. `# environment:` sets variables.
-// `# profiles:` names the profiles that Compose needs on its command line to start the nodes.
+// `# profiles:` names the profiles that Compose needs on its command line to start the nodes. `# overrides:` names more files.
 import { spawnSync } from "node:child_process";
 import { chmodSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +9,7 @@ import { isAlias, isMap, isNode, isSeq, LineCounter, parseDocument } from "yaml"
 import { type Problem, WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { type Compose, readCompose } from "./read-compose.ts";
 import { factsOfCompose, factsOfReader } from "./testing/compose-facts.ts";
+import { mergedProjects } from "./testing/merged-projects.ts";
 
 const samples = new URL("testing/samples/", import.meta.url);
 const command = [["docker-compose"], ["docker", "compose"]].find(([program = "", ...args]) => {
@@ -87,9 +88,10 @@ function linesOf({ line, message }: Problem): number[] {
   return [line, ...others.map(Number)];
 }
 
-function read(file: string, nodes: readonly string[]): Compose | WorkloadError {
+function read(files: readonly string[], nodes: readonly string[]): Compose | WorkloadError {
   try {
-    return readCompose(file, readFileSync(file, "utf8"), { nodes, ignored: [] });
+    const [first, ...overrides] = files.map((file) => ({ file, text: readFileSync(file, "utf8") }));
+    return readCompose(first?.file ?? "", first?.text ?? "", { nodes, ignored: [], overrides });
   } catch (error) {
     if (error instanceof WorkloadError) return error;
     throw error;
@@ -103,8 +105,13 @@ function checkMarks(t: Test, text: string, mark: string, reports: readonly Probl
   t.equal(new Set(reports.map(({ message }) => message)).size, reports.length, "no repetition");
 }
 
-function compare(t: Test, text: string, [program = "", ...args]: readonly string[]): void {
-  const folder = t.testdir({ "My.Project": { ...otherFiles, "compose.yaml": text } });
+function compare(
+  t: Test,
+  text: string,
+  [program = "", ...args]: readonly string[],
+  more: object = {},
+): void {
+  const folder = t.testdir({ "My.Project": { ...otherFiles, ...more, "compose.yaml": text } });
   const cwd = join(folder, "My.Project");
   chmodSync(join(cwd, "start.sh"), 0o755);
   chmodSync(join(cwd, "cluster.key"), 0o400);
@@ -119,7 +126,8 @@ function compare(t: Test, text: string, [program = "", ...args]: readonly string
   t.intercept(process, "env", { value: env });
   const nodes = [...text.matchAll(/^ {2}(db\d+):/gm)].map(([, name = ""]) => name);
 
-  const ours = read(join(cwd, "compose.yaml"), nodes);
+  const files = ["compose.yaml", ...header("overrides")].map((file) => join(cwd, file));
+  const ours = read(files, nodes);
   const notes = ours instanceof WorkloadError ? [] : ours.notes;
   checkMarks(t, text, "error", ours.problems);
   checkMarks(t, text, "warning", notes);
@@ -127,7 +135,14 @@ function compare(t: Test, text: string, [program = "", ...args]: readonly string
   if (ours instanceof WorkloadError || ours.problems.length > 0) return;
 
   const profiles = header("profiles").flatMap((profile) => ["--profile", profile]);
-  const config = [...args, ...profiles, "config", "--format", "json"];
+  const config = [
+    ...args,
+    ...files.flatMap((file) => ["-f", file]),
+    ...profiles,
+    "config",
+    "--format",
+    "json",
+  ];
   const { status, stdout, stderr } = spawnSync(program, config, { cwd, env, encoding: "utf8" });
   if (status !== 0) {
     // The only mistake that the reader tolerates, with a warning.
@@ -167,5 +182,7 @@ t.test(
       const text = readFileSync(new URL(name, samples), "utf8");
       await t.test(name, async (t) => compare(t, text, command ?? []));
     }
+    for (const [name, files] of Object.entries(mergedProjects))
+      await t.test(name, async (t) => compare(t, files["compose.yaml"], command ?? [], files));
   },
 );

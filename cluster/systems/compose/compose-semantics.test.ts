@@ -4,7 +4,7 @@ import { join } from "node:path";
 import t from "tap";
 import { hideByName } from "../archive/redact.ts";
 import { parseTimeouts } from "../timeouts.ts";
-import { parseComposeYaml } from "./compose-yaml.ts";
+import { ComposeSource } from "./compose-source.ts";
 import { type Compose, readCompose } from "./read-compose.ts";
 
 const folder = t.testdir({
@@ -12,6 +12,7 @@ const folder = t.testdir({
   "first.env": "A=1\nREMOVED=1\n",
   "second.env": 'B=${A:-none}\nC=${A}\nD="p\\$word"\nCOLOUR=#fff\n',
   "raw.env": 'A="$TAG" # kept\n',
+  "included.yaml": "services:\n  coordinator: { image: coordinator }\n",
   "start.sh": "#!/bin/sh\n",
   "cluster.key": "a key of the cluster\n",
   data: { "dump.rdb": "old" },
@@ -35,8 +36,8 @@ function sample(name: string): string {
 const oneNode = (line: string): string => `services:\n  db1:\n    image: store\n    ${line}\n`;
 const sideNames = ({ topology }: Compose): string[] => topology.sidecars.map(({ name }) => name);
 
-t.test("include is rejected with its line, unless it is ignored", async (t) => {
-  t.throws(() => read(sample("include")), /compose\.yaml:1:1: include .*ignore: \[include\]/);
+t.test("included services start, unless include is ignored", async (t) => {
+  t.same(sideNames(read(sample("include"))), ["coordinator"]);
   t.match(read(sample("include"), ["include"]).notes, [
     { line: 6, message: /dependency on coordinator is dropped/ },
   ]);
@@ -193,6 +194,7 @@ b:
   PASSWORD: hunter2
 `;
   const hidden = hideByName(Buffer.from(text), "yaml").toString();
-  const parse = (text: string): unknown => parseComposeYaml("compose.yaml", text).value;
+  const parse = (text: string): unknown =>
+    new ComposeSource(join(folder, "compose.yaml"), text, { ignored: [] }).peek();
   t.strictSame(parse(hidden), parse(text.replace("hunter2", '"***"')));
 });

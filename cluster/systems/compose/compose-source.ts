@@ -4,11 +4,22 @@ import { basename, dirname, join, resolve, sep } from "node:path";
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../../workloads/yaml/diagnostic.ts";
 import type { Problem } from "../../../workloads/yaml/workload-error.ts";
-import { isMapping, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
+import { environment } from "../../interfaces/environment.ts";
 import { readBytes } from "../../interfaces/sizes.ts";
 import type { SystemPart } from "../system.ts";
-import { parseComposeYaml, UnquotedDate } from "./compose-yaml.ts";
+import { ComposeFiles, type FileOptions } from "./compose-files.ts";
+import {
+  entriesIn,
+  locate,
+  nearest,
+  plain,
+  type Scope,
+  type Tree,
+  treeAt,
+} from "./compose-tree.ts";
+import { UnquotedDate } from "./compose-yaml.ts";
 import {
   fillVariables,
   UnsetVariableError,
@@ -24,31 +35,41 @@ type Pairs = Readonly<Record<string, string | null>>;
 const booleanPath =
   /^(init|privileged|use_api_socket|healthcheck\.disable|volumes\.\d+\.(read_only|volume\.nocopy)|(env_file|depends_on)\..+\.required)$/;
 
-/** A Compose file and its problems. Variables are substituted as each part is read. */
+export type SourceOptions = FileOptions & {
+  /** The files to merge over the first, in this order. */
+  readonly overrides?: readonly { readonly file: string; readonly text: string }[] | undefined;
+};
+
+/** A project's merged Compose files and their problems. Variables are substituted as each part is read. */
 export class ComposeSource {
   readonly folder: string;
   /** The file, and the other files that were read or must be copied for it. */
   readonly parts: SystemPart[];
   /** The variables that were looked up and had a value. */
-  readonly used: Map<string, string> = new Map();
+  readonly used: Map<string, string>;
   /** Whether this is the copy stored with a run. */
   readonly isKept: boolean;
-  readonly #root: Mapping;
-  readonly #locate: ReturnType<typeof parseComposeYaml>["locate"];
+  #root: Tree;
   readonly #problems: Problem[] = [];
   readonly #notes: Problem[] = [];
   #lookUp: Variables;
 
-  /** For a copy stored with a run, `kept` holds that run's variables. */
-  constructor(file: string, text: string, kept?: ReadonlyMap<string, string>) {
-    const source = parseComposeYaml(file, text);
-    this.folder = dirname(resolve(file));
-    this.parts = [{ path: resolve(file), holds: "yaml" }];
+  /** Throws a `WorkloadError` if a file is not YAML, or cannot be included. */
+  constructor(file: string, text: string, options: SourceOptions) {
+    const { kept, overrides = [] } = options;
+    const files = new ComposeFiles(options);
+    const folder = dirname(resolve(file));
+    const scope: Scope = { folder, project: folder, variables: (name) => this.variable(name) };
+    this.folder = folder;
+    this.used = files.used;
     this.isKept = kept !== undefined;
-    this.#root = mappingIn(source.value);
-    this.#locate = source.locate;
+    this.#root = files.parse(file, text, scope);
+    const trees = [this.#root, ...overrides.map((one) => files.parse(one.file, one.text, scope))];
     this.#lookUp = kept === undefined ? this.#readVariables() : (name) => kept.get(name);
-    if (kept === undefined) this.#addProjectName();
+    if (kept === undefined) this.#addProjectName(trees);
+    this.#root = files.merge(trees);
+    this.#notes.push(...files.notes);
+    this.parts = [...files.paths].map((path) => ({ path, holds: "yaml" }));
   }
 
   /** Errors. Any of them makes the file unusable. */
@@ -62,11 +83,11 @@ export class ComposeSource {
   }
 
   refuse(path: Path, message: string): void {
-    this.#problems.push(this.#locate({ path, message, at: "key" }));
+    this.#problems.push(locate(this.#root, { path, message, at: "key" }));
   }
 
   note(path: Path, message: string): void {
-    this.#notes.push(this.#locate({ path, message, at: "key" }));
+    this.#notes.push(locate(this.#root, { path, message, at: "key" }));
   }
 
   noteUnused(path: Path): void {
@@ -96,13 +117,17 @@ export class ComposeSource {
 
   /** `compose.yaml:12:7` */
   placeOf(path: Path): string {
-    const { file, line, column } = this.#locate({ path, message: "", at: "key" });
+    const { file, line, column } = locate(this.#root, { path, message: "", at: "key" });
     return `${file}:${line}:${column}`;
   }
 
-  /** The absolute path of a file or folder that the Compose file names. */
-  resolve(name: string): string {
-    return resolve(this.folder, name.replace(/^~(?=\/|$)/, homedir));
+  scopeOf(path: Path): Scope {
+    return nearest(this.#root, path).scope;
+  }
+
+  /** The absolute path of a file or folder that is named at `path`. */
+  resolve(name: string, path: Path): string {
+    return resolve(this.scopeOf(path).folder, name.replace(/^~(?=\/|$)/, homedir));
   }
 
   bytes(size: unknown, path: Path): number {
@@ -114,12 +139,12 @@ export class ComposeSource {
 
   /** The names in a part of the file, without extensions (`x-...`). */
   names(...path: Path): string[] {
-    return Object.keys(mappingIn(this.peek(...path))).filter((name) => !name.startsWith("x-"));
+    return [...entriesIn(treeAt(this.#root, path)).keys()].filter((name) => !name.startsWith("x-"));
   }
 
   /** A part of the file with its variables substituted. Unset variables are reported. */
   read(...path: Path): unknown {
-    return this.#fill(this.peek(...path), path);
+    return plain(treeAt(this.#root, path), (scalar, at) => this.#fill(scalar, at), path);
   }
 
   /** A variable of the user's environment or of `.env`. */
@@ -131,24 +156,25 @@ export class ComposeSource {
   }
 
   /** A name without a value takes the value of that variable, or is left out. */
-  withValues(pairs: Pairs): Readonly<Record<string, string>> {
-    const filled = Object.entries(mapValues(pairs, (value, name) => value ?? this.variable(name)));
+  withValues(pairs: Pairs, path: Path): Readonly<Record<string, string>> {
+    const lookUp: Variables = (name) => this.scopeOf([...path, name]).variables(name);
+    const filled = Object.entries(mapValues(pairs, (value, name) => value ?? lookUp(name)));
     return Object.fromEntries(
       filled.filter((pair): pair is [string, string] => pair[1] !== undefined),
     );
   }
 
   /** An absolute or home-relative path belongs to the machine, so a copy of that file would not be found. */
-  addPart(name: string, part: Omit<SystemPart, "path">): void {
+  addPart(name: string, path: Path, part: Omit<SystemPart, "path">): void {
     if (/^[/~]/.test(name) && !(name + sep).startsWith(this.folder + sep)) return;
-    this.parts.push({ ...part, path: resolve(this.folder, name) });
+    this.parts.push({ ...part, path: this.resolve(name, path) });
   }
 
   /** Reads a file that the Compose file names. Reports a problem and returns null if it is unreadable. */
   readNamed(name: string, path: Path, part: Pick<SystemPart, "holds">): Buffer | null {
-    this.addPart(name, part);
+    this.addPart(name, path, part);
     try {
-      return readFileSync(this.resolve(name));
+      return readFileSync(this.resolve(name, path));
     } catch (error) {
       const key = path.findLast((step) => typeof step === "string");
       this.refuse(path, `${key}: cannot read ${name}: ${messageOf(error)}`);
@@ -158,9 +184,7 @@ export class ComposeSource {
 
   /** A part of the file as it is written, without filling in variables. */
   peek(...path: Path): unknown {
-    return path.reduce<unknown>((value, step) => {
-      return typeof value === "object" && value !== null ? (value as Mapping)[step] : undefined;
-    }, this.#root);
+    return plain(treeAt(this.#root, path));
   }
 
   /** Reports a `VariableError` of `work` at `path`, and then returns null. */
@@ -170,14 +194,16 @@ export class ComposeSource {
     } catch (error) {
       if (!(error instanceof VariableError)) throw error;
       const lacksFile =
-        error instanceof UnsetVariableError && !existsSync(join(this.folder, ".env"));
+        error instanceof UnsetVariableError &&
+        !existsSync(join(this.scopeOf(path).project, ".env"));
       const message = `${error.message}${lacksFile ? " (that file does not exist)" : ""}`;
-      this.#problems.push(this.#locate({ path, message }));
+      this.#problems.push(locate(this.#root, { path, message }));
       return null;
     }
   }
 
-  #fill(value: unknown, path: Path): unknown {
+  #fill({ value, scope, problems = [] }: Tree, path: Path): unknown {
+    this.#problems.push(...problems);
     if (value instanceof UnquotedDate) {
       const message =
         "Whitewater passes an unquoted date unchanged, but Compose reformats it. Put it in quotes";
@@ -185,7 +211,7 @@ export class ComposeSource {
       return value.text;
     }
     if (typeof value === "string") {
-      const text = this.trying(() => fillVariables(value, (name) => this.variable(name)), path);
+      const text = this.trying(() => fillVariables(value, scope.variables), path);
       const isBoolean = path[0] === "services" && booleanPath.test(path.slice(2).join("."));
       if (!isBoolean) return text ?? "";
       if (text !== null && !/^(true|false|y|yes|n|no|on|off)$/i.test(text)) {
@@ -193,14 +219,12 @@ export class ComposeSource {
       }
       return /^(true|y|yes|on)$/i.test(text ?? "");
     }
-    if (Array.isArray(value)) return value.map((part, at) => this.#fill(part, [...path, at]));
-    if (!isMapping(value)) return value;
-    return mapValues(value, (part, key) => this.#fill(part, [...path, key]));
+    return value;
   }
 
   /** The environment takes precedence over `.env`. */
   #readVariables(): Variables {
-    const outside: Variables = (name) => process.env[name];
+    const outside: Variables = (name) => environment()[name];
     const file = join(this.folder, ".env");
     const written = this.trying(
       () => readEnvFile(existsSync(file) ? readFileSync(file, "utf8") : "", outside),
@@ -210,9 +234,11 @@ export class ComposeSource {
   }
 
   /** The variable takes precedence over the file's `name`, and that over the name of the folder. */
-  #addProjectName(): void {
+  #addProjectName(files: readonly Tree[]): void {
     const others = this.#lookUp;
-    const written = String(this.peek("name") ?? "");
+    const written = String(
+      files.map((file) => treeAt(file, ["name"])?.value).findLast(Boolean) ?? "",
+    );
     const named = (): string | null => this.trying(() => fillVariables(written, others), ["name"]);
     // Only on demand: an unset variable in a name that nothing uses does no harm.
     this.#lookUp = (name) =>
@@ -238,8 +264,9 @@ export function pairsOf(written: unknown): Pairs {
 /** Many services repeat the same key. Its message is reported at the first line, and lists the other lines. */
 function oncePerMessage(all: readonly Problem[]): Problem[] {
   const byMessage = new Map<string, Problem[]>();
-  for (const one of all.toSorted((a, b) => a.line - b.line)) {
-    byMessage.set(one.message, [...(byMessage.get(one.message) ?? []), one]);
+  for (const one of all.toSorted((a, b) => a.file.localeCompare(b.file) || a.line - b.line)) {
+    const key = `${one.file} ${one.message}`;
+    byMessage.set(key, [...(byMessage.get(key) ?? []), one]);
   }
   return [...byMessage.values()].flatMap((same) => {
     const [, ...lines] = new Set(same.map(({ line }) => line));

@@ -8,9 +8,9 @@ import {
   parseDocument,
   type YAMLMap,
 } from "yaml";
-import type { Diagnostic } from "../../../workloads/yaml/diagnostic.ts";
-import { throwIfAny } from "../../../workloads/yaml/workload-error.ts";
-import { parseYamlSource, type YamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { throwIfAny, WorkloadError } from "../../../workloads/yaml/workload-error.ts";
+import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import type { Place, Scope, Tree } from "./compose-tree.ts";
 
 type Entry = { readonly key: unknown; readonly value: unknown };
 
@@ -21,13 +21,17 @@ export class UnquotedDate {
   constructor(text: string) {
     this.text = text;
   }
+
+  toString(): string {
+    return this.text;
+  }
 }
 
 /**
  * Parses YAML as Compose does: with its rules for numbers, with merge keys, and with `!reset`. A merged key is located
  * where it is written. Throws a `WorkloadError` for invalid YAML.
  */
-export function parseComposeYaml(file: string, text: string): Omit<YamlSource, "problems"> {
+export function parseComposeYaml(file: string, text: string, scope: Scope): Tree {
   throwIfAny(parseYamlSource(file, text, { merge: true }).problems);
   const lineCounter = new LineCounter();
   // The failsafe schema leaves every scalar a string.
@@ -35,54 +39,48 @@ export function parseComposeYaml(file: string, text: string): Omit<YamlSource, "
   const document = parseDocument(text.replace(/\r(?!\n)/g, "\n"), options);
   const resolve = (node: unknown): unknown => (isAlias(node) ? node.resolve(document) : node);
 
-  function entriesOf(map: YAMLMap): Map<string, Entry> {
+  function entriesOf(map: YAMLMap, resets: string[]): Map<string, Entry> {
     const entries = new Map<string, Entry>();
     for (const pair of map.items) {
       const name = String(resolve(pair.key));
       const value = resolve(pair.value);
-      if (isNode(value) && value.tag === "!reset") continue;
+      const tag = isNode(value) && value.tag;
+      if (tag === "!reset" || tag === "!override") resets.push(name);
+      if (tag === "!reset") continue;
       if (name !== "<<") {
         entries.set(name, pair);
         continue;
       }
       const merged = (isSeq(value) ? value.items.map(resolve) : [value]).filter(isMap);
-      for (const [name, entry] of merged.flatMap((other) => [...entriesOf(other)])) {
+      for (const [name, entry] of merged.flatMap((other) => [...entriesOf(other, resets)])) {
         if (!entries.has(name)) entries.set(name, entry);
       }
     }
     return entries;
   }
 
-  function convert(written: unknown): unknown {
-    const node = resolve(written);
-    if (isSeq(node)) return node.items.map(convert);
-    if (isMap(node)) {
-      return Object.fromEntries(
-        [...entriesOf(node)].map(([name, at]) => [name, convert(at.value)]),
-      );
-    }
-    if (!isScalar(node)) return null;
-    const isPlain = node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str";
-    return isPlain ? readPlain(String(node.value ?? "")) : node.value;
-  }
-
-  function locate({ path, message, at }: Diagnostic): ReturnType<YamlSource["locate"]> {
-    let found: Entry = { key: document.contents, value: document.contents };
-    let isExact = true;
-    for (const step of path) {
-      const node = resolve(found.value);
-      const item = isSeq(node) ? node.items[Number(step)] : undefined;
-      const next = isMap(node) ? entriesOf(node).get(String(step)) : { key: item, value: item };
-      isExact = next?.key !== undefined;
-      if (next === undefined || !isExact) break;
-      found = next;
-    }
-    const node = isExact && at !== "key" && isNode(found.value) ? found.value : found.key;
+  function placeOf(node: unknown): Place {
     const { line, col } = lineCounter.linePos(isNode(node) ? (node.range?.[0] ?? 0) : 0);
-    return { file, line: Math.max(1, line), column: Math.max(1, col), message };
+    return { file, line: Math.max(1, line), column: Math.max(1, col) };
   }
 
-  return { value: convert(document.contents), locate };
+  function convert(written: unknown, key: unknown = written): Tree {
+    const node = resolve(written);
+    const origin = { keyAt: placeOf(key), valueAt: placeOf(written ?? key), scope };
+    if (isSeq(node)) return { ...origin, value: node.items.map((item) => convert(item)) };
+    if (isMap(node)) {
+      const [value, resets] = [new Map<string, Tree>(), [] as string[]];
+      for (const [name, at] of entriesOf(node, resets)) value.set(name, convert(at.value, at.key));
+      return { ...origin, value, resets };
+    }
+    if (!isScalar(node)) return { ...origin, value: null };
+    const isPlain = node.type === "PLAIN" && node.tag !== "tag:yaml.org,2002:str";
+    return { ...origin, value: isPlain ? readPlain(String(node.value ?? "")) : node.value };
+  }
+
+  const root = convert(document.contents);
+  if (root.value === null || root.value instanceof Map) return root;
+  throw new WorkloadError([{ ...root.keyAt, message: "expected a mapping with `services`" }]);
 }
 
 /** A number that JavaScript would print differently from Compose becomes the string that Compose prints. */

@@ -104,7 +104,7 @@ function environmentOf(
   path: Path,
 ): NodeContainer["env"] {
   const pairs = pairsOf(environment);
-  const own = source.withValues(pairs);
+  const own = source.withValues(pairs, [...path, "environment"]);
   const ownByName = new Map(Object.entries(own));
   const fromFiles = new Map<string, string>();
   for (const [at, entry] of [files].flat().entries()) {
@@ -113,7 +113,7 @@ function environmentOf(
     if (format !== undefined && format !== "raw") {
       source.refuse([...place, "format"], `format: expected raw, got ${format}`);
     }
-    if (required === false && !existsSync(source.resolve(String(file)))) continue;
+    if (required === false && !existsSync(source.resolve(String(file), place))) continue;
     const text = source.readNamed(String(file), place, { holds: "variables" })?.toString() ?? "";
     const lookUp: Variables = (name) => source.variable(name) ?? ownByName.get(name);
     const read = format === "raw" ? readRawEnvFile : readEnvFile;

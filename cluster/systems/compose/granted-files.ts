@@ -43,10 +43,11 @@ function readOne(source: ComposeSource, path: Path, place: Path): Granted {
     const part = path[0] === "secrets" ? ({ holds: "secret" } as const) : {};
     const bytes = source.readNamed(file, [...path, "file"], part);
     if (bytes === null) return missing;
-    const { mode, uid, gid } = statSync(source.resolve(file));
+    const { mode, uid, gid } = statSync(source.resolve(file, [...path, "file"]));
     return { bytes, access: { mode: mode & 0o777, uid, gid } };
   }
-  const text = typeof environment === "string" ? source.variable(environment) : content;
+  const text =
+    typeof environment === "string" ? source.scopeOf(path).variables(environment) : content;
   if (typeof text === "string") return { bytes: Buffer.from(text), access: readOnly };
   source.refuse(place, `${path.join(".")}: expected file, content or environment with a value`);
   return missing;

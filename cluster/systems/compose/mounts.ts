@@ -54,7 +54,7 @@ export function readMounts(source: ComposeSource, written: unknown, path: Path):
     } else if (type === "bind") {
       const copy = copyOf(source, mount, place);
       // A mount hides the image's files at that path. A writable folder is shared by all containers that mount it.
-      const folder = source.resolve(mount.source);
+      const folder = source.resolve(mount.source, place);
       const name = mount.isReadOnly ? place.join(" ") : `folder ${folder}`;
       if (copy?.isFolder !== false) disks[target] = { name, isEmpty: true };
       if (copy !== null) copies.push(copy);
@@ -122,7 +122,7 @@ function copyOf(
   mount: Mount,
   place: Path,
 ): (FileCopy & { readonly isFolder: boolean; readonly mayHoldData: boolean }) | null {
-  const named = source.resolve(mount.source);
+  const named = source.resolve(mount.source, place);
   const refuse = (why: string): null => {
     source.refuse(place, `volumes: ${mount.source} ${why}`);
     return null;
@@ -146,7 +146,7 @@ function copyOf(
   const copied = files?.map((file) => join(from, file)) ?? (isFolder ? filesIn(from) : [from]);
   const problem = findCopyProblem(from, copied);
   if (problem !== null) return refuse(problem);
-  source.addPart(mount.source, files === null ? {} : { files });
+  source.addPart(mount.source, place, files === null ? {} : { files });
   if (files !== null && hasOthers(from, files)) {
     const begins = files.length === 0 ? "empty" : "with only the files that Git tracks";
     const message = `volumes: ${mount.source} starts ${begins}, and your folder is not modified. To copy all its files, mount it read-only (:ro)`;

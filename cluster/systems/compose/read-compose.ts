@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join, parse } from "node:path";
+import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { nodesMax } from "../../../workloads/reader/registries.ts";
 import { type Problem, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
@@ -9,7 +9,8 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import type { System } from "../system.ts";
 import type { SystemConfig } from "../system-config.ts";
 import { isJob, isStore, replicaDisks, replicasOf, settingsOf } from "./application-services.ts";
-import { ComposeSource } from "./compose-source.ts";
+import { findOverride, sections } from "./compose-files.ts";
+import { ComposeSource, type SourceOptions } from "./compose-source.ts";
 import { convertService, type Service } from "./convert-service.ts";
 import { healthOf, healthyWithinMs } from "./health.ts";
 import { readPlaces } from "./networks.ts";
@@ -32,21 +33,17 @@ export type Compose = Pick<System, "parts" | "variables"> & {
   readonly notes: readonly Problem[];
 };
 
-type Choice = {
+type Choice = SourceOptions & {
   /** The services that are tested, and are n1, n2, ... in a run. */
   readonly nodes: readonly string[];
   /** Set for an application: `nodes` has its entry services, and every long-running service is tested. */
   readonly application?: SystemConfig["services"];
-  /** The keys and side services to leave out. */
-  readonly ignored: readonly string[];
-  /** For a copy stored with a run: that run's variables. */
-  readonly kept?: System["variables"] | undefined;
 };
 
-/** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or needs `include`. */
+/** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or `include` fails. */
 export function readCompose(file: string, text: string, choice: Choice): Compose {
-  const { nodes, ignored, kept, application } = choice;
-  const source = new ComposeSource(file, text, kept);
+  const { nodes, ignored, application } = choice;
+  const source = new ComposeSource(file, text, choice);
   checkTopLevel(source, ignored);
   throwIfAny(source.problems);
   const { services, sidecars, nodesOf } = chooseServices(source, choice);
@@ -68,7 +65,7 @@ export function readCompose(file: string, text: string, choice: Choice): Compose
     const health = checks.get(service);
     return { ...service.container, ...sharedDisksOf(service, all), ...(health && { health }) };
   };
-  noteOverride(source, file);
+  if (choice.overrides === undefined) noteOverride(source, file);
   const images = services.slice(0, 1).map(({ image }) => image);
   const others = services.filter(({ image }) => !isDeepStrictEqual(image, images[0]));
   return {
@@ -158,8 +155,6 @@ function chooseServices(source: ComposeSource, choice: Choice) {
   return { services, sidecars, nodesOf };
 }
 
-const sections = ["services", "networks", "volumes", "configs", "secrets"];
-
 function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void {
   source.noteOtherKeys([], ["version", "name", "include", ...sections, ...ignored]);
   for (const name of Object.keys(mappingIn(source.peek("services")))) {
@@ -169,23 +164,13 @@ function checkTopLevel(source: ComposeSource, ignored: readonly string[]): void 
       `${name} is ignored: a name that starts with x- is an extension`,
     );
   }
-  if (listIn(source.peek("include")).length === 0 || ignored.includes("include")) return;
-  // A stored run may have gone without the included files, and must still run again.
-  if (source.isKept) source.noteUnused(["include"]);
-  else {
-    const message =
-      "include is not supported. Merge the files with `docker compose config -o merged.yaml` and use that file, " +
-      "or write `ignore: [include]` in the system file to run without the included services";
-    source.refuse(["include"], message);
-  }
 }
 
 /** Compose merges the override file automatically when no file is named on its command line. */
 function noteOverride(source: ComposeSource, file: string): void {
-  const { dir, name, ext } = parse(file);
-  const other = `${name}.override${ext}`;
-  if (existsSync(join(dir, other)))
-    source.note([], `${other} is ignored: Whitewater reads only this Compose file`);
+  const other = findOverride(file) ?? file.replace(/(\.\w+)?$/, ".override$&");
+  if (existsSync(other))
+    source.note([], `${basename(other)} is ignored. To apply it, list both files in \`compose\``);
 }
 
 /**

@@ -32,6 +32,7 @@ const granted: Schema = {
 const obeyed: KeySchemas = {
   image: text,
   build: { title: "a folder, or a mapping with context", anyOf: [text, { type: "object" }] },
+  extends: anything,
   platform: text,
   command,
   entrypoint: command,
@@ -98,7 +99,6 @@ export const refusedKeys: Readonly<Record<string, string>> = {
   use_api_socket: "Docker's socket gives a container control of the host",
   extra_hosts: "nodes reach each other by their service names",
   external_links: "nodes cannot reach containers outside this file",
-  extends: "copy the inherited keys into the service, or use an anchor (&name, <<: *name)",
   volumes_from: "list the other service's volumes here, or use an anchor (&name, *name)",
   post_start: "move it to `setup` in the system file, or into the service's command",
   ...Object.fromEntries(

@@ -2,4 +2,4 @@ services:
   db1:
     image: store
   db2:
-    extends: db1 # error
+    extends: db1

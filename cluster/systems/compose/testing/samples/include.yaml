@@ -1,4 +1,4 @@
-include: # error
+include:
   - included.yaml
 services:
   db1:
