@@ -5,6 +5,7 @@ import type { Effect } from "../effect.ts";
 import type { Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
 import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
+import { CallGraph } from "../probes/call-graph.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
@@ -50,6 +51,7 @@ export class Injector {
   readonly active: ActiveFaults = new ActiveFaults();
   readonly ids: FaultIds = new FaultIds();
   readonly known: Known;
+  readonly calls: CallGraph | undefined;
   readonly faults: NemesisOptions["faults"];
   /** With times in nanoseconds since `startedNs`. */
   readonly lines: (NemesisLine & { readonly time: number })[] = [];
@@ -63,15 +65,19 @@ export class Injector {
   #hasMajority = true;
 
   constructor(options: NemesisOptions) {
-    const { control, roster } = options;
+    const { control, roster, topology, clock } = options;
     this.#options = options;
+    this.calls =
+      topology?.application &&
+      control.calls &&
+      new CallGraph(control.calls, topology, clock, (line) => this.emit("calls", line));
     this.known = {
       nodes: faultableNodes(control.nodes, options.topology),
       topology: options.topology ?? oneGroup(control.nodes),
       electorates: options.electorates,
       isStarting: () => !options.simulated && options.clock.now() - this.startedNs < firstReportsNs,
       roster,
-      calls: options.calls,
+      calls: this.calls,
       faultLimits: "within",
       hasRealDisks: control.probeDisk !== undefined,
       effects: () => this.active.effects(),
@@ -180,12 +186,12 @@ export class Injector {
   }
 
   #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {
-    const { clock, roster, calls } = this.#options;
+    const { clock, roster } = this.#options;
     const requests = own ?? this.#options;
     const { status } = requests;
     const admin = createAdmin(this.known, { status, clock }, requests);
     return {
-      fault: calls?.needingTraffic(fault) ?? fault,
+      fault: this.calls?.needingTraffic(fault) ?? fault,
       instance,
       context: { control: this.#sharedControl.forInstance(id), clock, status, admin },
       others: () => this.active.othersThan(id),

@@ -6,7 +6,6 @@ import type { Topology } from "../../cluster/interfaces/topology.ts";
 import type { Roster } from "../admin/roster.ts";
 import type { ElectorateView, Fault } from "../fault.ts";
 import type { NemesisSpec } from "../plan/nemesis-spec.ts";
-import type { CallGraph } from "../probes/call-graph.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
 import type { Requests, Simulated } from "./exact-replay.ts";
@@ -39,8 +38,6 @@ export type NemesisOptions = Requests & {
   readonly control: Control;
   /** Present with `Control.members`. */
   readonly roster?: Roster | undefined;
-  /** Present for an application. */
-  readonly calls?: CallGraph | undefined;
   /** Default: one group of all nodes. */
   readonly topology?: Topology;
   readonly electorates?: () => readonly ElectorateView[];

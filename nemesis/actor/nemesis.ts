@@ -23,6 +23,8 @@ const replayMarginMs = 3000;
 /** The actor that runs a fault schedule against a booted cluster. It starts when it is created, unless it is held. */
 export class Nemesis {
   readonly roster: NemesisOptions["roster"];
+  /** Present for an application. */
+  readonly calls: Injector["calls"];
   readonly #options: NemesisOptions;
   readonly #injector: Injector;
   /** The schedule that spans the whole load, or its latest round. */
@@ -43,6 +45,7 @@ export class Nemesis {
   constructor({ isHeld, ...options }: NemesisOptions & { readonly isHeld?: boolean }) {
     this.roster = options.roster;
     this.#injector = new Injector(options);
+    this.calls = this.#injector.calls;
     this.#options = { ...options, faults: this.#injector.faults };
     // A restart that nobody has watched would be reported in a later phase.
     const ready = watchedBy(options.spec).find(({ kind }) => kind === "ready");

@@ -62,15 +62,7 @@ function run(spec: Partial<NemesisSpec>, { lacks = [], idle, seed }: Store = {},
   roster.onServingChange(original, () => serving.push(String(roster.serving(original) ?? "all")));
   const quorums: unknown[] = [];
   const nemesis = new Nemesis({
-    ...{
-      ...cluster,
-      calls: undefined,
-      topology,
-      roster,
-      faults,
-      rng: rng.fork("nemesis"),
-      onProgress: null,
-    },
+    ...{ ...cluster, topology, roster, faults, rng: rng.fork("nemesis"), onProgress: null },
     spec: { quiet: { firstMs: 1000, lastMs: 2000 }, overlap: true, faults: [], ...spec },
     durationMs: 60_000,
     control: { ...cluster.control, nodes: original, members },

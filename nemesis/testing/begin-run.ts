@@ -1,11 +1,9 @@
-import type { CallsLine } from "../../cluster/interfaces/calls.ts";
 import { allCapabilities, type Capability } from "../../cluster/interfaces/control.ts";
 import { createRng } from "../../cluster/interfaces/rng.ts";
 import { Nemesis } from "../actor/nemesis.ts";
 import type { NemesisOptions } from "../actor/nemesis-options.ts";
 import type { Fault, Observation } from "../fault.ts";
 import type { FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
-import { CallGraph } from "../probes/call-graph.ts";
 import { type FaultRecord, faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
 import { createFakeCluster, type FakeCluster } from "./fake-cluster.ts";
 import { type FakeDiskOptions, withFakeDisks } from "./fake-disks.ts";
@@ -20,7 +18,6 @@ export type Run = {
   readonly lines: readonly Line[];
   /** Runs to the end of the schedule, stops the nemesis and returns its records. */
   finish(): FaultRecord[];
-  finalEdges(): CallsLine["edges"] | undefined;
 };
 
 /** A schedule entry with a period and a length, in milliseconds. */
@@ -51,6 +48,7 @@ export function beginRun(
   }: Pick<NemesisOptions, "sequence" | "events" | "topology" | "electorates"> & {
     readonly durationMs?: number;
     readonly seed?: number;
+    readonly isHeld?: boolean;
     readonly known?: ReadonlyMap<string, Fault>;
     /** The capabilities that this driver lacks. */
     readonly lacks?: readonly Capability[];
@@ -61,15 +59,7 @@ export function beginRun(
   const cluster = createFakeCluster(`${seed}/cluster`);
   const { clock } = cluster;
   const lines: Line[] = [];
-  const { topology } = others;
-  const graphs: CallsLine[] = [];
-  const calls =
-    topology?.application &&
-    new CallGraph(cluster.traffic, topology, clock, (line) => graphs.push(line));
-  calls?.beginWarmUp(() => clock.run(4000));
-  calls?.endWarmUp(() => undefined);
   const nemesis = new Nemesis({
-    calls,
     spec: { quiet: { firstMs: 1000, lastMs: 2000 }, overlap: true, faults: [], ...spec },
     durationMs,
     rng: createRng(seed),
@@ -91,10 +81,6 @@ export function beginRun(
     cluster,
     nemesis,
     lines,
-    finalEdges() {
-      calls?.finish(() => undefined);
-      return graphs.at(-1)?.edges;
-    },
     finish() {
       let isDone = false;
       clock.run(durationMs);

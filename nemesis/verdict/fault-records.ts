@@ -75,6 +75,7 @@ export const tooLate = "the run ended before it began";
  * - `healed` `{ id, error? }`: the heal is complete.
  * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: the last line of an instance.
  * - `skip` `{ id, fault, reason, unmet? }`: the only line of an instance that found no target.
+ * - `calls` `{ edges }`: the call graph of an application.
  * - `quorum` `{ majority }`: whether all groups have their quorums from now on. That holds at the start, is lost when an
  *   injection begins, and is regained when a heal is complete.
  */
@@ -92,6 +93,7 @@ export type NemesisFunction =
   | "healed"
   | "judge"
   | "skip"
+  | "calls"
   | "quorum";
 
 /** The fields that the value of any line may have. */

@@ -35,7 +35,8 @@ export function runPhases(given: PhasesOptions, done: () => void): Phases {
   function* run(): Routine {
     if ((yield* warmUp(options)) === null) return done();
     actors.nemesis.start();
-    current = runFromLoad(options, done);
+    const { calls } = actors.nemesis;
+    current = runFromLoad(options, () => (calls ? calls.finish(done) : done()));
   }
   new Routines(clock).spawn(run());
   return { end: () => current.end(), endLoad: () => current.endLoad() };

@@ -12,7 +12,12 @@ const loadMs = 4000;
 /** Runs an application without faults. Returns what it served, or null if the run must end. */
 export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | null> {
   const { actors, clock, isOver, onProgress } = options;
-  const { interpreter, recorder, recoveryMs: withinMs } = actors;
+  const {
+    interpreter,
+    recorder,
+    nemesis: { calls },
+    recoveryMs: withinMs,
+  } = actors;
   const services = Object.values(topologyOf(options).roles ?? {});
   const areReplicas = (one: Demand, other: Demand): boolean =>
     services.some((nodes) => nodes.includes(one.node) && nodes.includes(other.node));
@@ -28,9 +33,11 @@ export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | nul
   );
   const unserved = demands.filter((one) => !one.isServed && isOwed(one, demands));
   if (unserved.length === 0 && !isOver()) {
+    if (calls) yield* resultOf<void>((done) => calls.beginWarmUp(done));
     const timer = clock.setTimer(loadMs, interpreter.stop);
-    yield* resultOf<void>(interpreter.warmUp);
+    if (!isOver()) yield* resultOf<void>(interpreter.warmUp);
     timer.cancel();
+    if (calls) yield* resultOf<void>((done) => calls.endWarmUp(done));
     // The load may call back while it is still stopping its groups.
     yield* sleep(0);
   }

@@ -14,7 +14,10 @@ function begin(entries: [string, FaultSpec["parameters"]?][], limits = {}) {
   const leadership = Object.assign(new Leadership(5, topology), { hasWrittenSince: () => true });
   const faults = entries.map(([fault, parameters = {}]) => ({ fault, parameters, forMs }));
   const sequence = { leadership, recoveryMs: 3000, writesMin: 0, onEnd: () => undefined };
-  return beginRun({ sequential: true, faults }, { topology, sequence });
+  const run = beginRun({ sequential: true, faults }, { topology, sequence, isHeld: true });
+  run.nemesis.calls?.beginWarmUp(() => run.cluster.clock.run(4000));
+  run.nemesis.calls?.endWarmUp(() => run.nemesis.start());
+  return run;
 }
 
 function hits(run: ReturnType<typeof begin>) {
@@ -58,7 +61,8 @@ t.test("no restart follows a fault after which an edge stays silent", async (t) 
   run.cluster.traffic.busy.delete("n3>n5");
   t.same(hits(run), ["refuse-requests worker → queue"]);
   run.cluster.traffic.busy.add("n1>n5");
-  t.match(run.finalEdges(), [
+  run.nemesis.calls?.finish(() => undefined);
+  t.match(run.lines.at(-1)?.value["edges"], [
     { caller: "api", callee: "db", perSecond: 2000, silentAfter: undefined },
     { caller: "api", callee: "queue", perSecond: 0 },
     { caller: "worker", callee: "db" },

@@ -19,8 +19,8 @@ export function forEachEdge({ known }: Scope, entry: FaultSpec): FaultSpec[] {
 }
 
 /** A retry on such an edge would most likely miss its traffic again. */
-export function isOnQuietEdge({ options }: Scope, { fault, parameters }: FaultSpec): boolean {
-  return traitsOf(fault).onEdge !== undefined && !options.calls?.isBusy(parameters as Edge);
+export function isOnQuietEdge({ injector }: Scope, { fault, parameters }: FaultSpec): boolean {
+  return traitsOf(fault).onEdge !== undefined && !injector.calls?.isBusy(parameters as Edge);
 }
 
 /** Waits for `healthyMs`, and until every busy edge has traffic. A worker may have no other sign of life. */

@@ -127,7 +127,7 @@ export class Pacer {
         else if (attempt.count < attemptsMax && !isOnQuietEdge(scope, attempt.entry))
           this.#pending.unshift({ ...attempt, count: attempt.count + 1 });
       }
-      this.#gapMs = drawMs(scope.options.calls ? applicationGapMs : gapMs, this.#rng);
+      this.#gapMs = drawMs(scope.injector.calls ? applicationGapMs : gapMs, this.#rng);
     }
     return true;
   }
@@ -173,7 +173,7 @@ export class Pacer {
       leadership.hasWrittenSince(sinceNs) &&
       this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
       (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
-    const { calls } = scope.options;
+    const { calls } = scope.injector;
     yield* this.#poll(isRecovered, untilMs);
     if (calls === undefined) yield* sleep(healthyMs);
     else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latestId });
