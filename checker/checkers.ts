@@ -7,6 +7,7 @@ import { checker as setFull } from "./checkers/collections/set-full.ts";
 import { checker as uniqueIds } from "./checkers/collections/unique-ids.ts";
 import { checker as bank } from "./checkers/constraints/bank.ts";
 import { checker as predicate } from "./checkers/constraints/predicate.ts";
+import { checker as eventually } from "./checkers/eventually.ts";
 import { checker as logs } from "./checkers/logs.ts";
 import { checker as causal } from "./checkers/order/causal.ts";
 import { checker as conditionalWrites } from "./checkers/order/conditional-writes.ts";
@@ -32,6 +33,7 @@ const list: readonly Checker[] = [
   conditionalWrites,
   convergence,
   counter,
+  eventually,
   linearizable,
   liveness,
   logs,

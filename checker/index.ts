@@ -2,6 +2,8 @@ export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
 export { HistoryError, messageOf } from "./base/errors.ts";
 export { decodeText } from "./base/to-utf8.ts";
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
+export type { Lookup, LookupRule, LookupsLine, RecordedCall } from "./checkers/evidence/lookups.ts";
+export { standingOf } from "./checkers/evidence/lookups.ts";
 export type { EndOfRounds, Round } from "./checkers/evidence/replicas/replica-reads.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export type { CheckedLog } from "./checkers/logs.ts";

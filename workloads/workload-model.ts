@@ -29,4 +29,16 @@ export function hasFinalReads(
   return f === undefined ? [...custom.values()].some((one) => one.isFinal) : functions.includes(f);
 }
 
+/** Whether one of these operations has `eventually`, or an operation that provides its arguments has. */
+export function hasLookups(
+  operations: readonly { readonly f: string }[],
+  custom?: CustomOperations,
+): boolean {
+  return operations.some(({ f }) => {
+    const { eventually, args = {} } = custom?.get(f) ?? {};
+    const sources = Object.values(args).filter((one) => one.kind === "earlier");
+    return Boolean(eventually) || hasLookups(sources, custom);
+  });
+}
+
 const entries: Readonly<Record<string, ModelEntry>> = models;

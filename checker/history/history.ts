@@ -33,6 +33,8 @@ export type Op = {
   readonly custom?: "read" | "write";
   /** For a `fail` of such an operation: the system rejected it because of its current state, so the request was served. */
   readonly rejected?: true;
+  /** For an invocation of an idempotent operation: a number that all copies of the call share. */
+  readonly callId?: number;
 };
 
 /** First line of a history file. */

@@ -20,6 +20,8 @@ export type ClientOperation = {
   /** `ok`: it happened. `fail`: it certainly did not. `info`: it may have happened, or may still happen. */
   readonly type: "ok" | "fail" | "info";
   readonly input: unknown;
+  /** For an idempotent operation: a number that all copies of the call share. */
+  readonly callId?: number;
   /** The result of an `ok`. */
   readonly output?: unknown;
   readonly error?: string | undefined;

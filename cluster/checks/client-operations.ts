@@ -5,10 +5,10 @@ import type { ClientOperation } from "./api.ts";
 export function operationsByLine(lines: readonly Op[]): Map<number, ClientOperation> {
   const byLine = new Map<number, ClientOperation>();
   const pending = new Map<number, ClientOperation>();
-  for (const { index, process, f, key, type, value, error, node, time } of lines) {
+  for (const { index, process, f, key, type, value, error, node, time, callId } of lines) {
     if (process === "nemesis") continue;
     if (type === "invoke") {
-      const call = { index, process, f, key, input: value, start: time };
+      const call = { index, process, f, key, input: value, start: time, ...(callId && { callId }) };
       pending.set(process, { ...call, type: "info", end: Number.POSITIVE_INFINITY });
     }
     const operation = pending.get(process);

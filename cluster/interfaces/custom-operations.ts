@@ -1,4 +1,4 @@
-import type { Op } from "porcupine-ts";
+import type { LookupRule, Op } from "porcupine-ts";
 
 /** How clients generate one argument of a custom operation. */
 export type CustomArgument =
@@ -17,9 +17,32 @@ export type CustomOperation = {
   readonly isFinal: boolean;
   /** Its frequency in the default run. */
   readonly weight: number;
+  /** Set if its request is known not to use the key. */
+  readonly ignoresKey?: boolean;
+  readonly isIdempotent?: boolean;
+  /** False: no lookup sees its effect. */
+  readonly eventually?: Eventually | false | undefined;
+};
+
+/** A call as the templates of `eventually` see it. */
+export type Call = {
+  readonly f: string;
+  readonly key?: string | undefined;
+  readonly value?: unknown;
+  readonly result?: unknown;
+};
+
+/** `values` has the status, the headers and the body. */
+export type LookupResponse = { readonly summary: string; readonly values: object };
+
+/** The state that a call must lead to. The functions run the user's expressions, which may throw or return anything. */
+export type Eventually = Omit<LookupRule, "control"> & {
+  requestOf(call: Call): string;
+  holds(call: Call, response: LookupResponse): unknown;
+  isAbsent(call: Call, response: LookupResponse): unknown;
 };
 
 export type CustomOperations = ReadonlyMap<string, CustomOperation>;
 
 /** The fields that describe a custom operation in the history, so that reading it needs no system file. */
-export type CustomFields = Pick<Op, "custom" | "rejected">;
+export type CustomFields = Pick<Op, "custom" | "rejected" | "callId">;

@@ -1,4 +1,4 @@
-import type { CustomFields, CustomOperations } from "./custom-operations.ts";
+import type { Call, CustomFields, CustomOperations } from "./custom-operations.ts";
 import type { Deployment, Program } from "./deployment.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions } from "./program.ts";
@@ -10,10 +10,12 @@ import type { NamedNodes, Topology } from "./topology.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation that the interpreter invokes. */
-export type Invocation = Pick<CustomFields, "custom"> & {
+export type Invocation = Pick<CustomFields, "custom" | "callId"> & {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
+  /** Sends the `eventually` request of this call instead. The result is a `LookupResponse`. */
+  readonly lookup?: Call;
 };
 
 /** The result of an operation. `checker/history/history.ts` defines what each type guarantees. */

@@ -1,5 +1,6 @@
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
-import { customKeys, writtenOperations } from "./custom-operations.ts";
+import { customKeys, parseCustomOperations, writtenOperations } from "./custom-operations.ts";
+import { runningPlaces } from "./running-nodes.ts";
 import type { SystemConfig } from "./system-config.ts";
 
 /** Each request uses either HTTP or TCP. Only HTTP has headers, a body, and a status that gives the outcome. */
@@ -13,7 +14,7 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
     yield { path: ["operations"], message, at: "key" };
   }
   const keys = all.flatMap(([, operation]) => Object.keys(operation));
-  if (client !== undefined && keys.some((key) => !(key in customKeys))) {
+  if (client !== undefined && keys.some((key) => !(key in customKeys) && key !== "eventually")) {
     const message =
       "client: expected either requests or a client program, got both. With `client`, `operations` has only names and arguments";
     yield { path: ["client"], message, at: "key" };
@@ -30,12 +31,29 @@ export function* checkRequests(written: SystemConfig): Generator<Diagnostic> {
       "auth: applies only to requests in `operations`. A client program must log in itself";
     yield { path: ["auth"], message, at: "key" };
   }
-  const isLine = requests.some(([, request]) => request.tcp !== undefined);
+  const isLine = requests.some(
+    ([, { tcp, eventually }]) => tcp !== undefined || (eventually !== false && eventually?.tcp),
+  );
   if (isLine && tls !== undefined && tls !== false) {
     const message = "tls: applies only to http requests. Whitewater does not encrypt tcp requests";
     yield { path: ["tls"], message, at: "key" };
   }
   if (leader !== undefined) yield* checkLeader(leader, ["leader"]);
+  for (const [f, { eventually }] of all) {
+    if (!eventually) continue;
+    const path = ["operations", f, "eventually"];
+    yield* checkRequest(eventually, path);
+    const problem = whyNoLookup(written, f);
+    if (problem !== null) yield { path, message: `eventually: ${problem}`, at: "key" };
+  }
+}
+
+function whyNoLookup(written: SystemConfig, f: string): string | null {
+  const advice = "Use an operation with `final: true` and a custom check";
+  if (written.client !== undefined) return `is not supported with a client program. ${advice}`;
+  if (runningPlaces(written) !== null) return `is not supported on an existing cluster. ${advice}`;
+  const isRead = parseCustomOperations(written).get(f)?.isReadOnly;
+  return isRead ? `applies only to writes, but ${f} is read-only` : null;
 }
 
 function* checkLeader(

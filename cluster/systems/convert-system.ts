@@ -3,7 +3,8 @@ import { customModel } from "../../workloads/workload-model.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { type Context, Converter } from "./converter.ts";
-import { builtInModels, parseCustomOperations } from "./custom-operations.ts";
+import { builtInModels } from "./custom-operations.ts";
+import { convertCustomOperations } from "./eventually.ts";
 import { parseGuarantees } from "./guarantees.ts";
 import { convertReady } from "./ready.ts";
 import { convertRoles } from "./roles/convert-roles.ts";
@@ -44,7 +45,7 @@ export function convertSystem(
     deployment,
     model,
     models: [model, ...otherModels],
-    customOperations: parseCustomOperations(written),
+    customOperations: convertCustomOperations(written, context),
     ...parseGuarantees(written),
     timeouts: parseTimeouts(written.timeouts, compose),
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),

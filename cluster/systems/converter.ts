@@ -55,6 +55,7 @@ import { parseTimeouts } from "./timeouts.ts";
 const placeNames = ["node", "nodes", "index", "first", "others", "address", "ip", "secret"];
 /** The names available in a request. */
 const askNames = [...placeNames, "key", "value", "version", "token"];
+export const lookupNames: readonly string[] = [...askNames, "result"];
 /** The names available when a response is read. */
 const answerNames = [...askNames, "status", "headers", "body"];
 
@@ -336,6 +337,7 @@ export class Converter {
   }
 
   operation(written: OperationConfig, path: Path): RequestOperation {
+    const { eventually } = written;
     const reading = (key: "rejected" | "ok" | "value" | "shard"): Template | null => {
       const { [key]: source } = written;
       return source === undefined ? null : this.text(source, answerNames, [...path, key]);
@@ -346,17 +348,22 @@ export class Converter {
       ok: reading("ok"),
       value: reading("value"),
       shard: reading("shard"),
+      ...(eventually && { lookup: this.request(eventually, [...path, "eventually"], lookupNames) }),
     };
   }
 
-  request({ http = "", tcp, headers, body }: RequestConfig, path: Path): RequestText {
-    if (tcp !== undefined) return { line: this.text(tcp, askNames, [...path, "tcp"]) };
+  request(
+    { http = "", tcp, headers, body }: RequestConfig,
+    path: Path,
+    names: readonly string[] = askNames,
+  ): RequestText {
+    if (tcp !== undefined) return { line: this.text(tcp, names, [...path, "tcp"]) };
     const space = http.indexOf(" ");
     return {
       method: http.slice(0, space),
-      path: this.text(http.slice(space + 1).trim(), askNames, [...path, "http"]),
-      headers: this.texts(headers, askNames, [...path, "headers"]),
-      body: body === undefined ? null : this.value(body, askNames, [...path, "body"]),
+      path: this.text(http.slice(space + 1).trim(), names, [...path, "http"]),
+      headers: this.texts(headers, names, [...path, "headers"]),
+      body: body === undefined ? null : this.value(body, names, [...path, "body"]),
     };
   }
 

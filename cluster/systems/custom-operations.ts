@@ -55,6 +55,11 @@ export const customKeys: KeySchemas = {
     "For a custom operation: its relative frequency in the default run. The operations of a built-in model have a total weight of about 100.",
     1,
   ),
+  idempotent: key(
+    boolean,
+    "For a custom write: whether clients repeat a call after an unknown outcome, and sometimes send it twice at once.",
+    false,
+  ),
 };
 
 /** The built-in models of a system file. */
@@ -77,16 +82,19 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
   const builtIn = modelFunctions(written);
   const custom = writtenOperations(written).filter(([f]) => !builtIn.includes(f));
   return new Map(
-    custom.map(([f, { args = {}, readOnly, final = false, key = true, weight = 1 }]) => [
-      f,
-      {
-        args: mapValues(args, parseArgument),
-        hasKey: key,
-        isReadOnly: readOnly ?? (final || isReadOnly({ f })),
-        isFinal: final,
-        weight,
-      },
-    ]),
+    custom.map(
+      ([f, { args = {}, readOnly, final = false, key = true, weight = 1, idempotent }]) => [
+        f,
+        {
+          args: mapValues(args, parseArgument),
+          hasKey: key,
+          isReadOnly: readOnly ?? (final || isReadOnly({ f })),
+          isFinal: final,
+          weight,
+          ...(idempotent && { isIdempotent: true }),
+        },
+      ],
+    ),
   );
 }
 
@@ -107,7 +115,7 @@ export function* checkOperationNames(written: SystemConfig): Generator<Diagnosti
   const functions = modelFunctions(written);
   const all = writtenOperations(written);
   const customKeysOf = (one: OperationConfig) =>
-    Object.keys(customKeys).filter((name) => name in one);
+    [...Object.keys(customKeys), "eventually"].filter((name) => name in one);
   if (model === undefined && check === undefined && !all.some(([, one]) => customKeysOf(one)[0])) {
     const message = `missing key model: expected one of ${Object.keys(models).join(", ")}, or the path of a custom model. A system with only custom operations needs \`check\` instead`;
     yield { path: [], message };

@@ -41,6 +41,24 @@ const asked: KeySchemas = {
   ),
 };
 
+const condition: Schema = {
+  title: 'one expression such as "${status === 200}"',
+  type: "string",
+  pattern: "^\\$\\{[\\s\\S]*\\}\\s*$",
+};
+const eventually = mapping(
+  "a mapping with a request and expect, or false",
+  {
+    ...asked,
+    expect: key(condition, "An expression that is true once the call has had its whole effect."),
+    absent: key(
+      condition,
+      "An expression that is true if the object does not exist. Default: status 404.",
+    ),
+  },
+  "expect",
+);
+
 export const operation: Schema = mapping("a mapping with a request or with arguments", {
   ...asked,
   rejected: withAlias(
@@ -60,6 +78,10 @@ export const operation: Schema = mapping("a mapping with a request or with argum
   ),
   shard: key(text, "An expression for the shard that served a successful operation."),
   ...customKeys,
+  eventually: key(
+    { if: { const: false }, else: eventually },
+    "For a custom write: the request that looks up its object, and the state that the object must reach. `false`: no lookup sees the effect of this write.",
+  ),
 });
 
 export const leader: Schema = mapping(

@@ -22,6 +22,12 @@ export type OperationConfig = RequestConfig & {
   readonly final?: boolean;
   readonly key?: boolean;
   readonly weight?: number;
+  readonly idempotent?: boolean;
+  readonly eventually?: EventuallyConfig | false;
+};
+export type EventuallyConfig = RequestConfig & {
+  readonly expect: string;
+  readonly absent?: string;
 };
 
 export type ProgramConfig = {

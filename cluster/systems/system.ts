@@ -36,6 +36,8 @@ export type RequestOperation = RequestText & {
   /** Extracts the value that was read. Null: the operation returns its own argument. */
   readonly value: Template | null;
   readonly shard: Template | null;
+  /** The request of `eventually`. */
+  readonly lookup?: RequestText;
 };
 
 /** How operations reach the store: through a table of requests, or through the user's program. */

@@ -26,6 +26,8 @@ export type Generator = {
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
   replaceBlocked(): void;
+  /** Generates no more writes to the object of this custom write. */
+  retire(write: Invocation): void;
   /**
    * One operation per used key that reveals the key's final contents: a read, or a dequeue to repeat
    * until the queue is empty. Empty if the model has nothing to read.
@@ -87,6 +89,11 @@ export function createGenerator(
     observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
       if (modelGenerator.blocksKeys === true) slots.forEach(rotate);
+    },
+    retire: (write) => {
+      withCustom.retire(write);
+      const index = slots.findIndex(({ key }) => key === write.key);
+      if (index >= 0 && !custom.get(write.f)?.ignoresKey) rotate(slots[index] as Slot, index);
     },
     finalReads: () => {
       const f = finalFunctionOf(model);

@@ -7,6 +7,7 @@ import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.
 import type { FinalReadsOutcome } from "./final-reads.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
+import { withTwins } from "./repeated-calls.ts";
 import { type ServeEachPlan, serveEach } from "./serve-each.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 
@@ -95,7 +96,8 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   };
   const { record, start: readBack } = createReadBack(workload.check ?? [], nodes, options.record);
   const observed = { ...generator, observe };
-  const workers = createWorkers({ ...options, generator: observed, timeoutMs, record });
+  const single = createWorkers({ ...options, generator: observed, timeoutMs, record });
+  const workers = withTwins(single, rng.fork("twins"));
   const load = new Load({ workload, nodes, workers, generator, clock, rng });
   const { threads } = load;
   let running: Loop = load;

@@ -24,6 +24,7 @@ export type JournalLine = {
   readonly events: readonly unknown[] | undefined;
   readonly custom: Op["custom"];
   readonly rejected: Op["rejected"];
+  readonly callId: Op["callId"];
 };
 
 /** The fifth argument is a completion, or any other object with a value. */
@@ -32,7 +33,7 @@ export function newLine(
   type: OpType,
   f: string,
   key?: string,
-  { value, error, node, shard, wire, events, custom, rejected }: Partial<Completion> = {},
+  { value, error, node, shard, wire, events, custom, rejected, callId }: Partial<Completion> = {},
   intended?: number,
 ): JournalLine {
   return {
@@ -51,6 +52,7 @@ export function newLine(
     events,
     custom,
     rejected,
+    callId,
   };
 }
 

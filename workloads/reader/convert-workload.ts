@@ -3,7 +3,7 @@ import type { Route } from "../../cluster/interfaces/subject.ts";
 import { nodeNames } from "../../cluster/interfaces/topology.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
 import type { Workload } from "../workload.ts";
-import { hasFinalReads, modelOf } from "../workload-model.ts";
+import { hasFinalReads, hasLookups, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
 import { formatDuration, parseDurationMs, parseRate } from "../yaml/units.ts";
 import { formatCheck, parseCheck, type WrittenCheck } from "./check-entries.ts";
@@ -80,6 +80,9 @@ export function parseWorkload(
     route,
     ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
   });
+  const isListed = check.some(({ checker }) => checker === "eventually");
+  if (!isListed && hasLookups(operations, subject?.customOperations))
+    check.unshift({ checker: "eventually", options: {} });
   // The order of the keys is part of a simulated run's id.
   return {
     name: written.name,

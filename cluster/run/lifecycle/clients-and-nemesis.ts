@@ -7,8 +7,8 @@ import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
-import { createGenerator } from "../../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
+import type { Lookups } from "../../../workloads/clients/lookups.ts";
 import {
   createRecorder,
   type Journal,
@@ -25,6 +25,7 @@ import { createRng } from "../../interfaces/rng.ts";
 import type { BugInfo, Subject } from "../../interfaces/subject.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
+import { createCustomCalls } from "./custom-calls.ts";
 import { openObserved } from "./observe-client.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
 
@@ -44,6 +45,8 @@ export type RunContext = {
 /** The clients and the nemesis, which share one history recorder. */
 export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
+  /** Present if an operation of the workload has `eventually`. */
+  readonly lookups?: Pick<Lookups, "poll" | "stop"> | undefined;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
@@ -78,11 +81,10 @@ export function createClientsAndNemesis(options: {
   readonly journal: Journal;
 }): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env, journal } = options;
-  const { workload, model, subject, seed } = context;
+  const { workload, subject, seed } = context;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
-  const defaultRecoveryMs = subject.timeouts?.recoveryMs ?? 10_000;
-  const recoveryMs = checkOption(workload, "recovery", "withinMs", defaultRecoveryMs);
+  const recoveryMs = recoveryLimitMs(context);
   // Not in the simulator, where a longer load would change the run of a seed.
   const isSimulated = options.eventsEnv !== undefined;
   const writesMin = isSimulated ? 0 : checkOption(workload, "stats", "okAtLeast", 100);
@@ -105,19 +107,20 @@ export function createClientsAndNemesis(options: {
     needsQuiet: () => nemesis.needsQuiet(),
     onFailure,
   });
+  const { entry = control.nodes } = topologyOf(context);
+  const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
   const outages = new Outages(isReadOnly);
-  const observed = alsoTo(events, isSimulated ? journal : alsoTo(outages, journal));
-  const recorder = createRecorder({
+  const observed = alsoTo(events, isSimulated ? journal : alsoTo(outages, alsoTo(custom, journal)));
+  const recorder: Recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
     journal: isPolled || hasSequence(workload.nemesis) ? alsoTo(leadership, observed) : observed,
     onFailure,
   });
-  const { entry = control.nodes } = topologyOf(context);
   const interpreter = createInterpreter({
     workload,
     nodes: entry,
-    generator: createGenerator(workload, model, rng.fork("workload"), subject.customOperations),
+    generator: custom.generator,
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
@@ -131,10 +134,7 @@ export function createClientsAndNemesis(options: {
     roster,
     events,
     spec: workload.nemesis,
-    durationMs: loadLimitMs(workload),
-    operationMs: subject.source === null ? undefined : workload.timeoutMs,
-    restartMs: subject.timeouts?.restartMs,
-    survivesDataLoss: subject.guarantees.survivesDataLoss,
+    ...faultLimits(context),
     sequence: {
       leadership,
       recoveryMs,
@@ -154,7 +154,21 @@ export function createClientsAndNemesis(options: {
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  return { interpreter, nemesis, recorder, events, leadership, outages, recoveryMs, failure };
+  const observers = { events, leadership, outages, lookups: custom.lookups };
+  return { interpreter, nemesis, recorder, ...observers, recoveryMs, failure };
+}
+
+function recoveryLimitMs({ workload, subject }: RunContext): number {
+  return checkOption(workload, "recovery", "withinMs", subject.timeouts?.recoveryMs ?? 10_000);
+}
+
+function faultLimits({ workload, subject }: RunContext) {
+  return {
+    durationMs: loadLimitMs(workload),
+    operationMs: subject.source === null ? undefined : workload.timeoutMs,
+    restartMs: subject.timeouts?.restartMs,
+    survivesDataLoss: subject.guarantees.survivesDataLoss,
+  };
 }
 
 function simulatedOf(

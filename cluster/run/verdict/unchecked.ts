@@ -8,6 +8,8 @@ import type { VacuousReason } from "./vacuous-reasons.ts";
 /** What no check of the workload examines, to be stated with the verdict. */
 export function uncheckedResults(workload: Workload): string[] {
   const { check } = workload;
+  // Such a checker counts the operations that it skips itself.
+  if (check.some(({ checker }) => checkers[checker]?.examinesCustom)) return [];
   if (!check.some(examinesResults)) return ["no check examined consistency"];
   if (check.some(isCustomCheck)) return [];
   const examined = check.flatMap(({ checker }) => checkers[checker]?.functions ?? []);
@@ -39,7 +41,7 @@ export function customReasons(workload: Workload, ops: readonly Op[]): VacuousRe
     modelOf(workload) === customModel &&
     workload.check.every((one) => checkers[one.checker]?.onlyCounts);
   const text =
-    "no check examined the results of the operations. Add a custom model, checker or program to `check`";
+    "no check examined the results of the operations. Add `eventually` to a write, or add a custom model, checker or program to `check`";
   return isUnchecked ? [...reasons, { code: "no-check", text }] : reasons;
 }
 

@@ -1,4 +1,5 @@
 import { messageOf } from "porcupine-ts";
+import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { createRng } from "../../interfaces/rng.ts";
@@ -110,13 +111,23 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     return last;
   }
 
+  async function lookUp({ f, key, value, result }: Call, untilMs: number): Promise<Completion> {
+    const request = spec.operations[f]?.lookup;
+    if (request === undefined) throw new RangeError(`${f} has no lookup`);
+    const { outcome } = await send(home, request, { ...places[home], key, value, result }, untilMs);
+    return readLookup(outcome);
+  }
+
   return {
     invoke: (invocation, done) => {
       const untilMs = performance.now() + timeoutMs;
       if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
         ask(f, { key: invocation.key, ...values }, untilMs);
-      perform(invocation, { model: system.model, versions, ask: askWith }).then(
+      const completed = invocation.lookup
+        ? lookUp(invocation.lookup, untilMs)
+        : perform(invocation, { model: system.model, versions, ask: askWith });
+      completed.then(
         (completion) => {
           if (!isClosed) done(completion);
         },
@@ -152,6 +163,15 @@ function redirectedTo(
   return nodes.find(isThere) ?? null;
 }
 
+/** A server error or a rate limit says nothing about the object, even if it makes `expect` true. */
+function readLookup(outcome: TextOutcome): Completion {
+  if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
+  const [status, summary] = [outcome.status ?? 0, summaryOf(outcome)];
+  if (status >= 500 || status === 408 || status === 429) return { type: "fail", error: summary };
+  const value: LookupResponse = { summary, values: responseValues({}, outcome) };
+  return { type: "ok", value };
+}
+
 function readOutcome(
   system: Pick<System, "fail" | "tryNextNode">,
   operation: RequestOperation,
@@ -179,7 +199,9 @@ function readAnswer(
 ): Reading {
   const { status, text } = answer;
   const seen = responseValues(values, answer);
-  const word = operation.refused?.(seen) ?? null;
+  // An expression such as `body.error` also matches a server error, after which the call may be half done.
+  const mayBeHalfDone = operation.lookup !== undefined && (status ?? 0) >= 500;
+  const word = mayBeHalfDone ? null : (operation.refused?.(seen) ?? null);
   if (word !== null) return { type: "fail", error: String(word), rejected: true };
   const whole = status === null ? text : `${status} ${text}`;
   const means = (type: "fail" | "tryNextNode" | "info") => ({ type, error: summaryOf(answer) });

@@ -17,12 +17,14 @@ type Source = {
   readonly user: string;
   readonly f: string;
   readonly paths: [name: string, path: readonly string[]][];
-  readonly earlier: Earlier[];
+  earlier: Earlier[];
 };
 
 export type CustomGenerator = ModelGenerator & {
   /** The final reads that custom operations add. */
   customFinalReads(keys: readonly string[]): Invocation[];
+  /** Keeps later writes from taking the `from` values of this write, or its key. */
+  retire(write: Invocation): void;
 };
 
 /** Adds a system's custom operations to the generator of its built-in model. */
@@ -31,14 +33,16 @@ export function withCustomOperations(
   operations: CustomOperations,
   draws: Pick<Draws, "rng" | "uniqueValue">,
 ): CustomGenerator {
-  if (operations.size === 0) return { ...model, customFinalReads: () => [] };
+  if (operations.size === 0)
+    return { ...model, customFinalReads: () => [], retire: () => undefined };
   const sources = [...operations].flatMap(([user, { args }]) => sourcesOf(user, args));
   const sourcesFor = (f: string): Source[] => sources.filter(({ user }) => user === f);
   const pick = ({ earlier }: Source): Earlier =>
     earlier[draws.rng.int(Math.max(0, earlier.length - recentMax), earlier.length - 1)] as Earlier;
+  let callCount = 0;
 
   function invoke(f: string, key: string, process: number, earlier: readonly Earlier[]) {
-    const { args, hasKey, isReadOnly } = operations.get(f) as CustomOperation;
+    const { args, hasKey, isReadOnly, isIdempotent } = operations.get(f) as CustomOperation;
     const taken = Object.assign({}, ...earlier.map((one) => one.args));
     const value = Object.entries(args).map(([name, argument]) => [
       name,
@@ -50,6 +54,7 @@ export function withCustomOperations(
       ...(hasKey && { key: earlier[0]?.key ?? key }),
       ...(value.length > 0 && { value: Object.fromEntries(value) }),
       custom: isReadOnly ? "read" : "write",
+      ...(isIdempotent && !isReadOnly && { callId: ++callCount }),
     } satisfies Invocation;
   }
 
@@ -65,6 +70,7 @@ export function withCustomOperations(
   return {
     ...model,
     build,
+    retire: (write) => retire(write, sources, operations),
     observe(caller, invocation, completion) {
       if (!operations.has(invocation.f)) model.observe?.(caller, invocation, completion);
       if (completion.type !== "ok") return;
@@ -88,6 +94,27 @@ export function withCustomOperations(
         );
       }),
   };
+}
+
+/** The arguments of a call that came `from` earlier calls. */
+export function takenValues(operation: CustomOperation | undefined, value: unknown): unknown[] {
+  const args = Object.entries(operation?.args ?? {});
+  return args.filter(([, { kind }]) => kind === "earlier").map(([name]) => fieldOf(value, name));
+}
+
+function retire(write: Invocation, sources: readonly Source[], operations: CustomOperations): void {
+  const own = operations.get(write.f);
+  const taken = takenValues(own, write.value);
+  for (const source of sources) {
+    const { isReadOnly, ignoresKey } = operations.get(source.user) as CustomOperation;
+    if (isReadOnly) continue;
+    const sharesKeys = write.key !== undefined && !own?.ignoresKey && !ignoresKey;
+    source.earlier = source.earlier.filter(
+      ({ key, args }) =>
+        !(sharesKeys && key === write.key) &&
+        Object.values(args).some((one) => !taken.includes(one)),
+    );
+  }
 }
 
 /** Arguments that name the same operation share a source, so that they come from the same call. */

@@ -1,0 +1,180 @@
+import { formatLimit, plural } from "../base/plural.ts";
+import type { Accounting } from "../contracts/accounting.ts";
+import type { Checker, CheckResult } from "../contracts/checker.ts";
+import { exchangesOf } from "../history/exchanges.ts";
+import type { Op } from "../history/history.ts";
+import { anomaliesMax } from "./evidence/findings.ts";
+import {
+  isAcknowledged,
+  type LookupsLine,
+  type RecordedCall,
+  type Standing,
+  standingOf,
+} from "./evidence/lookups.ts";
+import { anomalyOf, failedCall, findDoubt, type LookedUp } from "./evidence/unsettled-objects.ts";
+
+/**
+ * Checks that each object ends in the state that one of its last calls expects. The run evaluates the expressions, and records
+ * their values in `lookups` lines. A `drain` line says how the wait for the system ended.
+ */
+export const checker: Checker = {
+  name: "eventually",
+  summary: "acknowledged calls take effect, and no call stays half done",
+  options: {},
+  required: [],
+  examinesCustom: true,
+  soundOnPrefix: true,
+  advice: "Check `eventually` in the system file",
+  anomalyClasses: {
+    "lost-call": {
+      title: "Lost call",
+      meaning: "The system acknowledged a call, but its object is absent.",
+    },
+    "half-done-call": {
+      title: "Half-done call",
+      meaning: "A call with an unknown outcome ended up neither complete nor absent.",
+    },
+    "wrong-final-state": {
+      title: "Wrong final state",
+      meaning:
+        "An object fits none of the calls that can be its last. An effect is missing or was applied twice, or the response is stale.",
+    },
+  },
+  check(ops) {
+    const calls = new Map(
+      exchangesOf(ops).map(({ call, end }) => [call.index, { invocation: call, completion: end }]),
+    );
+    const judgeAt = (stage: Drain["stage"]): CheckResult | undefined => {
+      const line = linesOf(ops, "drain").findLast(({ value }) => Object(value).stage === stage);
+      return line && judge(readEvidence(ops.slice(0, line.index), calls), line);
+    };
+    const warmUp = judgeAt("warm-up");
+    if (warmUp?.verdict === "invalid") return warmUp;
+    const end = judgeAt("end");
+    if (end !== undefined) return end;
+    if (warmUp !== undefined && warmUp.verdict !== "valid") return warmUp;
+    const accounting = { examined: 0, skipped: { [notLookedUp]: calls.size } };
+    const summary = "the run ended before the final lookups";
+    return { verdict: "unknown", summary, anomalies: [], accounting };
+  },
+};
+
+type Drain = {
+  readonly stage: "warm-up" | "end";
+  readonly outcome: "drained" | "progressing" | "stuck";
+  readonly limitMs: number;
+};
+
+type Evidence = {
+  readonly rules: LookupsLine["rules"];
+  readonly unsettled: readonly LookedUp[];
+  /** The operations whose `expect` was true at least once. */
+  readonly working: ReadonlySet<string>;
+  /** Why each call was skipped, or null if it was examined. */
+  readonly reasons: ReadonlyMap<RecordedCall, string | null>;
+};
+
+const notLookedUp = "not-looked-up";
+const withoutControl = "unknown-and-never-absent";
+const withoutResult = "without-a-result";
+const alwaysTrue = "true-without-the-call";
+const notes: Readonly<Record<string, string>> = {
+  [withoutControl]: "no lookup for a call that was never made met `eventually.absent`",
+  [withoutResult]: "`eventually` uses `result`, and an outcome is unknown",
+};
+
+function linesOf(ops: readonly Op[], name: string): Op[] {
+  return ops.filter(({ process, f }) => process === "nemesis" && f === name);
+}
+
+function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>): Evidence {
+  const lines = linesOf(ops, "lookups").map(({ value }) => value as LookupsLine);
+  const rules = lines.at(-1)?.rules ?? {};
+  const lookups = lines.flatMap((line) => line.lookups);
+  const callsAt = (indexes: readonly number[] = []) => indexes.flatMap((at) => all.get(at) ?? []);
+  const reasons = new Map<RecordedCall, string | null>();
+  for (const call of all.values()) reasons.set(call, whyNoLookup(call, rules, ops.length));
+  const unsettled: LookedUp[] = [];
+  for (const lookup of new Map(lookups.map((one) => [one.request, one])).values()) {
+    const object = { lookup, calls: callsAt(lookup.calls), others: callsAt(lookup.others) };
+    const standing = standingOf(lookup, object.calls, rules);
+    if (standing === "unsettled") unsettled.push(object);
+    const reason = whySkipped(object, standing, rules);
+    for (const call of object.calls) reasons.set(call, reason);
+  }
+  const held = lookups.flatMap(({ holds }) => callsAt(holds));
+  return { rules, unsettled, reasons, working: new Set(held.map((one) => one.invocation.f)) };
+}
+
+function whyNoLookup(call: RecordedCall, rules: Evidence["rules"], endIndex: number): string {
+  const { f, index } = call.invocation;
+  if (!Object.hasOwn(rules, f)) return "without-eventually";
+  if (call.completion?.type === "fail") return "failed";
+  if (index > endIndex) return "after-the-lookups";
+  return rules[f]?.needsResult === "request" && !isAcknowledged(call) ? withoutResult : notLookedUp;
+}
+
+function whySkipped({ lookup, calls }: LookedUp, standing: Standing, rules: Evidence["rules"]) {
+  if (standing === "no-control") return withoutControl;
+  if (standing === "no-result") return withoutResult;
+  if (standing === "unsettled") return lookup.error === undefined ? null : notLookedUp;
+  // A deletion rightly expects an absent object, but that proves something only if another call created the object.
+  return calls.every(({ invocation }) => rules[invocation.f]?.control?.holds) ? alwaysTrue : null;
+}
+
+function judge(evidence: Evidence, line: Op): CheckResult {
+  const { rules, unsettled, working, reasons } = evidence;
+  const { stage, outcome, limitMs } = line.value as Drain;
+  const accounting = account(reasons);
+  const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
+  const result = (verdict: CheckResult["verdict"], text: string): CheckResult => {
+    const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>
+      reason in notes ? `Skipped ${plural(count, "call")}, because ${notes[reason]}` : [],
+    );
+    const summary = [when + text, ...skips].join(". ");
+    return { verdict, summary, anomalies: [], accounting, stats: { stage } };
+  };
+  const limit = `\`timeouts.drain\` (${formatLimit(limitMs)})`;
+  const wrong = unsettled.filter((object) => findDoubt(object, working) === null);
+  const missed = `${plural(wrong.length || unsettled.length, "object")} did not settle within ${limit}`;
+  if (wrong.length > 0 && outcome === "stuck") {
+    const anomalies = wrong.slice(0, anomaliesMax).map((one) => anomalyOf(one, rules, line.time));
+    const failedCalls = wrong.map((one) => failedCall(one).invocation.index);
+    const advice = `${when && "Check that `eventually` is correct. "}If your queue's redelivery timeout is longer than that limit, raise the limit`;
+    const text = `${missed}, and there was no more progress: ${anomalies[0]?.reason}. ${advice}`;
+    return { ...result("invalid", text), anomalies, stats: { stage, failedCalls } };
+  }
+  if (wrong.length > 0) {
+    return result(
+      "unknown",
+      `${missed}, but the system was still making progress. Raise the limit`,
+    );
+  }
+  if (unsettled[0]) return result("unknown", `${missed}: ${findDoubt(unsettled[0], working)}`);
+  const unseen = accounting.skipped[notLookedUp];
+  if (unseen) return result("unknown", `the lookups missed ${plural(unseen, "call")}`);
+  const gap = whyVacuous(reasons);
+  if (gap !== null) return result("vacuous", gap);
+  return result("valid", `the objects of ${plural(accounting.examined, "call")} ended as expected`);
+}
+
+function whyVacuous(reasons: Evidence["reasons"]): string | null {
+  const functionsWith = (wanted: string | null): string[] =>
+    [...reasons].flatMap(([call, reason]) =>
+      reason === wanted && isAcknowledged(call) ? call.invocation.f : [],
+    );
+  const examined = new Set(functionsWith(null));
+  const blind = functionsWith(alwaysTrue).find((f) => !examined.has(f));
+  if (blind) return `\`eventually.expect\` of ${blind} is also true for a call that was never made`;
+  return examined.size === 0 ? "no acknowledged call was examined" : null;
+}
+
+function account(reasons: Evidence["reasons"]): Accounting {
+  const skipped: Record<string, number> = {};
+  let examined = 0;
+  for (const reason of reasons.values()) {
+    if (reason === null) examined += 1;
+    else skipped[reason] = (skipped[reason] ?? 0) + 1;
+  }
+  return { examined, skipped };
+}

@@ -1,0 +1,83 @@
+import type { Op } from "../../history/history.ts";
+
+export type RecordedCall = { readonly invocation: Op; readonly completion: Op | null };
+
+/** What a run knows about the `eventually` of one operation. */
+export type LookupRule = {
+  /** The source of the expression. */
+  readonly expect: string;
+  /** The part that uses the call's result, which a call with an unknown outcome does not have. */
+  readonly needsResult?: "request" | "expect";
+  /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */
+  readonly control?: { readonly isAbsent: boolean; readonly holds: boolean };
+};
+
+/** The lookup of one object. Calls are named by the index of their invocation. */
+export type Lookup = {
+  /** Identifies the object. */
+  readonly request: string;
+  /** The calls with this request, except those that failed. */
+  readonly calls: readonly number[];
+  /** The calls whose `expect` is true for the response. */
+  readonly holds: readonly number[];
+  readonly isAbsent?: true;
+  /** Writes without `eventually` that name the object. */
+  readonly others?: readonly number[];
+  /** By operation: what its `expect` threw, or returned instead of a boolean. */
+  readonly problems?: Readonly<Record<string, string>>;
+  /** Recorded only for an unsettled object. */
+  readonly response?: string;
+  /** Why there is no usable response. */
+  readonly error?: string;
+};
+
+/** The value of a `lookups` line. Each lookup replaces the previous one with the same request. */
+export type LookupsLine = {
+  readonly rules: Readonly<Record<string, LookupRule>>;
+  readonly lookups: readonly Lookup[];
+};
+
+/** `no-control` and `no-result`: a call with an unknown outcome may explain the response, but that cannot be verified. */
+export type Standing = "holds" | "unsettled" | "no-control" | "no-result";
+
+export function isAcknowledged({ completion }: RecordedCall): boolean {
+  return completion?.type === "ok";
+}
+
+/**
+ * The writes that can have taken effect after all of an object's `calls`. An unknown outcome stays open for ever. The system may
+ * ignore a repeated call, so a copy supersedes only what ended before the first copy started.
+ */
+export function canBeLast(
+  calls: readonly RecordedCall[],
+  writes: readonly RecordedCall[] = calls,
+): RecordedCall[] {
+  const starts = new Map<number, number>();
+  let latest = -1;
+  for (const call of calls) {
+    const { index, callId } = call.invocation;
+    const start = callId === undefined ? index : (starts.get(callId) ?? index);
+    if (callId !== undefined) starts.set(callId, start);
+    if (isAcknowledged(call)) latest = Math.max(latest, start);
+  }
+  return writes.filter(({ completion }) => completion?.type !== "ok" || completion.index > latest);
+}
+
+/** Decides one object for the checker, and for the run that polls it. `calls` are those of the lookup, in call order. */
+export function standingOf(
+  lookup: Lookup,
+  calls: readonly RecordedCall[],
+  rules: LookupsLine["rules"],
+): Standing {
+  if (lookup.error !== undefined) return "unsettled";
+  const holds = new Set(lookup.holds);
+  if (canBeLast(calls).some(({ invocation }) => holds.has(invocation.index))) return "holds";
+  const open = calls
+    .filter((call) => !isAcknowledged(call))
+    .map((call) => rules[call.invocation.f]);
+  if (open.length === calls.length) {
+    if (lookup.isAbsent) return "holds";
+    if (!open.some((rule) => rule?.control?.isAbsent)) return "no-control";
+  }
+  return open.some((rule) => rule?.needsResult) ? "no-result" : "unsettled";
+}

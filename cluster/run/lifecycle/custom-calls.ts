@@ -1,0 +1,44 @@
+import type { Op } from "porcupine-ts";
+import { createGenerator, type Generator } from "../../../workloads/clients/generator.ts";
+import { Lookups } from "../../../workloads/clients/lookups.ts";
+import type { Recorder } from "../../../workloads/clients/recorder.ts";
+import { withRetries } from "../../../workloads/clients/repeated-calls.ts";
+import { retireDuringFaults } from "../../../workloads/clients/retire-keys.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import { hasLookups } from "../../../workloads/workload-model.ts";
+import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
+import { createRng } from "../../interfaces/rng.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import { topologyOf } from "../planning/node-names.ts";
+
+/** A healthy system may respond more slowly than a workload with a short timeout allows. */
+const lookupTimeoutMinMs = 2000;
+
+/** A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. */
+export function createCustomCalls(
+  context: { workload: Workload; subject: Subject; model: string; seed: number },
+  env: ClientEnv,
+  nodes: readonly NodeName[],
+  record: Recorder["record"],
+): { generator: Generator; lookups: Lookups | undefined; push(op: Op): void } {
+  const { workload, subject, model, seed } = context;
+  const { customOperations: operations } = subject;
+  const rng = createRng(seed);
+  const generator = createGenerator(workload, model, rng.fork("workload"), operations);
+  const retiring =
+    topologyOf(context).application && retireDuringFaults(generator, rng.fork("retire"));
+  const timeoutMs = Math.max(workload.timeoutMs, lookupTimeoutMinMs);
+  const place = { env, nodes, timeoutMs, process: 0, route: "pinned", seed: "" } as const;
+  const openClient = (thread: number) => subject.openClient(model, { ...place, thread });
+  const lookups = hasLookups(workload.operations, operations)
+    ? new Lookups({ operations, rng: rng.fork("lookups"), openClient, record })
+    : undefined;
+  return {
+    generator: operations.size === 0 ? generator : withRetries(generator, env.clock),
+    lookups,
+    push(op) {
+      retiring?.push(op);
+      lookups?.push(op);
+    },
+  };
+}

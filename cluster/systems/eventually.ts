@@ -1,0 +1,73 @@
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import type { Call, CustomOperations, Eventually } from "../interfaces/custom-operations.ts";
+import { hideSecrets } from "../interfaces/secrets.ts";
+import { fillRequest } from "./clients/http-messages.ts";
+import { type Context, Converter, lookupNames } from "./converter.ts";
+import { parseCustomOperations, writtenOperations } from "./custom-operations.ts";
+import { placeValues } from "./place-values.ts";
+import type { EventuallyConfig, SystemConfig } from "./system-config.ts";
+
+const names = [...lookupNames, "status", "headers", "body"];
+
+/** The custom operations, with the properties that depend on their templates. */
+export function convertCustomOperations(written: SystemConfig, context: Context): CustomOperations {
+  const operations = new Map(parseCustomOperations(written));
+  for (const [f, { eventually, http, tcp, headers, body, value }] of writtenOperations(written)) {
+    const parsed = operations.get(f);
+    if (parsed === undefined || written.client !== undefined) continue;
+    const path = ["operations", f, "eventually"];
+    const compiled = eventually && convertEventually(eventually, path, written, context);
+    if (compiled !== false && compiled?.needsResult && value === undefined) {
+      const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
+      context.report({ path, message, at: "key" });
+    }
+    const ignoresKey = !uses("key", [http, tcp, headers, body, written.headers], context);
+    operations.set(f, { ...parsed, ignoresKey, eventually: compiled });
+  }
+  return operations;
+}
+
+function convertEventually(
+  { expect, absent = "${status === 404}", ...asked }: EventuallyConfig,
+  path: Path,
+  { headers = {}, port }: SystemConfig,
+  context: Context,
+): Eventually {
+  const convert = new Converter(context);
+  const holds = convert.text(expect.trim(), names, [...path, "expect"]);
+  const isAbsent = convert.text(absent.trim(), names, [...path, "absent"]);
+  // The client compiles the same request, and reports its mistakes.
+  const quiet = new Converter({ ...context, report: () => undefined });
+  const request = quiet.request(asked, path, lookupNames);
+  // A header of all requests may select a tenant by the key. Others, such as a request id, do not identify an object.
+  const keyed = Object.entries(headers).filter(([, source]) => uses("key", source, context));
+  const always = quiet.texts(Object.fromEntries(keyed), names, []);
+  // An object is the same through every node and with every token.
+  const place = { ...placeValues({ node: "node", nodes: ["node"], ip: "ip" }, port), token: "" };
+  const valuesOf = ({ key, value, result }: Call) => ({ ...place, key, value, result });
+  return {
+    expect,
+    ...(uses("result", [expect, absent], context) && { needsResult: "expect" }),
+    ...(uses("result", asked, context) && { needsResult: "request" }),
+    requestOf(call) {
+      const filled = fillRequest(request, always, valuesOf(call));
+      if ("line" in filled) return hideSecrets(filled.line);
+      const fields = Object.entries(filled.headers).map(([name, text]) => `[${name}: ${text}]`);
+      return hideSecrets(
+        [filled.method, filled.path, ...fields.sort(), filled.body].join(" ").trim(),
+      );
+    },
+    holds: (call, { values }) => holds({ ...valuesOf(call), ...values }),
+    isAbsent: (call, { values }) => isAbsent({ ...valuesOf(call), ...values }),
+  };
+}
+
+/** Whether any template in `source` needs a variable, and so does not compile without it. */
+function uses(name: string, source: unknown, context: Context): boolean {
+  const problemsWith = (known: readonly string[]): number => {
+    let count = 0;
+    new Converter({ ...context, report: () => count++ }).value(source, known, []);
+    return count;
+  };
+  return problemsWith(names.filter((one) => one !== name)) > problemsWith(names);
+}

@@ -1,0 +1,179 @@
+import { type Lookup, type LookupRule, type LookupsLine, type Op, standingOf } from "porcupine-ts";
+import type {
+  Call,
+  CustomOperations,
+  Eventually,
+  LookupResponse,
+} from "../../cluster/interfaces/custom-operations.ts";
+import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Client } from "../../cluster/interfaces/subject.ts";
+import {
+  type CalledObject,
+  CalledObjects,
+  evaluate,
+  examine,
+  requestOf,
+} from "./called-objects.ts";
+import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
+import { type JournalLine, nemesisLine } from "./recorder.ts";
+
+type LookupsOptions = {
+  readonly operations: CustomOperations;
+  readonly rng: Rng;
+  /** The client must respond asynchronously. */
+  readonly openClient: (thread: number) => Client;
+  readonly record: (line: JournalLine) => void;
+};
+
+/** Counts of all objects. `unsettled` includes those whose lookup `failed`. */
+type Round = { readonly unsettled: number; readonly failed: number };
+
+/** One request. A string stands for a failure. */
+type Job = { readonly call: Call; readonly onSeen: (seen: LookupResponse | string) => void };
+
+const threadCount = 8;
+/** A thread gives up its part of a round after this many failures in a row, because each may take a whole timeout. */
+const failuresMax = 3;
+const lookupsPerLine = 200;
+/** How many calls are generated to find one whose object is unused. */
+const draftCount = 30;
+const caller = { process: 0, thread: 0 };
+const notSent = "the round ended before it was sent";
+
+/** Sends the `eventually` requests of a run's calls. Rounds repeat, so the history gets only the results that changed. */
+export class Lookups {
+  readonly #options: LookupsOptions;
+  readonly #objects: CalledObjects;
+  readonly #pending = new Map<Op["process"], Op>();
+  readonly #rules: Record<string, LookupRule> = {};
+  readonly #recorded = new Map<CalledObject, Lookup>();
+  /** Generates calls that are never made. Their values have the usual form, but no run counts that far. */
+  readonly #drafts: CustomGenerator;
+  #unused = 900_000_000;
+  #isStopped = false;
+
+  constructor(options: LookupsOptions) {
+    const { operations, rng } = options;
+    this.#options = options;
+    this.#objects = new CalledObjects(operations);
+    const draws = { rng, uniqueValue: () => `v${this.#unused++}` };
+    this.#drafts = withCustomOperations({ build: ({ f }) => ({ f }) }, operations, draws);
+  }
+
+  /** Takes each line of the history. */
+  push(op: Op): void {
+    const invocation = this.#pending.get(op.process);
+    if (op.type === "invoke") this.#pending.set(op.process, op);
+    else if (invocation !== undefined) {
+      this.#pending.delete(op.process);
+      this.#objects.add(invocation, op);
+      this.#drafts.observe?.(caller, invocation, { type: op.type, value: op.value });
+    }
+  }
+
+  /** Looks up all objects, or those that are unsettled or have new calls. No call may be in flight. */
+  poll({ all }: { readonly all: boolean }, done: (round: Round) => void): void {
+    this.#isStopped = false;
+    const objects = [...this.#objects.byRequest.values()];
+    const controls = [...this.#options.operations].flatMap(([f, { eventually }]) =>
+      eventually ? [this.#control(f, eventually)] : [],
+    );
+    const changes: Lookup[] = [];
+    const jobOf = (object: CalledObject): Job => ({
+      call: object.calls[0],
+      onSeen: (seen) => changes.push(...this.#update(object, seen, all)),
+    });
+    // An object stays with one thread, and so with one replica. Otherwise a second try could hide a stale cache.
+    const queues = Array.from({ length: threadCount }, (_, thread) =>
+      objects
+        .filter((object, at) => at % threadCount === thread && (all || this.#isDue(object)))
+        .sort((a, b) => Number(this.#hasFailed(a)) - Number(this.#hasFailed(b)))
+        .map(jobOf),
+    );
+    const finish = (): void => {
+      do {
+        const lookups = changes.splice(0, lookupsPerLine);
+        const line: LookupsLine = { rules: { ...this.#rules }, lookups };
+        if (all || lookups.length > 0) this.#options.record(nemesisLine("lookups", line));
+      } while (changes.length > 0);
+      const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined);
+      done({ unsettled: objects.filter((one) => this.#isDue(one)).length, failed: failed.length });
+    };
+    this.#send(controls, () => this.#send(queues, finish));
+  }
+
+  /** Ends the current round when the requests in flight have ended. The remaining lookups count as failed. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #isDue(object: CalledObject): boolean {
+    const lookup = this.#recorded.get(object);
+    if (lookup?.calls.length !== object.calls.length) return true;
+    return standingOf(lookup, object.calls, this.#rules) === "unsettled";
+  }
+
+  #hasFailed(object: CalledObject): boolean {
+    return (this.#recorded.get(object)?.error ?? notSent) !== notSent;
+  }
+
+  /** Returns the lookup if the history needs it. A response may contain the time, so its text counts only if `isExact`. */
+  #update(object: CalledObject, seen: LookupResponse | string, isExact: boolean): Lookup[] {
+    let lookup = examine(object, seen);
+    if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {
+      lookup = { ...lookup, others: this.#objects.othersOf(object), response: seen.summary };
+    }
+    const textOf = (one?: Lookup) => JSON.stringify({ ...one, response: isExact && one?.response });
+    if (textOf(lookup) === textOf(this.#recorded.get(object))) return [];
+    this.#recorded.set(object, lookup);
+    return [lookup];
+  }
+
+  /** The lookup for a call that was never made. Its `from` values are real, because an earlier call may create the object. */
+  #control(f: string, eventually: Eventually): Job[] {
+    const { expect, needsResult, holds, isAbsent } = eventually;
+    const rule = { expect, ...(needsResult && { needsResult }) };
+    this.#rules[f] ??= rule;
+    if (needsResult) return [];
+    const drafts = Array.from({ length: draftCount }, () =>
+      this.#drafts.build({ f, weight: 1 }, `k0-${this.#unused++}`, caller),
+    ).filter((draft) => draft.f === f);
+    const call = drafts.find(
+      (one) => !this.#objects.byRequest.has(requestOf(eventually, one) ?? ""),
+    );
+    if (call === undefined) return [];
+    const onSeen: Job["onSeen"] = (seen) => {
+      if (typeof seen === "string") return;
+      const control = {
+        isAbsent: evaluate(() => isAbsent(call, seen)) === true,
+        // The arguments of a single call may equal the initial state by chance.
+        holds: drafts.every((draft) => evaluate(() => holds(draft, seen)) === true),
+      };
+      this.#rules[f] = { ...rule, control };
+    };
+    return [{ call, onSeen }];
+  }
+
+  /** Each queue has its own client, and the queues run in parallel. */
+  #send(queues: readonly Job[][], done: () => void): void {
+    let active = queues.length;
+    for (const [thread, jobs] of queues.entries()) {
+      let client: Client | undefined;
+      const next = (at: number, failures: number): void => {
+        const job = jobs[at];
+        if (job === undefined || failures === failuresMax || this.#isStopped) {
+          for (const rest of jobs.slice(at)) rest.onSeen(notSent);
+          client?.close();
+          if (--active === 0) done();
+          return;
+        }
+        client ??= this.#options.openClient(thread);
+        client.invoke({ f: job.call.f, lookup: job.call }, ({ type, value, error = type }) => {
+          job.onSeen(type === "ok" ? (value as LookupResponse) : error);
+          next(at + 1, type === "ok" ? 0 : failures + 1);
+        });
+      };
+      next(0, 0);
+    }
+  }
+}
