@@ -206,6 +206,8 @@ export type RunResult = {
   /** ISO 8601. */
   readonly startedAt: string;
   readonly durationMs: Duration;
+  /** When the warm-up of an application ended. The times in its workload and its schedule count from then. */
+  readonly warmUpMs?: Duration;
   /** The command that reproduces the run. */
   readonly repeat: string;
   readonly operations: { readonly ok: Count; readonly fail: Count; readonly info: Count };

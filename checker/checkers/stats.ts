@@ -82,7 +82,9 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 
 /** The number of operations that clients started per second, as an integer. */
 function rateOf(ops: readonly Op[], overMs: unknown): number {
-  const ofClients = ops.filter(({ process }) => process !== "nemesis");
+  // The clients of an application pause after its warm-up.
+  const start = ops.findIndex(({ process, f }) => process === "nemesis" && f === "warm-up");
+  const ofClients = ops.slice(start + 1).filter(({ process }) => process !== "nemesis");
   const firstNs = ofClients[0]?.time ?? 0;
   // A load with phases ends at its last `phase` line.
   const end = ops.findLast(({ process, f }) => process === "nemesis" && f === "phase");

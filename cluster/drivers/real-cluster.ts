@@ -30,6 +30,7 @@ export type RealCluster = {
   /** Absent: there are no side containers. */
   readonly sidecars?: ReadonlyMap<string, Sidecar>;
   readonly links: RealLinks;
+  readonly runCheck?: Cluster["runCheck"];
   /** See `RunOrder`. Absent: the nodes accept no admin commands. */
   readonly runOrder?: (node: NodeName, order: string) => Promise<void>;
   /** The addresses at which nodes serve clients. */
@@ -108,6 +109,7 @@ export async function bootCluster(
       ...(runOrder !== undefined && {
         runOrder: (node, order, done) => finish(runOrder(node, order), done),
       }),
+      runCheck: cluster.runCheck,
       requester,
       addresses,
       probeProcess: (node, timeoutMs) => probeProcess(memberOf(nodes, node), timeoutMs),

@@ -1,4 +1,5 @@
 import type { Trap, TrapState } from "./calls.ts";
+import type { RunCheck } from "./command-checks.ts";
 import type { ContainerPlan } from "./container.ts";
 import type { Counters } from "./counters.ts";
 import type { Deployment, RealDeployment } from "./deployment.ts";
@@ -247,6 +248,8 @@ export type Cluster = {
   readonly control: Control;
   /** Absent if no system file describes the nodes. */
   readonly runOrder?: RunScript;
+  /** Absent without containers. Ctrl-C stops the command. */
+  readonly runCheck?: RunCheck | undefined;
   /** Like `Control.isReady`, with the reason. Rejects only if a log pattern takes too long. */
   readonly checkReady?: (node: NodeName) => Promise<Readiness>;
   /** How clients reach nodes that run a built-in program. */

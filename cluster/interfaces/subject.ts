@@ -1,3 +1,4 @@
+import type { CommandChecks } from "./command-checks.ts";
 import type { Call, CustomFields, CustomOperations } from "./custom-operations.ts";
 import type { Deployment, Program } from "./deployment.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
@@ -222,6 +223,7 @@ export type Subject = NamedNodes & {
   /** How a run learns who leads: from the nodes' traces, only by polling `status`, or not at all. */
   readonly leaderFrom: "traces" | "status" | null;
   readonly customOperations: CustomOperations;
+  readonly commandChecks?: CommandChecks | undefined;
   /** The names of the admin commands that a schedule can run on a node. */
   readonly adminCommands?: readonly string[] | undefined;
   /** Additional schedules for the matching workload in a campaign that does not list schedules. */

@@ -10,6 +10,8 @@ export type Timeouts = {
   readonly failoverMs: number;
   /** The longest timeout of a call from one service to another. */
   readonly callMs?: number;
+  /** Until `drained` and `eventually` hold. */
+  readonly drainMs?: number;
   /** For one client operation. Absent: the workload's default applies. */
   readonly operationMs?: number;
   /** From the end of an outage until the system serves requests. Absent: the workload's default applies. */
@@ -28,3 +30,8 @@ export function durationText(ms: number): string {
 
 /** Compose services often wait for each other's health checks, which run only every 30 s by default. */
 export const defaultStartMs = { plain: 60_000, compose: 120_000 } as const;
+
+export const drainDefaultMs = 60_000;
+
+/** An election after a full restart may take as long as a failover, so the limit is as generous. */
+export const recoveryDefaultMs = 30_000;

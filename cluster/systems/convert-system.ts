@@ -1,6 +1,8 @@
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
+import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
+import { convertCommandChecks } from "./command-checks.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { type Context, Converter } from "./converter.ts";
 import { builtInModels } from "./custom-operations.ts";
@@ -46,8 +48,12 @@ export function convertSystem(
     model,
     models: [model, ...otherModels],
     customOperations: convertCustomOperations(written, context),
+    commandChecks: convertCommandChecks(written, context),
     ...parseGuarantees(written),
-    timeouts: parseTimeouts(written.timeouts, compose),
+    timeouts: {
+      ...(written.application && { recoveryMs: recoveryDefaultMs }),
+      ...parseTimeouts(written.timeouts, compose),
+    },
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
     client: convert.client(written),
     tls,

@@ -5,6 +5,7 @@ import type { OperationSpec } from "../../workloads/operation-spec.ts";
 import { formatCheck } from "../../workloads/reader/check-entries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
+import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
 import { applicationFaults, applicationRatePerSecond, promisedWith } from "./application-faults.ts";
 import { operationsOf, type System } from "./system.ts";
@@ -16,9 +17,6 @@ export const defaultFaults: readonly string[] = [
   "partition",
   "slow-links",
 ];
-
-/** An election after a full restart may take as long as a failover, so the limit is as generous. */
-const recoveryDefaultMs = 30_000;
 
 /** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
 const keysPerNode = 6;

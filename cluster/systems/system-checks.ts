@@ -9,7 +9,9 @@ import {
 import type { Registries } from "../../workloads/reader/registries.ts";
 import type { CheckSpec } from "../../workloads/workload.ts";
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
+import { when } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
+import { isCommandCheck } from "./command-checks.ts";
 import type { SystemPart } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 
@@ -22,7 +24,8 @@ export function* checkSystemChecks(
 ): Generator<Diagnostic> {
   if (check.length > 0) {
     const known = { checkers: mapOf(checkers), models: mapOf(models) } as Partial<Registries>;
-    const schema = { properties: { check: { items: checkEntrySchema(known as Registries) } } };
+    const items = when({ required: ["run"] }, {}, checkEntrySchema(known as Registries));
+    const schema = { properties: { check: { items } } };
     yield* findSchemaProblems({ check }, schema);
     yield* checkCustomFiles({ check }, folderOf(["check"]));
   }
@@ -38,6 +41,7 @@ export function readSystemChecks(
 ): { readonly checks: readonly CheckSpec[]; readonly parts: readonly SystemPart[] } {
   const parse = (entries: typeof check, key: string): CheckSpec[] =>
     entries
+      .filter((one) => !isCommandCheck(one))
       .map((one) =>
         parseCheck(one, {
           known: checkers[one.checker ?? ""]?.options ?? {},

@@ -4,6 +4,13 @@ import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
 
+export type CommandCheckConfig = {
+  readonly name?: string;
+  readonly in: string;
+  readonly run: string | readonly string[];
+  readonly expect: string | number;
+};
+
 export type TemplatesConfig = Readonly<Record<string, string | number | boolean>>;
 export type RequestConfig = {
   /** Exactly one of `http` and `tcp` is set. */
@@ -117,6 +124,7 @@ export type SystemConfig = MembershipConfig & {
     readonly term?: string;
   };
   readonly model?: string | readonly string[];
+  readonly drained?: CommandCheckConfig | readonly CommandCheckConfig[];
   readonly check?: readonly WrittenCheck[];
   /** A consistency model, or an isolation level. */
   readonly consistency?: string;

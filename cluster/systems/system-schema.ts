@@ -16,6 +16,7 @@ import {
   when,
 } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
+import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
 import { auth, leader, operation, patterns, ready, text, texts } from "./request-schemas.ts";
@@ -264,8 +265,16 @@ export function systemSchema(
       "The model that the system implements. `whitewater list models` explains when to choose each model. A database with transactions can list several transaction models, and the default run uses the first. With the path of a custom model, or without `model`, all operations are custom operations.",
     ),
     check: key(
-      { title: "a list of checks", type: "array", items: { title: "a check", type: "object" } },
-      "More checks for the default run, written as in a workload. A `recovery` or `stats` check replaces the default one.",
+      {
+        title: "a list of checks",
+        type: "array",
+        items: { title: "a check", type: "object", ...invariantSchema },
+      },
+      "More checks for the default run, written as in a workload. A `recovery` or `stats` check replaces the default one. An entry with `name`, `in`, `run` and `expect` is an invariant of an application, and applies to every workload.",
+    ),
+    drained: key(
+      { title: "a mapping with in, run and expect, or a list of them", ...drainedSchema },
+      "The commands that show that an application has finished its background work.",
     ),
     ...guaranteeKeys,
     ...clientKeys,

@@ -33,6 +33,7 @@ export function systemSubject(system: System): Subject {
   const mayReportLeader = system.client.kind === "program" && system.nodeNames === undefined;
   return {
     customOperations,
+    commandChecks: system.commandChecks,
     valueBytesMax: system.valueBytesMax,
     name: system.name,
     summary: system.summary,

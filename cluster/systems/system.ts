@@ -1,6 +1,7 @@
 import type { ConsistencyLevel } from "../../workloads/models.ts";
 import type { CheckSpec } from "../../workloads/workload.ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import type { CommandChecks } from "../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
@@ -117,6 +118,7 @@ export type System = NamedNodes & {
   /** All models that its clients implement, starting with the default. */
   readonly models: readonly string[];
   readonly customOperations: CustomOperations;
+  readonly commandChecks?: CommandChecks;
   /** The checks that the file adds to its default run. */
   readonly checks: readonly CheckSpec[];
   /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */

@@ -2,12 +2,17 @@ import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/dia
 import { duration, key, mapping, type Schema, withDefaults } from "../../workloads/yaml/schema.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import { scaled } from "../interfaces/timeout-scale.ts";
-import { defaultStartMs, durationText, type Timeouts } from "../interfaces/timeouts.ts";
+import {
+  defaultStartMs,
+  drainDefaultMs,
+  durationText,
+  type Timeouts,
+} from "../interfaces/timeouts.ts";
 
 type WithDefault = Record<"setup" | "restart" | "failover", string>;
 
 export type TimeoutsConfig = Readonly<
-  Partial<WithDefault & Record<"start" | "call" | "operation" | "recovery", string>>
+  Partial<WithDefault & Record<"start" | "call" | "drain" | "operation" | "recovery", string>>
 >;
 
 export const callDefaultMs = 2000;
@@ -33,13 +38,17 @@ const keys = {
     duration,
     `The longest timeout with which an application's services call each other. The default run delays responses beyond it. Default: \`${durationText(callDefaultMs)}\`.`,
   ),
+  drain: key(
+    duration,
+    `The limit until \`drained\` and \`eventually\` hold. It must exceed your queue's redelivery timeout. Default: \`${durationText(drainDefaultMs)}\`.`,
+  ),
   operation: key(
     duration,
     "The limit for one client operation, unless the workload sets `timeout`. It also raises the limits for status requests and for operations during startup. Default: `1s`.",
   ),
   recovery: key(
     duration,
-    "The limit until the system serves requests again, after enough nodes are back and at the end of the run. A workload can set its own limit. Default: `30s` in the default run, `10s` in your own workloads.",
+    "The limit until the system serves requests again, after enough nodes are back and at the end of the run. A workload can set its own limit. Default: `30s` in the default run and for an application, otherwise `10s`.",
   ),
 };
 
@@ -67,6 +76,7 @@ export function parseTimeouts(
     restartMs: waitMs("restart"),
     failoverMs: parseDurationMs(filled.failover),
     ...(written.call !== undefined && { callMs: parseDurationMs(written.call) }),
+    ...(written.drain !== undefined && { drainMs: parseDurationMs(written.drain) }),
     ...(operation !== undefined && { operationMs: parseDurationMs(operation) }),
     ...(recovery !== undefined && { recoveryMs: parseDurationMs(recovery) }),
   };

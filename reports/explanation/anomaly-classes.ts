@@ -164,9 +164,19 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Logged error",
     meaning: "A node logged a line that matches a pattern of the logs check.",
   },
+  "not-drained": {
+    title: "Stuck background work",
+    meaning:
+      "A `drained` command still showed unfinished work at the time limit, and that work was no longer shrinking.",
+  },
+  "no-recovery": {
+    title: "No recovery",
+    meaning:
+      "An operation that worked before the faults still failed after all of them were healed.",
+  },
   custom: {
     title: "Custom check violation",
-    meaning: "The history violates a custom checker or model.",
+    meaning: "The run violates a custom checker, model or invariant.",
   },
   unordered: {
     title: "Consistency violation",

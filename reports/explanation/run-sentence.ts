@@ -214,7 +214,9 @@ function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): strin
   const clauses = [
     (phase === null ? "" : `In phase ${phase}: `) +
       withoutStop(exampleOf(check, lostWritesClause(checks), facts)),
-    suspectClause(check.attribution),
+    checks.some(({ checker }) => checker === "warm-up")
+      ? "this happened in the warm-up, so either the check is wrong or the bug needs no fault"
+      : suspectClause(check.attribution),
     keysClause(checks),
     otherCrashes(checks).map(describeCrash).join(", "),
     otherFailedRestarts(checks, check),
@@ -267,6 +269,8 @@ function rankOf(check: CheckerResult): number {
   if (isInside(check)) return 2;
   // A client report that its own responses refute outranks an unexplained missing order.
   if (anomaly?.operation !== undefined && anomaly.kind !== "stuck") return ranks[anomaly.kind] ?? 0;
+  // This names the operation, which the `recovery` check does not.
+  if (anomaly?.class === "no-recovery") return 3.5;
   // A node exit comes with a reason, and the failed recovery is only its consequence.
   return isOfOutput(check) || isOfExits(check) ? 3 : 4;
 }

@@ -14,7 +14,7 @@ export type Demand = {
 };
 
 export type ServeEachPlan = {
-  readonly withinMs: number;
+  readonly isDue: () => boolean;
   /** Whether to keep trying a demand that has not been served. */
   readonly isOwed: (demand: Demand, all: readonly Demand[]) => boolean;
   readonly onEnd: (demands: readonly Demand[]) => void;
@@ -34,11 +34,10 @@ const retryMs = 200;
  * Sends each operation to each node until it is served. It uses pinned clients, because the regular ones move away from a broken
  * node. The last round starts after the limit, so that one operation's timeouts cannot use up the time of another.
  */
-export function serveEach(clients: Clients, { withinMs, isOwed, onEnd }: ServeEachPlan): Loop {
+export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachPlan): Loop {
   const { workers, generator, clock, nodes, operations } = clients;
   const names = [...new Set(operations.map(({ f }) => f))];
   const all: Demand[] = nodes.flatMap((node) => names.map((f) => ({ f, node, isServed: false })));
-  const endNs = clock.now() + withinMs * 1e6;
   let active = nodes.length;
   let isStopped = false;
   const openAt = ({ team }: Worker) =>
@@ -55,7 +54,7 @@ export function serveEach(clients: Clients, { withinMs, isOwed, onEnd }: ServeEa
         send(worker, rest, isLast);
       });
     } else if (!isLast && !isStopped && openAt(worker).length > 0) {
-      clock.setTimer(retryMs, () => send(worker, openAt(worker), clock.now() >= endNs));
+      clock.setTimer(retryMs, () => send(worker, openAt(worker), isDue()));
     } else if (--active === 0) {
       generator.replaceBlocked();
       onEnd(all);

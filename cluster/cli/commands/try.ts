@@ -1,6 +1,7 @@
 import { rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Command, Option } from "commander";
+import type { CheckerResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatVariant } from "../../../reports/wording/variant.ts";
@@ -9,24 +10,27 @@ import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
-import { nodeNames } from "../../interfaces/topology.ts";
+import { nodeNames, type Topology } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { untilHealthy } from "../../run/lifecycle/await-health.ts";
 import { whileAllLive } from "../../run/lifecycle/ended-early.ts";
 import { findSavedLogs, withSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
+import { commandErrors } from "../../run/verdict/application/check-commands.ts";
 import { readSystem } from "../../systems/read-system.ts";
 import type { System } from "../../systems/system.ts";
 import { checkSystem, systemSubject } from "../../systems/system-subject.ts";
 import { parseVariant } from "../../systems/variants.ts";
 import { driverOfRunning } from "../choose-driver.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
-import { exitCodes } from "../terminal/exit-code.ts";
+import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
+import type { Row } from "../terminal/layout.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
+import { createTrialChecks } from "./try-checks.ts";
 
 type TryFlags = {
   readonly driver?: string;
@@ -58,7 +62,8 @@ export function declareTry(command: Command): void {
       "after",
       `
 Starts the system, runs each operation of its model, prints the requests and responses, and checks them against
-the model. No fault is injected. The nodes are removed afterwards, and their logs are saved.
+the model. For an application, it also prints the services, the lookups and the invariants. No fault is injected.
+The nodes are removed afterwards, and their logs are saved.
 
 Example:
   whitewater try system.yaml --verbose`,
@@ -84,9 +89,28 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   });
   try {
     const trial = { run, runDir, output, signal: interrupt.drainSignal };
-    const sent = await trySystem(system, driver, trial);
+    const { sent, checks } = await trySystem(system, driver, trial);
+    output.rows(
+      checks.map(({ verdict, checker, summary }) => ({
+        mark: verdict,
+        label: checker,
+        text: summary,
+      })),
+    );
     const logs = findSavedLogs(runDir);
     if (logs !== null) output.say(logsLine(logs));
+    const code = worstExitCode([
+      exitCodes.valid,
+      ...checks.map(({ verdict }) => exitCodes[verdict]),
+      ...commandErrors(checks, "input").map(() => exitCodes.badInput),
+      ...commandErrors(checks, "environment").map(() => exitCodes.environment),
+    ]);
+    if (code !== exitCodes.valid) {
+      output.say(
+        "A check did not pass. Either it is wrong, or it has found a bug that needs no fault.",
+      );
+      return code;
+    }
     const flag = flags.variant === undefined ? "" : ` --variant ${shellWord(variant)}`;
     output.say(`${describeTrial(system, sent)} Next: whitewater run ${file}${flag}`);
     return exitCodes.valid;
@@ -101,12 +125,17 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   }
 }
 
-function describeTrial({ model, customOperations }: System, sent: ReadonlySet<string>): string {
+function describeTrial(
+  { model, customOperations, commandChecks }: System,
+  sent: ReadonlySet<string>,
+): string {
   if (customOperations.size === 0) return `All operations match the model ${model}.`;
+  const hasChecks =
+    commandChecks?.invariants[0] || [...sent].some((f) => customOperations.get(f)?.eventually);
   const unsent = [...customOperations.keys()].filter((f) => !sent.has(f)).join(", ");
   return [
     ...(model === customModel ? [] : [`The operations of the model ${model} match it.`]),
-    "The results of custom operations were not checked.",
+    hasChecks ? "All checks passed." : "The results of custom operations were not checked.",
     ...(unsent === ""
       ? []
       : [`Not sent, because no earlier operation had the values in \`from\`: ${unsent}.`]),
@@ -121,8 +150,8 @@ async function driverOf(
   return driver === "process" ? processDriver() : dockerDriver();
 }
 
-/** Returns the names of the operations that were sent. */
-async function trySystem(system: System, driver: Driver, trial: Trial): Promise<Set<string>> {
+/** Returns the names of the operations that were sent, and the results of the checks. */
+async function trySystem(system: System, driver: Driver, trial: Trial) {
   const { run, runDir, output, signal } = trial;
   const { deployment, timeouts, ready } = system;
   const subject = systemSubject(system);
@@ -148,27 +177,47 @@ async function trySystem(system: System, driver: Driver, trial: Trial): Promise<
   const env = { clock, requester, addresses, clientLauncher, probeProcess, logFolder };
   const requests = new RequestLog(output.say);
   const sent = new Set<string>();
+  const checks: CheckerResult[] = [];
   try {
     output.progress("waiting for all nodes to respond");
     await untilHealthy({ cluster, subject, env, signal });
-    const check = (live: AbortSignal) =>
-      checkSystem({
-        system,
-        env,
+    output.rows(serviceRows(system.topology(control.nodes)));
+    await whileAllLive(cluster, signal, async (live) => {
+      const trial = { system, subject, cluster, env, output, signal: live };
+      const { afterCall, finish } = createTrialChecks(trial);
+      await checkSystem({
+        ...trial,
         nodes: control.nodes,
-        signal: live,
         sendsCustomWrites: true,
         onStep: (...step) => {
-          sent.add(step[2].f);
+          const [, , invocation, { completion }] = step;
+          sent.add(invocation.f);
           requests.hear(...step);
+          if (invocation.custom && completion.type === "ok") requests.end();
+          return afterCall(invocation, completion);
         },
       }).finally(() => requests.end());
-    await whileAllLive(cluster, signal, check);
-    return sent;
+      checks.push(...(await finish()));
+    });
+    return { sent, checks };
   } finally {
     subject.endClients?.(env);
     output.progress("saving the logs and removing the cluster");
     await cluster.collect(runDir);
     await cluster.down();
   }
+}
+
+function serviceRows({ application, roles = {}, entry = [] }: Topology): Row[] {
+  if (application === undefined) return [];
+  return Object.entries(roles).map(([service, nodes]) => {
+    const facts = [
+      nodes.length > 1 ? `${nodes.length} replicas ready` : "ready",
+      nodes.some((node) => entry.includes(node)) && "receives the requests",
+      application.excluded.includes(service)
+        ? "gets no faults"
+        : application.unkillable.includes(service) && "is not killed without `survives: [kill]`",
+    ];
+    return { mark: "valid", label: service, text: facts.filter(Boolean).join(", ") };
+  });
 }

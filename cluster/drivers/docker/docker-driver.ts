@@ -33,6 +33,7 @@ import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
+import { runCheck } from "./pod/run-check.ts";
 import { startContainers } from "./pod/start-containers.ts";
 import { thirdPartySoftware } from "./pod/third-party-software.ts";
 import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
@@ -174,6 +175,8 @@ async function createContainers(
     sidecars: others,
     clockErrorNs: clock.errorNs,
     links: linksOf(podOf, boot),
+    runCheck: (node, run, done) =>
+      runCheck(memberOf(podOf, node).container, run, signal).then(done),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
     clients: clients.addresses,
     ready: {

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import type { HistoryHeader } from "porcupine-ts";
+import { checkers, type HistoryHeader } from "porcupine-ts";
 import { readHistory } from "porcupine-ts/node";
 import type { FaultContext } from "../../../nemesis/fault.ts";
 import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
@@ -16,7 +16,9 @@ import { scaled } from "../../interfaces/timeout-scale.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
+import { isOfWarmUp } from "../verdict/application/check-phases.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/failed-restarts.ts";
+import { isCrash } from "../verdict/node-exits.ts";
 import { isStarved } from "../verdict/overload.ts";
 import { termsOf } from "../verdict/run-terms.ts";
 import {
@@ -31,6 +33,7 @@ import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 import { writeMaskedHistory } from "./masked-history.ts";
 import type { PhasesOptions } from "./phases-options.ts";
 import { runPhases } from "./run-phases.ts";
+import { checkHistory } from "./saved-evidence.ts";
 import { type HostWatch, watchHost } from "./watch-host.ts";
 import { watchRoles } from "./watch-roles.ts";
 
@@ -61,9 +64,14 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
     env: options.env,
     journal: live.journal,
   });
-  const watch = watchHost(cluster.pids, (stall) =>
-    actors.recorder.record(nemesisLine("stall", stall)),
-  );
+  const stalled = { ms: 0, untilMs: 0 };
+  const watch = watchHost(cluster.pids, (stall) => {
+    actors.recorder.record(nemesisLine("stall", stall));
+    // Several processes report the same stall.
+    const nowMs = options.env.clock.now() / 1e6;
+    stalled.ms += Math.min(stall.ms, nowMs - stalled.untilMs);
+    stalled.untilMs = nowMs;
+  });
   const status: FaultContext["status"] = (node, done) =>
     request.subject.status(options.env, node, statusTimeoutMs, done);
   const { roster } = actors.nemesis;
@@ -78,7 +86,11 @@ export async function runLoadPhase(options: LoadOptions): Promise<Load> {
   let host: Pick<Load, "machine" | "shortage">;
   const exits: ProcessExit[] = [];
   try {
-    extension = await runUntilEnd(options, actors, exits, { ...watch, ...stopper });
+    extension = await runUntilEnd(options, actors, exits, {
+      ...watch,
+      ...stopper,
+      stalledMs: () => stalled.ms,
+    });
   } finally {
     await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
     roles.stop();
@@ -195,6 +207,9 @@ async function runUntilEnd(
     clock: env.clock,
     isOver,
     onProgress: request.onProgress,
+    runCheck: cluster.runCheck,
+    stalledMs: observed.stalledMs,
+    checkWarmUp: (done) => passesSoFar(options, exits).then(done),
     demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
   };
   try {
@@ -216,7 +231,19 @@ async function readLoad({ request, cluster }: LoadOptions): Promise<Load> {
   return loadOf(ops, cluster.control.nodes);
 }
 
-type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean };
+/** Runs the checks whose findings no later operation can undo. */
+async function passesSoFar(options: LoadOptions, exits: readonly ProcessExit[]): Promise<boolean> {
+  const asked = options.request.workload.check.filter(
+    ({ checker }) => checkers[checker]?.soundOnPrefix && !checkers[checker].needsLogs,
+  );
+  // The final check reports any error.
+  const results = await readLoad(options)
+    .then(({ ops }) => checkHistory(options.request, asked, ops))
+    .catch(() => []);
+  return !exits.some(isCrash) && !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
+}
+
+type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean; stalledMs(): number };
 
 function extensionOf(
   options: LoadOptions,
@@ -240,7 +267,9 @@ function extensionOf(
 
 function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAndNemesis): void {
   const { endsWithSchedule, durationMs } = request.workload;
-  const isOpen = endsWithSchedule === true || env.clock.now() > durationMs * 1e6;
+  // The load of an application starts after its warm-up.
+  const isOpen =
+    topologyOf(request).application || endsWithSchedule || env.clock.now() > durationMs * 1e6;
   const length = isOpen ? "" : ` (load ends at ${durationMs / 1000}s)`;
   withTimestamps(env.clock, request.onProgress)(describeOutcomes(interpreter.counts()) + length);
 }

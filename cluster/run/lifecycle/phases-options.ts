@@ -1,4 +1,5 @@
 import type { Workload } from "../../../workloads/workload.ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
@@ -14,6 +15,11 @@ export type PhasesOptions = {
   readonly onLoadEnd?: () => void;
   /** The second phase of a run: the healed nodes must serve requests. */
   readonly demandLiveness: (done: () => void) => void;
+  readonly runCheck?: RunCheck | undefined;
+  /** Whether the workload's checks accept the history so far, and no service has crashed. */
+  readonly checkWarmUp?: (done: (hasPassed: boolean) => void) => void;
+  /** How long the machine has stalled in total. */
+  readonly stalledMs?: () => number;
   /** Whether the run is ending early. */
   readonly isOver: () => boolean;
   /** Null if progress is not displayed. */

@@ -12,7 +12,7 @@ import { type ModelName, models } from "../../../workloads/models.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import { keepChecks, keepFaults, trustChecks } from "../../checks/keep-checks.ts";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
-import { ClusterError } from "../../interfaces/errors.ts";
+import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
@@ -21,6 +21,7 @@ import { topologyOf } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { accountForWrites } from "../verdict/account-writes.ts";
+import { commandErrors } from "../verdict/application/check-commands.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain-run.ts";
 import { longestOutages } from "../verdict/longest-outages.ts";
@@ -65,6 +66,9 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   onProgress(`checking ${plural(load.ops.length, "history line")}`);
   const durationMs = driverResult.durationMs ?? Math.round(performance.now() - startedMs);
   const { evaluation, environment } = await evaluateAndRelease(request, driverResult);
+  const broken = commandErrors(evaluation.checks, "input");
+  if (broken.length > 0 && evaluation.verdict !== "invalid")
+    throw withSavedLogs(new InputError([...broken, ...environment].join("\n")), runDir);
   const traces = await tracesForAnomaly(runDir, evaluation.checks);
   const { clockErrorNs = 0 } = driverResult;
   const { notJudged = [] } = request;
@@ -173,7 +177,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
   const clock = createHostClock(originNs);
   const env = { clock, requester, addresses, clientLauncher, programEnv, probeProcess, logFolder };
   try {
-    onProgress("waiting for all nodes to respond and elect a leader");
+    onProgress(`waiting for all nodes to respond${subject.leaderFrom ? " and for a leader" : ""}`);
     const signal = request.drainSignal;
     const exits = await untilHealthy({ cluster, subject, env, signal });
     if (exits.length === 0 && subject.runPreflight !== undefined) {

@@ -1,15 +1,20 @@
-import { type Routine, Interpreter as Routines } from "../../../nemesis/actor/interpreter.ts";
+import {
+  type Routine,
+  Interpreter as Routines,
+  resultOf,
+} from "../../../nemesis/actor/interpreter.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
-import type { Timer } from "../../interfaces/node-env.ts";
+import type { Demand } from "../../../workloads/clients/serve-each.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import { type EndOfRun, owesService, whatIsUnhealed } from "../verdict/availability.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
+import { drainAndCheck } from "./drain.ts";
 import type { PhasesOptions } from "./phases-options.ts";
 import { runLoadPhases } from "./run-load-phases.ts";
-import { warmUp } from "./warm-up.ts";
+import { recover, warmUp } from "./warm-up.ts";
 
 export type Phases = {
   /** Call once `isOver` is true. No new operation starts, and those in flight end. */
@@ -19,8 +24,8 @@ export type Phases = {
 };
 
 /**
- * The phases of a run, in order: load under faults, heal, wait for service, settle, liveness (if checked), final reads. Calls
- * `done` once, when nothing is in flight. The caller closes the actors.
+ * The phases of a run, in order: warm-up (of an application), load under faults, heal, wait for service, settle, liveness (if
+ * checked), drain, final reads. Calls `done` once, when nothing is in flight. The caller closes the actors.
  */
 export function runPhases(given: PhasesOptions, done: () => void): Phases {
   const { actors, clock } = given;
@@ -29,95 +34,91 @@ export function runPhases(given: PhasesOptions, done: () => void): Phases {
     isOver: () => given.isOver() || actors.failure.error !== null,
     onProgress: given.onProgress && withTimestamps(clock, given.onProgress),
   };
-  if (topologyOf(options).application === undefined) return runFromLoad(options, done);
   let current: Phases = { end: actors.interpreter.stop, endLoad: () => undefined };
 
   function* run(): Routine {
-    if ((yield* warmUp(options)) === null) return done();
-    actors.nemesis.start();
+    const served = topologyOf(options).application && (yield* warmUp(options));
+    if (served === null) return done();
+    if (served !== undefined) actors.nemesis.start();
     const { calls } = actors.nemesis;
-    current = runFromLoad(options, () => (calls ? calls.finish(done) : done()));
+    current = runFromLoad(options, served, () => (calls ? calls.finish(done) : done()));
   }
   new Routines(clock).spawn(run());
-  return { end: () => current.end(), endLoad: () => current.endLoad() };
+  const end = (): void => {
+    actors.lookups?.stop();
+    current.end();
+  };
+  return { end, endLoad: () => current.endLoad() };
 }
 
-function runFromLoad(options: PhasesOptions, done: () => void): Phases {
+/** `served` is what an application served in its warm-up. */
+function runFromLoad(
+  options: PhasesOptions,
+  served: readonly Demand[] | undefined,
+  done: () => void,
+): Phases {
   const { actors, workload, clock, isOver, onProgress, extendLoad = (next) => next() } = options;
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
-  let settling: Timer | null = null;
+  let endSettling: (() => void) | undefined;
   let isLoading = true;
   let endPhases: (() => void) | undefined;
-  let healedAt = 0;
-  let isOwed = false;
-  let service: Service = { isServing: null };
 
-  function heal(): void {
+  function* afterLoad(): Routine {
     isLoading = false;
     options.onLoadEnd?.();
     endPhases?.();
     onProgress?.("healing all faults");
-    nemesis.stop(awaitService);
-  }
-
-  /** This comes before the settling time, because checks of eventual consistency need a pause after the last write. */
-  function awaitService(): void {
+    yield* resultOf((next) => nemesis.stop(next));
     actors.events.stop();
     const records = nemesis.records();
-    healedAt = Math.round(clock.now());
-    isOwed = owesService(options, records);
-    // One write satisfies the `liveness` check, which says nothing about the other shards.
-    if (isOver() || !isOwed || (checksLiveness && !actors.leadership.isDivided)) {
-      settle();
-      return;
+    const healedAt = Math.round(clock.now());
+    const isOwed = owesService(options, records);
+    const excuse = isOwed
+      ? (whatIsUnhealed(records) ?? undefined)
+      : "the faults exceeded what it promises to survive";
+    let service: Service = { isServing: null };
+    // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
+    if (!isOver() && isOwed && (served || !checksLiveness || actors.leadership.isDivided)) {
+      onProgress?.("waiting until the system serves requests");
+      service = served
+        ? { isServing: yield* recover(options, served, excuse) }
+        : yield* resultOf<Service>((next) => untilServed(options, healedAt, next));
     }
-    onProgress?.("waiting until the system serves requests");
-    untilServed(options, healedAt, (outcome) => {
-      service = outcome;
-      settle();
-    });
-  }
-
-  function settle(): void {
-    if (isOver()) done();
-    else
-      settling = clock.setTimer(
-        service.isServing === false ? 0 : workload.after.settleMs,
-        afterSettling,
-      );
-  }
-
-  function afterSettling(): void {
-    settling = null;
-    if (isOver()) done();
-    else if (!checksLiveness) readEveryKey();
-    else {
+    const isDown = service.isServing === false;
+    // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
+    if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
+    if (!isOver() && checksLiveness) {
       onProgress?.("checking liveness");
-      options.demandLiveness(readEveryKey);
+      yield* resultOf((next) => options.demandLiveness(next));
     }
-  }
-
-  function readEveryKey(): void {
-    if (isOver() || !workload.after.readEveryKey) {
-      finish(null);
-      return;
+    yield* drainAndCheck(options, "end", excuse);
+    let reads: FinalReadsOutcome | null = null;
+    if (!isOver() && workload.after.readEveryKey) {
+      onProgress?.("running the final reads");
+      // A system that has already missed the limit gets one more try, not the whole limit again.
+      const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+      const context = { ...afterFaults(records, healedAt, isOwed && !isDown), onProgress };
+      reads = yield* resultOf<FinalReadsOutcome>((next) =>
+        interpreter.runFinalReads(withinMs, next, context),
+      );
     }
-    onProgress?.("running the final reads");
-    // A system that has already missed the limit gets one more try, not the whole limit again.
-    const withinMs =
-      service.isServing === false ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
-    const context = afterFaults(nemesis.records(), healedAt, isOwed && service.isServing !== false);
-    interpreter.runFinalReads(withinMs, finish, { ...context, onProgress });
-  }
-
-  function finish(reads: FinalReadsOutcome | null): void {
     const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
-    if (isOwed && !isOver()) recorder.record(nemesisLine("availability", end));
-    done();
+    // The line `recovered` already says whether an application serves requests.
+    const isKnown = served !== undefined && (isDown || reads === null);
+    if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
   }
 
-  interpreter.start(() => extendLoad(heal));
+  function settle(ms: number, next: () => void): void {
+    endSettling = () => {
+      endSettling = undefined;
+      timer.cancel();
+      next();
+    };
+    const timer = clock.setTimer(ms, endSettling);
+  }
+
+  interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
   const { phases } = workload;
   if (phases !== undefined) endPhases = runLoadPhases({ actors, phases, clock, onProgress });
   return {
@@ -126,9 +127,7 @@ function runFromLoad(options: PhasesOptions, done: () => void): Phases {
     },
     end: () => {
       interpreter.stop();
-      if (settling === null) return;
-      settling.cancel();
-      afterSettling();
+      endSettling?.();
     },
   };
 }

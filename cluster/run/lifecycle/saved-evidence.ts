@@ -41,7 +41,7 @@ export async function evidenceOf(request: RunRequest, result: DriverResult): Pro
 }
 
 /** Runs outside this thread, with time and memory limits. The second Ctrl-C aborts it. */
-async function checkHistory(
+export async function checkHistory(
   request: RunRequest,
   asked: readonly CheckSpec[],
   ops: readonly Op[],

@@ -1,22 +1,38 @@
 import t from "tap";
-import { oneGroup } from "../../interfaces/topology.ts";
 import { type Behavior, runVirtualSystem } from "../testing/virtual-system.ts";
 
 const application = { excluded: [], unkillable: [] };
 const nemesis = { faults: [{ fault: "pause", nodes: ["n2"], at: "3s", for: "1s" }] };
-const run = (behavior: Behavior) =>
+const invariant = {
+  name: "no duplicates",
+  place: "s.yaml:1:1",
+  nodes: ["n1"],
+  run: "q",
+  expect: "",
+};
+const commandChecks = { drained: [], invariants: [invariant] };
+const run = (behavior: Behavior, keys = {}) =>
   runVirtualSystem(
     behavior,
-    { topology: (nodes) => ({ ...oneGroup(nodes), application }) },
-    { duration: "10s", nemesis },
+    {
+      topology: (nodes) => ({
+        groups: nodes.map((name) => ({ name, nodes: [name], quorum: "all", isDefault: true })),
+        roles: { api: nodes },
+        application,
+      }),
+      commandChecks,
+    },
+    { duration: "10s", nemesis, after: { settle: "0s" }, ...keys },
   );
 
 t.test("the times of a schedule count from the end of the warm-up", async (t) => {
-  const { records, schedule, durationMs } = run({});
+  const { records, schedule, durationMs, verdict, warmUpMs = 0 } = run({});
 
   t.equal(Math.floor(Number(records[0]?.injectedAt) / 1e9), 4 + 3);
   t.match(schedule, /at: 3(s|0\d\d|\.0)/);
   t.ok(durationMs > 14_000);
+  t.equal(Math.floor(warmUpMs / 1000), 4);
+  t.equal(verdict, "valid");
 });
 
 t.test("a slow application gets a longer warm-up, within a limit", async (t) => {
@@ -25,5 +41,61 @@ t.test("a slow application gets a longer warm-up, within a limit", async (t) => 
 
   t.ok(Number(slow.records[0]?.injectedAt) > 27e9);
   t.same(broken.records, []);
+  t.match(broken.sentence, /proved nothing: warm-up: even without faults.*write at n1.*"timeout"/);
   t.ok(broken.durationMs < 35_000);
+});
+
+t.test("a workload with phases warms up before its first phase", async (t) => {
+  const phases = [{ name: "ramp", duration: "10s", rate: "20/s..60/s", ...nemesis }];
+  const { verdict, records } = run(
+    {},
+    { duration: undefined, nemesis: undefined, rate: undefined, phases },
+  );
+
+  t.equal(verdict, "valid");
+  t.equal(Math.floor(Number(records[0]?.injectedAt) / 1e9), 4 + 3);
+});
+
+t.test("a check that fails in the warm-up ends the run, and is named as such", async (t) => {
+  const early = run({ command: () => ({ output: "v7" }) });
+  const late = run({ command: (_, nowMs) => ({ output: nowMs > 8000 ? "v7" : "" }) });
+
+  t.same([early.verdict, early.records, early.vacuousCodes], ["invalid", [], ["check:warm-up"]]);
+  t.match(early.sentence, /"no duplicates" does not hold: n1 printed "v7".*the bug needs no fault/);
+  t.equal(late.verdict, "invalid");
+  t.notMatch(late.sentence, /warm-up/);
+});
+
+t.test("a command that breaks after the faults is an environment failure", async (t) => {
+  const down = { error: "could not be run", hasExited: false };
+  const { verdict, environment } = run({
+    command: (_, nowMs) => (nowMs > 8000 ? down : { output: "" }),
+  });
+
+  t.same([verdict, environment], ["unknown", ["s.yaml:1:1: the command in n1 could not be run"]]);
+});
+
+t.test("every entry node must serve every operation again within the limit", async (t) => {
+  const until = (endMs: number) =>
+    run({
+      hangs: ({ f }, nowMs, _, home) =>
+        f === "read" && home === "n3" && nowMs > 8000 && nowMs < endMs,
+    });
+
+  t.equal(until(43_000).verdict, "valid");
+  t.match(
+    until(Infinity).sentence,
+    /^No recovery: read has failed since 1\d.*serve read at n3 within .*30s.*"timeout"/,
+  );
+});
+
+t.test("many short faults without any service raise no alarm", async (t) => {
+  const faults = [{ fault: "pause", nodes: "all", every: "1500ms..4s", for: "1s" }];
+  const { sentence, records } = run(
+    { rejoinMs: 900 },
+    { duration: "130s", rate: "10/s", nemesis: { faults } },
+  );
+
+  t.match(sentence, /^No anomalies/);
+  t.ok(records.length >= 30);
 });

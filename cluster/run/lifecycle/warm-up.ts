@@ -1,23 +1,19 @@
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
-import type { Demand } from "../../../workloads/clients/serve-each.ts";
+import type { Demand, ServeEachPlan } from "../../../workloads/clients/serve-each.ts";
 import { topologyOf } from "../planning/node-names.ts";
+import type { ServedLine, WarmUpLine } from "../verdict/application/check-phases.ts";
+import { stallExcuse, startDeadline } from "./deadline.ts";
+import { drainAndCheck } from "./drain.ts";
 import type { PhasesOptions } from "./phases-options.ts";
-
-/** The value of the history line `warm-up`. The workload's `duration` and the times of its schedule count from this line. */
-type WarmUpLine = { readonly withinMs: number; readonly unserved: readonly Demand[] };
 
 const loadMs = 4000;
 
 /** Runs an application without faults. Returns what it served, or null if the run must end. */
 export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | null> {
-  const { actors, clock, isOver, onProgress } = options;
-  const {
-    interpreter,
-    recorder,
-    nemesis: { calls },
-    recoveryMs: withinMs,
-  } = actors;
+  const { actors, subject, workload, clock, isOver, onProgress, checkWarmUp } = options;
+  const { interpreter, recorder } = actors;
+  const { calls } = actors.nemesis;
   const services = Object.values(topologyOf(options).roles ?? {});
   const areReplicas = (one: Demand, other: Demand): boolean =>
     services.some((nodes) => nodes.includes(one.node) && nodes.includes(other.node));
@@ -28,20 +24,56 @@ export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | nul
   };
 
   onProgress?.("warming up without faults");
-  const demands = yield* resultOf<readonly Demand[]>((onEnd) =>
-    interpreter.serveEach({ withinMs, isOwed, onEnd }),
-  );
-  const unserved = demands.filter((one) => !one.isServed && isOwed(one, demands));
-  if (unserved.length === 0 && !isOver()) {
+  const { served, ...line } = yield* untilServed(options, isOwed);
+  let hasPassed = line.unserved.length === 0 && !isOver();
+  if (hasPassed) {
     if (calls) yield* resultOf<void>((done) => calls.beginWarmUp(done));
     const timer = clock.setTimer(loadMs, interpreter.stop);
     if (!isOver()) yield* resultOf<void>(interpreter.warmUp);
     timer.cancel();
     if (calls) yield* resultOf<void>((done) => calls.endWarmUp(done));
-    // The load may call back while it is still stopping its groups.
-    yield* sleep(0);
+    // Some pause is always needed, because the load may call back while it is still stopping its groups.
+    const { drained = [], invariants = [] } = subject.commandChecks ?? {};
+    const mustSettle = drained.length === 0 && invariants.length > 0;
+    const untilNs = clock.now() + (mustSettle ? workload.after.settleMs * 1e6 : 0);
+    do yield* sleep(100);
+    while (clock.now() < untilNs && !isOver());
+    hasPassed = yield* drainAndCheck(options, "warm-up");
   }
-  if (isOver()) return null;
-  recorder.record(nemesisLine("warm-up", { withinMs, unserved } satisfies WarmUpLine));
-  return unserved.length === 0 ? demands.filter(({ isServed }) => isServed) : null;
+  if (hasPassed && checkWarmUp) hasPassed = yield* resultOf(checkWarmUp);
+  hasPassed &&= !isOver();
+  recorder.record(nemesisLine("warm-up", { ...line, hasPassed } satisfies WarmUpLine));
+  return hasPassed ? served : null;
+}
+
+/** After the last heal: whether the application serves everything again that it `served` in the warm-up. */
+export function* recover(
+  options: PhasesOptions,
+  served: readonly Demand[],
+  unhealed: string | undefined,
+): Routine<boolean> {
+  const {
+    withinMs,
+    unserved,
+    excuse = unhealed,
+  } = yield* untilServed(options, ({ f, node }) =>
+    served.some((one) => one.f === f && one.node === node),
+  );
+  const line: ServedLine = { withinMs, unserved, excuse };
+  if (!options.isOver()) options.actors.recorder.record(nemesisLine("recovered", line));
+  return unserved.length === 0;
+}
+
+function* untilServed(
+  options: PhasesOptions,
+  isOwed: ServeEachPlan["isOwed"],
+): Routine<ServedLine & { served: Demand[] }> {
+  const { interpreter, recoveryMs: withinMs } = options.actors;
+  const deadline = startDeadline(options, withinMs);
+  const all = yield* resultOf<readonly Demand[]>((onEnd) =>
+    interpreter.serveEach({ ...deadline, isOwed, onEnd }),
+  );
+  const unserved = options.isOver() ? [] : all.filter((one) => !one.isServed && isOwed(one, all));
+  const excuse = unserved.length === 0 ? undefined : stallExcuse(deadline);
+  return { withinMs, unserved, excuse, served: all.filter(({ isServed }) => isServed) };
 }

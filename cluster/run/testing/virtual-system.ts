@@ -4,6 +4,7 @@ import type { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import { createFakeCluster, fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
+import type { CommandOutcome, RunCheck } from "../../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import type { Control } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
@@ -21,6 +22,7 @@ import type { PhasesOptions } from "../lifecycle/phases-options.ts";
 import { runPhases } from "../lifecycle/run-phases.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { type Load, loadOf } from "../run-request.ts";
+import { checkPhases } from "../verdict/application/check-phases.ts";
 import { checkAvailability } from "../verdict/availability.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain-run.ts";
@@ -49,7 +51,14 @@ export type Behavior = {
   readonly rejoinMs?: number;
   readonly lacksReadyProbe?: boolean;
   /** Whether this operation gets no response, at this time of the run and after this many kills. */
-  readonly hangs?: (operation: Invocation, nowMs: number, kills: number) => boolean;
+  readonly hangs?: (
+    operation: Invocation,
+    nowMs: number,
+    kills: number,
+    home?: NodeName,
+  ) => boolean;
+  /** The outcome of a `drained` or `check` command. */
+  readonly command?: (run: unknown, nowMs: number) => CommandOutcome;
   /** The clients reach the nodes without passing the proxy. */
   readonly bypassesProxy?: boolean;
   /** How long it takes to inject a partition. */
@@ -109,8 +118,8 @@ export function runVirtualSystem(
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;
   const phases = { actors, workload, subject, clock, isOver: () => false, onProgress: null };
-  const { figures, extendLoad } = createHost(behavior, ops, phases);
-  runPhases({ ...phases, extendLoad, demandLiveness: (done) => done() }, () => {
+  const { figures, ...host } = createHost(behavior, ops, phases);
+  runPhases({ ...phases, ...host, demandLiveness: (done) => done() }, () => {
     isDone = true;
   });
   while (!isDone && clock.now() < 3600e9) clock.run(100);
@@ -128,6 +137,7 @@ export function runVirtualSystem(
       return result === undefined ? [] : { ...result, checker, tookMs: 0 };
     }),
     ...checkAvailability(workload, load),
+    ...checkPhases(ops),
   ];
   const durationMs = clock.now() / 1e6;
   const judged = explainRun(
@@ -138,7 +148,12 @@ export function runVirtualSystem(
 }
 
 function createHost(
-  { isStarved = false, isDurationFixed, stalledPercent = 0 }: Behavior,
+  {
+    isStarved = false,
+    isDurationFixed,
+    stalledPercent = 0,
+    command = () => ({ output: "" }),
+  }: Behavior,
   ops: readonly Op[],
   run: Pick<PhasesOptions, "workload" | "clock" | "actors">,
 ) {
@@ -156,7 +171,8 @@ function createHost(
       Object.assign(figures, extension);
       done();
     });
-  return { figures, extendLoad };
+  const runCheck: RunCheck = (_node, script, done) => done(command(script, run.clock.now() / 1e6));
+  return { figures, extendLoad, runCheck };
 }
 
 function plantAnomaly({ anomalyAtMs }: Behavior, clock: ClientEnv["clock"], nemesis: Nemesis) {
@@ -254,13 +270,13 @@ function createStore(behavior: Behavior, file: Partial<System>) {
   } as Partial<System> as System;
   const subject: Subject = {
     ...systemSubject(system),
-    openClient: (_model, { thread, timeoutMs }) => ({
+    openClient: (_model, { thread, timeoutMs, home }) => ({
       close: () => undefined,
       invoke: (operation, done) => {
         const { leader = "", name: shard = "" } =
           busy[Number(operation.key?.replace(/\D/g, "") ?? 0) % busy.length] ?? {};
         const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;
-        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills) !== true;
+        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills, home) !== true;
         const ok: Completion = {
           type: "ok",
           ...(reveals !== "nothing" && { node }),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { mergeVerdicts, type Verdict } from "porcupine-ts";
 import type { CheckerResult, Exercised } from "../../../reports/result.ts";
+import { endedInWarmUp, isOfWarmUp } from "./application/check-phases.ts";
 import { exercisedIn } from "./exercised.ts";
 import { type CheckedRange, checkedRange, type RunEvidence } from "./run-evidence.ts";
 import { selectChecks } from "./select-checks.ts";
@@ -43,7 +44,7 @@ function withRange(evidence: RunEvidence): Evaluation["run"] {
 function conclude(run: Evaluation["run"], all: readonly CheckerResult[]): Evaluation {
   const checks = run.isPrefix
     ? all.filter(({ verdict }) => verdict === "invalid")
-    : [...all, ...unconfirmedStop(run.load, all)];
+    : [...(endedInWarmUp(run) ? all.filter(isOfWarmUp) : all), ...unconfirmedStop(run.load, all)];
   const { exercised, vacuous: noFailover } = exercisedIn(run, run.load);
   // Advice to run longer would be wrong for a run that stopped on purpose, which is `invalid` or `unknown` anyway.
   const vacuous = run.load.stoppedEarly

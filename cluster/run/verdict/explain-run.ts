@@ -25,6 +25,8 @@ import { currentName } from "../../interfaces/aliases.ts";
 import { labelsOf } from "../planning/node-names.ts";
 import type { Load } from "../run-request.ts";
 import { attributed } from "./application/attribute.ts";
+import { commandErrors } from "./application/check-commands.ts";
+import { warmUpIn } from "./application/check-phases.ts";
 import { testsDurability, unsyncedLostIn } from "./durability.ts";
 import type { Evaluation } from "./evaluate-run.ts";
 import { damagedNodes } from "./failed-restarts.ts";
@@ -51,7 +53,10 @@ type Circumstances = {
 export function explainRun(evaluation: Evaluation, options: Circumstances): Judged {
   const { run, verdict, vacuous, exercised } = evaluation;
   const { workload, load } = run;
-  const notJudged = [...(options.notJudged ?? []), ...uncheckedResults(workload)];
+  const notJudged = [
+    ...(options.notJudged ?? []),
+    ...(run.hasInvariants ? [] : uncheckedResults(workload)),
+  ];
   const { ops, records } = load;
   const { roles, zones } = labelsOf(run.topology);
   const checks = evaluation.checks.map((check) =>
@@ -67,7 +72,9 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       : null;
   const faults = records.map((record) => faultResult(record, load.shortened?.[record.id]));
   const bands = known === null ? [] : faultBands(faults, ops.at(-1)?.time ?? 0);
+  const warmUp = run.topology.application && warmUpIn(ops);
   const pieces = {
+    ...(warmUp && { warmUpMs: Math.round(warmUp.time / 1e6) }),
     verdict,
     checks:
       known === null
@@ -95,6 +102,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       ...endedByMachine(load),
       ...outlivedHeal(load, checks),
       ...failedOrders(load),
+      ...commandErrors(checks, "environment"),
       ...expiredCertificates(load),
       ...(options.environment ?? []),
     ],

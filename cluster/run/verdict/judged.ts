@@ -9,6 +9,7 @@ export type Judged = Pick<
   | "writes"
   | "arrivals"
   | "droppedArrivals"
+  | "warmUpMs"
   | "faults"
   | "exercised"
   | "vacuous"

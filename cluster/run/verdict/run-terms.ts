@@ -11,6 +11,8 @@ export type RunTerms = {
   readonly unpromisedFaults?: readonly string[];
   /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */
   readonly survivesDataLoss?: boolean;
+  /** Whether commands of the system file check the final state. */
+  readonly hasInvariants?: boolean;
   /** False or absent in the simulator. */
   readonly isRealCluster?: boolean;
   /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */
@@ -26,7 +28,13 @@ export function subjectTermsOf(plan: Omit<Plan, "driver">): RunTerms {
 
 export function termsOf(plan: Plan): RunTerms {
   if (plan.driver.isSimulated) return subjectTermsOf(plan);
-  return { ...subjectTermsOf(plan), isRealCluster: true, whyNoPowerLoss: whyNoPowerLoss(plan) };
+  const hasInvariants = (plan.subject.commandChecks?.invariants.length ?? 0) > 0;
+  return {
+    ...subjectTermsOf(plan),
+    hasInvariants,
+    isRealCluster: true,
+    whyNoPowerLoss: whyNoPowerLoss(plan),
+  };
 }
 
 function whyNoPowerLoss(plan: Plan): string {

@@ -2,6 +2,7 @@ import { checkers } from "porcupine-ts";
 import { staysImpaired } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { CheckSpec } from "../../../workloads/workload.ts";
+import { checkPhases, endedInWarmUp } from "./application/check-phases.ts";
 import { checkAvailability } from "./availability.ts";
 import { assertionsResult } from "./check-assertions.ts";
 import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
@@ -57,6 +58,11 @@ const table: readonly Entry[] = [
   entry(["isWhole"], ({ workload, load }, earlier) =>
     besides(earlier, checkAvailability(workload, load)),
   ),
+  entry(["ops"], ({ topology, ops }, earlier) =>
+    topology.application
+      ? checkPhases(ops).filter((one) => earlier.length > 0 || one.verdict !== "valid")
+      : [],
+  ),
   entry(["assertions"], ({ assertions, load: { nodes }, safeUntilNs: untilNs }, earlier) =>
     besides(earlier, [assertionsResult(assertions, { nodes, untilNs })]),
   ),
@@ -74,7 +80,9 @@ export function selectChecks(run: Run): ((earlier: Earlier) => Results)[] {
     .map((one) => (earlier) => one.check(run, earlier));
 }
 
-function workloadChecks({ workload, liveness, isPrefix, logs, safeUntilNs }: Run): CheckSpec[] {
+function workloadChecks(run: Run): CheckSpec[] {
+  const { workload, liveness, logs, safeUntilNs } = run;
+  const isPrefix = run.isPrefix || endedInWarmUp(run);
   return workload.check.flatMap((check) => {
     const { needsLiveness, needsLogs, soundOnPrefix } = checkers[check.checker] ?? {};
     if ((needsLiveness && !liveness) || (isPrefix && !soundOnPrefix)) return [];

@@ -19,7 +19,11 @@ export function uncheckedResults(workload: Workload): string[] {
 }
 
 /** Why a run with custom operations proved nothing: nothing checks them, or one of them never worked. */
-export function customReasons(workload: Workload, ops: readonly Op[]): VacuousReason[] {
+export function customReasons(
+  workload: Workload,
+  ops: readonly Op[],
+  hasInvariants = false,
+): VacuousReason[] {
   const custom = customFunctions(workload);
   if (custom.length === 0) return [];
   const served = new Set(ops.filter(isServed).map(({ f }) => f));
@@ -38,6 +42,7 @@ export function customReasons(workload: Workload, ops: readonly Op[]): VacuousRe
       };
     });
   const isUnchecked =
+    !hasInvariants &&
     modelOf(workload) === customModel &&
     workload.check.every((one) => checkers[one.checker]?.onlyCounts);
   const text =

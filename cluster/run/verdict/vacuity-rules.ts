@@ -5,6 +5,7 @@ import { staysImpaired } from "../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
+import { endedInWarmUp } from "./application/check-phases.ts";
 import { unreadAfterPowerLoss } from "./durability.ts";
 import { incompleteLoad } from "./incomplete-load.ts";
 import type { CheckedRange, RunEvidence } from "./run-evidence.ts";
@@ -71,7 +72,7 @@ const rules: readonly Rule[] = [
   { needs: "isWhole", find: (run) => unreadAfterPowerLoss(run.workload, run.ops, run.records) },
   // A simulated run is one of many, and its summary says where its claim ends.
   { needs: "isRealCluster", find: nothingChecked },
-  { find: ({ workload, load }) => customReasons(workload, load.ops) },
+  { find: ({ workload, load, hasInvariants }) => customReasons(workload, load.ops, hasInvariants) },
   // Any other reason also explains why a check had nothing to examine.
   {
     speed: "too-little",
@@ -83,6 +84,7 @@ const rules: readonly Rule[] = [
 export function vacuousReasons(input: Input): VacuousReason[] {
   // If the cluster never came up, that is the only finding.
   if (input.bootFailure !== undefined) return [];
+  if (endedInWarmUp(input)) return (input.checks ?? []).flatMap(provedNothing);
   // A swarm promises no particular fault, and one that follows events cannot plan for each entry to find a target.
   const isMixed =
     input.isSwarm === true &&
@@ -133,7 +135,8 @@ function provedNothing(check: CheckerResult): VacuousReason[] {
   const { checker, verdict, summary, assertions } = check;
   if (verdict !== "vacuous") return [];
   const advice = checkers[checker]?.advice ?? "Set a longer `duration`, or add `clients`";
-  // The summary of the assertions already says what to change.
-  const text = assertions === undefined ? `${summary}. ${advice}` : summary;
+  // The summaries of the assertions and the warm-up already say what to change.
+  const text =
+    assertions === undefined && checker !== "warm-up" ? `${summary}. ${advice}` : summary;
   return [{ code: `check:${checker}`, text: `${checkName(check)}: ${text}` }];
 }

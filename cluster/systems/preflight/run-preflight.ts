@@ -31,13 +31,13 @@ export type FirstCheck = {
   readonly signal: AbortSignal;
   /** Not in a run: a custom write may change data that the load reads, and the history would not show that write. */
   readonly sendsCustomWrites?: boolean;
-  /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. */
+  /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. A custom operation awaits it. */
   readonly onStep?: (
     question: string,
     node: NodeName,
     invocation: Invocation,
     answered: Answered,
-  ) => void;
+  ) => unknown;
 };
 
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
@@ -132,7 +132,7 @@ function customSteps(options: FirstCheck, round: number) {
     for (const node of nodes) {
       const answered = await ask(node, invocation);
       signal.throwIfAborted();
-      onStep?.(invocation.f, node, invocation, answered);
+      await onStep?.(invocation.f, node, invocation, answered);
       if (isServed(answered.completion)) return run();
       const { type, error } = answered.completion;
       reason = `${invocation.f}: ${type === "info" ? "unknown" : type} "${error}" from ${node}`;

@@ -124,3 +124,23 @@ t.test("stores are recognized, but their clients are not", async (t) => {
   ] as const)
     t.equal(storeOf("x", written), store);
 });
+
+t.test(
+  "`drained` and invariants run in every replica, and their mistakes name the line",
+  async (t) => {
+    const keys = `drained: { in: api, run: [jobs, count], expect: 0 }
+check: [{ checker: stats }, { name: unique, in: api-2, run: query, expect: empty }]`;
+    const { commandChecks } = read(t, { keys }).subject;
+
+    t.match(commandChecks?.drained, [{ nodes: ["api-1", "api-2"], expect: /^0$/ }]);
+    t.match(commandChecks?.invariants, [{ nodes: ["api-2"], expect: /^$/, place: /yaml:6:/ }]);
+    for (const [keys, message] of [
+      ["drained: [{ in: workr, run: a, expect: b }]", /:5:.*did you mean worker/],
+      ["drained: { in: api, run: a }", /expect/],
+      ["drained: jobs", /a mapping with in, run and expect/],
+      ["check: [{ name: a, in: api, expect: b }]", /run/],
+      ["check: [{ name: stats, in: api, run: a, expect: b }]", /a name that no other check has/],
+    ] as const)
+      t.throws(() => read(t, { keys }), message);
+  },
+);

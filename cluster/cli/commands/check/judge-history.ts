@@ -93,7 +93,7 @@ type History = {
   readonly prefix: string;
 };
 
-/** One result, unless a run's custom checks, or those of a weak consistency level, are repeated. */
+/** One result, unless a run's custom checks, or those of an application or a weak consistency level, are repeated. */
 async function checkAll(
   history: History,
   request: CheckRequest,
@@ -101,7 +101,14 @@ async function checkAll(
 ): Promise<NamedCheck[]> {
   const { file, folder } = history;
   const { checker, options } = checkerFor(file, request.chosen);
+  const isOfRun = folder !== undefined && request.chosen === null;
+  const used = (isOfRun && storedVerdict(folder, [])?.notRepeated.map((one) => one.checker)) || [];
   const all: NamedCheck[] = [];
+  if (used.includes("eventually"))
+    all.push(await checkBuiltIn(history, { checker: "eventually", options: {} }, request, output));
+  if (used.includes("operations") || used.includes("warm-up"))
+    all.push(...(await (await import("./check-application.ts")).checkApplication(file)));
+  const needsModel = all.length === 0 || used.includes(checker);
   if (folder !== undefined || isCustomCheck({ checker, options })) {
     // Loaded lazily, so that checking a plain history starts quickly.
     const { checkCustom, customChecksFor } = await import("./check-custom.ts");
@@ -114,7 +121,8 @@ async function checkAll(
     all.push(...(await checkCustom(custom, file, request, output)));
     if (!hasBuiltIn) return all;
   }
-  const weak = folder === undefined || request.chosen !== null ? [] : weakCheckersOfRun(folder);
+  const weak = isOfRun ? weakCheckersOfRun(folder) : [];
+  if (weak.length === 0 && !needsModel) return all;
   const builtIn: NamedCheck[] = [];
   for (const name of weak.length > 0 ? weak : [checker]) {
     builtIn.push(await checkBuiltIn(history, { checker: name, options }, request, output));

@@ -11,6 +11,8 @@ export type ScriptEnd = {
   /** Null if the container is not running, or the command was abandoned. */
   readonly code: number | null;
   readonly said: string;
+  /** With `separatesErrors`: standard error, which `said` then omits. */
+  readonly errors?: string;
   /** The command timed out. */
   readonly isStopped: boolean;
 };
@@ -25,7 +27,11 @@ const noShell = /^OCI runtime exec failed: .*exec: "sh": executable file not fou
 /** A program and arguments that a shell would only split at spaces. */
 const plainCommand = /^[\w./-]+(?: +[\w./:=,@+-]+)*$/;
 
-type Limits = { readonly withinMs?: number; readonly signal?: AbortSignal };
+type Limits = {
+  readonly withinMs?: number;
+  readonly signal?: AbortSignal;
+  readonly separatesErrors?: boolean;
+};
 
 /**
  * Runs a script with `sh` in a container, as its user, `args` as `$1` and so on. It is killed, with what it started, when
@@ -40,9 +46,15 @@ export async function runScript(
   const argv = typeof script === "string" ? ["sh", "-c", script, "sh", ...args] : script;
   // The engine can start a command but not kill it, so the shell prints its pid first and keeps that pid through `exec`. A
   // single stream keeps the output in order.
-  const wrapped = ["sh", "-c", 'echo $$; exec "$@" 2>&1', "sh", ...argv];
+  const wrapped = [
+    "sh",
+    "-c",
+    `echo $$; exec "$@"${limits.separatesErrors ? "" : " 2>&1"}`,
+    "sh",
+    ...argv,
+  ];
   const end = await runCommand(container, wrapped, limits);
-  if (end.code === 0 || !noShell.test(end.said)) return end;
+  if (end.code === 0 || !noShell.test(end.errors || end.said)) return end;
   if (typeof script !== "string") return runCommand(container, script, limits);
   const command = script.trim();
   return plainCommand.test(command) ? runCommand(container, command.split(/ +/), limits) : end;
@@ -51,10 +63,11 @@ export async function runScript(
 async function runCommand(
   container: Container,
   command: readonly string[],
-  { withinMs = scaled(30_000), signal }: Limits,
+  { withinMs = scaled(30_000), signal, separatesErrors }: Limits,
 ): Promise<ScriptEnd> {
   const printsPid = command[0] === "sh";
-  const started = await start(container, command);
+  const errors = separatesErrors ? collect() : undefined;
+  const started = await start(container, command, errors?.sink);
   if (started === null)
     return { code: null, said: "the container is not running", isStopped: false };
   const { exec, stream, output } = started;
@@ -81,11 +94,26 @@ async function runCommand(
   const text = output.join("");
   const said = plainText((printsPid ? text.replace(/^\d+\n/, "") : text).trim());
   const { ExitCode: code } = await exec.inspect();
-  return { code, said, isStopped };
+  return {
+    code,
+    said,
+    isStopped,
+    ...(errors && { errors: plainText(errors.output.join("").trim()) }),
+  };
+}
+
+function collect() {
+  const output: string[] = [];
+  const sink = new PassThrough({ encoding: "utf8" });
+  sink.on("data", (text: string) => {
+    output.push(text);
+    if (output.length > chunksMax) output.splice(1, 1);
+  });
+  return { output, sink };
 }
 
 /** Null if the container is not running. */
-async function start(container: Container, command: readonly string[]) {
+async function start(container: Container, command: readonly string[], errors?: PassThrough) {
   const asked = { Cmd: [...command], AttachStdout: true, AttachStderr: true };
   const exec = await container.exec(asked).catch((error: unknown) => {
     if (statusOf(error) === 409) return null;
@@ -93,18 +121,13 @@ async function start(container: Container, command: readonly string[]) {
   });
   if (exec === null) return null;
   const stream = await exec.start({ hijack: true, stdin: false });
-  const output: string[] = [];
-  const both = new PassThrough({ encoding: "utf8" });
-  container.modem.demuxStream(stream, both, both);
-  both.on("data", (text: string) => {
-    output.push(text);
-    if (output.length > chunksMax) output.splice(1, 1);
-  });
+  const { output, sink } = collect();
+  container.modem.demuxStream(stream, sink, errors ?? sink);
   const ended = new Promise<void>((resolve) => {
-    both.on("end", resolve);
-    for (const event of ["end", "close", "error"]) stream.on(event, () => both.end());
+    sink.on("end", resolve);
+    for (const event of ["end", "close", "error"]) stream.on(event, () => sink.end());
   });
   // On a busy machine, the time limit can pass before the shell has printed its pid.
-  const printed = new Promise<void>((resolve) => both.once("data", () => resolve()));
+  const printed = new Promise<void>((resolve) => sink.once("data", () => resolve()));
   return { exec, stream, output, printed, ended };
 }

@@ -24,11 +24,16 @@ export type FailingRun = {
 
 export type Injection = FaultResult & { readonly fromMs: number; readonly toMs: number };
 
+/** Converts a time of the history to one of the schedule, which starts after the warm-up. */
+export function scheduleMs({ warmUpMs = 0 }: RunResult, ns: number | null | undefined): number {
+  return Math.max(0, (ns ?? Number.POSITIVE_INFINITY) / 1e6 - warmUpMs);
+}
+
 export function injectionsOf({ result, loadMs }: FailingRun): Injection[] {
   return result.faults.flatMap((fault) => {
     if (fault.injectedAt === null) return [];
-    const toMs = Math.min(loadMs, (fault.healedAt ?? Number.POSITIVE_INFINITY) / 1e6);
-    return { ...fault, fromMs: fault.injectedAt / 1e6, toMs };
+    const toMs = Math.min(loadMs, scheduleMs(result, fault.healedAt));
+    return { ...fault, fromMs: scheduleMs(result, fault.injectedAt), toMs };
   });
 }
 

@@ -9,6 +9,7 @@ import {
   type Injection,
   injectionsOf,
   isListed,
+  scheduleMs,
   type Variation,
   withEntries,
   withFaults,
@@ -20,8 +21,8 @@ export function marginMs({ result }: FailingRun): number {
   return result.driver === "sim" ? 500 : 2000;
 }
 
-function anomalyMs({ anomalyNs, loadMs }: FailingRun): number {
-  return Math.min(loadMs, (anomalyNs ?? Number.POSITIVE_INFINITY) / 1e6);
+function anomalyMs({ result, anomalyNs, loadMs }: FailingRun): number {
+  return Math.min(loadMs, scheduleMs(result, anomalyNs));
 }
 
 /** The injections before the anomaly, closest first. */
@@ -29,12 +30,9 @@ function suspectsOf(run: FailingRun): Injection[] {
   const endMs = anomalyMs(run);
   const lastMs = ({ toMs, effective }: Injection) => Math.min(toMs, endMs) / (effective ? 1 : 2);
   // A write that is lost early may be missed only by the final reads. Its acknowledgement is then the better clue.
-  const firstNs = namingAnomaly(run.result)?.core?.[0]?.callTime ?? Number.POSITIVE_INFINITY;
+  const firstMs = scheduleMs(run.result, namingAnomaly(run.result)?.core?.[0]?.callTime);
   const gapMs = (one: Injection) =>
-    Math.min(
-      endMs - lastMs(one),
-      Math.max(one.fromMs - firstNs / 1e6, firstNs / 1e6 - lastMs(one)),
-    );
+    Math.min(endMs - lastMs(one), Math.max(one.fromMs - firstMs, firstMs - lastMs(one)));
   return injectionsOf(run)
     .filter(({ fromMs }) => fromMs <= endMs)
     .sort((one, other) => gapMs(one) - gapMs(other) || other.fromMs - one.fromMs);

@@ -7,6 +7,7 @@ import {
   type FailingRun,
   groupsIn,
   isListed,
+  scheduleMs,
   sizeOf,
   type Variation,
   withEntries,
@@ -68,7 +69,7 @@ function shorter(run: FailingRun): Variation[] {
     const moved = entries.length > 0 ? withEntries(workload, faults) : workload;
     return { workload: { ...moved, duration }, change: `duration ${duration}` };
   };
-  const cut = retimed((ms) => ms, 1, Math.min(loadMs, (anomalyNs ?? loadMs * 1e6) / 1e6 + margin));
+  const cut = retimed((ms) => ms, 1, Math.min(loadMs, scheduleMs(run.result, anomalyNs) + margin));
   if ("phases" in workload) return singlePhases(cut.workload);
   const idleMs = Math.min(loadMs, ...entries.map(({ at }) => Number(durationIn(at)))) - margin;
   return [

@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { checkers, type Op } from "porcupine-ts";
+import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
+import type { CheckerResult } from "../../../reports/result.ts";
+import { printable } from "../../../reports/wording/describe.ts";
+import { requestOf } from "../../../workloads/clients/called-objects.ts";
+import { Lookups } from "../../../workloads/clients/lookups.ts";
+import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts";
+import type { Cluster } from "../../interfaces/control.ts";
+import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
+import { maskResult } from "../../interfaces/mask-data.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { plainText } from "../../interfaces/plain-text.ts";
+import { createRng } from "../../interfaces/rng.ts";
+import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
+import { drainAndCheck } from "../../run/lifecycle/drain.ts";
+import { checkCommands } from "../../run/verdict/application/check-commands.ts";
+import { operationLimitMs } from "../../systems/preflight/run-preflight.ts";
+import type { System } from "../../systems/system.ts";
+import type { Output } from "../terminal/output.ts";
+
+type Trial = {
+  system: System;
+  subject: Subject;
+  cluster: Cluster;
+  env: ClientEnv;
+  output: Output;
+  signal: AbortSignal;
+};
+
+type TrialChecks = {
+  /** Waits for the call's `eventually`, before a later call can change its object, and prints the lookup. */
+  afterCall(invocation: Invocation, completion: Completion): Promise<void>;
+  finish(): Promise<CheckerResult[]>;
+};
+
+const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
+
+/** Applies `eventually`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
+export function createTrialChecks({
+  system,
+  subject,
+  cluster,
+  env,
+  output,
+  signal,
+}: Trial): TrialChecks {
+  const { customOperations: operations, timeouts } = system;
+  const { entry: nodes = cluster.control.nodes } = system.topology(cluster.control.nodes);
+  const ops: Op[] = [];
+  const responses = new Map<string | null, string | undefined>();
+  let isSettled = true;
+  const lookupOf = (call: Call): string | null => {
+    const { eventually } = operations.get(call.f) ?? {};
+    return eventually ? requestOf(eventually, call) : null;
+  };
+
+  function openClient(thread: number): Client {
+    const place = { env, nodes, thread, process: 0, timeoutMs: operationLimitMs(system), seed: "" };
+    const client = subject.openClient(system.model, { ...place, route: "pinned" });
+    const invoke: Client["invoke"] = (sent, done) =>
+      client.invoke(sent, (end) => {
+        responses.set(
+          lookupOf(sent.lookup ?? sent),
+          end.error ?? (end.value as LookupResponse).summary,
+        );
+        done(end);
+      });
+    return { ...client, invoke };
+  }
+
+  const append = (op: Op): void => {
+    ops.push(op);
+    lookups.push(op);
+  };
+  const recorder = createRecorder({
+    ...env,
+    originNs: 0,
+    journal: { append },
+    onFailure: assert.ifError,
+  });
+  const lookups = new Lookups({ operations, rng: createRng(0), openClient, ...recorder });
+
+  async function drain(part: Pick<Subject, "commandChecks">, lookups?: Lookups): Promise<void> {
+    const options = {
+      ...env,
+      ...cluster,
+      onProgress: output.progress,
+      isOver: () => signal.aborted,
+    };
+    const actors = { lookups, recorder, recoveryMs: 0 };
+    function* run() {
+      isSettled = yield* drainAndCheck(
+        { ...options, actors, subject: { timeouts, ...part } },
+        "warm-up",
+      );
+    }
+    await new Promise((resolve) => new Interpreter(env.clock).spawn(run(), resolve));
+    signal.throwIfAborted();
+  }
+
+  return {
+    async afterCall(invocation, completion) {
+      const { f, key } = invocation;
+      const process = ops.length;
+      recorder.record(newLine(process, "invoke", f, key, invocation));
+      recorder.record(newLine(process, completion.type, f, key, completion));
+      if (!isSettled || completion.type !== "ok" || !operations.get(f)?.eventually) return;
+      await drain({}, lookups);
+      const request = lookupOf({ ...invocation, result: completion.value });
+      const seen = `${request}: ${responses.get(request)}  ->  ${isSettled ? "holds" : "does not hold"}`;
+      output.say(`    eventually ${printable(plainText(seen))}`);
+    },
+    async finish() {
+      const checker = "eventually";
+      // The checker reports a valid result only for the end of a run.
+      const found = responses.size === 0 ? undefined : checkers[checker]?.check(ops, {}, budget);
+      await drain(subject);
+      const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
+      return maskResult([...failed, ...checkCommands(ops, "warm-up")]);
+    },
+  };
+}

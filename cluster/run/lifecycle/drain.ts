@@ -1,0 +1,143 @@
+import assert from "node:assert/strict";
+import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { plural, printable, truncated } from "../../../reports/wording/describe.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { CommandCheck, CommandOutcome } from "../../interfaces/command-checks.ts";
+import { plainText } from "../../interfaces/plain-text.ts";
+import { drainDefaultMs, durationText } from "../../interfaces/timeouts.ts";
+import {
+  type CommandRecord,
+  type DrainLine,
+  describeCommand,
+  holds,
+} from "../verdict/application/check-commands.ts";
+import { Backlog } from "./backlog.ts";
+import { stallExcuse, startDeadline } from "./deadline.ts";
+import type { PhasesOptions } from "./phases-options.ts";
+
+export type DrainOptions = Pick<
+  PhasesOptions,
+  "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs"
+> & {
+  readonly subject: Pick<PhasesOptions["subject"], "commandChecks" | "timeouts">;
+  readonly actors: Pick<PhasesOptions["actors"], "lookups" | "recorder" | "recoveryMs">;
+};
+
+const pollMs = 500;
+const roundsPerProgressLine = 10;
+/** Without faults, a command that fails for this long is wrong. After faults, its service may still be restarting. */
+const warmUpRetryMs = 2000;
+const outputCharsMax = 8000;
+
+/**
+ * Waits until the background work is done, runs the invariants, and records both in a `drain` line. The clients must be idle.
+ * `excuse` says why the system may be unable to finish. Returns whether everything held.
+ */
+export function* drainAndCheck(
+  options: DrainOptions,
+  stage: DrainLine["stage"],
+  excuse?: string,
+): Routine<boolean> {
+  const { actors, isOver, onProgress, subject } = options;
+  const { drained = [], invariants: checks = [] } = subject.commandChecks ?? {};
+  if (actors.lookups === undefined && drained.length + checks.length === 0) return true;
+  const drain = yield* untilDrained(options, stage, excuse);
+  const invariants: CommandRecord[] = [];
+  const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
+  for (const check of checks) {
+    if (!isOver()) onProgress?.(`checking ${printable(check.name)}`);
+    let records = yield* runAll(options, [check]);
+    // A retry must not replace one replica's wrong output.
+    while (
+      records.some(({ error }) => error) &&
+      records.every((one) => one.error || holds(one)) &&
+      !retries.isDue()
+    ) {
+      yield* sleep(pollMs);
+      records = yield* runAll(options, [check]);
+    }
+    invariants.push(...records);
+  }
+  if (isOver()) return false;
+  const line: DrainLine = {
+    ...drain,
+    drained: drain.drained.map(capped),
+    invariants: invariants.map(capped),
+  };
+  actors.recorder.record(nemesisLine("drain", line));
+  return drain.outcome === "drained" && invariants.every(holds);
+}
+
+/** The commands must hold before and after a round of all lookups, because a late job could change an object that was correct. */
+function* untilDrained(
+  options: DrainOptions,
+  stage: DrainLine["stage"],
+  given?: string,
+): Routine<Omit<DrainLine, "invariants">> {
+  const {
+    actors: { lookups },
+    isOver,
+    onProgress,
+    subject,
+  } = options;
+  const commands = subject.commandChecks?.drained ?? [];
+  const limitMs = subject.timeouts?.drainMs ?? drainDefaultMs;
+  const deadline = startDeadline(options, limitMs);
+  const backlog = new Backlog();
+  let retries = startDeadline(options, warmUpRetryMs);
+  let unsettled = 0;
+  for (let round = 0; ; round++) {
+    const isLast = deadline.isDue();
+    let drained = yield* runAll(options, commands);
+    const all = isLast || (unsettled === 0 && drained.every(holds));
+    if (lookups !== undefined && !isOver())
+      unsettled = yield* resultOf<number>((done) =>
+        lookups.poll({ all }, (seen) => done(seen.unsettled)),
+      );
+    const isSettled = (): boolean => all && unsettled === 0 && drained.every(holds);
+    if (isSettled()) drained = yield* runAll(options, commands);
+    const line = { stage, limitMs, drained };
+    if (isSettled() || isOver()) return { ...line, outcome: "drained" };
+
+    backlog.add("lookups", unsettled, deadline.used());
+    for (const [at, { output }] of drained.entries())
+      if (output !== undefined) backlog.addOutput(String(at), output, deadline.used());
+    if (!drained.some(({ error }) => error)) retries = startDeadline(options, warmUpRetryMs);
+    else if (stage === "warm-up" && retries.isDue())
+      return { ...line, outcome: "progressing", excuse: "a `drained` command failed" };
+    // A stall is reported only after it has ended, so the deadline may have moved during this round.
+    if (isLast && deadline.isDue()) {
+      const excuse = given ?? stallExcuse(deadline);
+      return { ...line, excuse, outcome: excuse || backlog.isShrinking ? "progressing" : "stuck" };
+    }
+    if (round % roundsPerProgressLine === 2) {
+      const busy = drained.find((one) => !holds(one));
+      const what = busy ? describeCommand(busy) : plural(unsettled, "unsettled object");
+      onProgress?.(`waiting up to ${durationText(limitMs)} for the system to drain: ${what}`);
+    }
+    yield* sleep(pollMs);
+  }
+}
+
+function* runAll(
+  { runCheck, isOver }: DrainOptions,
+  checks: readonly CommandCheck[],
+): Routine<CommandRecord[]> {
+  const records: CommandRecord[] = [];
+  for (const { nodes, run, expect, ...check } of checks) {
+    for (const node of nodes) {
+      if (isOver()) return [];
+      assert(runCheck !== undefined, "an application runs in containers");
+      const outcome = yield* resultOf<CommandOutcome>((done) => runCheck(node, run, done));
+      // The output has its secrets masked, so the expected output needs the same.
+      records.push({ ...check, node, expect: plainText(expect), ...outcome });
+    }
+  }
+  return records;
+}
+
+function capped(record: CommandRecord): CommandRecord {
+  if (record.error !== undefined)
+    return { ...record, error: truncated(record.error, outputCharsMax) };
+  return { ...record, output: truncated(record.output, record.expect.length + outputCharsMax) };
+}

@@ -1,0 +1,99 @@
+import type { Anomaly, Op } from "porcupine-ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { printable, truncated } from "../../../../reports/wording/describe.ts";
+import type { CommandCheck, CommandOutcome } from "../../../interfaces/command-checks.ts";
+import { durationText } from "../../../interfaces/timeouts.ts";
+
+export type CommandRecord = Pick<CommandCheck, "name" | "place" | "expect"> &
+  CommandOutcome & { readonly node: string };
+
+/** The value of a `drain` line in the history, with the last outcome of each command in each of its nodes. */
+export type DrainLine = {
+  readonly stage: "warm-up" | "end";
+  readonly outcome: "drained" | "progressing" | "stuck";
+  readonly limitMs: number;
+  /** Why the outcome is `progressing` whether or not progress was seen. */
+  readonly excuse?: string | undefined;
+  readonly drained: readonly CommandRecord[];
+  readonly invariants: readonly CommandRecord[];
+};
+
+const shownCharsMax = 240;
+
+export function holds({ output, expect }: CommandRecord): boolean {
+  return output === expect;
+}
+
+export function describeCommand({
+  node,
+  place,
+  expect,
+  output = "",
+  error,
+}: CommandRecord): string {
+  if (error !== undefined)
+    return printable(`${place}: the command in ${node} ${truncated(error, 2 * shownCharsMax)}`);
+  const quoted = (text: string): string =>
+    text === "" ? "nothing" : `"${printable(truncated(text, shownCharsMax))}"`;
+  return `${node} printed ${quoted(output)}${output === expect ? "" : ` (expected ${quoted(expect)})`}`;
+}
+
+/** One result for `drained`, and one for each invariant. `stage` is the drain that decides. */
+export function checkCommands(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
+  const op = ops.findLast(({ process, f }) => process === "nemesis" && f === "drain");
+  if (op === undefined) return [];
+  const line: DrainLine = { drained: [], invariants: [], ...Object(op.value) };
+  return groupBy([...line.drained, ...line.invariants], ({ name }) => name).map((records) => ({
+    checker: records[0].name,
+    anomalies: [],
+    tookMs: 0,
+    stats: { stage },
+    ...(line.stage === stage
+      ? judge(records, line, op.time)
+      : { verdict: "unknown", summary: "the run ended before this check" }),
+  }));
+}
+
+type Judgment = Pick<CheckerResult, "verdict" | "summary"> & Partial<CheckerResult>;
+
+function judge(records: readonly CommandRecord[], line: DrainLine, time: number): Judgment {
+  const { stage, outcome, excuse = "it was still making progress. Raise the limit" } = line;
+  const wrong = records.find((one) => one.error === undefined && !holds(one));
+  const broken = records.find((one) => one.error !== undefined);
+  if (broken?.error !== undefined && (wrong === undefined || outcome === "progressing")) {
+    const error = stage === "warm-up" && broken.hasExited ? "input" : "environment";
+    return { verdict: "unknown", summary: describeCommand(broken), stats: { stage, error } };
+  }
+  if (wrong === undefined)
+    return { verdict: "valid", summary: records.map(describeCommand).join(", ") };
+  const seen = describeCommand(wrong);
+  const late = `did not drain within \`timeouts.drain\` (${durationText(line.limitMs)})`;
+  if (outcome === "progressing")
+    return { verdict: "unknown", summary: `${seen}. The system ${late}, but ${excuse}` };
+  const isDrained = line.drained.includes(wrong);
+  const advice =
+    line.drained.length > 0 ? "" : ". If background work may still be running, add `drained`";
+  const reason = isDrained
+    ? `the system ${late}, and showed no more progress: ${seen}. If your queue's redelivery timeout is longer than that limit, raise the limit`
+    : `"${wrong.name}" does not hold: ${seen}${advice}`;
+  const anomaly: Anomaly = {
+    kind: "custom",
+    ...(isDrained && { class: "not-drained" }),
+    time,
+    nodes: [wrong.node],
+    related: [],
+    expected: wrong.expect || "no output",
+    observed: wrong.output || "no output",
+    reason,
+  };
+  return { verdict: "invalid", summary: reason, anomalies: [anomaly] };
+}
+
+/** The messages of the commands that failed. One that already exits with an error in the warm-up is bad `input`. */
+export function commandErrors(
+  checks: readonly CheckerResult[],
+  kind: "input" | "environment",
+): string[] {
+  return checks.filter(({ stats }) => stats?.["error"] === kind).map(({ summary }) => summary);
+}

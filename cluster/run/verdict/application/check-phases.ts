@@ -1,0 +1,88 @@
+import { type Anomaly, isServed, type Op } from "porcupine-ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { formatMoment, printable } from "../../../../reports/wording/describe.ts";
+import { firstFew } from "../../../../reports/wording/exercised.ts";
+import type { Demand } from "../../../../workloads/clients/serve-each.ts";
+import { durationText } from "../../../interfaces/timeouts.ts";
+import type { RunEvidence } from "../run-evidence.ts";
+import { checkCommands } from "./check-commands.ts";
+
+/** The value of the history line `recovered`, which says whether each entry node served its operations after the last heal. */
+export type ServedLine = {
+  readonly withinMs: number;
+  readonly unserved: readonly Demand[];
+  readonly excuse?: string | undefined;
+};
+
+/** The value of the history line `warm-up`. The workload's `duration` and the times of its schedule count from this line. */
+export type WarmUpLine = ServedLine & { readonly hasPassed: boolean };
+
+function lineIn<Value>(ops: readonly Op[], name: string): (Value & { time: number }) | undefined {
+  const op = ops.find(({ process, f }) => process === "nemesis" && f === name);
+  return op && { ...(op.value as Value), time: op.time };
+}
+
+export function warmUpIn(ops: readonly Op[]): (WarmUpLine & { time: number }) | undefined {
+  return lineIn<WarmUpLine>(ops, "warm-up");
+}
+
+export function endedInWarmUp({ topology, load }: RunEvidence): boolean {
+  return topology.application !== undefined && warmUpIn(load.ops)?.hasPassed === false;
+}
+
+/** Whether a result counts although only the warm-up has run. The other checks still lack their evidence. */
+export function isOfWarmUp({ verdict, stats }: CheckerResult): boolean {
+  return verdict === "invalid" || stats?.["stage"] === "warm-up";
+}
+
+/** The results of an application's warm-up, recovery and commands. They need only the history. */
+export function checkPhases(ops: readonly Op[]): CheckerResult[] {
+  const warmUp = warmUpIn(ops);
+  if (warmUp === undefined) return [];
+  if (warmUp.hasPassed) return [...checkRecovered(ops), ...checkCommands(ops, "end")];
+  const summary =
+    warmUp.unserved.length === 0
+      ? "the run ended before the first fault. A check that fails this early is wrong, or has found a bug that needs no fault"
+      : `even without faults, ${describeUnserved(warmUp)}. Check the requests with \`whitewater try\``;
+  const stats = { stage: "warm-up" };
+  return [
+    ...checkCommands(ops, "warm-up"),
+    { checker: "warm-up", verdict: "vacuous", summary, anomalies: [], stats, tookMs: 0 },
+  ];
+}
+
+function checkRecovered(ops: readonly Op[]): CheckerResult[] {
+  const line = lineIn<ServedLine>(ops, "recovered");
+  if (line === undefined) return [];
+  const { unserved, withinMs, excuse, time } = line;
+  const result = { checker: "operations", anomalies: [], stats: { withinMs, unserved }, tookMs: 0 };
+  const expected = "each entry node served its operations again after the last fault";
+  if (unserved[0] === undefined) return [{ ...result, verdict: "valid", summary: expected }];
+  const { f, node } = unserved[0];
+  const ends = ops.filter(
+    (op) => op.f === f && op.type !== "invoke" && (op.node ?? node) === node && op.time <= time,
+  );
+  const since = ends[ends.findLastIndex(isServed) + 1]?.time ?? time - withinMs * 1e6;
+  const summary = `${f} has failed since ${formatMoment(since)}: after the last fault, ${describeUnserved(line)}`;
+  if (excuse !== undefined) return [{ ...result, verdict: "unknown", summary }];
+  const nodes = [...new Set(unserved.map((one) => one.node))];
+  const anomaly: Anomaly = {
+    kind: "stuck",
+    class: "no-recovery",
+    since,
+    time,
+    nodes,
+    related: [],
+    reason: summary,
+  };
+  return [{ ...result, verdict: "invalid", summary, anomalies: [anomaly] }];
+}
+
+function describeUnserved({ unserved, withinMs, excuse }: ServedLine): string {
+  const names = firstFew(unserved.map(({ f, node }) => `${f} at ${node}`));
+  const error = unserved.find((one) => one.error)?.error;
+  const why = error
+    ? `The last error was "${printable(error)}"`
+    : "No operation provided the values in `from`";
+  return `the system did not serve ${names} within \`timeouts.recovery\` (${durationText(withinMs)})${excuse ? `, but ${excuse}` : ""}. ${why}`;
+}
