@@ -319,7 +319,7 @@ function withCurrentKeys<Source extends YamlSource>(source: Source, inherited?: 
   return resolveAliases(isImplied ? { ...source, value: others } : source, systemSchema([]));
 }
 
-function readText(path: string): string {
+export function readText(path: string): string {
   try {
     return decodeText(readFileSync(path));
   } catch (error) {

@@ -83,7 +83,8 @@ export function parseYamlSource(
       : [problem(odd.offset, odd.message)];
   let value: unknown;
   try {
-    if (problems.length === 0) value = document.toJS();
+    // Large Compose files merge nested anchors into dozens of services.
+    if (problems.length === 0) value = document.toJS({ maxAliasCount: merge ? 10_000 : 100 });
   } catch (error) {
     // Aliases without an anchor, and aliases of aliases that would fill the memory.
     problems.push(

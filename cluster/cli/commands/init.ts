@@ -8,6 +8,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
+import { applicationTemplate } from "../init/application-template.ts";
 import { nextForGitHub } from "../init/next-for-github.ts";
 import { nameAfterFile, type Template } from "../init/template.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
@@ -127,19 +128,21 @@ export function declareInit(command: Command): void {
     .argument("[file]", `the file to write (default: ${files})`)
     .option(
       "--from <example>",
-      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd). For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
+      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), or the Compose file of an application. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
     )
     .addHelpText(
       "after",
       `
 Writes a commented file and prints the commands to run next. Existing files are never overwritten.
 
+To test an application, pass its Compose file to \`--from\`.
 To test your own system, start with \`--from http\` if it has an HTTP API, or with \`--from program\`
 to write a client program in any language. The other examples work without changes.
 
 Examples:
   whitewater init workload && whitewater run workload.yaml
   whitewater init system --from etcd && whitewater run system.yaml
+  whitewater init system --from compose.yaml && whitewater try system.yaml
   whitewater init checker --from python`,
     )
     .action(async (what: string, file: string | undefined, flags: { readonly from?: string }) => {
@@ -161,7 +164,11 @@ export async function writeTemplate(
       `--from applies only to \`init system\` and \`init checker\`, not to \`init ${what}\``,
     );
   }
-  const chosen = from === undefined ? template : findByName("example for --from", from, examples);
+  const exampleOf = (name: string): Template =>
+    what === "system" && /\.ya?ml$|\//.test(name)
+      ? applicationTemplate(name)
+      : findByName("example for --from", name, examples);
+  const chosen = from === undefined ? template : exampleOf(from);
   const { sources, fill, next, file: usual } = chosen;
   const file = named ?? usual;
   const targets = sources.map((source, at) =>

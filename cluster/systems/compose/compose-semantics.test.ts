@@ -198,3 +198,14 @@ b:
     new ComposeSource(join(folder, "compose.yaml"), text, { ignored: [] }).peek();
   t.strictSame(parse(hidden), parse(text.replace("hunter2", '"***"')));
 });
+
+t.test("anchors can be used often, but cannot fill the memory", async (t) => {
+  const often = (alias: string): string => `[${Array(150).fill(alias)}]`;
+  const text = `x-a: &a 1\nx-b: &b ${often("*a")}\n${oneNode("")}`;
+  t.same(read(text).problems, []);
+  t.throws(() => read(`${text}x-c: ${often("*b")}`), /Excessive alias count/);
+});
+
+t.test("a missing path that ends in a slash is a new folder", async (t) => {
+  t.same(read(oneNode("volumes: [./new.d/:/conf.d]")).problems, []);
+});

@@ -129,7 +129,7 @@ function copyOf(
   };
   if (!existsSync(named)) {
     // Compose would create a folder here, even in place of a missing file.
-    if (!mount.isReadOnly && extname(named) === "") return null;
+    if (!mount.isReadOnly && (extname(named) === "" || mount.source.endsWith("/"))) return null;
     return refuse("does not exist. The path is relative to the Compose file");
   }
   const from = realpathSync(named);

@@ -173,31 +173,39 @@ function noteOverride(source: ComposeSource, file: string): void {
     source.note([], `${basename(other)} is ignored. To apply it, list both files in \`compose\``);
 }
 
-/**
- * The services that run next to the nodes: those without a profile, those with a profile of a node or of
- * `COMPOSE_PROFILES`, and those that a running service requires.
- */
-function chooseSideServices(
+/** The services without a profile, and those with a profile of a node or of `COMPOSE_PROFILES`. */
+export function enabledServices(
   source: ComposeSource,
   nodes: readonly Service[],
-  { ignored, application }: Choice,
-): Service[] {
+  names: readonly string[] = source.names("services"),
+): string[] {
   const profilesOf = (name: string): string[] =>
     listIn(source.read("services", name, "profiles")).map(String);
   const active = [
     ...(source.variable("COMPOSE_PROFILES") ?? "").split(",").map((name) => name.trim()),
     ...nodes.flatMap(({ name }) => profilesOf(name)),
   ];
-  const isEnabled = (name: string): boolean => {
+  return names.filter((name) => {
     const profiles = profilesOf(name);
     return profiles.length === 0 || [...profiles, "*"].some((one) => active.includes(one));
-  };
+  });
+}
+
+/** The services that run next to the nodes: the enabled ones, and those that a running service requires. */
+function chooseSideServices(
+  source: ComposeSource,
+  nodes: readonly Service[],
+  { ignored, application }: Choice,
+): Service[] {
   const requiredBy = (service: Service): string[] =>
     dependenciesOf(service).flatMap(({ name, isOptional }) => (isOptional ? [] : name));
   const candidates = source
     .names("services")
     .filter((name) => !ignored.includes(name) && !nodes.some((node) => node.name === name));
-  const wanted = new Set([...candidates.filter(isEnabled), ...nodes.flatMap(requiredBy)]);
+  const wanted = new Set([
+    ...enabledServices(source, nodes, candidates),
+    ...nodes.flatMap(requiredBy),
+  ]);
   const chosen: Service[] = [];
   // The loop also visits the names that it adds.
   for (const name of wanted) {

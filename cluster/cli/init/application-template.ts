@@ -1,0 +1,118 @@
+import { basename, dirname, relative } from "node:path";
+import { models } from "porcupine-ts";
+import { stringify } from "yaml";
+import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
+import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { typedCommand } from "../../run/planning/repeat-command.ts";
+import { findOverride } from "../../systems/compose/compose-files.ts";
+import { ComposeSource } from "../../systems/compose/compose-source.ts";
+import { convertService, type Service } from "../../systems/compose/convert-service.ts";
+import { storeOf } from "../../systems/compose/known-stores.ts";
+import { enabledServices } from "../../systems/compose/read-compose.ts";
+import { refusedKeys } from "../../systems/compose/service-keys.ts";
+import { readSystem, readText } from "../../systems/read-system.ts";
+import { storeExamples } from "./store-examples.ts";
+import type { Template } from "./template.ts";
+
+/** Tools with a web interface that is not the application's. */
+const tool = /admin|dashboard|exporter|flower|grafana|jaeger|kibana|mail|mongo-express|prometheus/;
+const webPort = /^(80|[3-589]000|80\d\d)$/;
+
+/** The system file for the application in a Compose file. Throws an `InputError` or a `WorkloadError`. */
+export function applicationTemplate(compose: string): Template {
+  const overrides = [findOverride(compose) ?? []]
+    .flat()
+    .map((file) => ({ file, text: readText(file) }));
+  const source = new ComposeSource(compose, readText(compose), { ignored: [], overrides });
+  const enabled = enabledServices(source, []);
+  const all = (enabled.length > 0 ? enabled : source.names("services")).map((name) =>
+    convertService(source, name, [], true),
+  );
+  const services = all.filter(
+    ({ written }) => !/docker\.sock/.test(JSON.stringify(written["volumes"])),
+  );
+  const ignore = [
+    ...Object.keys(refusedKeys).filter((key) => services.some(({ written }) => written[key])),
+    ...all.filter((one) => !services.includes(one)).map(({ name }) => name),
+  ];
+  const [entry, ...others] = services
+    .map((one) => entryOf(source, one))
+    .sort((a, b) => b.rank - a.rank);
+  if (entry === undefined)
+    throw new InputError(
+      `${compose} has no service that a run can start. Pass an application's Compose file to --from`,
+    );
+  const choices = others
+    .filter(({ isGuess, rank }) => !isGuess && rank > 0)
+    .map(({ text }) => text);
+  const stores = services
+    .map(({ name, written, container }) => ({
+      name,
+      kind: storeOf(name, written),
+      env: container.env,
+    }))
+    .filter(({ kind }) => kind !== null);
+  const words = basename(source.folder)
+    .toLowerCase()
+    .match(/[a-z][a-z0-9]*/g);
+  return {
+    sources: ["cluster/cli/templates/application.yaml"],
+    file: "system.yaml",
+    fill: (operations, file) =>
+      [
+        stringify({ system: words?.join("-") ?? "app", compose: relative(dirname(file), compose) }),
+        "\n# The service that gets the requests, and its port inside the container.\n",
+        choices.length > 0 ? `# Other candidates: ${choices.join(", ")}\n` : "",
+        stringify({ entry: entry.text }),
+        ignore.length > 0
+          ? `\n# A run cannot have these keys, or services that use Docker's socket.\n${stringify({ ignore })}`
+          : "",
+        operations,
+        storeExamples(stores),
+      ].join(""),
+    next: (file) => [
+      `# Check the entry, ${entry.text}${entry.isGuess ? " (the port is a guess)" : ""}, and add your operations.`,
+      ...(ignore.length > 0 ? [`# Check that it works without: ${ignore.join(", ")}.`] : []),
+      ...problemsOf(file).map((problem) => `# Fix ${problem}`),
+      typedCommand("try", file),
+      typedCommand("run", file),
+    ],
+  };
+}
+
+/** A service as the entry. The higher its rank, the more likely it serves the application's API. */
+function entryOf(source: ComposeSource, { name, written, container }: Service) {
+  const listed = ["ports", "expose"].flatMap((key) => listIn(source.read("services", name, key)));
+  const commands = JSON.stringify([written["healthcheck"], written["command"]]);
+  const ports = [
+    ...listed.map(
+      (one) => /(\d+)(-\d+)?(\/tcp)?$/.exec(String(mappingIn(one)["target"] ?? one))?.[1],
+    ),
+    /(?:localhost:|127\.0\.0\.1:|0\.0\.0\.0:|--port\W+)(\d+)/.exec(commands)?.[1],
+    /^\d+$/.exec(container.env["PORT"] ?? "")?.[0],
+  ].filter((port) => port !== undefined);
+  const port = ports.find((port) => webPort.test(port)) ?? ports[0];
+  const isOwn = storeOf(name, written) === null && !tool.test(`${name} ${written["image"]}`);
+  // Each sign outweighs all later ones.
+  const signs = [
+    port,
+    /(\b|_)(api|backend)$/.test(name),
+    /(\b|_)(app|web|server|gateway)$/.test(name),
+    listed[0],
+    written["build"],
+  ];
+  const rank = isOwn ? signs.reduce<number>((sum, sign) => 2 * sum + (sign ? 1 : 0), 1) : 0;
+  return { text: `${name}:${port ?? 8080}`, isGuess: port === undefined, rank };
+}
+
+/** What only the user can supply, such as a variable or an env file. */
+function problemsOf(file: string): string[] {
+  try {
+    readSystem(file, new Map(Object.entries(models)));
+    return [];
+  } catch (error) {
+    if (error instanceof WorkloadError) return error.message.split("\n");
+    throw error;
+  }
+}

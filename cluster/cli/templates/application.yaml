@@ -1,0 +1,13 @@
+
+operations:
+  # This request only shows that the entry responds. Replace it with the calls that change your data.
+  ping:
+    readOnly: true
+    http: GET /
+    ok: "${status < 500}"
+  # After the faults, `eventually` must hold for each acknowledged call. `value` has the call's arguments.
+  # order:
+  #   args: { ref: unique, quantity: 1..4 }
+  #   http: POST /orders
+  #   body: "${value}"
+  #   eventually: { http: "GET /orders/${value.ref}", expect: "${body.shipped === value.quantity}" }
