@@ -63,6 +63,8 @@ type Drain = {
   readonly stage: "warm-up" | "end";
   readonly outcome: "drained" | "progressing" | "stuck";
   readonly limitMs: number;
+  /** Why a system without progress does not count as stuck. */
+  readonly excuse?: string;
 };
 
 type Evidence = {
@@ -124,7 +126,7 @@ function whySkipped({ lookup, calls }: LookedUp, standing: Standing, rules: Evid
 
 function judge(evidence: Evidence, line: Op): CheckResult {
   const { rules, unsettled, working, reasons } = evidence;
-  const { stage, outcome, limitMs } = line.value as Drain;
+  const { stage, outcome, limitMs, excuse } = line.value as Drain;
   const accounting = account(reasons);
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
   const result = (verdict: CheckResult["verdict"], text: string): CheckResult => {
@@ -138,18 +140,17 @@ function judge(evidence: Evidence, line: Op): CheckResult {
   const wrong = unsettled.filter((object) => findDoubt(object, working) === null);
   const missed = `${plural(wrong.length || unsettled.length, "object")} did not settle within ${limit}`;
   if (wrong.length > 0 && outcome === "stuck") {
-    const anomalies = wrong.slice(0, anomaliesMax).map((one) => anomalyOf(one, rules, line.time));
+    const cause = when && "No fault had been injected, so check that `eventually` is correct. ";
+    const advice = `${cause}The system had stopped making progress at ${limit}. Raise that limit if your queue's redelivery timeout is longer`;
+    const anomalies = wrong
+      .slice(0, anomaliesMax)
+      .map((one) => anomalyOf(one, rules, line.time, advice));
     const failedCalls = wrong.map((one) => failedCall(one).invocation.index);
-    const advice = `${when && "Check that `eventually` is correct. "}If your queue's redelivery timeout is longer than that limit, raise the limit`;
-    const text = `${missed}, and there was no more progress: ${anomalies[0]?.reason}. ${advice}`;
+    const text = `${plural(wrong.length, "object")} did not settle: ${anomalies[0]?.reason}`;
     return { ...result("invalid", text), anomalies, stats: { stage, failedCalls } };
   }
-  if (wrong.length > 0) {
-    return result(
-      "unknown",
-      `${missed}, but the system was still making progress. Raise the limit`,
-    );
-  }
+  const why = excuse ?? "the system was still making progress. Raise the limit";
+  if (wrong.length > 0) return result("unknown", `${missed}, but ${why}`);
   if (unsettled[0]) return result("unknown", `${missed}: ${findDoubt(unsettled[0], working)}`);
   const unseen = accounting.skipped[notLookedUp];
   if (unseen) return result("unknown", `the lookups missed ${plural(unseen, "call")}`);

@@ -11,6 +11,7 @@ import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { registries } from "../../workloads/testing/small-workload.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import { createRng } from "../interfaces/rng.ts";
+import { accountForWrites } from "../run/verdict/account-writes.ts";
 import { RunClients } from "./clients/run-clients.ts";
 import { defaultWorkload } from "./default-workload.ts";
 import { readSystem } from "./read-system.ts";
@@ -92,7 +93,7 @@ const cases: [string, calls: string, state: Record<string, number>, RegExp, oper
       "lost",
       "book a ok",
       {},
-      /^lost-call.*timeouts.drain.*"ref":"a".*GET \/a returned 404.*body.tickets.*redelivery/,
+      /^lost-call.*"ref":"a".*GET \/a returned 404.*body.tickets.*timeouts.drain.*redelivery/,
     ],
     ["half done", "book a info", { a: 0 }, /^half-done-call/],
     ["stale", "book a ok 1, book a ok 3", { a: 1 }, /^wrong-final-state.*fits the earlier call/],
@@ -250,4 +251,16 @@ t.test("mistakes and unsupported uses are refused", async (t) => {
   );
   const eventually = { ...lookup, http: "GET /${result.id}" };
   t.throws(() => read(t, { book: { ...book, eventually } }), /uses `result`, but book has none/);
+});
+
+t.test("a write that was looked up does not count as never read", async (t) => {
+  const run = await open(t, {});
+  run.make("book a ok, cancel a ok, book b ok");
+  await run.poll(true);
+  t.same(accountForWrites(run.ops), {
+    confirmed: 1,
+    overwritten: 1,
+    neverRead: 0,
+    undetermined: 1,
+  });
 });

@@ -20,8 +20,8 @@ import { type JournalLine, nemesisLine } from "./recorder.ts";
 type LookupsOptions = {
   readonly operations: CustomOperations;
   readonly rng: Rng;
-  /** The client must respond asynchronously. */
-  readonly openClient: (thread: number) => Client;
+  /** Opens a client of the service that `node` belongs to. It must respond asynchronously. */
+  readonly openClient: (thread: number, node: string | undefined) => Client;
   readonly record: (line: JournalLine) => void;
 };
 
@@ -47,6 +47,8 @@ export class Lookups {
   readonly #pending = new Map<Op["process"], Op>();
   readonly #rules: Record<string, LookupRule> = {};
   readonly #recorded = new Map<CalledObject, Lookup>();
+  /** The first node that acknowledged each operation. Another entry service may not know its objects. */
+  readonly #servers: Record<string, string | undefined> = {};
   /** Generates calls that are never made. Their values have the usual form, but no run counts that far. */
   readonly #drafts: CustomGenerator;
   #unused = 900_000_000;
@@ -66,6 +68,7 @@ export class Lookups {
     if (op.type === "invoke") this.#pending.set(op.process, op);
     else if (invocation !== undefined) {
       this.#pending.delete(op.process);
+      if (op.type === "ok") this.#servers[op.f] ??= op.node;
       this.#objects.add(invocation, op);
       this.#drafts.observe?.(caller, invocation, { type: op.type, value: op.value });
     }
@@ -154,20 +157,22 @@ export class Lookups {
     return [{ call, onSeen }];
   }
 
-  /** Each queue has its own client, and the queues run in parallel. */
+  /** Each queue has its own clients, and the queues run in parallel. */
   #send(queues: readonly Job[][], done: () => void): void {
     let active = queues.length;
     for (const [thread, jobs] of queues.entries()) {
-      let client: Client | undefined;
+      const clients = new Map<string | undefined, Client>();
       const next = (at: number, failures: number): void => {
         const job = jobs[at];
         if (job === undefined || failures === failuresMax || this.#isStopped) {
           for (const rest of jobs.slice(at)) rest.onSeen(notSent);
-          client?.close();
+          for (const client of clients.values()) client.close();
           if (--active === 0) done();
           return;
         }
-        client ??= this.#options.openClient(thread);
+        const node = this.#servers[job.call.f];
+        const client = clients.get(node) ?? this.#options.openClient(thread, node);
+        clients.set(node, client);
         client.invoke({ f: job.call.f, lookup: job.call }, ({ type, value, error = type }) => {
           job.onSeen(type === "ok" ? (value as LookupResponse) : error);
           next(at + 1, type === "ok" ? 0 : failures + 1);

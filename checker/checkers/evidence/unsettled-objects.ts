@@ -42,7 +42,12 @@ export function failedCall({ calls }: LookedUp): RecordedCall {
   return (calls.findLast(isAcknowledged) ?? calls.at(-1)) as RecordedCall;
 }
 
-export function anomalyOf(object: LookedUp, rules: LookupsLine["rules"], time: number): Anomaly {
+export function anomalyOf(
+  object: LookedUp,
+  rules: LookupsLine["rules"],
+  time: number,
+  advice: string,
+): Anomaly {
   const { lookup, calls } = object;
   const call = failedCall(object);
   const { f, key, index } = call.invocation;
@@ -56,6 +61,7 @@ export function anomalyOf(object: LookedUp, rules: LookupsLine["rules"], time: n
     ...(stale === undefined ? [] : [`That fits the earlier call ${describe(stale)}`]),
     `Expected ${expected}`,
     ...(problem === undefined ? [] : [`The expression ${problem}`]),
+    advice,
   ].join(". ");
   const events = [...new Set([stale ?? call, call, ...calls.slice(-storyCallsMax)])].map((one) => ({
     time: one.invocation.time,

@@ -140,3 +140,32 @@ t.test(
     t.equal(new Set(ops.flatMap(({ callId }) => callId ?? [])).size, pays.length);
   },
 );
+
+t.test("lookups go to the replicas of the service that acknowledged the operation", async (t) => {
+  const asked = new Set<string>();
+  const subject = {
+    customOperations: new Map([["book", { ...write, eventually: { requestOf: () => "GET /" } }]]),
+    topology: () => ({ application: {}, roles: { web: ["web"], api: ["api-1", "api-2"] } }),
+    openClient: (_: string, { nodes }: { nodes: string[] }) => ({
+      invoke: () => asked.add(nodes.join()),
+    }),
+  } as unknown as Subject;
+  const workload = {
+    nodes: 3,
+    keys: { count: 1 },
+    operations: [{ f: "book" }],
+  } as unknown as Workload;
+  const context = { workload, subject, model: "custom", seed: 1 };
+  const { push, lookups } = createCustomCalls(
+    context,
+    {} as ClientEnv,
+    ["web", "api-1", "api-2"],
+    () => undefined,
+  );
+  push({ index: 0, time: 0, process: 0, type: "invoke", f: "book" });
+  push({ index: 1, time: 0, process: 0, type: "ok", f: "book", node: "api-2" });
+
+  lookups?.poll({ all: true }, () => undefined);
+
+  t.same([...asked], ["api-1,api-2"]);
+});

@@ -25,11 +25,14 @@ export function createCustomCalls(
   const { customOperations: operations } = subject;
   const rng = createRng(seed);
   const generator = createGenerator(workload, model, rng.fork("workload"), operations);
-  const retiring =
-    topologyOf(context).application && retireDuringFaults(generator, rng.fork("retire"));
+  const { application, roles = {} } = topologyOf(context);
+  const retiring = application && retireDuringFaults(generator, rng.fork("retire"));
   const timeoutMs = Math.max(workload.timeoutMs, lookupTimeoutMinMs);
-  const place = { env, nodes, timeoutMs, process: 0, route: "pinned", seed: "" } as const;
-  const openClient = (thread: number) => subject.openClient(model, { ...place, thread });
+  const place = { env, timeoutMs, process: 0, route: "pinned", seed: "" } as const;
+  const openClient = (thread: number, node = "") => {
+    const replicas = application && Object.values(roles).find((all) => all.includes(node));
+    return subject.openClient(model, { ...place, thread, nodes: replicas ?? nodes });
+  };
   const lookups = hasLookups(workload.operations, operations)
     ? new Lookups({ operations, rng: rng.fork("lookups"), openClient, record })
     : undefined;

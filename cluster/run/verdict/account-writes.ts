@@ -1,4 +1,4 @@
-import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import { isReadOnly, isServed, type LookupsLine, type Op } from "porcupine-ts";
 import type { WriteAccounting } from "../../../reports/result.ts";
 import { uniqueValuesIn } from "../../../workloads/clients/unique-values.ts";
 import type { ModelEntry } from "../../../workloads/model-entry.ts";
@@ -34,6 +34,7 @@ export function accountForWrites(ops: readonly Op[], model: Model = {}): WriteAc
   // In a model without reads, such as a lock, any response may depend on a write.
   const hasReads = (model.read ?? model.drain) !== undefined;
   const counts = { confirmed: 0, overwritten: 0, neverRead: 0, undetermined: 0 };
+  const lookedUp = fatesByLookups(ops);
   for (const { op, accesses, end, seenAt } of writes) {
     if (end === undefined) continue;
     const keys = accesses.filter(({ isRead }) => !isRead).map(({ key }) => key);
@@ -42,12 +43,26 @@ export function accountForWrites(ops: readonly Op[], model: Model = {}): WriteAc
       return (latest.get(key)?.end ?? -1) > end || (winsAt > end && winnerEnd > op.index);
     };
     const isUnread = (key: unknown) => (hasReads || key === null) && (readAt.get(key) ?? -1) < end;
-    if (seenAt !== undefined) counts.confirmed++;
+    const fate = seenAt === undefined ? lookedUp.get(op.index) : "confirmed";
+    if (fate !== undefined) counts[fate]++;
     else if (keys.every(isReplaced)) counts.overwritten++;
     else if (keys.every((key) => isReplaced(key) || isUnread(key))) counts.neverRead++;
     else counts.undetermined++;
   }
   return counts;
+}
+
+/** What the latest lookup of `eventually` showed of each call, by the index of its invocation. */
+function fatesByLookups(ops: readonly Op[]): Map<number, keyof WriteAccounting> {
+  const fates = new Map<number, keyof WriteAccounting>();
+  const lines = ops.filter(({ process, f }) => process === "nemesis" && f === "lookups");
+  for (const { calls, holds, error } of lines.flatMap((op) => (op.value as LookupsLine).lookups)) {
+    if (error !== undefined) continue;
+    for (const at of calls)
+      fates.set(at, at < (holds.at(-1) ?? -1) ? "overwritten" : "undetermined");
+    for (const at of holds) fates.set(at, "confirmed");
+  }
+  return fates;
 }
 
 /** Returns all writes, and for each key the index of the call of its last successful read. */
