@@ -84,7 +84,8 @@ const rules: readonly Rule[] = [
 export function vacuousReasons(input: Input): VacuousReason[] {
   // If the cluster never came up, that is the only finding.
   if (input.bootFailure !== undefined) return [];
-  if (endedInWarmUp(input)) return (input.checks ?? []).flatMap(provedNothing);
+  if (endedInWarmUp(input) && !input.isInterrupted)
+    return (input.checks ?? []).flatMap(provedNothing);
   // A swarm promises no particular fault, and one that follows events cannot plan for each entry to find a target.
   const isMixed =
     input.isSwarm === true &&

@@ -5,7 +5,7 @@ import { runScript } from "../engine/run-script.ts";
 import type { Container } from "./pod-software.ts";
 
 /** A warning, such as one about a password in the arguments, or its continuation. */
-const harmlessLine = /warn|notice|deprecat|^(DETAIL|HINT|\s|$)/i;
+const harmlessLine = /warn(ing)?[:\]]|deprecated|^(NOTICE|DETAIL|HINT|\s|$)/i;
 
 /** Runs a `drained` or `check` command. Never rejects. */
 export async function runCheck(

@@ -1,6 +1,6 @@
 import t from "tap";
 import { byRole } from "./by-role.ts";
-import type { FailingRun, Injection } from "./failing-run.ts";
+import { type FailingRun, type Injection, injectionsOf } from "./failing-run.ts";
 
 function entryOf(injection: Partial<Injection>, ...faults: object[]) {
   const result = { nodes: ["n1", "n2", "n3", "n4", "n5"], zones: { a: ["n4", "n1"] } };
@@ -23,4 +23,12 @@ t.test("a fault on one of several leaders never becomes a fault on any leader", 
     t.same(entryOf({ fault, detail: { shape }, leads: [y] }), { fault, shape: "isolate", nodes });
   }
   t.equal(entryOf({})["nodes"], "leader", "the only leader");
+});
+
+t.test("the times of injections do not include the warm-up", async (t) => {
+  const result = { warmUpMs: 6000, faults: [{ injectedAt: 9e9, healedAt: 10e9 }] };
+
+  t.match(injectionsOf({ result, loadMs: 8000 } as unknown as FailingRun), [
+    { fromMs: 3000, toMs: 4000 },
+  ]);
 });

@@ -42,7 +42,7 @@ export function checkPhases(ops: readonly Op[]): CheckerResult[] {
   if (warmUp.hasPassed) return [...checkRecovered(ops), ...checkCommands(ops, "end")];
   const summary =
     warmUp.unserved.length === 0
-      ? "the run ended before the first fault. A check that fails this early is wrong, or has found a bug that needs no fault"
+      ? "the run ended before the first fault. If a check failed, either it is wrong or the bug needs no fault"
       : `even without faults, ${describeUnserved(warmUp)}. Check the requests with \`whitewater try\``;
   const stats = { stage: "warm-up" };
   return [
