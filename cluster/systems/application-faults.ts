@@ -6,8 +6,8 @@ import { callDefaultMs } from "./timeouts.ts";
 /** Workers must keep up. With a backlog, a fault would hit calls from long before it. */
 export const applicationRatePerSecond = 40;
 
-/** A connection may take this long to use up the messages that pass first. */
-const catchMs = 1000;
+/** Time for a caller to act on its timeout. */
+const marginMs = 500;
 
 /** The entry of `survives` that covers each fault on edges. */
 export const promisedWith: Readonly<Record<string, string>> = {
@@ -35,11 +35,13 @@ export function applicationFaults(
     { fault: "lose-messages", replies: "20%", for: "1s" },
   ];
   const onEdges = [
+    // A kill gets one chance on each connection, whereas the other faults hit many calls.
     { fault: "kill-caller", for: "200ms" },
-    { fault: "delay-responses", for: formatDuration(callMs + catchMs) },
-    { fault: "drop-requests", for: "900ms" },
+    { fault: "kill-caller", for: "200ms" },
+    { fault: "delay-responses", for: formatDuration(callMs + marginMs) },
+    { fault: "drop-requests", for: "500ms" },
     { fault: "refuse-requests", for: "1s" },
-    { fault: "lose-responses", for: "1500ms" },
+    { fault: "lose-responses", for: "1200ms" },
   ];
   return services.length > 1 ? [...onServices, ...onEdges] : onServices;
 }

@@ -3,13 +3,21 @@ import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
-import type { NemesisLine, Triggered } from "../verdict/fault-records.ts";
+import { type NemesisLine, type Triggered, tooLate } from "../verdict/fault-records.ts";
 
 /** The progress message for a nemesis line, or null if the line is not worth showing. `lines` holds the fault's injection. */
 export function progressText(
   { f, value }: NemesisLine,
   lines: readonly NemesisLine[],
 ): string | null {
+  const previous = lines.at(-2)?.value;
+  // An entry on edges is skipped once for each of them.
+  if (
+    value["reason"] === tooLate &&
+    previous?.["reason"] === tooLate &&
+    previous["fault"] === value["fault"]
+  )
+    return null;
   if (f === "skip")
     return oneLine(`skip ${currentName("faults", value["fault"])}: ${value["reason"]}`);
   const injected = lines.findLast(

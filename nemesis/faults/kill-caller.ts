@@ -2,11 +2,12 @@ import { inTurn } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
 import type { Fault, FaultContext, Instance } from "../fault.ts";
 import { partOf } from "../probes/stop-probe.ts";
+import { callWithinMs } from "../targets/edges.ts";
 import { fault as kill } from "./kill.ts";
 import { edgeFault, passMax } from "./shared/edge-fault.ts";
 
 const pollMs = 100;
-const pollsMax = 20;
+const pollsMax = callWithinMs / pollMs;
 /** Lets more connections run into the trap, and is shorter than common timeouts. */
 const gatherMs = 500;
 

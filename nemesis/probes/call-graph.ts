@@ -1,4 +1,9 @@
-import type { CallsLine, Edge, ObservedEdge } from "../../cluster/interfaces/calls.ts";
+import {
+  type CallsLine,
+  type Edge,
+  edgeName,
+  type ObservedEdge,
+} from "../../cluster/interfaces/calls.ts";
 import { type CallControl, type Link, linkKey } from "../../cluster/interfaces/control.ts";
 import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
@@ -9,8 +14,8 @@ import { linksOf } from "../targets/edges.ts";
 export type Sample = { readonly atNs: number; readonly counts: Readonly<Record<string, number>> };
 
 const sampleMs = 1000;
-/** An edge is steady if it had traffic in each of the last seconds of the warm-up. Only then does silence mean something. */
-const steadySamples = 3;
+/** An edge is busy if it had traffic in each of the last seconds of the warm-up. Only then does silence mean something. */
+const busySamples = 3;
 /** More than a login, so that a service that is still starting does not count as working. */
 const resumedMessagesMax = 20;
 
@@ -23,9 +28,7 @@ export class CallGraph {
   readonly #clock: Clock;
   readonly #record: (line: CallsLine) => void;
   readonly #warmUp: Sample[] = [];
-  readonly #steady = new Set<ObservedEdge>();
-  /** The steady edges that have stopped, with the preceding fault. */
-  readonly #silent = new Map<ObservedEdge, { id: string | undefined; since: Sample }>();
+  #busy: readonly ObservedEdge[] = [];
   #latest: Sample = { atNs: 0, counts: {} };
   #timer: Timer | undefined;
 
@@ -50,34 +53,26 @@ export class CallGraph {
     });
   }
 
-  endWarmUp(done: () => void): void {
+  /** Call it when the load of the warm-up ends. */
+  measure(done: () => void): void {
     this.#timer?.cancel();
     this.sample((last) => {
       const [first = last] = this.#warmUp;
       const seconds = Math.max(1, (last.atNs - first.atNs) / 1e9);
-      this.edges = this.#usedEdges().map((edge) => ({
-        ...edge,
-        perSecond: Math.ceil(this.#countOf(edge, first) / seconds),
-      }));
-      const recent = this.#warmUp.slice(-steadySamples - 1);
-      for (const edge of this.edges) {
-        const counts = new Set(recent.map((sample) => this.#countOf(edge, sample)));
-        if (counts.size > steadySamples) this.#steady.add(edge);
-      }
-      this.#record({ edges: this.edges });
+      this.#addEdges((edge) => Math.ceil(this.#countOf(edge, first) / seconds));
+      const recent = this.#warmUp.slice(-busySamples - 1);
+      this.#busy = this.edges.filter(
+        (edge) => new Set(recent.map((sample) => this.#countOf(edge, sample))).size > busySamples,
+      );
       done();
     });
   }
 
-  /** Records the edges that appeared after the warm-up, and those that are still silent. */
-  finish(done: () => void): void {
+  /** Records the graph. A slow worker may make its first calls while the warm-up drains, and these edges also get faults. */
+  record(stage: "warm-up" | "end", done: () => void): void {
     this.sample(() => {
-      const edges = this.#usedEdges().map((used): ObservedEdge => {
-        const edge = this.#observed(used) ?? { ...used, perSecond: 0 };
-        const silentAfter = this.#silent.get(edge)?.id;
-        return silentAfter === undefined ? edge : { ...edge, silentAfter };
-      });
-      this.#record({ edges });
+      this.#addEdges(() => (stage === "end" ? 0 : 1));
+      this.#record({ edges: this.edges });
       done();
     });
   }
@@ -86,32 +81,29 @@ export class CallGraph {
   sample(done: (sample: Sample) => void): void {
     this.#control.count((error, counts) => {
       if (error === null) this.#latest = { atNs: this.#clock.now(), counts };
-      for (const [edge, { since }] of this.#silent)
-        if (this.#hasResumed(edge, since)) this.#silent.delete(edge);
       done(this.#latest);
     });
   }
 
-  /** Whether a fault on this edge can be expected to meet traffic. */
-  isBusy(given: Edge): boolean {
-    const edge = this.#observed(given);
-    return edge !== undefined && this.#steady.has(edge) && !this.#silent.has(edge);
-  }
-
   /** The busy edges that have had too little traffic since this sample. */
   stalledSince(since: Sample): ObservedEdge[] {
-    return this.edges.filter((edge) => this.isBusy(edge) && !this.#hasResumed(edge, since));
+    return this.#busy.filter(
+      (edge) => this.#countOf(edge, since) < Math.min(resumedMessagesMax, edge.perSecond / 4),
+    );
   }
 
-  /** Stops waiting for the stalled edges. `id` is the preceding fault. */
-  giveUp(since: Sample, id: string | undefined): void {
-    for (const edge of this.stalledSince(since))
-      this.#silent.set(edge, { id, since: this.#latest });
+  /** Stops waiting for the stalled edges. `silentAfter` is the preceding fault, if there was one. */
+  giveUp(since: Sample, silentAfter: string | undefined): void {
+    const stalled = this.stalledSince(since);
+    this.#busy = this.#busy.filter((edge) => !stalled.includes(edge));
+    if (silentAfter === undefined) return;
+    this.edges = this.edges.map((edge) =>
+      stalled.includes(edge) ? { ...edge, silentAfter } : edge,
+    );
   }
 
-  /** Whether an edge has been silent since a fault. */
   get hasBrokenEdge(): boolean {
-    return [...this.#silent.values()].some(({ id }) => id !== undefined);
+    return this.edges.some(({ silentAfter }) => silentAfter !== undefined);
   }
 
   /** Probes show that a link is cut or slow. This version of a fault also requires that the services use one of its links. */
@@ -132,18 +124,15 @@ export class CallGraph {
     };
   }
 
-  #hasResumed(edge: ObservedEdge, since: Sample): boolean {
-    return this.#countOf(edge, since) >= Math.min(resumedMessagesMax, edge.perSecond / 4);
-  }
-
-  #observed({ caller, callee }: Edge): ObservedEdge | undefined {
-    return this.edges.find((edge) => edge.caller === caller && edge.callee === callee);
-  }
-
-  #usedEdges(): Edge[] {
+  #addEdges(rateOf: (edge: Edge) => number): void {
     const services = Object.keys(this.#roles);
-    const pairs = services.flatMap((caller) => services.map((callee) => ({ caller, callee })));
-    return pairs.filter((edge) => this.#countOf(edge, this.#warmUp[0]) > 0);
+    const known = this.edges.map(edgeName);
+    const added = services
+      .flatMap((caller) => services.map((callee) => ({ caller, callee })))
+      .filter(
+        (edge) => !known.includes(edgeName(edge)) && this.#countOf(edge, this.#warmUp[0]) > 0,
+      );
+    this.edges = [...this.edges, ...added.map((edge) => ({ ...edge, perSecond: rateOf(edge) }))];
   }
 
   #countOf(edge: Edge, since: Sample | undefined): number {

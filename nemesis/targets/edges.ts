@@ -3,6 +3,9 @@ import type { Link } from "../../cluster/interfaces/control.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import type { ClusterView, FaultTraits, Observation } from "../fault.ts";
 
+/** How long a fault waits for a call on its edge. Many workers poll every five seconds. */
+export const callWithinMs = 6000;
+
 /** The links from each replica of the caller to each replica of the callee. */
 export function linksOf({ caller, callee }: Edge, roles: Topology["roles"] = {}): Link[] {
   const links = (roles[caller] ?? []).flatMap((from) =>

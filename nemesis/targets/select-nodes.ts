@@ -1,5 +1,6 @@
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { leaderNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import {
   type Group,
   majoritySize,
@@ -11,17 +12,6 @@ import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
 import { electoratesOf, isSubset, ledNodes, nodesOf, type Subset, subsetName } from "./subsets.ts";
-
-export const selectors = ["leader", "follower", "minority", "majority", "random", "all"] as const;
-
-/** What other protocols call their leader. */
-export const leaderNames: readonly string[] = ["coordinator", "primary", "master"];
-
-/** The words that a schedule never reads as the name of a node or service. */
-export const reservedNames: readonly string[] = [
-  ...[...selectors, ...leaderNames, "each", "event-node"],
-  ...["old-leader", "new-leader", "other-follower"],
-];
 
 type Word = (typeof selectors)[number];
 

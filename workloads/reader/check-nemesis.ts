@@ -1,9 +1,9 @@
+import { leaderNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
 import type { Observation } from "../../nemesis/fault.ts";
 import { traitsOf } from "../../nemesis/known-faults.ts";
 import { leaderUseOf } from "../../nemesis/plan/leader-use.ts";
 import { nodeKeysOf, roles } from "../../nemesis/targets/roles.ts";
-import { leaderNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { isSubset } from "../../nemesis/targets/subsets.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";

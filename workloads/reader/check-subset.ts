@@ -1,5 +1,5 @@
+import { leaderNames, reservedNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import { labelOf, type Topology } from "../../cluster/interfaces/topology.ts";
-import { leaderNames, reservedNames, selectors } from "../../nemesis/targets/select-nodes.ts";
 import { isSubset, subsetKeys, subsetName } from "../../nemesis/targets/subsets.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { mapping, oneOf } from "../yaml/schema.ts";

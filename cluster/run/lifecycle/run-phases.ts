@@ -41,7 +41,7 @@ export function runPhases(given: PhasesOptions, done: () => void): Phases {
     if (served === null) return done();
     if (served !== undefined) actors.nemesis.start();
     const { calls } = actors.nemesis;
-    current = runFromLoad(options, served, () => (calls ? calls.finish(done) : done()));
+    current = runFromLoad(options, served, () => (calls ? calls.record("end", done) : done()));
   }
   new Routines(clock).spawn(run());
   const end = (): void => {

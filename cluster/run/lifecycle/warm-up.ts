@@ -31,7 +31,7 @@ export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | nul
     const timer = clock.setTimer(loadMs, interpreter.stop);
     if (!isOver()) yield* resultOf<void>(interpreter.warmUp);
     timer.cancel();
-    if (calls) yield* resultOf<void>((done) => calls.endWarmUp(done));
+    if (calls) yield* resultOf<void>((done) => calls.measure(done));
     // Some pause is always needed, because the load may call back while it is still stopping its groups.
     const { drained = [], invariants = [] } = subject.commandChecks ?? {};
     const mustSettle = drained.length === 0 && invariants.length > 0;
@@ -39,6 +39,7 @@ export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | nul
     do yield* sleep(100);
     while (clock.now() < untilNs && !isOver());
     hasPassed = yield* drainAndCheck(options, "warm-up");
+    if (calls) yield* resultOf<void>((done) => calls.record("warm-up", done));
   }
   if (hasPassed && checkWarmUp) hasPassed = yield* resultOf(checkWarmUp);
   hasPassed &&= !isOver();

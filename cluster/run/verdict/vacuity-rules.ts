@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import { endedInWarmUp } from "./application/check-phases.ts";
+import { untestedEdges } from "./application/untested-edges.ts";
 import { unreadAfterPowerLoss } from "./durability.ts";
 import { incompleteLoad } from "./incomplete-load.ts";
 import type { CheckedRange, RunEvidence } from "./run-evidence.ts";
@@ -13,7 +14,6 @@ import { unlessMadeUp } from "./stalled-faults.ts";
 import { customReasons } from "./unchecked.ts";
 import { rolesNeverHit } from "./uncovered.ts";
 import { neverHappened, triggeredInVain } from "./unmet-schedule.ts";
-import { untestedEdges } from "./untested-edges.ts";
 import {
   failedWithoutFaults,
   neverBegun,

@@ -77,9 +77,10 @@ function kindsNeverBegun({ kinds, records }: Run): string[] {
   );
 }
 
-export function neverBegun(run: Run): VacuousReason[] {
+export function neverBegun(run: Run, earlier: readonly VacuousReason[]): VacuousReason[] {
   const kinds = kindsNeverBegun(run);
-  if (kinds.length === 0) return [];
+  // `untestedEdges` knows why the schedule of an application ended.
+  if (kinds.length === 0 || earlier.some(({ code }) => code === "cut-short")) return [];
   const text = `the load ended before any ${kinds.join(" or ")} fault started. Set a longer \`duration\``;
   return [reason("not-started", text)];
 }

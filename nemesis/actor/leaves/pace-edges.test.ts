@@ -16,7 +16,7 @@ function begin(entries: [string, FaultSpec["parameters"]?][], limits = {}) {
   const sequence = { leadership, recoveryMs: 3000, writesMin: 0, onEnd: () => undefined };
   const run = beginRun({ sequential: true, faults }, { topology, sequence, isHeld: true });
   run.nemesis.calls?.beginWarmUp(() => run.cluster.clock.run(4000));
-  run.nemesis.calls?.endWarmUp(() => run.nemesis.start());
+  run.nemesis.calls?.measure(() => run.nemesis.start());
   return run;
 }
 
@@ -61,11 +61,11 @@ t.test("no restart follows a fault after which an edge stays silent", async (t) 
   run.cluster.traffic.busy.delete("n3>n5");
   t.same(hits(run), ["refuse-requests worker → queue"]);
   run.cluster.traffic.busy.add("n1>n5");
-  run.nemesis.calls?.finish(() => undefined);
+  run.nemesis.calls?.record("end", () => undefined);
   t.match(run.lines.at(-1)?.value["edges"], [
     { caller: "api", callee: "db", perSecond: 2000, silentAfter: undefined },
-    { caller: "api", callee: "queue", perSecond: 0 },
     { caller: "worker", callee: "db" },
     { caller: "worker", callee: "queue", silentAfter: "refuse-requests-1" },
+    { caller: "api", callee: "queue", perSecond: 0 },
   ]);
 });

@@ -1,4 +1,3 @@
-import type { Edge } from "../../../cluster/interfaces/calls.ts";
 import { traitsOf } from "../../known-faults.ts";
 import type { FaultSpec } from "../../plan/nemesis-spec.ts";
 import type { CallGraph, Sample } from "../../probes/call-graph.ts";
@@ -16,11 +15,6 @@ export function forEachEdge({ known }: Scope, entry: FaultSpec): FaultSpec[] {
     ? matchingEdges(wholeView(known, null), entry.parameters, traits)
     : [];
   return edges.length === 0 ? [entry] : edges.map((parameters) => ({ ...entry, parameters }));
-}
-
-/** A retry on such an edge would most likely miss its traffic again. */
-export function isOnQuietEdge({ injector }: Scope, { fault, parameters }: FaultSpec): boolean {
-  return traitsOf(fault).onEdge !== undefined && !injector.calls?.isBusy(parameters as Edge);
 }
 
 /** Waits for `healthyMs`, and until every busy edge has traffic. A worker may have no other sign of life. */

@@ -1,9 +1,11 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import { traitsOf } from "../../known-faults.ts";
 import { leaderUseOf } from "../../plan/leader-use.ts";
 import type { FaultSpec, Range } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
 import { hasRoomForFailover, quietOf, withoutLeader } from "../../plan/sequence.ts";
+import { callWithinMs } from "../../targets/edges.ts";
 import { namesRole, withCast } from "../../targets/roles.ts";
 import { tooLate } from "../../verdict/fault-records.ts";
 import type { Seat } from "../../verdict/seat.ts";
@@ -12,7 +14,7 @@ import { type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
-import { forEachEdge, isOnQuietEdge, untilCallsResume } from "./pace-edges.ts";
+import { forEachEdge, untilCallsResume } from "./pace-edges.ts";
 
 const pollMs = 100;
 /** A `ready` probe may start a process in the node. */
@@ -74,7 +76,7 @@ export class Pacer {
     this.#rng = rng;
     this.#endMs = scope.startedNs / 1e6 + durationMs - spec.quiet.lastMs;
     // A short load may shorten the default, but not what the schedule asks for.
-    this.#gapMs = quietOf(spec).firstMs - spec.quiet.firstMs;
+    this.#gapMs = scope.injector.calls ? 0 : quietOf(spec).firstMs - spec.quiet.firstMs;
   }
 
   /** Runs the entry at this index, with its retries. */
@@ -124,7 +126,7 @@ export class Pacer {
         // A node that leads several shards needs only one fault for all of them.
         if (run.isEffective)
           this.#pending = this.#pending.filter((one) => !hit.some((name) => name === one.seat));
-        else if (attempt.count < attemptsMax && !isOnQuietEdge(scope, attempt.entry))
+        else if (attempt.count < attemptsMax && !traitsOf(entry.fault).onEdge)
           this.#pending.unshift({ ...attempt, count: attempt.count + 1 });
       }
       this.#gapMs = drawMs(scope.injector.calls ? applicationGapMs : gapMs, this.#rng);
@@ -222,7 +224,10 @@ export class Pacer {
   *#hold(run: FaultRun, entry: FaultSpec, limitMs: number, hit: readonly string[]): Routine {
     const { onProgress } = this.#scope.options;
     yield* this.#poll(() => run.injectedNs !== null || run.phase === "finished");
-    const sinceNs = run.injectedNs ?? 0;
+    // A fault on an edge counts from the first call that it affects.
+    const awaitsCall = traitsOf(entry.fault).onEdge === "traps";
+    if (awaitsCall) yield* this.#poll(() => !run.isUnproven, this.#scope.nowMs() + callWithinMs);
+    const sinceNs = awaitsCall && !run.isUnproven ? this.#scope.nowNs() : (run.injectedNs ?? 0);
     const waits = entry.until === "failover" && run.phase === "active";
     const leader = this.#load.leadership.leaderAt(sinceNs);
     const isSpared = hit.length === 0 && leader !== null && !run.instance.targets.includes(leader);

@@ -1,20 +1,20 @@
-import { traitsOf } from "../../../nemesis/known-faults.ts";
-import { tooLate } from "../../../nemesis/verdict/fault-records.ts";
-import { type CallsLine, type Edge, edgeName } from "../../interfaces/calls.ts";
-import type { RunEvidence } from "./run-evidence.ts";
-import type { VacuousReason } from "./vacuous-reasons.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { tooLate } from "../../../../nemesis/verdict/fault-records.ts";
+import { type Edge, edgeName } from "../../../interfaces/calls.ts";
+import type { RunEvidence } from "../run-evidence.ts";
+import type { VacuousReason } from "../vacuous-reasons.ts";
+import { observedEdges } from "./coverage.ts";
 
 /** Why the faults of an application proved too little. A fault on one edge does not stand in for the same fault on another. */
 export function untestedEdges({ workload, topology, load }: RunEvidence): VacuousReason[] {
   if (topology.application === undefined) return [];
-  const { ops, records } = load;
-  const line = ops.findLast(({ process, f }) => process === "nemesis" && f === "calls");
-  const silent = (line?.value as CallsLine | undefined)?.edges.find((edge) => edge.silentAfter);
+  const { records } = load;
+  const silent = observedEdges(load).find((edge) => edge.silentAfter);
   if (silent !== undefined) {
     const text =
       `the calls ${edgeName(silent)} did not resume after ${silent.silentAfter}, and no check noticed. ` +
       `Check that ${silent.caller} reconnects, and raise \`timeouts.recovery\` if it needs longer`;
-    return [{ code: "silent-edge", text }];
+    return [{ code: "cut-short", text }];
   }
   const { faults, sequential } = workload.nemesis;
   const lateCount = records.filter(({ skipped }) => skipped === tooLate).length;
@@ -23,7 +23,7 @@ export function untestedEdges({ workload, topology, load }: RunEvidence): Vacuou
       ? "The application did not recover in time"
       : "Set a longer `duration`, or none";
     const text = `the load ended before ${lateCount} of the faults began. ${advice}`;
-    return [{ code: "not-started", text }];
+    return [{ code: "cut-short", text }];
   }
   return faults.flatMap(({ fault, parameters: { caller, callee } }) => {
     if (!traitsOf(fault).onEdge || workload.nemesis.swarm) return [];
