@@ -23,3 +23,33 @@ t.test("starting a node that is about to exit is not an error", async (t) => {
   });
   await t.resolves(node.start());
 });
+
+t.test("a restart policy covers an exit right after a heal", async (t) => {
+  let exit = (_: object): void => {};
+  const container = {
+    start: async () => {},
+    kill: async () => {},
+    wait: () =>
+      new Promise((resolve) => {
+        exit = resolve;
+      }),
+    logs: async () => Buffer.alloc(0),
+    inspect: async () => ({ State: { Running: false, Pid: 0 } }),
+  };
+  const pod = { node: "api", container, service: { restarts: "always" } } as unknown as Pod;
+  const exits: object[] = [];
+  const node = createNodeContainer(pod, {
+    onExit: (one) => exits.push(one),
+    isRestarted: false,
+    onStart: () => undefined,
+    watchOutput: null,
+  });
+
+  await node.start();
+  node.allowExit("memory limit", true);
+  node.allowExit("memory limit", false);
+  exit({ StatusCode: 1 });
+  await node.kill();
+
+  t.match(exits, [{ isStartedAgain: true }]);
+});

@@ -40,7 +40,7 @@ type Life = {
 export type NodeContainer = RealNode & {
   /**
    * While a cause such as `full disk` is allowed, an exit is not reported. That also holds for 10 s afterwards, unless the node
-   * restarts or `hasGrace` is false.
+   * restarts or `hasGrace` is false. That is the default under a restart policy, because nothing else would restart the service.
    */
   allowExit(cause: string, isAllowed: boolean, hasGrace?: boolean): void;
   /** Whether the latest process exited unexpectedly and is not restarted. */
@@ -133,7 +133,7 @@ export function createNodeContainer(
     ...(pod.service && { whyUnhealthy: createHealthCheck(pod) }),
     pid: () => pid,
     hasCrashed: () => life?.hasCrashed === true,
-    allowExit(cause, isAllowed, hasGrace = true) {
+    allowExit(cause, isAllowed, hasGrace = (pod.service?.restarts ?? "never") === "never") {
       exitCauses[isAllowed ? "add" : "delete"](cause);
       if (life) life.mayExitUntilMs = exitDeadline(exitCauses, hasGrace ? life.mayExitUntilMs : 0);
     },

@@ -1,6 +1,7 @@
 import t from "tap";
 import { byRole } from "./by-role.ts";
 import { type FailingRun, type Injection, injectionsOf } from "./failing-run.ts";
+import { systematicFaults } from "./fault-candidates.ts";
 
 function entryOf(injection: Partial<Injection>, ...faults: object[]) {
   const result = { nodes: ["n1", "n2", "n3", "n4", "n5"], zones: { a: ["n4", "n1"] } };
@@ -31,4 +32,28 @@ t.test("the times of injections do not include the warm-up", async (t) => {
   t.match(injectionsOf({ result, loadMs: 8000 } as unknown as FailingRun), [
     { fromMs: 3000, toMs: 4000 },
   ]);
+});
+
+t.test("a kill never becomes a graceful stop", async (t) => {
+  const entries = [{ fault: "kill", signal: "SIGTERM" }, { fault: "kill" }];
+
+  t.equal(entryOf({}, ...entries)["signal"], undefined);
+  t.equal(entryOf({ detail: { signal: "SIGTERM" } }, ...entries)["signal"], "SIGTERM");
+});
+
+t.test("the fault that coincides with an application's failed calls is tried first", async (t) => {
+  const kill = { fault: "kill", targets: ["api"], detail: {}, effective: true };
+  const faults = [1, 2, 3].map((at) => ({ ...kill, id: `kill-${at}`, injectedAt: at * 1e9 }));
+  const checks = [
+    {
+      checker: "eventually",
+      verdict: "invalid",
+      anomalies: [],
+      attribution: { faults: ["kill-1"] },
+    },
+  ];
+  const result = { nodes: ["api"], faults, checks };
+  const run = { workload: {}, result, anomalyNs: 9e9, loadMs: 8000 } as unknown as FailingRun;
+
+  t.equal(systematicFaults(run)[1]?.change, "only kill-1");
 });

@@ -59,7 +59,8 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
   const words = Object.entries({ ...detail, [fault === "crash" ? "step" : "point"]: point });
   const entry: Mapping = {
     fault,
-    ...without(source, ...timingKeys),
+    // The detail of a plain kill has no signal, so its source may be mistaken for a graceful stop.
+    ...without(source, ...timingKeys, "signal"),
     ...Object.fromEntries(words.filter(([, value]) => /string|boolean/.test(typeof value))),
   };
   if (traitsOf(fault).onEdge) return entry;

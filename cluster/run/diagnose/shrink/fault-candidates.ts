@@ -31,11 +31,14 @@ function suspectsOf(run: FailingRun): Injection[] {
   const lastMs = ({ toMs, effective }: Injection) => Math.min(toMs, endMs) / (effective ? 1 : 2);
   // A write that is lost early may be missed only by the final reads. Its acknowledgement is then the better clue.
   const firstMs = scheduleMs(run.result, namingAnomaly(run.result)?.core?.[0]?.callTime);
+  // An application is checked only at the end, long after the faults that hit the failed calls.
+  const blamed = run.result.checks.flatMap(({ attribution }) => attribution?.faults ?? []);
   const gapMs = (one: Injection) =>
     Math.min(endMs - lastMs(one), Math.max(one.fromMs - firstMs, firstMs - lastMs(one)));
   return injectionsOf(run)
     .filter(({ fromMs }) => fromMs <= endMs)
-    .sort((one, other) => gapMs(one) - gapMs(other) || other.fromMs - one.fromMs);
+    .sort((one, other) => gapMs(one) - gapMs(other) || other.fromMs - one.fromMs)
+    .sort((one, other) => Number(blamed.includes(other.id)) - Number(blamed.includes(one.id)));
 }
 
 /** No fault, then one, two and three of the closest faults, then more and more of them. */
