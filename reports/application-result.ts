@@ -8,14 +8,14 @@ export type Place =
 /** The number of effective faults of each kind. A kill with the stop signal counts as `restart`. */
 export type FaultTally = Readonly<Record<string, number>>;
 
-export type ServiceResult = {
+type ServiceResult = {
   readonly service: string;
   readonly faults: FaultTally;
   /** How often the service exited by itself and its restart policy started it again. */
   readonly exits: number;
 };
 
-export type EdgeResult = {
+type EdgeResult = {
   readonly caller: string;
   readonly callee: string;
   readonly faults: FaultTally;

@@ -212,6 +212,8 @@ export function keyOf(
   anomaly: Anomaly,
   { class: kind, culprit, rival }: AnomalyAnalysis,
 ): string | null {
+  // A custom call has a key even if its request does not use it.
+  if (anomaly.class !== undefined && culprit?.isCustom) return anomaly.key ?? null;
   return kind === "stuck" ? null : (anomaly.key ?? culprit?.key ?? rival?.key ?? null);
 }
 

@@ -42,6 +42,7 @@ import { attemptsOf, decisiveCopy } from "./values/resends.ts";
 
 const anomaliesMax = 20;
 const contextMax = 8;
+const rowsMax = 10;
 
 /** One anomaly with its surrounding operations, which the page shows in detail. */
 export type Focus = {
@@ -133,9 +134,12 @@ export function focuses(checks: readonly CheckerResult[], facts: RunFacts): Focu
     .toSorted((a, b) => Number(b === leading) - Number(a === leading))
     .flatMap((check) => variedFirst(check.anomalies).map((anomaly) => ({ check, anomaly })))
     .filter(({ anomaly }) => anomaly.kind !== "too-little");
-  // Crashes follow the first anomaly, so that no limit on the number of anomalies hides them.
+  // Crashes and the other checks of an application follow the first anomaly, so that no limit on the number of anomalies hides them.
   const crashes = found.filter(({ anomaly }) => anomaly.kind === "gave-up");
-  return [...new Set([...found.slice(0, 1), ...crashes, ...found])]
+  const suspects = found.filter(
+    (one) => one.check.attribution && one.anomaly === one.check.anomalies[0],
+  );
+  return [...new Set([...found.slice(0, 1), ...crashes, ...suspects, ...found])]
     .slice(0, anomaliesMax)
     .map(({ check, anomaly }) => focusOn(check, anomaly, facts));
 }
@@ -154,6 +158,8 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
   const shown = [...named, ...context.slice(0, contextMax)].sort(
     (a, b) => momentOf(a) - momentOf(b),
   );
+  // The checks of an application run long after the calls that failed.
+  const firstCall = check.attribution?.calls[0];
   const lettered = shown.filter((one) => named.includes(one));
   return {
     checker: checkName(check),
@@ -184,7 +190,11 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
         ? null
         : `No valid linearization: ${withClients(anomaly.reason)}.`,
     operation: operation ?? null,
-    at: explained.at ?? anomaly.time ?? null,
+    at:
+      explained.at ??
+      (firstCall && (explained.culprit?.call ?? firstCall.at)) ??
+      anomaly.time ??
+      null,
     operations: shown.map((one) => {
       const part =
         one.index === operation ? "culprit" : named.includes(one) ? "related" : "context";
@@ -262,6 +272,11 @@ function namedBy(anomaly: Anomaly, explained: Explained, lookup: Lookup): Paired
 function observedOf({ observed, time, kind }: Anomaly): string | null {
   if (observed === undefined) return null;
   if (kind === "logged-error") return observed;
+  // The output of a command can have hundreds of rows.
+  const rows = observed.split("\n");
+  if (rows.length > rowsMax)
+    return [...rows.slice(0, rowsMax), "… (more in result.json)"].join("\n");
+  if (kind === "custom" && time !== undefined) return observed;
   if (time === undefined) return inWords(observed);
   return `${observed.replace(/\.$/, "")}, ${atMoment(time, 3)}.`;
 }

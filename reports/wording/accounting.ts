@@ -26,14 +26,14 @@ export function describeAccounting(accounting: Accounting): string {
 }
 
 /** What a run's first check examined, and what became of the writes. Null for an older run. */
-export function describeCoverage({ checks, writes }: RunResult): string | null {
+export function describeCoverage({ checks, writes, exercised }: RunResult): string | null {
   if (writes === undefined) return null;
   const fates = writeFates
     .filter(([fate]) => writes[fate] > 0 || fate === "neverRead")
     .map(([fate, label]) => `${formatCount(writes[fate])} ${label}`);
   const first = checks.find(({ accounting }) => accounting !== undefined);
-  const examined = first?.accounting
-    ? `${describeExamined(first.accounting)} by ${first.checker}; `
-    : "";
-  return `${examined}writes: ${fates.join(", ")}`;
+  const examined = first?.accounting && `${describeExamined(first.accounting)} by ${first.checker}`;
+  // Lookups and commands examine the writes of an application, so reads say little about them.
+  if (exercised?.application) return examined ?? null;
+  return `${examined ? `${examined}; ` : ""}writes: ${fates.join(", ")}`;
 }

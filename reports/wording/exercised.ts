@@ -78,7 +78,7 @@ function describeUncheckedEnd({ interrupted, driver, verdict, checks }: RunResul
     return [
       ["Stopped", "by an interruption, so the verdict covers only what had happened by then"],
     ];
-  const isChecked = checks.some(({ checker }) => checker === "availability");
+  const isChecked = checks.some(({ checker }) => ["availability", "operations"].includes(checker));
   if (isChecked || driver === "sim" || verdict !== "valid") return [];
   return [
     [

@@ -8,7 +8,7 @@ import { placeName } from "./node-list.ts";
 export function suspectClause(attribution: Attribution | undefined): string {
   if (attribution === undefined || attribution.basis === "none") return "";
   const { suspect, places } = attribution;
-  if (suspect !== null) return `suspect: ${placeName(suspect)}`;
+  if (suspect !== null) return `the suspect is ${placeName(suspect)}`;
   return `no fault was active${places.length > 0 ? " during most of the failed calls" : ""}`;
 }
 
@@ -38,12 +38,12 @@ export function suspectView(attribution: Attribution, bands: readonly FaultBand[
 
 function reasonOf({ suspect, basis, faults, failed, places }: Attribution): string {
   if (basis === "none")
-    return "The failure has no time, because the check's output has no `unique` argument of a call.";
+    return "It is unknown which calls failed, because the check's output has none of their `unique` arguments.";
   const of = (count: number) => `${formatCount(count)} of ${plural(failed, "failed call")}`;
   const quiet = places.reduce((rest, { calls }) => rest - calls, failed);
   if (suspect === null)
     return `No fault was active ${basis === "calls" ? `during ${of(quiet)}` : "at the first failure"}.`;
-  const ids = firstFew(faults);
+  const ids = faults.length > 4 ? `${faults.length} of its faults` : faults.join(", ");
   const others = places.slice(1).map(({ place, calls }) => `${calls} near ${placeName(place)}`);
   if (quiet > 0) others.push(`${quiet} while no fault was active`);
   const rest = others.length === 0 ? "" : ` (others: ${firstFew(others)})`;

@@ -70,9 +70,9 @@ export function anomalyOf(
   }));
   const whenPresent = isAcknowledged(call) ? "wrong-final-state" : "half-done-call";
   return {
-    kind: isLost ? "lost-write" : "broken-invariant",
+    kind: isLost ? "lost-write" : "custom",
     class: isLost ? "lost-call" : whenPresent,
-    ...(key !== undefined && { key }),
+    ...(key !== undefined && lookup.request.includes(key) && { key }),
     time,
     operation: index,
     related: canBeLast(calls).flatMap((one) => (one === call ? [] : one.invocation.index)),

@@ -43,21 +43,25 @@ function arrange(cells: Cell[], side: number): void {
   for (const [at, cell] of cells.entries()) cell.row = at - (cells.length - 1) / 2;
 }
 
-/** A callee stands to the right of its callers, except on an edge that closes a cycle. */
+/** A callee stands to the right of its callers, except on an edge that closes a cycle or leads back to an entry. */
 function layersOf(names: readonly string[], edges: readonly Edge[]): Map<string, number> {
+  const calleesOf = (name?: string) => edges.flatMap((e) => (e.caller === name ? e.callee : []));
+  const callersOf = (name: string) => edges.flatMap((e) => (e.callee === name ? e.caller : []));
   const seen = new Set<string>();
   const order: string[] = [];
   const visit = (name: string): void => {
     if (seen.has(name)) return;
     seen.add(name);
-    for (const { caller, callee } of edges) if (caller === name) visit(callee);
+    calleesOf(name).forEach(visit);
     order.unshift(name);
   };
   names.forEach(visit);
-  const layers = new Map<string, number>();
-  for (const name of order) {
-    const callers = edges.flatMap((e) => (e.callee === name ? (layers.get(e.caller) ?? []) : []));
-    layers.set(name, name === names[0] ? 0 : 1 + Math.max(0, ...callers));
-  }
+  const layers = new Map(calleesOf(names[0]).map((entry) => [entry, 1]));
+  const layerOf = (name: string) => layers.get(name) ?? 0;
+  for (const name of order.filter((one) => one !== names[0] && !layers.has(one)))
+    layers.set(name, 1 + Math.max(0, ...callersOf(name).map(layerOf)));
+  // Nobody calls a worker, so it moves next to its callees.
+  for (const { caller } of edges.filter((edge) => callersOf(edge.caller).length === 0))
+    layers.set(caller, Math.max(layerOf(caller), Math.min(...calleesOf(caller).map(layerOf)) - 1));
   return layers;
 }

@@ -120,6 +120,8 @@ function Arrow({ route }: { route: readonly Cell[] }) {
   let [line, head] = ["", ""];
   for (const [at, next] of route.slice(1).entries()) {
     const [from, to] = [port(route[at] as Cell, next), port(next, route[at] as Cell)];
+    // An edge within one column turns around at its label.
+    if (route[0]?.column === route[2]?.column) (at === 0 ? from : to).y += at === 0 ? -8 : 8;
     const [middle, base] = [(from.x + to.x) / 2, to.x + 8 * to.side];
     line += `${line ? "L" : "M"}${from.x} ${from.y}C${middle} ${from.y} ${middle} ${to.y} ${base} ${to.y}`;
     head = `${to.x},${to.y} ${base},${to.y - 4} ${base},${to.y + 4}`;

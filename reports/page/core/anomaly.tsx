@@ -10,6 +10,7 @@ import { asSentence, formatKey, formatMoment, plural } from "../../wording/descr
 import { clientName } from "../../wording/notation.ts";
 import { Suspect } from "../application/suspect.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
+import { prose } from "../shared/prose.tsx";
 import { numeric, Table } from "../shared/table.tsx";
 import { Argument } from "../transactions/argument.tsx";
 import { CoreDrawing } from "./core-drawing.tsx";
@@ -51,8 +52,8 @@ export function AnomalySection(props: Props): VNode | null {
           <Pager focuses={focuses} position={position} onPosition={onPosition} />
         )}
       </div>
-      <p class="meaning">{focus.meaning}</p>
-      {position > 0 && <p>{asSentence(focus.sentence)}</p>}
+      <p class="meaning">{prose(focus.meaning)}</p>
+      {position > 0 && <p>{prose(asSentence(focus.sentence))}</p>}
       <RuleLine rule={focus.rule} />
       {focus.gap !== null && (
         <p class="rule gap">
@@ -74,7 +75,7 @@ export function AnomalySection(props: Props): VNode | null {
         </>
       )}
       {focus.story !== null && <StoryTable story={focus.story} />}
-      {focus.cycle.length <= timedCycleMax && (
+      {focus.cycle.length <= timedCycleMax && !(focus.suspect && focus.story) && (
         <CoreDrawing
           focus={focus}
           bands={bands}

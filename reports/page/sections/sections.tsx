@@ -181,7 +181,7 @@ export function Command({ command }: { command: string }): VNode {
   );
 }
 
-export function Checks({ result: { checks, writes } }: { result: RunResult }): VNode {
+export function Checks({ result: { checks, writes, exercised } }: { result: RunResult }): VNode {
   return (
     <Section id="checks" title="Checks">
       <Table head={["Check", "Verdict", "Summary", "Statistics", numeric("Duration")]}>
@@ -202,7 +202,7 @@ export function Checks({ result: { checks, writes } }: { result: RunResult }): V
           </tr>
         ))}
       </Table>
-      {writes && (
+      {writes && !exercised?.application && (
         <>
           <h3>Acknowledged writes</h3>
           <ul>

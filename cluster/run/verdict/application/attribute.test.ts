@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Anomaly, CheckedLog } from "porcupine-ts";
 import t from "tap";
 import { symptomsOf } from "../../../../reports/campaign/files/digest.ts";
+import { findingId, nameFinding } from "../../../../reports/campaign/findings/name-finding.ts";
 import { tableOf } from "../../../../reports/operations/table-builder.ts";
 import { suspectClause, suspectView } from "../../../../reports/wording/suspect.ts";
 import { addSecret } from "../../../interfaces/secrets.ts";
@@ -35,12 +36,16 @@ function attribute(anomaly: Anomaly, run = plain, logs: CheckedLog[] = []) {
 
 t.test("the suspect has the faults that coincide best with all failed calls", async (t) => {
   const cases: [string, number[], string][] = [
-    ["during a fault", [55], "suspect: api → db"],
-    ["queued work meets the next fault", [62], "suspect: worker → queue"],
-    ["the first call does not decide", [52, 64, 129], "suspect: worker → queue"],
-    ["a broken connection outlasts its fault", [111], "suspect: db"],
-    ["everything fails from some moment on", [20, ...range(104, 300)], "suspect: db"],
-    ["one of two replicas fails from then on", range(52, 150).map((n) => 2 * n), "suspect: db"],
+    ["during a fault", [55], "the suspect is api → db"],
+    ["queued work meets the next fault", [62], "the suspect is worker → queue"],
+    ["the first call does not decide", [52, 64, 129], "the suspect is worker → queue"],
+    ["a broken connection outlasts its fault", [111], "the suspect is db"],
+    ["everything fails from some moment on", [20, ...range(104, 300)], "the suspect is db"],
+    [
+      "one of two replicas fails from then on",
+      range(52, 150).map((n) => 2 * n),
+      "the suspect is db",
+    ],
     ["everything fails from the start", range(1, 300), "no fault was active"],
     ["a fault without traffic", [255], "no fault was active"],
     ["mostly without faults", [10, 55, 280], "no fault was active during most of the failed calls"],
@@ -65,6 +70,20 @@ t.test("an outage points to the fault at its start, and a crash to no later faul
   const detail = { kind: "exit", reason: "", isCorrupt: false } as const;
   const crash = attribute({ kind: "gave-up", time: 6.4e9, related: [], detail });
   t.same(crash.faults, ["refuse-requests-1"]);
+
+  const cut = ["api-1", "worker"].map((from) => ({ from, to: "db" }));
+  const edges = ["api", "worker"].map((caller) => ({ caller, callee: "db", perSecond: 9 }));
+  const exit: Anomaly = { kind: "gave-up", time: 5.5e9, nodes: ["worker"], related: [], detail };
+  const partition: Planned[] = [[5, "partition", "db", { effect: { cut } }]];
+  t.same(attribute(exit, applicationRun(partition, { edges })).suspect, {
+    caller: "worker",
+    callee: "db",
+  });
+  t.same(
+    attribute(exit, applicationRun(partition)).suspect,
+    { service: "worker" },
+    "without edges",
+  );
 });
 
 t.test("an invariant leads to calls through its values, or else to a silent edge", async (t) => {
@@ -89,4 +108,11 @@ t.test("log lines match whole values, and are capped, masked and escaped", async
   t.equal(first, "api | job_v2 ***\\u0007");
   t.match(long, /^db {2}\| …x{149} v2 y{145}…$/);
   t.same(rest, [...Array(5).fill("db  | ref=v2."), "3 more lines in logs/"]);
+});
+
+t.test("the classes of `eventually` are one finding", async (t) => {
+  const ids = ["lost-call", "half-done-call", "wrong-final-state"].flatMap((name) =>
+    nameFinding("app", [{ checker: "eventually", class: name, rule: null }]).map(findingId),
+  );
+  t.equal(new Set(ids).size, 1);
 });

@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { describeCall, describeResult, truncated } from "../../../../reports/wording/describe.ts";
 import { placeName } from "../../../../reports/wording/node-list.ts";
 import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { labelOf } from "../../../interfaces/topology.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { observedEdges, placesOf } from "./coverage.ts";
 import {
@@ -52,14 +53,17 @@ export function attributed(
   const texts = logs?.(Number.POSITIVE_INFINITY) ?? [];
   return checks.map((check) => {
     if (check.verdict !== "invalid" || check.anomalies.length === 0) return check;
-    const { votes, ...found } = blame(check, calls, windows);
+    // A partition acts on several places at once, so the service with the anomaly breaks the tie.
+    const service = labelOf(topology.roles, check.anomalies[0]?.nodes?.[0] ?? "") ?? "";
+    const own = windows.filter(({ place }) => Object.values(place).includes(service));
+    const { votes, ...found } = blame(check, calls, [...new Set([...own, ...windows])]);
     const examples = votes.slice(0, examplesMax).map((vote) => example(vote, table, texts));
     return { ...check, attribution: { ...found, failed: votes.length, calls: examples } };
   });
 }
 
 function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]): Blame {
-  const { kind, since, time, detail } = check.anomalies[0] ?? {};
+  const { kind, since, time, detail, nodes } = check.anomalies[0] ?? {};
   const single = (basis: Blame["basis"], window?: Window, failures: Failure[] = []): Blame => ({
     basis,
     suspect: window?.place ?? null,
@@ -71,7 +75,8 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
   if (time !== undefined && ["exit", "log", "assertion"].includes(detail?.kind ?? ""))
     return single("event", closest({ from: time, to: time }, begunBy(time)));
   const isOutage = kind === "stuck" && since !== undefined;
-  const failures = isOutage ? outageAt(since, calls) : failuresIn(check, calls);
+  const atNodes = calls.filter(({ node }) => node === undefined || (nodes?.includes(node) ?? true));
+  const failures = isOutage ? outageAt(since, atNodes) : failuresIn(check, calls);
   const streak = isOutage ? failures : finalStreak(failures, calls);
   const silencing = windows.filter(({ silences }) => silences);
   const first = streak[0]?.[0];

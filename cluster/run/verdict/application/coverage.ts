@@ -1,3 +1,4 @@
+import { linksIn } from "../../../../nemesis/effect.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type {
   ApplicationResult,
@@ -27,18 +28,16 @@ export function placesOf(
 ): Place[] {
   const edge = edgeOf(record);
   if (edge !== null) return [edge];
-  const { cut = [], slow = [], lossy = [], reset = [], degraded = [] } = record.effect;
-  const links = [...cut, ...slow, ...lossy, ...reset, ...degraded];
-  if (links.length > 0) {
-    const pairs = links.map(({ from, to }) => servicesOf([from, to], topology).sort().join());
-    return edges
-      .filter(({ caller, callee }) => pairs.includes([...new Set([caller, callee])].sort().join()))
-      .map(({ caller, callee }) => ({ caller, callee }));
-  }
+  const links = linksIn(record.effect) ?? [];
+  const pairs = links.map(({ from, to }) => servicesOf([from, to], topology).sort().join());
+  const crossed = edges.flatMap(({ caller, callee }) =>
+    pairs.includes([...new Set([caller, callee])].sort().join()) ? { caller, callee } : [],
+  );
+  if (crossed.length > 0) return crossed;
   // A fault without marks only affects client traffic.
   const isOnClients = Object.keys(record.effect).length === 0;
-  return servicesOf(record.targets, topology).map((service) =>
-    isOnClients ? { caller: clients, callee: service } : { service },
+  return servicesOf([...record.targets, ...links.map(({ from }) => from)], topology).map(
+    (service) => (isOnClients ? { caller: clients, callee: service } : { service }),
   );
 }
 

@@ -7,6 +7,7 @@ export type Call = {
   readonly from: number;
   to: number;
   isServed: boolean;
+  node?: string;
   readonly values: readonly string[];
 };
 
@@ -29,7 +30,12 @@ export function callsIn(ops: readonly Op[]): Call[] {
       const call = { op, from: op.time, to: op.time, isServed: false, values };
       calls.push(call);
       open.set(op.process, call);
-    } else Object.assign(open.get(op.process) ?? {}, { to: op.time, isServed: isServed(op) });
+    } else
+      Object.assign(open.get(op.process) ?? {}, {
+        to: op.time,
+        isServed: isServed(op),
+        node: op.node,
+      });
   }
   return calls;
 }
@@ -39,7 +45,9 @@ export function failuresIn({ anomalies, stats }: CheckerResult, calls: readonly 
   const named = anomalies.flatMap(({ operation, related }) => [operation, ...related]);
   // A check keeps only its first anomalies.
   const indexes = new Set([stats?.["failedCalls"] ?? named].flat());
-  const listed = calls.filter(({ op }) => indexes.has(op.index));
+  // An idempotent call is sent again, and the fault may have hit an earlier attempt.
+  const attempts = groupBy(calls, ({ op, values }) => (values[0] ? `${op.f} ${values}` : op));
+  const listed = attempts.filter((all) => all.some(({ op }) => indexes.has(op.index))).flat();
   const quoted = new Set(anomalies.flatMap(({ observed }) => observed?.match(uniqueValue) ?? []));
   const found =
     listed.length > 0 ? listed : calls.filter(({ values }) => values.some((v) => quoted.has(v)));
