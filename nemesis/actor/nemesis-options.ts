@@ -31,6 +31,8 @@ export type NemesisOptions = Requests & {
     /** Ends the load. */
     readonly onEnd: () => void;
   };
+  /** Whether each entry node of an application has served each of its operations since then. Asking sends them. */
+  readonly hasServedSince?: ((sinceNs: number) => boolean) | undefined;
   /** The source of the events that `when` and `until` wait for. */
   readonly events?: RunEvents | undefined;
   readonly rng: Rng;

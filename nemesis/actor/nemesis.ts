@@ -25,7 +25,7 @@ export class Nemesis {
   readonly roster: NemesisOptions["roster"];
   /** Present for an application. */
   readonly calls: Injector["calls"];
-  readonly #options: NemesisOptions;
+  #options: NemesisOptions;
   readonly #injector: Injector;
   /** The schedule that spans the whole load, or its latest round. */
   #whole: Schedule;
@@ -57,7 +57,8 @@ export class Nemesis {
   }
 
   /** Starts a held nemesis. The times of its schedule count from now. */
-  start(): void {
+  start(hasServedSince?: NemesisOptions["hasServedSince"]): void {
+    this.#options = { ...this.#options, hasServedSince };
     const { spec, durationMs, rng, clock } = this.#options;
     this.#whole.scope.stop(this.#whole.tree);
     this.#heldNs = clock.now() - this.#injector.startedNs;

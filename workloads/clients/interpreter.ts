@@ -25,7 +25,7 @@ export type Interpreter = {
   start(onEnd: () => void): void;
   /** Before `start`: runs the load until `stop`. */
   warmUp(onEnd: () => void): void;
-  /** Call it only while the other clients are idle. */
+  /** One call at a time. It may run beside the load, and `stop` does not end it. */
   serveEach(plan: ServeEachPlan): void;
   /** While this is on, no requests pile up behind a slow system. */
   backOff(isOn: boolean): void;
@@ -100,6 +100,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   const workers = withTwins(single, rng.fork("twins"));
   const load = new Load({ workload, nodes, workers, generator, clock, rng });
   const { threads } = load;
+  const pinned = new Map<NodeName, Worker>();
   let running: Loop = load;
 
   /** Each thread runs the operations that are chosen for it, until none is left. */
@@ -130,13 +131,8 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
 
   return {
     start: (onEnd) => load.start(onEnd),
-    warmUp: (onEnd) => {
-      running = load;
-      load.warmUp(onEnd);
-    },
-    serveEach: (plan) => {
-      running = serveEach({ ...workload, workers, generator, clock, nodes }, plan);
-    },
+    warmUp: (onEnd) => load.warmUp(onEnd),
+    serveEach: (plan) => serveEach({ ...workload, workers, pinned, generator, clock, nodes }, plan),
     backOff: (isOn) => {
       load.backsOff = isOn;
       hasBackedOff ||= isOn;

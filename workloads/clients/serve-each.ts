@@ -1,7 +1,6 @@
 import { isServed } from "porcupine-ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { OperationSpec } from "../operation-spec.ts";
-import type { Loop } from "./closed-loop.ts";
 import type { Generator } from "./generator.ts";
 import type { Worker, Workers } from "./workers.ts";
 
@@ -22,6 +21,8 @@ export type ServeEachPlan = {
 
 type Clients = {
   readonly workers: Workers;
+  /** The threads of earlier calls, by node. */
+  readonly pinned: Map<NodeName, Worker>;
   readonly generator: Generator;
   readonly clock: Clock;
   readonly nodes: readonly NodeName[];
@@ -34,17 +35,17 @@ const retryMs = 200;
  * Sends each operation to each node until it is served. It uses pinned clients, because the regular ones move away from a broken
  * node. The last round starts after the limit, so that one operation's timeouts cannot use up the time of another.
  */
-export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachPlan): Loop {
-  const { workers, generator, clock, nodes, operations } = clients;
+export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachPlan): void {
+  const { workers, pinned, generator, clock, nodes, operations } = clients;
   const names = [...new Set(operations.map(({ f }) => f))];
   const all: Demand[] = nodes.flatMap((node) => names.map((f) => ({ f, node, isServed: false })));
   let active = nodes.length;
-  let isStopped = false;
   const openAt = ({ team }: Worker) =>
     all.filter((one) => one.node === team.home && !one.isServed && isOwed(one, all));
 
-  function send(worker: Worker, [demand, ...rest]: readonly Demand[], isLast: boolean): void {
-    if (demand !== undefined && !isStopped) {
+  function send(worker: Worker, round: readonly Demand[], isLast: boolean): void {
+    const [demand, ...rest] = round.filter((one) => isOwed(one, all));
+    if (demand !== undefined) {
       const mix = operations.filter(({ f }) => f === demand.f);
       // The generator may substitute an operation that has to come first.
       workers.perform(worker, generator.next(worker, mix), (_worker, { f }, completion) => {
@@ -53,7 +54,7 @@ export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachP
           Object.assign(tried, { isServed: isServed(completion), error: completion.error });
         send(worker, rest, isLast);
       });
-    } else if (!isLast && !isStopped && openAt(worker).length > 0) {
+    } else if (!isLast && openAt(worker).length > 0) {
       clock.setTimer(retryMs, () => send(worker, openAt(worker), isDue()));
     } else if (--active === 0) {
       generator.replaceBlocked();
@@ -63,12 +64,8 @@ export function serveEach(clients: Clients, { isDue, isOwed, onEnd }: ServeEachP
 
   const group = { name: "", clients: 1, clientsMax: 1, route: "pinned", operations } as const;
   for (const home of nodes) {
-    const worker = workers.add({ group, home });
+    const worker = pinned.get(home) ?? workers.add({ group, home });
+    pinned.set(home, worker);
     clock.setTimer(0, () => send(worker, openAt(worker), false));
   }
-  return {
-    stop: () => {
-      isStopped = true;
-    },
-  };
 }

@@ -44,15 +44,17 @@ export function* drainAndCheck(
   const drain = yield* untilDrained(options, stage, excuse);
   const invariants: CommandRecord[] = [];
   const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
+  const catchUp = startDeadline(options, drain.limitMs);
+  // Without `drained`, an invariant may be the only sign of a job that waits for its redelivery.
+  const mayCatchUp = stage === "end" && drained.length === 0 && drain.outcome === "drained";
+  const mustRetry = (records: readonly CommandRecord[]): boolean =>
+    records.every((one) => one.error || holds(one))
+      ? records.some(({ error }) => error) && !retries.isDue()
+      : mayCatchUp && !catchUp.isDue();
   for (const check of checks) {
     if (!isOver()) onProgress?.(`checking ${printable(check.name)}`);
     let records = yield* runAll(options, [check]);
-    // A retry must not replace one replica's wrong output.
-    while (
-      records.some(({ error }) => error) &&
-      records.every((one) => one.error || holds(one)) &&
-      !retries.isDue()
-    ) {
+    while (mustRetry(records)) {
       yield* sleep(pollMs);
       records = yield* runAll(options, [check]);
     }

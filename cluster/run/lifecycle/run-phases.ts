@@ -14,7 +14,7 @@ import { withTimestamps } from "./clients-and-nemesis.ts";
 import { drainAndCheck } from "./drain.ts";
 import type { PhasesOptions } from "./phases-options.ts";
 import { runLoadPhases } from "./run-load-phases.ts";
-import { recover, warmUp } from "./warm-up.ts";
+import { probeService, recover, warmUp } from "./warm-up.ts";
 
 export type Phases = {
   /** Call once `isOver` is true. No new operation starts, and those in flight end. */
@@ -39,7 +39,6 @@ export function runPhases(given: PhasesOptions, done: () => void): Phases {
   function* run(): Routine {
     const served = topologyOf(options).application && (yield* warmUp(options));
     if (served === null) return done();
-    if (served !== undefined) actors.nemesis.start();
     const { calls } = actors.nemesis;
     current = runFromLoad(options, served, () => (calls ? calls.record("end", done) : done()));
   }
@@ -60,6 +59,7 @@ function runFromLoad(
   const { actors, workload, clock, isOver, onProgress, extendLoad = (next) => next() } = options;
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
+  const probe = served && probeService(options, served);
   let endSettling: (() => void) | undefined;
   let isLoading = true;
   let endPhases: (() => void) | undefined;
@@ -70,6 +70,7 @@ function runFromLoad(
     endPhases?.();
     onProgress?.("healing all faults");
     yield* resultOf((next) => nemesis.stop(next));
+    if (probe) yield* probe.stop();
     actors.events.stop();
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
@@ -118,6 +119,7 @@ function runFromLoad(
     const timer = clock.setTimer(ms, endSettling);
   }
 
+  if (probe) nemesis.start(probe.hasServedSince);
   interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
   const { phases } = workload;
   if (phases !== undefined) endPhases = runLoadPhases({ actors, phases, clock, onProgress });

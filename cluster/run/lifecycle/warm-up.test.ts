@@ -89,6 +89,28 @@ t.test("every entry node must serve every operation again within the limit", asy
   );
 });
 
+t.test("no restart follows a fault that broke one operation at one replica", async (t) => {
+  const faults = ["pause", "kill"].map((fault) => ({ fault, nodes: ["n3"], for: "4s" }));
+  const until = (endMs: number) =>
+    run(
+      {
+        hangs: ({ f }, nowMs, kills, home) =>
+          f === "read" && home === "n3" && nowMs > 8000 && nowMs < endMs && kills === 0,
+      },
+      { duration: undefined, nemesis: { sequential: true, faults } },
+    );
+
+  t.equal(until(20_000).verdict, "valid");
+  t.match(until(Infinity).sentence, /^No recovery: .*read at n3/);
+});
+
+t.test("without `drained`, an invariant has `timeouts.drain` to become true", async (t) => {
+  const until = (endMs: number) =>
+    run({ command: (_, nowMs) => ({ output: nowMs > 8000 && nowMs < endMs ? "v7" : "" }) });
+
+  t.same([until(70_000).verdict, until(90_000).verdict], ["valid", "invalid"]);
+});
+
 t.test("many short faults without any service raise no alarm", async (t) => {
   const faults = [{ fault: "pause", nodes: "all", every: "1500ms..4s", for: "1s" }];
   const { sentence, records } = run(

@@ -47,6 +47,43 @@ export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | nul
   return hasPassed ? served : null;
 }
 
+export type ServiceProbe = {
+  /** Whether each entry node has served each of its operations since then. If not, it starts sending them. */
+  hasServedSince(sinceNs: number): boolean;
+  /** Returns when nothing is in flight. */
+  stop(): Routine;
+};
+
+/** For use between faults. The load alone could take long to send a rare operation to every replica. */
+export function probeService(options: PhasesOptions, served: readonly Demand[]): ServiceProbe {
+  let servedNs = Number.NEGATIVE_INFINITY;
+  let isSending = false;
+  let isStopped = false;
+  return {
+    hasServedSince(sinceNs) {
+      if (servedNs >= sinceNs || isSending) return servedNs >= sinceNs;
+      isSending = true;
+      options.actors.interpreter.serveEach({
+        isDue: () => false,
+        isOwed: (demand) => !isStopped && isAmong(served, demand),
+        onEnd: () => {
+          isSending = false;
+          servedNs = sinceNs;
+        },
+      });
+      return false;
+    },
+    *stop() {
+      isStopped = true;
+      while (isSending) yield* sleep(100);
+    },
+  };
+}
+
+function isAmong(demands: readonly Demand[], { f, node }: Demand): boolean {
+  return demands.some((one) => one.f === f && one.node === node);
+}
+
 /** After the last heal: whether the application serves everything again that it `served` in the warm-up. */
 export function* recover(
   options: PhasesOptions,
@@ -57,9 +94,7 @@ export function* recover(
     withinMs,
     unserved,
     excuse = unhealed,
-  } = yield* untilServed(options, ({ f, node }) =>
-    served.some((one) => one.f === f && one.node === node),
-  );
+  } = yield* untilServed(options, (demand) => isAmong(served, demand));
   const line: ServedLine = { withinMs, unserved, excuse };
   if (!options.isOver()) options.actors.recorder.record(nemesisLine("recovered", line));
   return unserved.length === 0;
@@ -67,14 +102,15 @@ export function* recover(
 
 function* untilServed(
   options: PhasesOptions,
-  isOwed: ServeEachPlan["isOwed"],
+  isWanted: ServeEachPlan["isOwed"],
 ): Routine<ServedLine & { served: Demand[] }> {
   const { interpreter, recoveryMs: withinMs } = options.actors;
   const deadline = startDeadline(options, withinMs);
+  const isOwed: typeof isWanted = (one, all) => !options.isOver() && isWanted(one, all);
   const all = yield* resultOf<readonly Demand[]>((onEnd) =>
     interpreter.serveEach({ ...deadline, isOwed, onEnd }),
   );
-  const unserved = options.isOver() ? [] : all.filter((one) => !one.isServed && isOwed(one, all));
+  const unserved = all.filter((one) => !one.isServed && isOwed(one, all));
   const excuse = unserved.length === 0 ? undefined : stallExcuse(deadline);
   return { withinMs, unserved, excuse, served: all.filter(({ isServed }) => isServed) };
 }

@@ -106,7 +106,9 @@ export class Pacer {
       const leader = leadership.leaderAt(scope.nowNs());
       if (leader === null || leadership.isDivided)
         this.#pending.unshift(...this.#forEachLeader(this.#pending.splice(0, 1)));
-      if (waitsForWriters) this.#writers = leadership.writersSince(healedNs);
+      // The regular clients of an application may have left a replica that `hasServedSince` still reaches.
+      if (waitsForWriters && !scope.options.hasServedSince)
+        this.#writers = leadership.writersSince(healedNs);
       const seat = leadership.targets().find(({ name }) => name === this.#pending[0]?.seat);
       for (const { seat: name } of this.#pending) if (name !== undefined) this.#tried.add(name);
       const limitMs = this.#limitMs(entry, seat);
@@ -177,11 +179,16 @@ export class Pacer {
       (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
     const { calls } = scope.injector;
     yield* this.#poll(isRecovered, untilMs);
+    const isWhole = (): boolean =>
+      scope.options.hasServedSince?.(sinceNs) !== false && isRecovered();
+    // Asking now lets the operations run during the healthy time.
+    isWhole();
     if (calls === undefined) yield* sleep(healthyMs);
     else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latestId });
-    yield* this.#poll(isRecovered, untilMs);
+    yield* this.#poll(isWhole, untilMs);
+    const hasTimedOut = !isWhole() && untilMs < this.#endMs;
     // A later restart would repair a client that never reconnects, and hide the bug.
-    if (calls !== undefined && (calls.hasBrokenEdge || !isRecovered())) {
+    if (calls !== undefined && (calls.hasBrokenEdge || hasTimedOut)) {
       this.#load.onEnd();
       yield* resultOf(() => undefined);
     }
