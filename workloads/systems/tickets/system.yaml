@@ -1,0 +1,35 @@
+system: tickets
+summary: a ticket shop with an API, a worker, a payment provider, PostgreSQL and Redis
+compose: ./compose.yaml
+entry: api:8080
+services:
+  postgres: { survives: [kill] }
+operations:
+  book:
+    args: { ref: unique, seats: 1..4 }
+    http: POST /bookings
+    body: "${value}"
+    idempotent: true
+    eventually: { http: "GET /bookings/${value.ref}", expect: "${body.tickets === value.seats}" }
+  rename:
+    args: { title: unique }
+    http: PUT /shows/${key}
+    body: "${value}"
+    eventually: { http: "GET /shows/${key}", expect: "${body.title === value.title}" }
+  browse:
+    readOnly: true
+    http: GET /shows/${key}
+    ok: "${status === 200 || status === 404}"
+drained:
+  - { in: postgres, run: "psql -Atc 'SELECT count(*) FROM outbox'", expect: "0" }
+  - { in: redis, run: redis-cli xlen jobs, expect: "0" }
+check:
+  - name: no seat sold twice
+    in: postgres
+    run: psql -Atc 'SELECT array_agg(ref) FROM tickets GROUP BY seat HAVING count(*) > 1'
+    expect: empty
+  - name: nobody charged twice
+    in: payments
+    run: cut -f1 /tmp/charges | sort | uniq -d
+    expect: empty
+timeouts: { call: 1s, drain: 10s, recovery: 15s }
