@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { accusedSeeds } from "../../../checker/testing/transactions/accused-seeds.ts";
 import { compareWithSearch } from "../../../checker/testing/transactions/compare-with-search.ts";
 import type { RunResult } from "../../../reports/result.ts";
+import { applicationChecks } from "./applications.ts";
 import { labChecks } from "./labs.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
 import { systemChecks } from "./system-truths.ts";
@@ -16,6 +17,7 @@ const bugRuns = 5;
 export const checks: Checks = [
   ...systemChecks,
   ...topologyChecks,
+  ...applicationChecks,
   ...labChecks,
   ["planted/M20", (folder) => checkPlantedBug(folder, "M20")],
   ["planted/M28", (folder) => checkPlantedBug(folder, "M28")],

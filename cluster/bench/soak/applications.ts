@@ -1,0 +1,57 @@
+import { join } from "node:path";
+import type { RunResult } from "../../../reports/result.ts";
+import { placeName } from "../../../reports/wording/node-list.ts";
+import { type Checks, check, runAndPrint } from "./requirements.ts";
+
+/** For each bug of the example, the edges and services whose faults can trigger it. */
+const triggers: Readonly<Record<string, readonly string[]>> = {
+  "publish-after-commit": ["api → redis", "api → postgres", "api", "redis"],
+  "early-ack": ["worker → payments", "worker → postgres", "worker", "payments", "postgres"],
+  "unsafe-handler": ["worker → postgres", "worker → redis", "worker"],
+  "unsafe-retry": ["worker → payments"],
+  "lost-invalidation": ["api → redis", "api → postgres", "api", "redis"],
+  "no-reconnect": ["api → redis", "worker → redis", "redis"],
+};
+
+export const applicationChecks: Checks = [
+  ["application/correct", checkCorrect],
+  ...Object.keys(triggers).map((bug): Checks[number] => [
+    `application/${bug}`,
+    (folder) => checkBug({ folder, bug }),
+  ]),
+];
+
+type Series = { readonly folder: string; readonly bug: string };
+
+async function runSeeds({ folder, bug }: Series, count: number): Promise<RunResult[]> {
+  // Each part has its own process.
+  process.env["BUG"] = bug;
+  const results = [];
+  for (let seed = 1; seed <= count; seed++) {
+    const flags = ["--seed", String(seed), "--out", join(folder, String(seed))];
+    const args = ["run", "workloads/systems/tickets/system.yaml", ...flags];
+    results.push(await runAndPrint(`seed ${seed}`, args));
+  }
+  return results;
+}
+
+async function checkCorrect(folder: string): Promise<void> {
+  const results = await runSeeds({ folder, bug: "none" }, 10);
+  const valid = results.filter(({ verdict }) => verdict === "valid").length;
+  check(`${valid} of ${results.length} runs are valid`, valid === results.length);
+}
+
+async function checkBug(series: Series): Promise<void> {
+  const places = triggers[series.bug] ?? [];
+  const results = await runSeeds(series, 5);
+  const found = results.filter(
+    (result) => result.verdict === "invalid" && places.includes(suspectOf(result)),
+  ).length;
+  console.log(`suspects: ${results.map(suspectOf).join(", ")}`);
+  check(`${found} of ${results.length} runs are invalid at ${places.join(" or ")}`, found >= 4);
+}
+
+function suspectOf({ checks }: RunResult): string {
+  const [suspect] = checks.flatMap(({ attribution }) => attribution?.suspect ?? []);
+  return suspect === undefined ? "none" : placeName(suspect);
+}
