@@ -149,7 +149,7 @@ function judge(evidence: Evidence, line: Op): CheckResult {
     const text = `${plural(wrong.length, "object")} did not settle: ${anomalies[0]?.reason}`;
     return { ...result("invalid", text), anomalies, stats: { stage, failedCalls } };
   }
-  const why = excuse ?? "the system was still making progress. Raise the limit";
+  const why = excuse ?? "the system was still making progress. Raise the limit, or lower `rate`";
   if (wrong.length > 0) return result("unknown", `${missed}, but ${why}`);
   if (unsettled[0]) return result("unknown", `${missed}: ${findDoubt(unsettled[0], working)}`);
   const unseen = accounting.skipped[notLookedUp];

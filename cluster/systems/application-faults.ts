@@ -3,8 +3,12 @@ import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import { callDefaultMs } from "./timeouts.ts";
 
-/** Workers must keep up. With a backlog, a fault would hit calls from long before it. */
-export const applicationRatePerSecond = 40;
+/**
+ * Workers must keep up with the rate, or a fault would hit calls from long before it. Few, patient clients slow down with the
+ * application. More clients would fill its queue with abandoned requests, so that it could never recover.
+ */
+export const applicationLoad = { rate: "40/s", clients: 10, clientsMax: 10 } as const;
+export const applicationOperationMs = 5000;
 
 /** Time for a caller to act on its timeout. */
 const marginMs = 500;

@@ -2,6 +2,7 @@ import { nodesMax } from "../../workloads/reader/registries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
+import { applicationOperationMs } from "./application-faults.ts";
 import { convertCommandChecks } from "./command-checks.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { type Context, Converter } from "./converter.ts";
@@ -50,8 +51,12 @@ export function convertSystem(
     customOperations: convertCustomOperations(written, context),
     commandChecks: convertCommandChecks(written, context),
     ...parseGuarantees(written),
+    rate: written.rate,
     timeouts: {
-      ...(written.application && { recoveryMs: recoveryDefaultMs }),
+      ...(written.application && {
+        recoveryMs: recoveryDefaultMs,
+        operationMs: applicationOperationMs,
+      }),
       ...parseTimeouts(written.timeouts, compose),
     },
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),

@@ -7,7 +7,7 @@ import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration } from "../../workloads/yaml/units.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
-import { applicationFaults, applicationRatePerSecond, promisedWith } from "./application-faults.ts";
+import { applicationFaults, applicationLoad, promisedWith } from "./application-faults.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -141,8 +141,9 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
         ?.join("-") ?? "default",
     system: name,
     ...(model !== null && { model }),
-    ...(topology.application && { rate: `${applicationRatePerSecond}/s` }),
+    ...(topology.application && applicationLoad),
     ...(ratePerSecond !== undefined && { rate: `${ratePerSecond}/s` }),
+    ...(system.rate !== undefined && { rate: system.rate }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
     nemesis: {

@@ -134,6 +134,7 @@ export type SystemConfig = MembershipConfig & {
   readonly maxValueSize?: number | string;
   readonly failover?: boolean;
   readonly restartAll?: boolean;
+  readonly rate?: string;
   readonly timeouts?: TimeoutsConfig;
   readonly headers?: TemplatesConfig;
   readonly auth?: Omit<RequestConfig, "tcp"> & { readonly token: string };

@@ -11,6 +11,7 @@ import {
   key,
   mapping,
   oneOf,
+  rate,
   type Schema,
   sentence,
   when,
@@ -209,6 +210,11 @@ const requiredKeys = {
   part: [],
 } as const;
 
+const rateKey = key(
+  rate,
+  "The operations per second of the default run. Default: `40/s` for an application, and otherwise set by the model.",
+);
+
 /** JSON Schema (draft 7) of a system file. */
 export function systemSchema(
   models: Iterable<string>,
@@ -259,6 +265,7 @@ export function systemSchema(
       leader,
       "A request that reports whether a node is the leader. A client program reports this with its `status` operation instead. Without either, the default run infers the leader from which node accepts writes.",
     ),
+    rate: rateKey,
     timeouts: key(timeoutsSchema, "Time limits for a slow system, each from 1ms to 24h."),
     model: key(
       modelSchema(models),

@@ -131,6 +131,8 @@ export type System = NamedNodes & {
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
   readonly valueBytesMax: number;
+  /** The rate of the default run, such as `10/s`. */
+  readonly rate?: string | undefined;
   readonly timeouts: Timeouts;
   /** Null: a node is ready as soon as it responds. */
   readonly ready: ReadyProbes | null;

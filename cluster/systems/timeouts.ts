@@ -44,7 +44,7 @@ const keys = {
   ),
   operation: key(
     duration,
-    "The limit for one client operation, unless the workload sets `timeout`. It also raises the limits for status requests and for operations during startup. Default: `1s`.",
+    "The limit for one client operation, unless the workload sets `timeout`. It also raises the limits for status requests and for operations during startup. Default: `1s`, or `5s` for an application.",
   ),
   recovery: key(
     duration,

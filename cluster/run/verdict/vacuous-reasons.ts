@@ -53,7 +53,13 @@ export function timelineOf(options: VacuousOptions): Run {
 
 type Window = { readonly record: FaultRecord; readonly from: number; readonly to: number };
 /** `okAt` is null when the operation did not end `ok`. */
-type Call = { readonly isRead: boolean; readonly at: number; okAt: number | null; error?: string };
+type Call = {
+  readonly isRead: boolean;
+  readonly at: number;
+  okAt: number | null;
+  endAt: number;
+  error?: string;
+};
 export type Run = VacuousOptions & {
   readonly windows: readonly Window[];
   readonly outages: readonly Outage[];
@@ -232,10 +238,16 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
 }
 
 /** No operation was invoked during a fault that lasted at least a second. */
-export function noOperations({ calls }: Run, checked: readonly Window[]): VacuousReason[] {
-  // A fault on an edge is proven by the calls that it affected.
+export function noOperations(
+  { calls, topology }: Run,
+  checked: readonly Window[],
+): VacuousReason[] {
+  // All clients of an application may be waiting for the service that the fault has hit.
   return checked
-    .filter(({ record }) => !traitsOf(record.fault).onEdge)
+    .filter(
+      ({ from }) =>
+        !(topology.application && calls.some(({ at, endAt }) => at <= from && from <= endAt)),
+    )
     .filter(({ from, to }) => to - from >= windowMinNs)
     .filter((window) => !calls.some(({ at }) => isWithin(at, window)))
     .map(({ record, from, to }) => {
@@ -349,12 +361,13 @@ function pairCalls(ops: readonly Op[]): Call[] {
     const { process, type, time, error } = op;
     if (process === "nemesis") continue;
     if (type === "invoke") {
-      const call = { isRead: isReadOnly(op), at: time, okAt: null };
+      const call = { isRead: isReadOnly(op), at: time, okAt: null, endAt: time };
       openByProcess.set(process, call);
       calls.push(call);
       continue;
     }
     const call = openByProcess.get(process);
+    if (call !== undefined) call.endAt = time;
     if (type === "ok" && call !== undefined) call.okAt = time;
     else if (error !== undefined && call !== undefined) call.error = error;
     openByProcess.delete(process);

@@ -189,6 +189,8 @@ export class Pacer {
     const hasTimedOut = !isWhole() && untilMs < this.#endMs;
     // A later restart would repair a client that never reconnects, and hide the bug.
     if (calls !== undefined && (calls.hasBrokenEdge || hasTimedOut)) {
+      // As in the first pass, the remaining faults count as skipped.
+      this.#pass = 1;
       this.#load.onEnd();
       yield* resultOf(() => undefined);
     }
