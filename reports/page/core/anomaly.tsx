@@ -62,7 +62,6 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
-      {focus.suspect && <Suspect suspect={focus.suspect} onSelect={onSelect} />}
       {focus.details !== null && <pre class="last-lines">Details: {focus.details}</pre>}
       {focus.logged !== null && <LogExcerpt logged={focus.logged} />}
       {focus.lastLines.length > 0 && (
@@ -75,6 +74,7 @@ export function AnomalySection(props: Props): VNode | null {
         </>
       )}
       {focus.story !== null && <StoryTable story={focus.story} />}
+      {focus.suspect && <Suspect suspect={focus.suspect} onSelect={onSelect} />}
       {focus.cycle.length <= timedCycleMax && !(focus.suspect && focus.story) && (
         <CoreDrawing
           focus={focus}
