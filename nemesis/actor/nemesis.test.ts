@@ -18,6 +18,8 @@ t.test("every type of fault takes effect and is fully healed at the end", async 
     const records = run.finish();
 
     for (const kind of [...faults.keys()].filter((kind) => !beyond.has(kind))) {
+      // These need an application, which leaves/pace-edges.test.ts has.
+      if (faults.get(kind)?.onEdge) continue;
       const own = records.filter(({ fault }) => fault === kind);
       t.ok(
         own.some(({ effective }) => effective === true),

@@ -9,6 +9,7 @@ function isMadeUp(planned: string, added: string): boolean {
     return { record, from: at * 2e9, to: at * 2e9 + 1e9 };
   });
   const run = {
+    topology: { groups: [] },
     windows,
     records: windows.map(({ record }) => record),
     calls: windows.flatMap(({ record, from }) => (record.id === "s" ? [] : { at: from })),

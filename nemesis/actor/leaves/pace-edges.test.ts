@@ -1,7 +1,7 @@
 import t from "tap";
 import { oneGroup } from "../../../cluster/interfaces/topology.ts";
 import type { FaultSpec } from "../../plan/nemesis-spec.ts";
-import { beginRun } from "../../testing/begin-run.ts";
+import { beginRun, faults as known } from "../../testing/begin-run.ts";
 import { fiveServices } from "../../testing/fake-calls.ts";
 import { fiveNodes } from "../../testing/fake-cluster.ts";
 import { Leadership } from "../../verdict/leadership.ts";
@@ -36,6 +36,16 @@ t.test("an entry repeats for each matching edge", async (t) => {
     "lose-responses worker → queue",
     "kill-caller worker → queue",
   ]);
+});
+
+t.test("every fault on edges takes effect and is fully healed at the end", async (t) => {
+  const names = [...known.values()].filter(({ onEdge }) => onEdge).map(({ name }) => name);
+  const run = begin(names.map((name) => [name, { callee: "queue" }]));
+  t.same(
+    hits(run),
+    names.map((name) => `${name} worker → queue`),
+  );
+  t.ok(names.length > 0 && run.cluster.isWhole());
 });
 
 t.test("excluded services and data stores are spared", async (t) => {
