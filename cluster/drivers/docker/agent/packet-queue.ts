@@ -5,7 +5,8 @@ import { headBytes } from "./tcp-segment.ts";
 
 // The kernel passes packets that match an NFQUEUE rule to a netlink socket, and holds each until it gets a verdict
 // (linux/netfilter/nfnetlink_queue.h). Node cannot open such a socket, so Perl, which Debian always has, relays the messages.
-// Outgoing messages are padded to one length, so that each is written whole.
+// Outgoing messages are padded to one length, so that each is written whole. Incoming ones are padded to a multiple of four
+// bytes, which the kernel omits after a packet that is shorter than `headBytes`.
 
 const sentBytes = 80;
 const relay = `
@@ -18,7 +19,7 @@ if ($reader) {
 } else {
   for (;;) {
     my $size = sysread(N, my $got, 65536);
-    if (defined $size) { syswrite(STDOUT, $got) } elsif ($! != 105) { die "cannot read the packet queue: $!\\n" }
+    if (defined $size) { syswrite(STDOUT, pack("a* x!4", $got)) } elsif ($! != 105) { die "cannot read the packet queue: $!\\n" }
   }
 }`;
 
