@@ -132,7 +132,13 @@ for (const [name, source] of Object.entries(engineFolders)) {
     });
     const id = `copy-test-${process.pid}`;
     t.teardown(() => removeBoot(engine, id).then(() => undefined));
-    const plan = { boot: id, network: "none", labels: { [bootLabel]: id }, publishOn: "127.0.0.1" };
+    const plan = {
+      boot: id,
+      network: "none",
+      labels: { [bootLabel]: id },
+      publishOn: "127.0.0.1",
+      topology: {},
+    };
     const image = await ensureNodeImage(engine, {}, progress);
 
     const launcher = await startClientContainer(engine, plan as unknown as PodPlan, {
