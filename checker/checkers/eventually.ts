@@ -11,7 +11,7 @@ import {
   type Standing,
   standingOf,
 } from "./evidence/lookups.ts";
-import { anomalyOf, failedCall, findDoubt, type LookedUp } from "./evidence/unsettled-objects.ts";
+import { anomalyOf, failedCalls, findDoubt, type LookedUp } from "./evidence/unsettled-objects.ts";
 
 /**
  * Checks that each object ends in the state that one of its last calls expects. The run evaluates the expressions, and records
@@ -33,6 +33,10 @@ export const checker: Checker = {
     "half-done-call": {
       title: "Half-done call",
       meaning: "A call with an unknown outcome ended up neither complete nor absent.",
+    },
+    "rejected-call-applied": {
+      title: "Rejected call applied",
+      meaning: "The system rejected a call, but the call took effect.",
     },
     "wrong-final-state": {
       title: "Wrong final state",
@@ -68,10 +72,11 @@ type Drain = {
 };
 
 type Evidence = {
-  readonly rules: LookupsLine["rules"];
   readonly unsettled: readonly LookedUp[];
   /** The operations whose `expect` was true at least once. */
   readonly working: ReadonlySet<string>;
+  /** An operation without `part` whose calls add up, and of which one is missing. */
+  readonly needsPart: string | undefined;
   /** Why each call was skipped, or null if it was examined. */
   readonly reasons: ReadonlyMap<RecordedCall, string | null>;
 };
@@ -97,18 +102,26 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   const reasons = new Map<RecordedCall, string | null>();
   for (const call of all.values()) reasons.set(call, whyNoLookup(call, rules, ops.length));
   const unsettled: LookedUp[] = [];
+  const cumulative = new Set(lookups.flatMap((one) => one.cumulative ?? []));
+  let needsPart: string | undefined;
   for (const lookup of new Map(lookups.map((one) => [one.request, one])).values()) {
-    const object = { lookup, calls: callsAt(lookup.calls), others: callsAt(lookup.others) };
+    const [others, rejected] = [callsAt(lookup.others), callsAt(lookup.rejected)];
+    const object = { lookup, calls: callsAt(lookup.calls), others, rejected, rules };
+    needsPart ??= object.calls
+      .filter(isAcknowledged)
+      .map(({ invocation }) => invocation)
+      .find(({ f, index }) => cumulative.has(f) && !lookup.holds.includes(index))?.f;
     const standing = standingOf(lookup, object.calls, rules);
     if (standing === "unsettled") unsettled.push(object);
-    const reason = whySkipped(object, standing, rules);
+    const reason = whySkipped(object, standing);
     for (const call of object.calls) reasons.set(call, reason);
+    for (const call of rejected) reasons.set(call, null);
   }
   const held = lookups.flatMap(({ holds }) => callsAt(holds));
-  return { rules, unsettled, reasons, working: new Set(held.map((one) => one.invocation.f)) };
+  return { needsPart, unsettled, reasons, working: new Set(held.map((one) => one.invocation.f)) };
 }
 
-function whyNoLookup(call: RecordedCall, rules: Evidence["rules"], endIndex: number): string {
+function whyNoLookup(call: RecordedCall, rules: LookupsLine["rules"], endIndex: number): string {
   const { f, index } = call.invocation;
   if (!Object.hasOwn(rules, f)) return "without-eventually";
   if (call.completion?.type === "fail") return "failed";
@@ -116,7 +129,7 @@ function whyNoLookup(call: RecordedCall, rules: Evidence["rules"], endIndex: num
   return rules[f]?.needsResult === "request" && !isAcknowledged(call) ? withoutResult : notLookedUp;
 }
 
-function whySkipped({ lookup, calls }: LookedUp, standing: Standing, rules: Evidence["rules"]) {
+function whySkipped({ lookup, calls, rules }: LookedUp, standing: Standing) {
   if (standing === "no-control") return withoutControl;
   if (standing === "no-result") return withoutResult;
   if (standing === "unsettled") return lookup.error === undefined ? null : notLookedUp;
@@ -125,7 +138,7 @@ function whySkipped({ lookup, calls }: LookedUp, standing: Standing, rules: Evid
 }
 
 function judge(evidence: Evidence, line: Op): CheckResult {
-  const { rules, unsettled, working, reasons } = evidence;
+  const { needsPart, unsettled, working, reasons } = evidence;
   const { stage, outcome, limitMs, excuse } = line.value as Drain;
   const accounting = account(reasons);
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
@@ -140,18 +153,21 @@ function judge(evidence: Evidence, line: Op): CheckResult {
   const wrong = unsettled.filter((object) => findDoubt(object, working) === null);
   const missed = `${plural(wrong.length || unsettled.length, "object")} did not settle within ${limit}`;
   if (wrong.length > 0 && outcome === "stuck") {
-    const cause = when && "No fault had been injected, so check that `eventually` is correct. ";
-    const advice = `${cause}The system had stopped making progress at ${limit}. Raise that limit if your queue's redelivery timeout is longer`;
-    const anomalies = wrong
-      .slice(0, anomaliesMax)
-      .map((one) => anomalyOf(one, rules, line.time, advice));
-    const failedCalls = wrong.map((one) => failedCall(one).invocation.index);
+    const advice = when
+      ? `That was still so after ${limit}. Either the bug needs no fault, or \`eventually\` is wrong`
+      : `The system had stopped making progress at ${limit}. If it has a queue with a longer redelivery timeout, raise that limit`;
+    const anomalies = wrong.slice(0, anomaliesMax).map((one) => anomalyOf(one, line.time, advice));
+    const indexes = wrong.flatMap(failedCalls).map(({ invocation }) => invocation.index);
     const text = `${plural(wrong.length, "object")} did not settle: ${anomalies[0]?.reason}`;
-    return { ...result("invalid", text), anomalies, stats: { stage, failedCalls } };
+    return { ...result("invalid", text), anomalies, stats: { stage, failedCalls: indexes } };
   }
   const why = excuse ?? "the system was still making progress. Raise the limit, or lower `rate`";
   if (wrong.length > 0) return result("unknown", `${missed}, but ${why}`);
   if (unsettled[0]) return result("unknown", `${missed}: ${findDoubt(unsettled[0], working)}`);
+  if (needsPart !== undefined) {
+    const text = `the objects keep some earlier ${needsPart} calls, but not all. Add \`part\` to its \`eventually\`: the item that a call adds, such as "\${value.item}", or a fixed name if only the last call must remain`;
+    return result("unknown", text);
+  }
   const unseen = accounting.skipped[notLookedUp];
   if (unseen) return result("unknown", `the lookups missed ${plural(unseen, "call")}`);
   const gap = whyVacuous(reasons);

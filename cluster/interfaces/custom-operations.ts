@@ -38,6 +38,7 @@ export type LookupResponse = { readonly summary: string; readonly values: object
 /** The state that a call must lead to. The functions run the user's expressions, which may throw or return anything. */
 export type Eventually = Omit<LookupRule, "control"> & {
   requestOf(call: Call): string;
+  readonly partOf?: (call: Call) => unknown;
   holds(call: Call, response: LookupResponse): unknown;
   isAbsent(call: Call, response: LookupResponse): unknown;
 };

@@ -223,6 +223,7 @@ export type Subject = NamedNodes & {
   /** How a run learns who leads: from the nodes' traces, only by polling `status`, or not at all. */
   readonly leaderFrom: "traces" | "status" | null;
   readonly customOperations: CustomOperations;
+  /** Only an application has them. */
   readonly commandChecks?: CommandChecks | undefined;
   /** The names of the admin commands that a schedule can run on a node. */
   readonly adminCommands?: readonly string[] | undefined;

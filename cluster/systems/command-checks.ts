@@ -47,7 +47,7 @@ export function isCommandCheck(entry: object): entry is CommandCheckConfig {
 export function convertCommandChecks(
   { drained = [], check = [] }: SystemConfig,
   { topology, placeOf, report }: Context,
-): CommandChecks {
+): CommandChecks | undefined {
   const { roles = {}, application } = topology;
   const replicas = Object.values(roles)
     .flat()
@@ -82,7 +82,7 @@ export function convertCommandChecks(
     };
   }
 
-  return {
+  const checks = {
     drained: isCommandCheck(drained)
       ? [convert(drained, ["drained"])]
       : drained.map((one, at) => convert(one, ["drained", at])),
@@ -90,4 +90,5 @@ export function convertCommandChecks(
       isCommandCheck(one) ? convert(one, ["check", at]) : [],
     ),
   };
+  return application && checks;
 }

@@ -31,12 +31,15 @@ function read(t: Test, operations: object, more = {}) {
   return readSystem(join(t.testdir({ "s.yaml": text }), "s.yaml"), registries.models);
 }
 
-/** `state` has the tickets of each path, or a status. */
-async function open(t: Test, state: Record<string, number>, operations: object = { book, cancel }) {
+/** The tickets of each path, a status, or a body. */
+type State = Record<string, number | string[]>;
+
+async function open(t: Test, state: State, operations: object = { book, cancel }) {
   const asked: string[] = [];
   const server = createServer(({ url = "" }, response) => {
     asked.push(url);
     const found = state[url.slice(1)] ?? state["*"] ?? 404;
+    if (typeof found !== "number") return void response.end(JSON.stringify(found));
     response.statusCode = found < 100 ? 200 : found;
     response.end(JSON.stringify(found < 100 ? { tickets: found } : { error: "no" }));
   });
@@ -61,12 +64,22 @@ async function open(t: Test, state: Record<string, number>, operations: object =
   const check = () => checkers["eventually"]?.check(ops, {}, budget) as CheckResult;
   return {
     ...{ ops, asked, check, openClient },
-    /** Each call is `F REF OUTCOME SEATS`. */
+    /** Each call is `F REF OUTCOME SEATS COPY`. */
     make(calls: string) {
-      for (const [f = "", ref, type, seats = 2] of calls.split(", ").map((one) => one.split(" "))) {
+      for (const [f = "", ref, type, seats = 2, copy] of calls
+        .split(", ")
+        .map((one) => one.split(" "))) {
         const [process, value] = [ops.length, { ref, seats: Number(seats) }];
-        record(newLine(process, "invoke", f, "k0", { value, custom: "write" }));
-        record(newLine(process, type as Op["type"], f, "k0", type === "ok" ? { value } : {}));
+        record(
+          newLine(process, "invoke", f, "k0", {
+            value,
+            custom: "write",
+            ...(copy && { callId: 1 }),
+          }),
+        );
+        if (type === "rejected")
+          record(newLine(process, "fail", f, "k0", { rejected: true, error: "taken" }));
+        else record(newLine(process, type as Op["type"], f, "k0", type === "ok" ? { value } : {}));
       }
     },
     poll: (all: boolean) => new Promise((resolve) => lookups.poll({ all }, resolve)),
@@ -81,107 +94,141 @@ const elsewhere = {
   ...bare,
   eventually: { http: "GET /s-${value.ref}", expect: "${body.tickets === 0}" },
 };
-const cases: [string, calls: string, state: Record<string, number>, RegExp, operations?: object][] =
+const inCart = (expect: string, part?: string) => ({
+  ...book,
+  eventually: { http: "GET /cart", expect, part },
+});
+const cart = (part?: string) => ({
+  add: inCart("${body.includes(value.ref)}", part),
+  drop: inCart("${!body.includes(value.ref)}", part),
+  clear: inCart("${body.length === 0}"),
+});
+const [adds, byItem] = ["add a ok, add b ok, add c ok", cart("${value.ref}")];
+const lateEdit = "book a ok, cancel a ok, edit a ok";
+const edits = (ignoredAfter?: string[]) => ({
+  book,
+  cancel,
+  edit: { ...bare, eventually: { ...lookup, ignoredAfter } },
+});
+const cases: [string, calls: string, state: State, RegExp, operations?: object][] = [
   [
-    [
-      "complete or absent",
-      "book a ok, book b info, book c info, book d fail",
-      { a: 2, b: 2 },
-      /^valid.* 3 calls/,
-    ],
-    [
-      "lost",
-      "book a ok",
-      {},
-      /^lost-call.*"ref":"a".*GET \/a returned 404.*body.tickets.*timeouts.drain.*redelivery/,
-    ],
-    ["half done", "book a info", { a: 0 }, /^half-done-call/],
-    ["stale", "book a ok 1, book a ok 3", { a: 1 }, /^wrong-final-state.*fits the earlier call/],
-    ["an unknown cancel", "book a ok, cancel a info, book b ok, cancel b info", { a: 2 }, /^valid/],
-    ["a failed cancel", "book a ok, cancel a fail", {}, /^lost-call/],
-    ["absent after an acknowledgement", "book a ok, book a info", {}, /^lost-call/],
-    ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^valid.*Skipped 1 call.*absent/],
-    [
-      "a custom absent",
-      "book b info",
-      { b: 1, "*": 0 },
-      /^half/,
-      bookWith({ absent: "${!body.tickets}" }),
-    ],
-    [
-      "created by the source",
-      "book a ok, book b ok, cancel a info",
-      { a: 2, b: 2, "s-a": 2, "s-b": 2 },
-      /^valid.*Skipped 1/,
-      { book, cancel: elsewhere },
-    ],
-    [
-      "always true",
-      "book a ok",
-      { a: 2 },
-      /^vacuous.*never made/,
-      bookWith({ expect: "${status > 0}" }),
-    ],
-    [
-      "not boolean",
-      "book a ok",
-      { a: 2 },
-      /^unknown.*returned 2 when/,
-      bookWith({ expect: "${body.tickets}" }),
-    ],
-    ["throws", "book a ok", { a: 2 }, /^unknown.*threw/, bookWith({ expect: "${body.x.y > 0}" })],
-    ["throws on 404", "book a ok", {}, /^lost-call/, bookWith({ expect: "${body.x.y > 0}" })],
-    [
-      "a broken request",
-      "book a ok",
-      {},
-      /^unknown.*not sent/,
-      bookWith({ http: "GET /${value.x.y}" }),
-    ],
-    [
-      "a server error",
-      "book a ok",
-      { a: 503 },
-      /^unknown.*failed: 503/,
-      bookWith({ expect: "${status !== 404}" }),
-    ],
-    [
-      "ids from the server",
-      "book a ok, book b info",
-      { a: 2, b: 0 },
-      /^valid.*Skipped 1 call.*result/,
-      bookWith({ http: "GET /${result.ref}" }),
-    ],
-    [
-      "a result in expect",
-      "book a ok, book b ok, book b info 3",
-      { a: 2, b: 3 },
-      /^valid.*Skipped 2/,
-      bookWith({ expect: "${body.tickets === result.seats}" }),
-    ],
-    [
-      "another write",
-      "book a ok, cancel a ok",
-      {},
-      /^unknown.*Add `eventually` to cancel/,
-      { book, cancel: bare },
-    ],
-    [
-      "a write to another object",
-      "book a ok, cancel b ok",
-      {},
-      /^lost-call/,
-      { book, cancel: bare },
-    ],
-    [
-      "a write that no lookup sees",
-      "book a ok, cancel a ok",
-      {},
-      /^lost-call/,
-      { book, cancel: { ...bare, eventually: false } },
-    ],
-    ["nothing acknowledged", "book a info", {}, /^vacuous/],
-  ];
+    "complete or absent",
+    "book a ok, book b info, book c info, book d fail",
+    { a: 2, b: 2 },
+    /^valid.* 3 calls/,
+  ],
+  [
+    "lost",
+    "book a ok",
+    {},
+    /^lost-call.*"ref":"a".*GET \/a returned 404.*body.tickets.*timeouts.drain.*redelivery/,
+  ],
+  ["half done", "book a info", { a: 0 }, /^half-done-call/],
+  ["stale", "book a ok 1, book a ok 3", { a: 1 }, /^wrong-final-state.*fits the earlier call/],
+  ["an unknown cancel", "book a ok, cancel a info, book b ok, cancel b info", { a: 2 }, /^valid/],
+  ["a failed cancel", "book a ok, cancel a fail", {}, /^lost-call/],
+  ["absent after an acknowledgement", "book a ok, book a info", {}, /^lost-call/],
+  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^valid.*Skipped 1 call.*absent/],
+  [
+    "a custom absent",
+    "book b info",
+    { b: 1, "*": 0 },
+    /^half/,
+    bookWith({ absent: "${!body.tickets}" }),
+  ],
+  [
+    "created by the source",
+    "book a ok, book b ok, cancel a info",
+    { a: 2, b: 2, "s-a": 2, "s-b": 2 },
+    /^valid.*Skipped 1/,
+    { book, cancel: elsewhere },
+  ],
+  [
+    "always true",
+    "book a ok",
+    { a: 2 },
+    /^vacuous.*never made/,
+    bookWith({ expect: "${status > 0}" }),
+  ],
+  [
+    "not boolean",
+    "book a ok",
+    { a: 2 },
+    /^unknown.*returned 2 when/,
+    bookWith({ expect: "${body.tickets}" }),
+  ],
+  ["throws", "book a ok", { a: 2 }, /^unknown.*threw/, bookWith({ expect: "${body.x.y > 0}" })],
+  ["throws on 404", "book a ok", {}, /^lost-call/, bookWith({ expect: "${body.x.y > 0}" })],
+  [
+    "a broken request",
+    "book a ok",
+    {},
+    /^unknown.*not sent/,
+    bookWith({ http: "GET /${value.x.y}" }),
+  ],
+  [
+    "a server error",
+    "book a ok",
+    { a: 503 },
+    /^unknown.*failed: 503/,
+    bookWith({ expect: "${status !== 404}" }),
+  ],
+  [
+    "ids from the server",
+    "book a ok, book b info",
+    { a: 2, b: 0 },
+    /^valid.*Skipped 1 call.*result/,
+    bookWith({ http: "GET /${result.ref}" }),
+  ],
+  [
+    "a result in expect",
+    "book a ok, book b ok, book b info 3",
+    { a: 2, b: 3 },
+    /^valid.*Skipped 2/,
+    bookWith({ expect: "${body.tickets === result.seats}" }),
+  ],
+  [
+    "another write",
+    "book a ok, cancel a ok",
+    {},
+    /^unknown.*Add `eventually` to cancel/,
+    { book, cancel: bare },
+  ],
+  ["a write to another object", "book a ok, cancel b ok", {}, /^lost-call/, { book, cancel: bare }],
+  [
+    "a write that no lookup sees",
+    "book a ok, cancel a ok",
+    {},
+    /^lost-call/,
+    { book, cancel: { ...bare, eventually: false } },
+  ],
+  ["all items", adds, { cart: ["a", "b", "c"] }, /^valid/, cart()],
+  ["a missing item", adds, { cart: ["a", "c"] }, /^unknown.*Add `part`/, cart()],
+  ["a lost item", `${adds}, drop a ok`, { cart: ["c"] }, /^wrong-final.*"ref":"b"/, byItem],
+  [
+    "a lost removal",
+    "add a ok, drop a ok, add b ok",
+    { cart: ["a", "b"] },
+    /^wrong.*: drop/,
+    byItem,
+  ],
+  ["unknown items", `${adds}, drop a info, add d info`, { cart: ["b", "c"] }, /^valid/, byItem],
+  ["a cleared cart", `${adds}, clear x ok, add d ok`, { cart: ["d"] }, /^valid/, byItem],
+  ["a capped list", adds, { cart: ["b", "c"] }, /^valid/, cart("latest")],
+  ["a misspelled part", adds, { cart: ["c"] }, /^unknown.*has no value/, cart("${value.x}")],
+  ["equal by chance", "book a ok 1, book a ok, book a ok", { a: 2 }, /^valid/],
+  ["rejected and absent", "book a ok, book b rejected", { a: 2 }, /^valid/],
+  ["rejected but stored", "book a rejected", { a: 2 }, /^rejected-call-applied.*taken/],
+  ["a rejected item", "add a rejected, add b ok", { cart: ["a", "b"] }, /^rejected-/, byItem],
+  ["a rejected copy", "add a ok 2 copy, add a rejected 2 copy", { cart: ["a"] }, /^valid/, byItem],
+  ["a default state", "book a ok 3, book b rejected", { a: 3, "*": 2 }, /^valid/],
+  ["applied twice", "book a ok 2 copy, book a ok 2 copy", { a: 4 }, /2 times.*idempotent/],
+  ["an edit after a deletion", lateEdit, {}, /^unknown.*ignoredAfter: \[cancel/, edits()],
+  ["an ignored edit", lateEdit, {}, /^valid/, edits(["cancel"])],
+  ["an edit that must restore", lateEdit, {}, /^lost-call/, edits([])],
+  ["a lost edit", "book a ok, edit a ok 3", { a: 2 }, /^wrong-final/, edits(["cancel"])],
+  ["nothing acknowledged", "book a info", {}, /^vacuous/],
+];
 for (const [name, calls, state, expected, operations] of cases) {
   t.test(`the verdict: ${name}`, async (t) => {
     const run = await open(t, state, operations);
@@ -243,6 +290,7 @@ t.test("a workload gets the check once, without listing it", async (t) => {
 
 t.test("mistakes and unsupported uses are refused", async (t) => {
   t.throws(() => read(t, bookWith({ expect: "status === 200" })), /one expression/);
+  t.throws(() => read(t, edits(["cancle"])), /cancle is not an operation/);
   t.throws(() => read(t, bookWith({ tcp: "GET" })), /eventually: expected either http/);
   t.throws(() => read(t, { book: { ...book, readOnly: true } }), /only to writes/);
   t.throws(
@@ -263,4 +311,11 @@ t.test("a write that was looked up does not count as never read", async (t) => {
     neverRead: 0,
     undetermined: 1,
   });
+});
+
+t.test("an anomaly keeps a long response", async (t) => {
+  const run = await open(t, { a: ["x".repeat(900), "the end"] });
+  run.make("book a ok");
+  await run.poll(true);
+  t.match(run.drain().anomalies, [{ observed: /the end/, reason: /x\.\.\./ }]);
 });

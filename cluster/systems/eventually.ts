@@ -21,6 +21,12 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
       context.report({ path, message, at: "key" });
     }
+    for (const name of (compiled && compiled.ignoredAfter) || []) {
+      if (writtenOperations(written).some(([other, one]) => other === name && one.eventually))
+        continue;
+      const message = `ignoredAfter: ${name} is not an operation with \`eventually\``;
+      context.report({ path: [...path, "ignoredAfter"], message, at: "key" });
+    }
     const ignoresKey = !uses("key", [http, tcp, headers, body, written.headers], context);
     operations.set(f, { ...parsed, ignoresKey, eventually: compiled });
   }
@@ -28,7 +34,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
 }
 
 function convertEventually(
-  { expect, absent = "${status === 404}", ...asked }: EventuallyConfig,
+  { expect, absent = "${status === 404}", part, ignoredAfter, ...asked }: EventuallyConfig,
   path: Path,
   { headers = {}, port }: SystemConfig,
   context: Context,
@@ -36,6 +42,8 @@ function convertEventually(
   const convert = new Converter(context);
   const holds = convert.text(expect.trim(), names, [...path, "expect"]);
   const isAbsent = convert.text(absent.trim(), names, [...path, "absent"]);
+  // A call with an unknown outcome has no result, but it needs its part.
+  const partOf = part && convert.text(part, ["key", "value"], [...path, "part"]);
   // The client compiles the same request, and reports its mistakes.
   const quiet = new Converter({ ...context, report: () => undefined });
   const request = quiet.request(asked, path, lookupNames);
@@ -47,6 +55,8 @@ function convertEventually(
   const valuesOf = ({ key, value, result }: Call) => ({ ...place, key, value, result });
   return {
     expect,
+    ...(ignoredAfter && { ignoredAfter }),
+    ...(partOf && { partOf: (call) => partOf(valuesOf(call)) }),
     ...(uses("result", [expect, absent], context) && { needsResult: "expect" }),
     ...(uses("result", asked, context) && { needsResult: "request" }),
     requestOf(call) {

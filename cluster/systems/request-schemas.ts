@@ -55,6 +55,14 @@ const eventually = mapping(
       condition,
       "An expression that is true if the object does not exist. Default: status 404.",
     ),
+    part: key(
+      text,
+      "The item or field that the call changes, such as `${value.item}`. Each part must show its own last call. Default: the whole object.",
+    ),
+    ignoredAfter: key(
+      { title: "a list of operations", type: "array", items: text },
+      "The operations, such as a deletion, after which the system may acknowledge this call and ignore it.",
+    ),
   },
   "expect",
 );

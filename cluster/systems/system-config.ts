@@ -35,6 +35,8 @@ export type OperationConfig = RequestConfig & {
 export type EventuallyConfig = RequestConfig & {
   readonly expect: string;
   readonly absent?: string;
+  readonly part?: string;
+  readonly ignoredAfter?: readonly string[];
 };
 
 export type ProgramConfig = {

@@ -118,7 +118,7 @@ export type System = NamedNodes & {
   /** All models that its clients implement, starting with the default. */
   readonly models: readonly string[];
   readonly customOperations: CustomOperations;
-  readonly commandChecks?: CommandChecks;
+  readonly commandChecks?: CommandChecks | undefined;
   /** The checks that the file adds to its default run. */
   readonly checks: readonly CheckSpec[];
   /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */

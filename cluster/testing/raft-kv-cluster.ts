@@ -37,6 +37,7 @@ export async function bootHealthy(
     run,
     subject: subject.name,
     deployment: subject.deployment,
+    ready: subject.ready,
     options,
     nodes,
     needs: new Set(needs),
@@ -46,8 +47,8 @@ export async function bootHealthy(
     onProgress: () => undefined,
     signal,
   });
-  const { requester, addresses } = cluster;
-  const env = { clock: createHostClock(originNs), requester, addresses };
+  const { requester, addresses, probeProcess } = cluster;
+  const env = { clock: createHostClock(originNs), requester, addresses, probeProcess };
   try {
     const [exit] = await untilHealthy({ cluster, subject, env, withinMs: 60_000, signal });
     if (exit !== undefined) throw new Error(`${exit.node} ended while it started: ${exit.reason}`);

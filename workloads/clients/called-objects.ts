@@ -1,16 +1,26 @@
-import { isReadOnly, type Lookup, messageOf, type Op, type RecordedCall } from "porcupine-ts";
+import { isReadOnly, type Op, type RecordedCall } from "porcupine-ts";
 import type {
   Call,
   CustomOperations,
   Eventually,
-  LookupResponse,
 } from "../../cluster/interfaces/custom-operations.ts";
 import { takenValues } from "./generators/custom.ts";
 
-type MadeCall = RecordedCall & Call & { readonly eventually: Eventually };
+export type MadeCall = RecordedCall &
+  Call & {
+    readonly eventually: Eventually;
+    /** The same call with other `unique` arguments. Absent if it has none. */
+    readonly decoy: Call | undefined;
+  };
 
 /** The calls whose `eventually` sends the same request, in call order. */
-export type CalledObject = { readonly request: string; readonly calls: [MadeCall, ...MadeCall[]] };
+export type CalledObject = {
+  readonly request: string;
+  readonly calls: MadeCall[];
+  readonly rejected: MadeCall[];
+};
+
+const unusedValue = "v899999999";
 
 /** Groups the completed calls of a run by the object that they concern. */
 export class CalledObjects {
@@ -25,19 +35,25 @@ export class CalledObjects {
 
   add(invocation: Op, completion: Op): void {
     const { f, key, value } = invocation;
-    const { eventually } = this.#operations.get(f) ?? {};
-    if (completion.type === "fail" || isReadOnly(invocation)) return;
-    if (eventually === undefined) this.#addOther(invocation);
+    const { eventually, args = {} } = this.#operations.get(f) ?? {};
+    const hasFailed = completion.type === "fail";
+    if (isReadOnly(invocation)) return;
+    if (eventually === undefined && !hasFailed) this.#addOther(invocation);
     if (!eventually || (completion.type !== "ok" && eventually.needsResult === "request")) return;
-    const call = { f, key, value, result: completion.value, invocation, completion, eventually };
+    const sent = { f, key, value, result: completion.value };
+    const unique = Object.keys(args).filter((name) => args[name]?.kind === "unique");
+    const unused = Object.fromEntries(unique.map((name) => [name, unusedValue]));
+    const decoy =
+      unique.length > 0 ? { ...sent, value: { ...Object(value), ...unused } } : undefined;
+    // Only a unique value can prove that a rejected call took effect.
+    if (hasFailed && !(completion.rejected && decoy && !eventually.needsResult)) return;
     // If the template throws, it throws again in the lookup, which then reports the error.
-    const request = requestOf(eventually, call) ?? `for ${f}`;
-    const { calls } = this.byRequest.get(request) ?? {};
-    if (calls === undefined) this.byRequest.set(request, { request, calls: [call] });
-    else {
-      const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
-      calls.splice(previous + 1, 0, call);
-    }
+    const request = requestOf(eventually, sent) ?? `for ${f}`;
+    const object = this.byRequest.get(request) ?? { request, calls: [], rejected: [] };
+    this.byRequest.set(request, object);
+    const calls = hasFailed ? object.rejected : object.calls;
+    const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
+    calls.splice(previous + 1, 0, { ...sent, invocation, completion, eventually, decoy });
   }
 
   #addOther(invocation: Op): void {
@@ -73,31 +89,4 @@ export function requestOf(eventually: Eventually, call: Call): string | null {
   } catch {
     return null;
   }
-}
-
-/** The value of a condition, or what it did instead of returning a boolean. */
-export function evaluate(condition: () => unknown): boolean | string {
-  try {
-    const value = condition();
-    return typeof value === "boolean" ? value : `returned ${JSON.stringify(value)?.slice(0, 80)}`;
-  } catch (error) {
-    return `threw "${messageOf(error)}"`;
-  }
-}
-
-/** Evaluates the expressions of all calls of an object. A string stands for a failed lookup. */
-export function examine({ request, calls }: CalledObject, seen: LookupResponse | string): Lookup {
-  const holds: number[] = [];
-  const lookup = { request, calls: calls.map(({ invocation }) => invocation.index), holds };
-  if (typeof seen === "string") return { ...lookup, error: seen };
-  const problems: Record<string, string> = {};
-  for (const call of calls) {
-    if (call.eventually.needsResult && call.completion?.type !== "ok") continue;
-    const value = evaluate(() => call.eventually.holds(call, seen));
-    if (value === true) holds.push(call.invocation.index);
-    else if (value !== false) problems[call.f] = value;
-  }
-  const isAbsent = calls.some((one) => evaluate(() => one.eventually.isAbsent(one, seen)) === true);
-  const hasProblems = Object.keys(problems).length > 0;
-  return { ...lookup, ...(isAbsent && { isAbsent }), ...(hasProblems && { problems }) };
 }

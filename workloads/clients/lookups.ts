@@ -7,13 +7,8 @@ import type {
 } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Client } from "../../cluster/interfaces/subject.ts";
-import {
-  type CalledObject,
-  CalledObjects,
-  evaluate,
-  examine,
-  requestOf,
-} from "./called-objects.ts";
+import { type CalledObject, CalledObjects, requestOf } from "./called-objects.ts";
+import { evaluate, examine } from "./examine-object.ts";
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 
@@ -83,7 +78,7 @@ export class Lookups {
     );
     const changes: Lookup[] = [];
     const jobOf = (object: CalledObject): Job => ({
-      call: object.calls[0],
+      call: (object.calls[0] ?? object.rejected[0]) as Call,
       onSeen: (seen) => changes.push(...this.#update(object, seen, all)),
     });
     // An object stays with one thread, and so with one replica. Otherwise a second try could hide a stale cache.
@@ -122,7 +117,7 @@ export class Lookups {
 
   /** Returns the lookup if the history needs it. A response may contain the time, so its text counts only if `isExact`. */
   #update(object: CalledObject, seen: LookupResponse | string, isExact: boolean): Lookup[] {
-    let lookup = examine(object, seen);
+    let lookup = examine(object, seen, this.#rules);
     if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {
       lookup = { ...lookup, others: this.#objects.othersOf(object), response: seen.summary };
     }
@@ -134,8 +129,12 @@ export class Lookups {
 
   /** The lookup for a call that was never made. Its `from` values are real, because an earlier call may create the object. */
   #control(f: string, eventually: Eventually): Job[] {
-    const { expect, needsResult, holds, isAbsent } = eventually;
-    const rule = { expect, ...(needsResult && { needsResult }) };
+    const { expect, needsResult, ignoredAfter, holds, isAbsent } = eventually;
+    const rule = {
+      expect,
+      ...(needsResult && { needsResult }),
+      ...(ignoredAfter && { ignoredAfter }),
+    };
     this.#rules[f] ??= rule;
     if (needsResult) return [];
     const drafts = Array.from({ length: draftCount }, () =>

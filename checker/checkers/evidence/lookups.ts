@@ -8,6 +8,8 @@ export type LookupRule = {
   readonly expect: string;
   /** The part that uses the call's result, which a call with an unknown outcome does not have. */
   readonly needsResult?: "request" | "expect";
+  /** The operations after which the system may acknowledge this one and ignore it. */
+  readonly ignoredAfter?: readonly string[];
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */
   readonly control?: { readonly isAbsent: boolean; readonly holds: boolean };
 };
@@ -20,6 +22,12 @@ export type Lookup = {
   readonly calls: readonly number[];
   /** The calls whose `expect` is true for the response. */
   readonly holds: readonly number[];
+  /** By call: the part of the object that it changes. The other calls change the whole object. */
+  readonly parts?: Readonly<Record<number, string>>;
+  /** The operations without a part of which the response shows several calls, so that they do not replace each other. */
+  readonly cumulative?: readonly string[];
+  /** The rejected calls that the response shows. */
+  readonly rejected?: readonly number[];
   readonly isAbsent?: true;
   /** Writes without `eventually` that name the object. */
   readonly others?: readonly number[];
@@ -63,15 +71,46 @@ export function canBeLast(
   return writes.filter(({ completion }) => completion?.type !== "ok" || completion.index > latest);
 }
 
+/** The calls that can be the last to have an effect. */
+function canPrevail(calls: readonly RecordedCall[], rules: LookupsLine["rules"]): RecordedCall[] {
+  return [...new Set(calls.map(({ invocation }) => invocation.f))].flatMap((f) =>
+    canBeLast(
+      calls.filter(({ invocation }) => !rules[invocation.f]?.ignoredAfter?.includes(f)),
+      calls.filter(({ invocation }) => invocation.f === f),
+    ),
+  );
+}
+
+/** The last acknowledged call of each part that fits none of its calls. */
+export function unsettledParts(
+  { parts = {}, holds }: Lookup,
+  calls: readonly RecordedCall[],
+  rules: LookupsLine["rules"],
+): RecordedCall[] {
+  // What a call to the whole object expects may no longer hold, because other parts have changed since.
+  const explains = (call: RecordedCall): boolean =>
+    parts[call.invocation.index] === undefined ||
+    holds.includes(call.invocation.index) ||
+    (!isAcknowledged(call) && rules[call.invocation.f]?.needsResult !== undefined);
+  const doubted = calls.filter((call) => !explains(call));
+  return [...new Set(doubted.map(({ invocation }) => parts[invocation.index]))].flatMap((part) => {
+    const own = calls.filter(({ invocation }) => (parts[invocation.index] ?? part) === part);
+    return canPrevail(own, rules).some(explains) ? [] : (own.findLast(isAcknowledged) ?? []);
+  });
+}
+
 /** Decides one object for the checker, and for the run that polls it. `calls` are those of the lookup, in call order. */
 export function standingOf(
   lookup: Lookup,
   calls: readonly RecordedCall[],
   rules: LookupsLine["rules"],
 ): Standing {
-  if (lookup.error !== undefined) return "unsettled";
+  if (lookup.error !== undefined || lookup.rejected !== undefined) return "unsettled";
+  if (calls.length === 0) return "holds";
+  if (unsettledParts(lookup, calls, rules).length > 0) return "unsettled";
   const holds = new Set(lookup.holds);
-  if (canBeLast(calls).some(({ invocation }) => holds.has(invocation.index))) return "holds";
+  if (canPrevail(calls, rules).some(({ invocation }) => holds.has(invocation.index)))
+    return "holds";
   const open = calls
     .filter((call) => !isAcknowledged(call))
     .map((call) => rules[call.invocation.f]);

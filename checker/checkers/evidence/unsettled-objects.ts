@@ -6,6 +6,7 @@ import {
   type Lookup,
   type LookupsLine,
   type RecordedCall,
+  unsettledParts,
 } from "./lookups.ts";
 
 /** A lookup with the operations that it names. */
@@ -13,20 +14,24 @@ export type LookedUp = {
   readonly lookup: Lookup;
   readonly calls: readonly RecordedCall[];
   readonly others: readonly RecordedCall[];
+  readonly rejected: readonly RecordedCall[];
+  readonly rules: LookupsLine["rules"];
 };
 
 const storyCallsMax = 8;
+const quotedCharsMax = 300;
 
 /** Why an unsettled object may not be the system's fault, or null. `working` are the operations whose `expect` was ever true. */
-export function findDoubt(
-  { lookup, calls, others }: LookedUp,
-  working: ReadonlySet<string>,
-): string | null {
-  const { request, response, error, problems = {}, isAbsent } = lookup;
+export function findDoubt(object: LookedUp, working: ReadonlySet<string>): string | null {
+  const { lookup, calls, others, rejected } = object;
+  const { request, error, problems = {}, isAbsent } = lookup;
   if (error !== undefined) return `the lookup ${request} failed: ${error}`;
+  if (rejected.length > 0) return null;
+  const ignoring = isAbsent && adviceIfIgnored(object);
+  if (ignoring) return `${quote(lookup)}. ${ignoring}. Otherwise add \`ignoredAfter: []\``;
   const other = canBeLast(calls, others)[0]?.invocation.f;
   if (other !== undefined) {
-    return `${request} returned ${response}, but ${other} may have changed that object. Add \`eventually\` to ${other}, or \`eventually: false\` if no lookup sees its effect`;
+    return `${quote(lookup)}, but ${other} may have changed that object. Add \`eventually\` to ${other}, or \`eventually: false\` if no lookup sees its effect`;
   }
   // A correct expression may throw on the response for a missing object.
   if (isAbsent && calls.length === 1) return null;
@@ -34,35 +39,62 @@ export function findDoubt(
     .map(({ invocation }) => invocation.f)
     .find((f) => Object.hasOwn(problems, f) && !working.has(f));
   if (broken === undefined) return null;
-  return `\`eventually.expect\` of ${broken} was never true, and ${problems[broken]} when ${request} returned ${response}. It must return true or false`;
+  return `\`eventually.expect\` of ${broken} was never true, and ${problems[broken]} when ${quote(lookup)}. It must return true or false`;
 }
 
-/** The call that an unsettled object should show: the latest acknowledged one, if there is any. */
-export function failedCall({ calls }: LookedUp): RecordedCall {
-  return (calls.findLast(isAcknowledged) ?? calls.at(-1)) as RecordedCall;
+/** The calls that make an object unsettled. There is at least one. */
+export function failedCalls({ lookup, calls, rejected, rules }: LookedUp): RecordedCall[] {
+  const named = [...rejected, ...unsettledParts(lookup, calls, rules)];
+  const last = calls.findLast(isAcknowledged) ?? calls.at(-1);
+  return named.length > 0 || last === undefined ? named : [last];
 }
 
-export function anomalyOf(
-  object: LookedUp,
-  rules: LookupsLine["rules"],
-  time: number,
-  advice: string,
-): Anomaly {
-  const { lookup, calls } = object;
-  const call = failedCall(object);
-  const { f, key, index } = call.invocation;
-  const stale = calls.findLast(({ invocation }) => lookup.holds.includes(invocation.index));
+/** The superseded call that the response fits. */
+function staleCall({ lookup: { holds, parts = {} }, calls }: LookedUp, failed: RecordedCall) {
+  const part = parts[failed.invocation.index];
+  return calls.findLast(
+    ({ invocation: { index } }) => holds.includes(index) && (parts[index] ?? part) === part,
+  );
+}
+
+/** An API may accept a change to a deleted or closed object, and then drop it. The call that creates an object does not close it. */
+function adviceIfIgnored(object: LookedUp): string | undefined {
+  const [failed] = failedCalls(object) as [RecordedCall];
+  const { f } = failed.invocation;
+  const earlier = staleCall(object, failed)?.invocation.f ?? f;
+  const isCreation = earlier === object.calls[0]?.invocation.f && !object.lookup.isAbsent;
+  if (earlier === f || isCreation || object.rules[f]?.ignoredAfter) return undefined;
+  return `If the system may ignore ${f} after ${earlier}, add \`ignoredAfter: [${earlier}]\` to the \`eventually\` of ${f}`;
+}
+
+function quote({ request, response = "" }: Lookup): string {
+  const rest = response.length > quotedCharsMax ? "..." : "";
+  return `${request} returned ${response.slice(0, quotedCharsMax)}${rest}`;
+}
+
+export function anomalyOf(object: LookedUp, time: number, advice: string): Anomaly {
+  const { lookup, calls, rejected, rules } = object;
+  const [call] = failedCalls(object) as [RecordedCall];
+  const { f, key, index, callId } = call.invocation;
+  const isRejected = rejected.length > 0;
+  const stale = isRejected ? undefined : staleCall(object, call);
   const isLost = lookup.isAbsent === true;
-  const observed = `${lookup.request} returned ${lookup.response}`;
-  const expected = `${rules[f]?.expect}${isAcknowledged(call) ? "" : ", or an absent object"}`;
+  const alternative = isRejected ? " to be false" : ", or an absent object";
+  const expected = `${rules[f]?.expect}${isAcknowledged(call) ? "" : alternative}`;
   const problem = lookup.problems?.[f];
+  const copies = calls.filter(({ invocation }) => callId && invocation.callId === callId).length;
   const reason = [
-    `${describe(call)} ${outcomeOf(call)}, but ${observed}`,
-    ...(stale === undefined ? [] : [`That fits the earlier call ${describe(stale)}`]),
+    `${describe(call)} ${outcomeOf(call)}, but ${quote(lookup)}`,
+    stale && `That fits the earlier call ${describe(stale)}`,
     `Expected ${expected}`,
-    ...(problem === undefined ? [] : [`The expression ${problem}`]),
+    problem && `The expression ${problem}`,
+    copies > 1 &&
+      `The clients sent this call ${copies} times, because ${f} has \`idempotent: true\``,
+    stale && adviceIfIgnored(object),
     advice,
-  ].join(". ");
+  ]
+    .filter(Boolean)
+    .join(". ");
   const events = [...new Set([stale ?? call, call, ...calls.slice(-storyCallsMax)])].map((one) => ({
     time: one.invocation.time,
     who: "clients",
@@ -71,17 +103,17 @@ export function anomalyOf(
   const whenPresent = isAcknowledged(call) ? "wrong-final-state" : "half-done-call";
   return {
     kind: isLost ? "lost-write" : "custom",
-    class: isLost ? "lost-call" : whenPresent,
+    class: isRejected ? "rejected-call-applied" : isLost ? "lost-call" : whenPresent,
     ...(key !== undefined && lookup.request.includes(key) && { key }),
     time,
     operation: index,
     related: canBeLast(calls).flatMap((one) => (one === call ? [] : one.invocation.index)),
     expected,
-    observed,
+    observed: `${lookup.request} returned ${lookup.response}`,
     reason,
     story: storyOf("The last calls of the object", [
       ...events,
-      { time, who: "lookup", text: observed, mark: "wrong" },
+      { time, who: "lookup", text: quote(lookup), mark: "wrong" },
     ]),
   };
 }
@@ -91,5 +123,6 @@ function describe({ invocation: { f, key, value } }: RecordedCall): string {
 }
 
 function outcomeOf(call: RecordedCall): string {
+  if (call.completion?.type === "fail") return `was rejected (${call.completion.error})`;
   return isAcknowledged(call) ? "was acknowledged" : "had an unknown outcome";
 }

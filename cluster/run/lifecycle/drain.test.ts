@@ -18,6 +18,7 @@ type Scenario = {
   readonly invariant?: Output;
   readonly unsettled?: (second: number, all: boolean) => number;
   readonly stalled?: (second: number) => number;
+  readonly isBlind?: boolean;
   readonly stopAt?: number;
   readonly stage?: DrainLine["stage"];
 };
@@ -36,7 +37,12 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
   ];
   const options: DrainOptions = {
     clock,
-    subject: { commandChecks: { drained: named("drained"), invariants: named("invariant") } },
+    subject: {
+      commandChecks: {
+        drained: given.isBlind ? [] : named("drained"),
+        invariants: named("invariant"),
+      },
+    },
     actors: { recorder, lookups: { poll } as Lookups, recoveryMs: 30_000 },
     onProgress: null,
     isOver: () => now() >= stopAt,
@@ -85,6 +91,9 @@ const cases: [string, Scenario, string][] = [
     { drained: (s) => 99 - s, invariant: () => 1 },
     "progressing unknown unknown",
   ],
+  ["a late retry", { isBlind: true, invariant: (s) => Number(s > 50) }, "drained invalid"],
+  ["a late repair", { isBlind: true, invariant: (s) => Number(s < 50) }, "drained valid"],
+  ["a late change", { isBlind: true, unsettled: (s) => Number(s > 50) }, "stuck valid"],
   ["a restarting service", { invariant: (s) => (s < 20 ? null : 0) }, fine],
   ["a broken invariant command", { invariant: () => null }, "drained valid unknown"],
   [

@@ -44,13 +44,8 @@ export function* drainAndCheck(
   const drain = yield* untilDrained(options, stage, excuse);
   const invariants: CommandRecord[] = [];
   const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
-  const catchUp = startDeadline(options, drain.limitMs);
-  // Without `drained`, an invariant may be the only sign of a job that waits for its redelivery.
-  const mayCatchUp = stage === "end" && drained.length === 0 && drain.outcome === "drained";
   const mustRetry = (records: readonly CommandRecord[]): boolean =>
-    records.every((one) => one.error || holds(one))
-      ? records.some(({ error }) => error) && !retries.isDue()
-      : mayCatchUp && !catchUp.isDue();
+    records.every((one) => one.error || holds(one)) && !records.every(holds) && !retries.isDue();
   for (const check of checks) {
     if (!isOver()) onProgress?.(`checking ${printable(check.name)}`);
     let records = yield* runAll(options, [check]);
@@ -85,6 +80,8 @@ function* untilDrained(
   const commands = subject.commandChecks?.drained ?? [];
   const limitMs = subject.timeouts?.drainMs ?? drainDefaultMs;
   const deadline = startDeadline(options, limitMs);
+  // Without `drained`, nothing shows a job that waits for its retry, and that job could still do damage.
+  const isBlind = stage === "end" && subject.commandChecks?.drained.length === 0;
   const backlog = new Backlog();
   let retries = startDeadline(options, warmUpRetryMs);
   let unsettled = 0;
@@ -99,6 +96,13 @@ function* untilDrained(
     const isSettled = (): boolean => all && unsettled === 0 && drained.every(holds);
     if (isSettled()) drained = yield* runAll(options, commands);
     const line = { stage, limitMs, drained };
+    if (isSettled() && isBlind && !isLast && !isOver()) {
+      onProgress?.(
+        `waiting ${durationText(limitMs)} for late retries. To finish sooner, add \`drained\` or lower \`timeouts.drain\``,
+      );
+      while (!deadline.isDue() && !isOver()) yield* sleep(pollMs);
+      continue;
+    }
     if (isSettled() || isOver()) return { ...line, outcome: "drained" };
 
     backlog.add("lookups", unsettled, deadline.used());

@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import { endedInWarmUp } from "./application/check-phases.ts";
+import { onlyRejected } from "./application/only-rejected.ts";
 import { untestedEdges } from "./application/untested-edges.ts";
 import { unreadAfterPowerLoss } from "./durability.ts";
 import { incompleteLoad } from "./incomplete-load.ts";
@@ -55,6 +56,7 @@ const rules: readonly Rule[] = [
     find: ({ records, promisesEachFault }) =>
       neverHappened(records.filter(({ unmet }) => promisesEachFault || unmet !== "trigger")),
   },
+  { needs: "isWhole", find: onlyRejected },
   { needs: "isWhole", speed: "missed", find: untestedEdges },
   { needs: "promisesEachFault", speed: "too-little", find: neverBegun },
   { needs: "promisesEachFault", speed: "too-little", find: neverEffective },

@@ -163,12 +163,17 @@ function redirectedTo(
   return nodes.find(isThere) ?? null;
 }
 
+const lookupCharsMax = 4000;
+
 /** A server error or a rate limit says nothing about the object, even if it makes `expect` true. */
 function readLookup(outcome: TextOutcome): Completion {
   if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
   const [status, summary] = [outcome.status ?? 0, summaryOf(outcome)];
   if (status >= 500 || status === 408 || status === 429) return { type: "fail", error: summary };
-  const value: LookupResponse = { summary, values: responseValues({}, outcome) };
+  const value: LookupResponse = {
+    summary: summaryOf(outcome, lookupCharsMax),
+    values: responseValues({}, outcome),
+  };
   return { type: "ok", value };
 }
 
@@ -213,7 +218,7 @@ function readAnswer(
   return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
 }
 
-export function summaryOf({ status, text }: Answer): string {
+export function summaryOf({ status, text }: Answer, charsMax = 200): string {
   const line = plainText(text).trim().replaceAll(/\s+/g, " ");
-  return `${status ?? ""} ${line.length > 200 ? `${line.slice(0, 200)}...` : line}`.trim();
+  return `${status ?? ""} ${line.length > charsMax ? `${line.slice(0, charsMax)}...` : line}`.trim();
 }

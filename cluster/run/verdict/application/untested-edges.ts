@@ -20,7 +20,7 @@ export function untestedEdges({ workload, topology, load }: RunEvidence): Vacuou
   const lateCount = records.filter(({ skipped }) => skipped === tooLate).length;
   if (sequential && lateCount > 0) {
     const advice = workload.endsWithSchedule
-      ? "The application did not recover in time"
+      ? "Writes or calls between services did not succeed within `timeouts.recovery`"
       : "Set a longer `duration`, or none";
     const text = `the load ended before ${lateCount} of the faults began. ${advice}`;
     return [{ code: "cut-short", text }];

@@ -1,0 +1,50 @@
+import t from "tap";
+import { createRng } from "../../../interfaces/rng.ts";
+import type { RunEvidence } from "../run-evidence.ts";
+import { onlyRejected } from "./only-rejected.ts";
+
+/** One call per second, to two nodes in turn. The warm-up ends after 20. */
+function reasons(isRejected: (second: number) => boolean, rules = {}): string {
+  const ops = [
+    { process: "nemesis", f: "warm-up", time: 20e9 },
+    { process: "nemesis", f: "lookups", value: { rules } },
+    ...Array.from({ length: 300 }, (_, at) => ({
+      ...{ f: "pay", node: `api-${1 + (at % 2)}`, time: at * 1e9, type: "ok" },
+      ...(isRejected(at) && { type: "fail", rejected: true, error: "busy" }),
+    })),
+  ];
+  return onlyRejected({ load: { ops } } as unknown as RunEvidence)
+    .map(({ text }) => text)
+    .join();
+}
+
+t.test("an operation that is no longer accepted does not pass", async (t) => {
+  t.match(
+    reasons((at) => at >= 285),
+    /^the system rejected all 15 pay calls.*busy/,
+  );
+  t.match(
+    reasons((at) => at > 200 && at % 2 === 1),
+    /^api-2 rejected all 50/,
+  );
+  t.match(
+    reasons((at) => at > 0),
+    /all 299/,
+  );
+  t.match(
+    reasons(() => true, { pay: {} }),
+    /all 300/,
+  );
+});
+
+t.test("a steady share of rejections passes", async (t) => {
+  const rng = createRng(1);
+  const shares = Array.from({ length: 96 }, (_, percent) =>
+    reasons(() => rng.chance(percent, 100)),
+  );
+  t.equal(shares.join(""), "");
+  t.equal(
+    reasons(() => true),
+    "",
+  );
+});

@@ -1,0 +1,44 @@
+import { isServed, type LookupsLine, type Op } from "porcupine-ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import { formatMoment, printable } from "../../../../reports/wording/describe.ts";
+import type { RunEvidence } from "../run-evidence.ts";
+import type { VacuousReason } from "../vacuous-reasons.ts";
+import { warmUpIn } from "./check-phases.ts";
+
+const chanceMax = 1e-6;
+const rejectionsMin = 10;
+
+/** The operations that an entry node stopped accepting. From outside, a leaked lock looks the same as a sold-out show. */
+export function onlyRejected({ load: { ops } }: RunEvidence): VacuousReason[] {
+  const warmUp = warmUpIn(ops);
+  if (warmUp === undefined) return [];
+  const line = ops.find(({ process, f }) => process === "nemesis" && f === "lookups");
+  const { rules = {} }: Partial<LookupsLine> = Object(line?.value);
+  return groupBy(ops.filter(isServed), ({ f }) => f).flatMap((all) => {
+    const accepted = all.findLast(({ rejected }) => !rejected);
+    // An operation without `eventually` may exist only to be rejected.
+    const isUntested = accepted ? accepted.time < warmUp.time : Object.hasOwn(rules, all[0].f);
+    const views = [all, ...groupBy(all, ({ node }) => node ?? "")];
+    const stuck = isUntested ? all : views.find((own) => chanceOfEnd(own) < chanceMax);
+    const rejections = finalRejections(stuck ?? []);
+    if (rejections.length < rejectionsMin) return [];
+    const { f, node, time, error = "" } = rejections[0] as Op;
+    const text =
+      `${stuck === all ? "the system" : node} rejected all ${rejections.length} ${f} calls since ${formatMoment(time)} (${printable(error)}). ` +
+      "If the test used something up, start with more of it. Otherwise the application is stuck, for example on a lock that it never released";
+    return { code: `only-rejected:${f}`, text };
+  });
+}
+
+function finalRejections(served: readonly Op[]): Op[] {
+  return served.slice(served.findLastIndex(({ rejected }) => !rejected) + 1);
+}
+
+/** The chance that the same outcomes in a random order end with as many rejections. */
+function chanceOfEnd(served: readonly Op[]): number {
+  const count = served.filter(({ rejected }) => rejected).length;
+  return finalRejections(served).reduce(
+    (chance, _, at) => (chance * (count - at)) / (served.length - at),
+    1,
+  );
+}

@@ -1,0 +1,95 @@
+import { type Lookup, type LookupsLine, messageOf } from "porcupine-ts";
+import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import { type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
+
+/** The value of a condition, or what it did instead of returning a boolean. */
+export function evaluate(condition: () => unknown): boolean | string {
+  try {
+    const value = condition();
+    return typeof value === "boolean" ? value : `returned ${JSON.stringify(value)?.slice(0, 80)}`;
+  } catch (error) {
+    return `threw "${messageOf(error)}"`;
+  }
+}
+
+/** Evaluates the expressions of all calls of an object. A string stands for a failed lookup. */
+export function examine(
+  object: CalledObject,
+  seen: LookupResponse | string,
+  rules: LookupsLine["rules"],
+): Lookup {
+  const { request, calls } = object;
+  const lookup = { request, calls: calls.map(indexOf), holds: [] };
+  if (typeof seen === "string") return { ...lookup, error: seen };
+  const held: MadeCall[] = [];
+  const problems: Record<string, string> = {};
+  const parts: Record<number, string> = {};
+  for (const call of calls) {
+    const part = partOf(call);
+    if (part === null) return { ...lookup, error: `\`eventually.part\` of ${call.f} has no value` };
+    if (part !== undefined) parts[indexOf(call)] = part;
+    if (call.eventually.needsResult && call.completion?.type !== "ok") continue;
+    const value = evaluate(() => call.eventually.holds(call, seen));
+    if (value === true) held.push(call);
+    else if (value !== false) problems[call.f] = value;
+  }
+  const cumulative = cumulativeOperations(held, seen);
+  const rejected = appliedRejections(object, seen, rules).map(indexOf);
+  const details = Object.entries({ problems, parts, cumulative, rejected });
+  return {
+    ...lookup,
+    holds: held.map(indexOf),
+    ...(calls.some((call) => isAbsent(call, seen)) && { isAbsent: true }),
+    ...Object.fromEntries(details.filter(([, found]) => Object.keys(found).length > 0)),
+  };
+}
+
+function indexOf({ invocation }: MadeCall): number {
+  return invocation.index;
+}
+
+function isAbsent(call: MadeCall, seen: LookupResponse): boolean {
+  return evaluate(() => call.eventually.isAbsent(call, seen)) === true;
+}
+
+/** Undefined for the whole object, and null if the template fails. */
+function partOf(call: MadeCall): string | null | undefined {
+  try {
+    return call.eventually.partOf && (JSON.stringify(call.eventually.partOf(call)) ?? null);
+  } catch {
+    return null;
+  }
+}
+
+/** For a call that holds: whether it does so because of its unique values, and not by chance. */
+function showsOwnValue({ eventually, decoy }: MadeCall, seen: LookupResponse): boolean {
+  return decoy !== undefined && evaluate(() => eventually.holds(decoy, seen)) !== true;
+}
+
+function areCopies({ invocation: one }: MadeCall, { invocation: other }: MadeCall): boolean {
+  return one === other || (one.callId !== undefined && one.callId === other.callId);
+}
+
+function cumulativeOperations(held: readonly MadeCall[], seen: LookupResponse): string[] {
+  const shown = held.filter((call) => !call.eventually.partOf && showsOwnValue(call, seen));
+  const joined = shown.filter((call) =>
+    shown.some((one) => one.f === call.f && !areCopies(one, call)),
+  );
+  return [...new Set(joined.map(({ f }) => f))];
+}
+
+function appliedRejections(
+  { request, calls, rejected }: CalledObject,
+  seen: LookupResponse,
+  rules: LookupsLine["rules"],
+): MadeCall[] {
+  return rejected.filter((call) => {
+    const { f, eventually, decoy = call } = call;
+    if (evaluate(() => eventually.holds(call, seen)) !== true || isAbsent(call, seen)) return false;
+    if (calls.some((one) => areCopies(one, call))) return false;
+    // A lookup may echo the value that it was asked for, so the control must tell the difference.
+    const { control } = rules[f] ?? {};
+    const hasOwnObject = requestOf(eventually, decoy) !== request;
+    return hasOwnObject ? calls.length === 0 && control?.isAbsent : showsOwnValue(call, seen);
+  });
+}
