@@ -1,4 +1,5 @@
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import type { Call, CustomOperations, Eventually } from "../interfaces/custom-operations.ts";
 import { hideSecrets } from "../interfaces/secrets.ts";
 import { fillRequest } from "./clients/http-messages.ts";
@@ -28,9 +29,18 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       context.report({ path: [...path, "ignoredAfter"], message, at: "key" });
     }
     const ignoresKey = !uses("key", [http, tcp, headers, body, written.headers], context);
-    operations.set(f, { ...parsed, ignoresKey, eventually: compiled });
+    const hasKey = parsed.hasKey && (!ignoresKey || mayNeedKey(f, written));
+    operations.set(f, { ...parsed, hasKey, ignoresKey, eventually: compiled });
   }
   return operations;
+}
+
+/** An unused key would only confuse an application's report. But an expression may read it, and `from` passes it on. */
+function mayNeedKey(f: string, written: SystemConfig): boolean {
+  const users = writtenOperations(written).filter(
+    ([name, { args = {} }]) => name === f || Object.values(args).some(isMapping),
+  );
+  return !written.application || /\bkey\b/.test(JSON.stringify(users));
 }
 
 function convertEventually(

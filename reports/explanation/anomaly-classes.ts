@@ -169,6 +169,10 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     meaning:
       "A `drained` command still showed unfinished work at the time limit, and that work was no longer shrinking.",
   },
+  "failed-invariant": {
+    title: "Failed invariant",
+    meaning: "A command in `check` printed something other than its `expect`.",
+  },
   "no-recovery": {
     title: "No recovery",
     meaning:
@@ -176,7 +180,7 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
   },
   custom: {
     title: "Custom check violation",
-    meaning: "The run violates a custom checker, model or invariant.",
+    meaning: "The history violates a custom checker or model.",
   },
   unordered: {
     title: "Consistency violation",

@@ -42,7 +42,6 @@ import { attemptsOf, decisiveCopy } from "./values/resends.ts";
 
 const anomaliesMax = 20;
 const contextMax = 8;
-const rowsMax = 10;
 
 /** One anomaly with its surrounding operations, which the page shows in detail. */
 export type Focus = {
@@ -272,10 +271,6 @@ function namedBy(anomaly: Anomaly, explained: Explained, lookup: Lookup): Paired
 function observedOf({ observed, time, kind }: Anomaly): string | null {
   if (observed === undefined) return null;
   if (kind === "logged-error") return observed;
-  // The output of a command can have hundreds of rows.
-  const rows = observed.split("\n");
-  if (rows.length > rowsMax)
-    return [...rows.slice(0, rowsMax), "… (more in result.json)"].join("\n");
   if (kind === "custom" && time !== undefined) return observed;
   if (time === undefined) return inWords(observed);
   return `${observed.replace(/\.$/, "")}, ${atMoment(time, 3)}.`;

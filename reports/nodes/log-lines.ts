@@ -30,6 +30,8 @@ const wallStamp =
   /(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:[.,](\d{1,9}))?\s?(Z|[+-]\d\d:?\d\d)?/;
 /** `26 Dec 2026 17:14:03.123`. */
 const redisDate = /\b(\d\d) (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) (\d{4})\b/;
+/** `Dec 26 17:14:03`, without a year. */
+const syslogDate = /^([A-Z][a-z]{2}) ([ \d]\d)(?= \d\d:)/;
 /** How far into a line a timestamp may start, as in JSON logs. */
 const stampWithinChars = 80;
 
@@ -99,7 +101,10 @@ export function stampOf(line: string, { wall, startedMs }: LogClock): Stamp | nu
     const at = Math.round(Number(own[1]) * 1e9);
     return { at, rest: line.slice(own[0].length), alignment: "run" };
   }
-  const found = wallStamp.exec(line.slice(0, stampWithinChars).replace(redisDate, isoDate));
+  const head = line.slice(0, stampWithinChars).replace(redisDate, isoDate);
+  const withYear = (all: string, month: string, day: string) =>
+    isoDate(all, day.replace(" ", "0"), month, String(new Date(startedMs).getUTCFullYear()));
+  const found = wallStamp.exec(head) ?? wallStamp.exec(head.replace(syslogDate, withYear));
   if (found === null) return null;
   const [, year, month, day, time, fraction = "0", zone = "Z"] = found;
   const wallMs =

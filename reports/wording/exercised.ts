@@ -47,7 +47,7 @@ export function exercisedLines(result: RunResult): Line[] {
 export const whyNotTested = {
   excluded: "excluded by `faults: false`",
   "no-fault": "no fault took effect",
-  "seen-late": "no faults, because the first traffic came after the warm-up",
+  "seen-late": "no faults, because it had no traffic under the load of the warm-up",
   "not-killed": "not killed. If the data must survive a kill, set `survives: [kill]`",
   "timeout-not-reached":
     "the caller never timed out during a delay. If it has a timeout, set `timeouts.call` to it",

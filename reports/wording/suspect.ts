@@ -1,15 +1,21 @@
 import type { Attribution, FailedCall } from "../application-result.ts";
 import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
-import { formatCount, formatMoment, plural, printable } from "./describe.ts";
+import { capitalized, formatCount, formatMoment, plural, printable } from "./describe.ts";
 import { firstFew } from "./exercised.ts";
 import { placeName } from "./node-list.ts";
+
+/** Faults are so frequent that a few calls, or a minority, can coincide with those of one place by chance. */
+export function suspectKind({ basis, places, failed }: Attribution): "suspect" | "weak suspect" {
+  const isFew = (places[0]?.calls ?? 0) < Math.max(3, failed / 2);
+  return basis === "calls" && isFew ? "weak suspect" : "suspect";
+}
 
 /** The attribution in a few words, for the summary of a run. */
 export function suspectClause(attribution: Attribution | undefined): string {
   if (attribution === undefined || attribution.basis === "none") return "";
-  const { suspect, places } = attribution;
-  if (suspect !== null) return `the suspect is ${placeName(suspect)}`;
-  return `no fault was active${places.length > 0 ? " during most of the failed calls" : ""}`;
+  const { suspect, basis } = attribution;
+  if (suspect !== null) return `the ${suspectKind(attribution)} is ${placeName(suspect)}`;
+  return `no fault was active${basis === "calls" ? " during most of the affected calls" : ""}`;
 }
 
 /** An attribution in words, for the terminal, the page and Markdown. */
@@ -21,9 +27,10 @@ export type SuspectView = {
 
 export function suspectView(attribution: Attribution, bands: readonly FaultBand[]): SuspectView {
   const { suspect, calls } = attribution;
+  const kind = capitalized(suspectKind(attribution));
   return {
-    title: suspect === null ? "No suspect" : `Suspect: ${printable(placeName(suspect))}`,
-    reason: printable(reasonOf(attribution)),
+    title: suspect === null ? "No suspect" : `${kind}: ${printable(placeName(suspect))}`,
+    reason: printable(reasonOf(attribution, bands.length > 0)),
     calls: calls.map((call) => {
       const band = bands.find(({ id }) => id === call.fault);
       return {
@@ -36,13 +43,17 @@ export function suspectView(attribution: Attribution, bands: readonly FaultBand[
   };
 }
 
-function reasonOf({ suspect, basis, faults, failed, places }: Attribution): string {
+function reasonOf(
+  { suspect, basis, faults, failed, places }: Attribution,
+  hasFaults: boolean,
+): string {
   if (basis === "none")
-    return "It is unknown which calls failed, because the check's output has none of their `unique` arguments.";
-  const of = (count: number) => `${formatCount(count)} of ${plural(failed, "failed call")}`;
+    return "The check's output has no `unique` argument, so the affected calls are unknown. Print these arguments, or run `shrink` to find the faults that the failure needs.";
+  const of = (count: number) => `${formatCount(count)} of ${plural(failed, "affected call")}`;
   const quiet = places.reduce((rest, { calls }) => rest - calls, failed);
+  const caveat = hasFaults ? " A later fault may still have hit work that waited in a queue." : "";
   if (suspect === null)
-    return `No fault was active ${basis === "calls" ? `during ${of(quiet)}` : "at the first failure"}.`;
+    return `No fault was active ${basis === "calls" ? `during ${of(quiet)}.${caveat}` : "at the first failure."}`;
   const ids = faults.length > 4 ? `${faults.length} of its faults` : faults.join(", ");
   const others = places.slice(1).map(({ place, calls }) => `${calls} near ${placeName(place)}`);
   if (quiet > 0) others.push(`${quiet} while no fault was active`);
@@ -53,11 +64,13 @@ function reasonOf({ suspect, basis, faults, failed, places }: Attribution): stri
     silence: `Some traffic did not resume after ${ids}`,
     event: `The failure happened during or shortly after ${ids}`,
   }[basis];
-  return `${fact}. This is a coincidence in time, not proof of the cause.`;
+  return `${fact}. Timing alone does not prove the cause.`;
 }
 
 function logLinesOf({ logs, omittedLines }: FailedCall): string[] {
   const width = Math.max(...logs.map(({ node }) => node.length));
   const lines = logs.map(({ node, text }) => printable(`${node.padEnd(width)} | ${text}`));
+  if (lines.length === 0 && omittedLines > 0)
+    return ["Only log lines from the time of Whitewater's lookups mention this call."];
   return omittedLines === 0 ? lines : [...lines, `${plural(omittedLines, "more line")} in logs/`];
 }

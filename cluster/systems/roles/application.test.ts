@@ -39,15 +39,32 @@ services:
     depends_on: [api]
 `;
 
-function read(t: Test, { keys = "", entry = "api:8080", more = "" } = {}) {
+function read(t: Test, { keys = "", entry = "api:8080", more = "", operations = "" } = {}) {
   const folder = t.testdir({
     "compose.yaml": compose + more,
-    "system.yaml": `system: shop\ncompose: compose.yaml\nentry: ${entry}\noperations: { buy: { http: POST /, args: { ref: unique } } }\n${keys}`,
+    "system.yaml": `system: shop\ncompose: compose.yaml\nentry: ${entry}\noperations: { buy: { http: POST /, args: { ref: unique } }, ${operations} }\n${keys}`,
   });
   const system = readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)), () => {});
   const plan = system.deployment as ContainerPlan;
-  return { subject: systemSubject(system), topology: system.topology([]), plan };
+  return { system, subject: systemSubject(system), topology: system.topology([]), plan };
 }
+
+t.test("a call has a key only if something may use it", async (t) => {
+  const cases = {
+    'show: { http: "GET /${key}" }': ["show"],
+    "show: { http: GET /, key: true }": ["show"],
+    'set: { http: PUT /, eventually: { http: "GET /${key}", expect: "${true}" } }': ["set"],
+    'undo: { http: "PUT /${key}", args: { ref: { from: buy.ref } } }': ["buy", "undo"],
+  };
+  for (const [operations, expected] of Object.entries(cases)) {
+    const all = [...read(t, { operations }).system.customOperations];
+    t.same(
+      all.flatMap(([f, { hasKey }]) => (hasKey ? f : [])),
+      expected,
+      operations,
+    );
+  }
+});
 
 t.test("long-running services become roles, and jobs do not", async (t) => {
   const { subject, topology, plan } = read(t);

@@ -154,7 +154,8 @@ function kindOf({ checker, class: found }: Symptom): Kind {
 function describe(symptom: Symptom): string {
   const kind = kindOf(symptom);
   const title = titleOf(symptom.class);
-  if (symptom.class === "custom") return withDetail(title, symptom.checker);
+  if (["custom", "failed-invariant"].includes(symptom.class))
+    return withDetail(title, symptom.checker);
   // Without the quotes, "a" would be a less specific form of "a, b".
   if (kind === "assertions") return withDetail(title, `"${printable(symptom.rule ?? "")}"`);
   if (kind === "contradiction between clients") return title;

@@ -4,6 +4,7 @@ import type { RunResult } from "../../result.ts";
 import { plural } from "../../wording/describe.ts";
 import { whyNotTested } from "../../wording/exercised.ts";
 import { clients, placeName } from "../../wording/node-list.ts";
+import { suspectKind } from "../../wording/suspect.ts";
 import { prose } from "../shared/prose.tsx";
 import { Section, Table } from "../shared/table.tsx";
 import { type Cell, layOutGraph } from "./graph-layout.ts";
@@ -22,9 +23,13 @@ export function Services({ result }: { result: RunResult }): VNode | null {
   const application = result.exercised?.application;
   if (application === undefined) return null;
   const { edges, services, notTested } = application;
-  const suspects = result.checks.flatMap((one) => one.attribution?.suspect ?? []).map(placeName);
-  const stateOf: StateOf = (part) =>
-    suspects.includes(placeName(part)) ? "suspect" : countOf(part.faults) > 0 ? "" : "untested";
+  const attributions = result.checks.flatMap((one) => one.attribution ?? []);
+  const stateOf: StateOf = (part) => {
+    const own = attributions.find(
+      (one) => one.suspect && placeName(one.suspect) === placeName(part),
+    );
+    return own ? suspectKind(own) : countOf(part.faults) > 0 ? "" : "untested";
+  };
   return (
     <Section id="services" title="Services" note="Arrows point from the caller to the callee.">
       <Graph application={application} stateOf={stateOf} />
@@ -32,7 +37,7 @@ export function Services({ result }: { result: RunResult }): VNode | null {
         {[...edges, ...services].map((part) => (
           <tr key={placeName(part)} class={stateOf(part)}>
             <th scope="row">
-              {placeName(part)} {stateOf(part) === "suspect" && "◆ suspect"}
+              {placeName(part)} {stateOf(part).endsWith("suspect") && captionOf(part, stateOf)}
             </th>
             <td>
               {Object.entries(part.faults).map(([kind, count]) => (
@@ -139,6 +144,6 @@ function countOf(faults: FaultTally): number {
 }
 
 function captionOf(part: Part, stateOf: StateOf): string {
-  const special = { suspect: "◆ suspect", untested: "not tested" }[stateOf(part)];
-  return special ?? plural(countOf(part.faults), "fault");
+  if (stateOf(part) === "") return plural(countOf(part.faults), "fault");
+  return stateOf(part) === "untested" ? "not tested" : `◆ ${stateOf(part)}`;
 }

@@ -125,10 +125,12 @@ function Against({ focus: { comparison, expected, observed } }: { readonly focus
 }
 
 function Box({ name, title, pieces, by }: Side & { readonly name: string }) {
+  // A response or the output of a command can fill pages, so it scrolls.
+  const isLong = pieces.some(({ text }) => text.length > 300 || text.split("\n").length > 8);
   return (
     <div class={name}>
       <h3>{title}</h3>
-      <p>
+      <p {...(isLong && { class: "long", tabIndex: 0 })}>
         {pieces.map(({ text, isDifferent }, place) => (
           <>
             {place > 0 && " "}

@@ -7,6 +7,7 @@ import { tableOf } from "../../../../reports/operations/table-builder.ts";
 import { suspectClause, suspectView } from "../../../../reports/wording/suspect.ts";
 import { addSecret } from "../../../interfaces/secrets.ts";
 import { applicationRun, type Planned } from "../../testing/application-run.ts";
+import { logsToCheck } from "../logs-to-check.ts";
 import { attributed } from "./attribute.ts";
 
 const faults: Planned[] = [
@@ -21,25 +22,30 @@ const faults: Planned[] = [
 const plain = applicationRun(faults);
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, n) => from + n);
 
-function attribute(anomaly: Anomaly, run = plain, logs: CheckedLog[] = []) {
+function attribute(anomaly: Anomaly | Anomaly[], run = plain, logs: CheckedLog[] = []) {
   const check = {
     checker: "c",
     verdict: "invalid",
     summary: "",
-    anomalies: [anomaly],
+    anomalies: [anomaly].flat(),
     tookMs: 0,
   } as const;
   const checks = attributed([check], { ...run, logs: () => logs }, tableOf(run.load.ops));
   assert(checks[0]?.attribution);
-  return { ...checks[0].attribution, symptoms: symptomsOf({ checks }) };
+  return {
+    ...checks[0].attribution,
+    first: checks[0].anomalies[0],
+    symptoms: symptomsOf({ checks }),
+  };
 }
 
 t.test("the suspect has the faults that coincide best with all failed calls", async (t) => {
+  const quiet = "no fault was active during most of the affected calls";
   const cases: [string, number[], string][] = [
-    ["during a fault", [55], "the suspect is api → db"],
-    ["queued work meets the next fault", [62], "the suspect is worker → queue"],
-    ["the first call does not decide", [52, 64, 129], "the suspect is worker → queue"],
-    ["a broken connection outlasts its fault", [111], "the suspect is db"],
+    ["during a fault", [55], "the weak suspect is api → db"],
+    ["queued work meets the next fault", [62], "the weak suspect is worker → queue"],
+    ["the first call does not decide", [52, 64, 129], "the weak suspect is worker → queue"],
+    ["a broken connection outlasts its fault", [111], "the weak suspect is db"],
     ["everything fails from some moment on", [20, ...range(104, 300)], "the suspect is db"],
     [
       "one of two replicas fails from then on",
@@ -47,8 +53,11 @@ t.test("the suspect has the faults that coincide best with all failed calls", as
       "the suspect is db",
     ],
     ["everything fails from the start", range(1, 300), "no fault was active"],
-    ["a fault without traffic", [255], "no fault was active"],
-    ["mostly without faults", [10, 55, 280], "no fault was active during most of the failed calls"],
+    ["a fault without traffic", [255], quiet],
+    ["one distant fault", [82, 280], quiet],
+    ["several calls agree", [52, 53, 54, 105], "the suspect is api → db"],
+    ["a minority", [52, 53, 54, 104, 105, 134, 135], "the weak suspect is api → db"],
+    ["mostly without faults", [10, 55, 280], quiet],
   ];
   for (const [title, numbers, expected] of cases) {
     const found = attribute(plain.failed(numbers));
@@ -57,8 +66,8 @@ t.test("the suspect has the faults that coincide best with all failed calls", as
   }
   t.equal(
     suspectView(attribute(plain.failed([10, 52, 64, 129])), []).reason,
-    "2 of 4 failed calls ran during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
-      "1 while no fault was active). This is a coincidence in time, not proof of the cause.",
+    "2 of 4 affected calls ran during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
+      "1 while no fault was active). Timing alone does not prove the cause.",
   );
 });
 
@@ -108,6 +117,43 @@ t.test("log lines match whole values, and are capped, masked and escaped", async
   t.equal(first, "api | job_v2 ***\\u0007");
   t.match(long, /^db {2}\| …x{149} v2 y{145}…$/);
   t.same(rest, [...Array(5).fill("db  | ref=v2."), "3 more lines in logs/"]);
+});
+
+t.test("the log lines of lookups are left out, but a late job is not", async (t) => {
+  const value = { lookups: [{ request: "GET /b/v7" }] };
+  const line = {
+    index: 999,
+    time: 50e9,
+    process: "nemesis",
+    type: "info",
+    f: "lookups",
+    value,
+  } as const;
+  const load = { ...plain.load, ops: [...plain.load.ops, line] };
+  const [early, late] = ["Jan  1 00:00:01 PUT /b/v7", "Jan  1 00:00:45 v7"];
+  const texts = { "api-1": `${early}\n${late}`, "api-2": "GET /b/v7 200", worker: late };
+  const logs = logsToCheck(texts, { ...load, startedMs: 0, endNs: 60e9, safeUntilNs: Infinity });
+
+  t.same(attribute(plain.failed([7]), { ...plain, load }, logs).calls[0]?.logs, [
+    { node: "api-1", text: early },
+    { node: "worker", text: late },
+  ]);
+});
+
+t.test("the first anomaly and the suspect's first example are the same call", async (t) => {
+  const { related } = plain.failed([105, 54, 53, 52]);
+  const found = attribute(related.map((operation) => ({ kind: "custom", operation, related: [] })));
+
+  t.same([found.first?.operation, found.calls[0]?.index], [related[1], related[1]]);
+});
+
+t.test("each invariant is a finding of its own", async (t) => {
+  const symptoms = ["a", "b"].map((checker) => ({
+    checker,
+    class: "failed-invariant",
+    rule: null,
+  }));
+  t.same(nameFinding("app", symptoms), ["app, failed invariant, a", "app, failed invariant, b"]);
 });
 
 t.test("the classes of `eventually` are one finding", async (t) => {

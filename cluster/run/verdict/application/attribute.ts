@@ -1,13 +1,12 @@
-import type { CheckedLog } from "porcupine-ts";
+import type { Anomaly } from "porcupine-ts";
 import type { Attribution, FailedCall, Place } from "../../../../reports/application-result.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { OperationTable } from "../../../../reports/operations/operation-table.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { describeCall, describeResult, truncated } from "../../../../reports/wording/describe.ts";
+import { describeCall, describeResult } from "../../../../reports/wording/describe.ts";
 import { placeName } from "../../../../reports/wording/node-list.ts";
-import { hideSecrets } from "../../../interfaces/secrets.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
-import type { RunEvidence } from "../run-evidence.ts";
+import { type ApplicationRun, type LogSearch, logSearch } from "./call-logs.ts";
 import { observedEdges, placesOf } from "./coverage.ts";
 import {
   type Call,
@@ -15,8 +14,8 @@ import {
   type Failure,
   failuresIn,
   finalStreak,
+  objectOf,
   outageAt,
-  uniqueValue,
 } from "./failed-calls.ts";
 
 // Finds the edge or service whose faults coincide best with the failures of a check. Each failure votes for the faults near
@@ -31,16 +30,17 @@ type Blame = Omit<Attribution, "calls" | "failed"> & { readonly votes: readonly 
 const halfLifeNs = 0.4e9;
 /** This excludes a fault that began 2 s after a call, or ended 1.2 s before it. */
 const weightMin = 1 / 32;
+/** Almost every call is near some fault, so one distant fault makes no suspect. */
+const scoreMin = 1 / 8;
 const examplesMax = 5;
-const linesPerNodeMax = 6;
-const lineCharsMax = 300;
 
 /** Adds the attribution to each failed check of an application. */
 export function attributed(
   checks: readonly CheckerResult[],
-  { topology, load, logs }: Pick<RunEvidence, "topology" | "load" | "logs">,
+  run: ApplicationRun,
   table: OperationTable,
 ): readonly CheckerResult[] {
+  const { topology, load } = run;
   if (topology.application === undefined) return checks;
   const [calls, edges] = [callsIn(load.ops), observedEdges(load)];
   const windows = load.records.flatMap((record): Window[] => {
@@ -50,16 +50,34 @@ export function attributed(
     const window = { id, from, to: healedAt ?? Number.POSITIVE_INFINITY, silences };
     return placesOf(record, topology, edges).map((place) => ({ ...window, place }));
   });
-  const texts = logs?.(Number.POSITIVE_INFINITY) ?? [];
+  const logsOf = logSearch(run);
   return checks.map((check) => {
     if (check.verdict !== "invalid" || check.anomalies.length === 0) return check;
     // A partition acts on several places at once, so the service with the anomaly breaks the tie.
     const service = labelOf(topology.roles, check.anomalies[0]?.nodes?.[0] ?? "") ?? "";
     const own = windows.filter(({ place }) => Object.values(place).includes(service));
     const { votes, ...found } = blame(check, calls, [...new Set([...own, ...windows])]);
-    const examples = votes.slice(0, examplesMax).map((vote) => example(vote, table, texts));
-    return { ...check, attribution: { ...found, failed: votes.length, calls: examples } };
+    const typical = found.suspect === null ? votes : votes.slice(0, found.places[0]?.calls);
+    const [anomaly, vote] = sharedExample(check.anomalies, typical, calls);
+    const examples = withFirst(vote, votes).slice(0, examplesMax);
+    const shown = examples.map((one) => example(one, table, logsOf));
+    const attribution = { ...found, failed: votes.length, calls: shown };
+    return { ...check, anomalies: withFirst(anomaly, check.anomalies), attribution };
   });
+}
+
+/** An anomaly and a vote about the same call, so that a report has one example. The class stays, because it names the finding. */
+function sharedExample(anomalies: readonly Anomaly[], votes: readonly Vote[], calls: Call[]) {
+  for (const anomaly of anomalies.filter((one) => one.class === anomalies[0]?.class)) {
+    const own = calls.find(({ op }) => op.index === anomaly.operation);
+    const vote = own && votes.find(({ call }) => objectOf(call) === objectOf(own));
+    if (vote !== undefined) return [anomaly, vote] as const;
+  }
+  return [];
+}
+
+function withFirst<Item>(first: Item | undefined, all: readonly Item[]): Item[] {
+  return [...new Set(first === undefined ? all : [first, ...all])];
 }
 
 function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]): Blame {
@@ -115,7 +133,9 @@ function rank(failures: readonly Failure[], windows: readonly Window[]): Blame {
   // Between two nearby faults, the other failures decide.
   const votes = ballots.map(
     ({ call, options }): Vote =>
-      options.sort((a, b) => b.weight * scoreOf(b) - a.weight * scoreOf(a))[0] ?? { call },
+      options
+        .filter((one) => scoreOf(one) >= scoreMin)
+        .sort((a, b) => b.weight * scoreOf(b) - a.weight * scoreOf(a))[0] ?? { call },
   );
   const isMostlyQuiet = votes.filter(({ window }) => !window).length * 2 > votes.length;
   const rankOf = ([vote]: [Vote, ...Vote[]]) =>
@@ -144,28 +164,13 @@ function optionsOf(failure: Failure, windows: readonly Window[]) {
   return options.sort((a, b) => b.weight - a.weight);
 }
 
-function example({ call, window }: Vote, table: OperationTable, logs: CheckedLog[]): FailedCall {
+function example({ call, window }: Vote, table: OperationTable, logsOf: LogSearch): FailedCall {
   const operation = table.find(call.op.index);
-  const found = logs.map(({ node, lines }) =>
-    lines.flatMap(({ text }) => excerpt(text, call.values) ?? []).map((text) => ({ node, text })),
-  );
-  const shown = found.flatMap((lines) => lines.slice(0, linesPerNodeMax));
   return {
     index: call.op.index,
     at: call.from,
     text: operation ? `${describeCall(operation)} → ${describeResult(operation)}` : call.op.f,
     fault: window?.id ?? null,
-    logs: shown,
-    omittedLines: found.flat().length - shown.length,
+    ...logsOf(call),
   };
-}
-
-/** The part of a line around one of the values. Secrets are masked first, because a cut could split one. */
-function excerpt(line: string, values: readonly string[]): string | null {
-  if (!values.some((value) => line.includes(value))) return null;
-  const text = hideSecrets(line);
-  const match = [...text.matchAll(uniqueValue)].find(([value]) => values.includes(value));
-  if (match === undefined) return null;
-  const start = Math.min(match.index - lineCharsMax / 2, text.length - lineCharsMax + 1);
-  return truncated(start > 1 ? `…${text.slice(start)}` : text, lineCharsMax);
 }

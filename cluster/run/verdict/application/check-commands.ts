@@ -2,6 +2,7 @@ import type { Anomaly, Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { printable, truncated } from "../../../../reports/wording/describe.ts";
+import { firstFew } from "../../../../reports/wording/exercised.ts";
 import type { CommandCheck, CommandOutcome } from "../../../interfaces/command-checks.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 
@@ -34,8 +35,9 @@ export function describeCommand({
 }: CommandRecord): string {
   if (error !== undefined)
     return printable(`${place}: the command in ${node} ${truncated(error, 2 * shownCharsMax)}`);
+  const rowsOf = (text: string) => truncated(text, shownCharsMax).split(/\r?\n/);
   const quoted = (text: string): string =>
-    text === "" ? "nothing" : `"${printable(truncated(text, shownCharsMax))}"`;
+    text === "" ? "nothing" : firstFew(rowsOf(text).map((row) => `"${printable(row)}"`));
   return `${node} printed ${quoted(output)}${output === expect ? "" : ` (expected ${quoted(expect)})`}`;
 }
 
@@ -72,14 +74,14 @@ function judge(records: readonly CommandRecord[], line: DrainLine, time: number)
   if (outcome === "progressing")
     return { verdict: "unknown", summary: `${seen}. The system ${late}, but ${excuse}` };
   const isDrained = line.drained.includes(wrong);
-  const advice =
-    line.drained.length > 0 ? "" : ". If background work may still be running, add `drained`";
+  const hasWaited = line.drained.length > 0 || stage === "end";
+  const advice = hasWaited ? "" : ". If background work may still be running, add `drained`";
   const reason = isDrained
     ? `the system ${late}, and showed no more progress: ${seen}. If your queue's redelivery timeout is longer than that limit, raise the limit`
-    : `"${wrong.name}" does not hold: ${seen}${advice}`;
+    : `"${printable(wrong.name)}" does not hold: ${seen}${advice}`;
   const anomaly: Anomaly = {
     kind: "custom",
-    ...(isDrained && { class: "not-drained" }),
+    class: isDrained ? "not-drained" : "failed-invariant",
     time,
     nodes: [wrong.node],
     related: [],

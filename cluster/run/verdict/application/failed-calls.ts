@@ -53,7 +53,12 @@ export function failuresIn({ anomalies, stats }: CheckerResult, calls: readonly 
     listed.length > 0 ? listed : calls.filter(({ values }) => values.some((v) => quoted.has(v)));
   // A read only reveals the damage, possibly much later.
   const writes = found.filter(({ op }) => !isReadOnly(op));
-  return groupBy(writes.length > 0 ? writes : found, (call) => call.values.join() || call);
+  return groupBy(writes.length > 0 ? writes : found, objectOf);
+}
+
+/** Equal for the calls that have the same unique values. */
+export function objectOf(call: Call): string | Call {
+  return call.values.join() || call;
 }
 
 /** The longest series of unserved calls of one operation around `sinceNs`. Other operations may not need the broken service. */

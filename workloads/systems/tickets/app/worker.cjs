@@ -4,6 +4,7 @@ const { setTimeout: sleep } = require("node:timers/promises");
 const { bug, query, transaction, redis, publish } = require("./stores.cjs");
 
 const redeliverAfterMs = 2000;
+const consumer = ["workers", "worker"];
 const batch = ["COUNT", 20];
 const agent = new Agent({ keepAlive: true });
 
@@ -57,25 +58,8 @@ async function handle([id, [, text]]) {
 async function consume() {
   // This fails if the group exists.
   await redis("XGROUP", "CREATE", "jobs", "workers", 0, "MKSTREAM").catch(() => undefined);
-  const [, overdue] = await redis(
-    "XAUTOCLAIM",
-    "jobs",
-    "workers",
-    "worker",
-    redeliverAfterMs,
-    0,
-    ...batch,
-  );
-  const read = await redis(
-    "XREADGROUP",
-    "GROUP",
-    "workers",
-    "worker",
-    ...batch,
-    "STREAMS",
-    "jobs",
-    ">",
-  );
+  const [, overdue] = await redis("XAUTOCLAIM", "jobs", ...consumer, redeliverAfterMs, 0, ...batch);
+  const read = await redis("XREADGROUP", "GROUP", ...consumer, ...batch, "STREAMS", "jobs", ">");
   await Promise.all([...overdue, ...(read?.[0][1] ?? [])].map(handle));
 }
 
