@@ -83,7 +83,7 @@ t.test("only the history has a secret that the store echoes", async (t) => {
   await command(1, "run", join(folder, "load.yaml"), "--seed", "1", ...local, run);
   t.match(readFileSync(join(run, "result.json"), "utf8"), "echoed ***");
   const json = (name: string) => JSON.parse(readFileSync(join(run, name), "utf8"));
-  t.match(json("result.json").repeat, /^ECHO_LOGIN="\$\{ECHO_LOGIN\?\}" /);
+  t.match(json("result.json").repeat, /^ECHO_LOGIN="\$\{ECHO_LOGIN\?export [a-z ]+\}" /);
   const [{ address, command: start }] = json("nodes.json");
   t.equal(start, `export ECHO_LOGIN='***'\nnode store.mjs ${address}`);
   await command(1, "campaign", join(folder, "campaign.yaml"), ...local, join(out, "campaign"));

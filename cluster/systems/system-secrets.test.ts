@@ -70,6 +70,6 @@ t.test("a missing or short secret is rejected with its location", async (t) => {
   process.env["TINY_PIN"] = "1234567";
   t.teardown(() => delete process.env["TINY_PIN"]);
   const using = (name: string) => () => read(t, `setup: "login \${secret.${name}}"\n`);
-  t.throws(using("TINY_ABSENT"), /system\.yaml:5:\d+.*TINY_ABSENT is not set/);
+  t.throws(using("TINY_ABSENT"), /system\.yaml:5:\d+.*TINY_ABSENT is not set.*\.env/);
   t.throws(using("TINY_PIN"), /system\.yaml:5:\d+.*at least 8 characters, got 7/);
 });

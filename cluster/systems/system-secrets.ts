@@ -1,10 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { stringify } from "yaml";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
 import { environment } from "../interfaces/environment.ts";
 import { addSecret, hideSecrets, secretLengthMin } from "../interfaces/secrets.ts";
+import { readEnvFile } from "./compose/read-env-file.ts";
 
 /** Names of variables and headers whose values are secrets, wherever they come from. */
 const secretName = /(PASSWORD|PASSWD|PASSPHRASE|SECRET|TOKEN|[_-](KEY|PASS|PWD))$/i;
@@ -13,10 +14,26 @@ export function isSecretName(name: string): boolean {
   return secretName.test(name);
 }
 
+/** By path, because templates ask for their secrets at each request. */
+const envFiles = new Map<string, ReadonlyMap<string, string>>();
+
+/** From the environment, or from `.env`. That file is in the working directory, where the repeat of a stored run also finds it. */
+export function secretValue(name: string): string | undefined {
+  const file = resolve(".env");
+  const outside = (name: string) => environment()[name];
+  const known = () => outside(name) ?? envFiles.get(file)?.get(name);
+  try {
+    if (known() === undefined) envFiles.set(file, readEnvFile(readFileSync(file, "utf8"), outside));
+  } catch {
+    // The file is optional, and the caller reports the missing secret.
+  }
+  return known();
+}
+
 const expression = /(?<!\$)\$\{([\s\S]*?)\}/g;
 const secretUse = /\bsecret\.(\w+)/g;
 
-/** The `secret` object of templates. It reads the run's environment, and hides each value from its first use. */
+/** The `secret` object of templates. It hides each value from its first use. */
 export const secrets: Readonly<Record<string, unknown>> = new Proxy(
   {},
   {
@@ -24,7 +41,7 @@ export const secrets: Readonly<Record<string, unknown>> = new Proxy(
       if (typeof name !== "string") return undefined;
       const problem = findSecretProblem(name);
       if (problem !== null) throw new Error(problem);
-      return environment()[name];
+      return secretValue(name);
     },
   },
 );
@@ -41,9 +58,9 @@ export function secretProblems(text: string): string[] {
 }
 
 function findSecretProblem(name: string): string | null {
-  const value = environment()[name];
+  const value = secretValue(name);
   if (value === undefined) {
-    return `secret.${name}: the environment variable ${name} is not set. Set it for this command: ${name}=... npx whitewater ...`;
+    return `secret.${name}: the environment variable ${name} is not set. Set it in ${resolve(".env")}, or for this command: ${name}=... npx whitewater ...`;
   }
   if (value.length < secretLengthMin) {
     return `secret.${name}: expected at least ${secretLengthMin} characters, got ${value.length}. Whitewater cannot reliably mask a shorter secret in logs and reports`;
@@ -81,6 +98,6 @@ function hideTexts(texts: object): unknown {
 export function hideDeclaredSecrets(runDir: string): string[] {
   const file = join(runDir, "system.yaml");
   const names = existsSync(file) ? [...secretsUsedIn(readFileSync(file, "utf8"))] : [];
-  for (const name of names) addSecret(environment()[name] ?? "");
+  for (const name of names) addSecret(secretValue(name) ?? "");
   return names;
 }

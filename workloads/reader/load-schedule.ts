@@ -1,9 +1,12 @@
+import { reservedNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
+import { nodeKeysOf } from "../../nemesis/targets/roles.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
 import type { Diagnostic } from "../yaml/diagnostic.ts";
+import { nearestName } from "../yaml/nearest-name.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { type OnWarning, printWarnings, throwIfAny } from "../yaml/workload-error.ts";
-import { mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
+import { listIn, mappingIn, parseYamlSource, type YamlSource } from "../yaml/yaml-source.ts";
 import { checkFaultFiles } from "./check-fault-files.ts";
 import { checkNemesis } from "./check-nemesis.ts";
 import { type NemesisConfig, parseNemesis } from "./convert-nemesis.ts";
@@ -52,12 +55,33 @@ export function loadSchedule(
 ): NemesisSpec {
   const { value, problems, locate } = readSchedule(named, registries);
   const context = nemesisContext({ nodes: nodesMax }, registries);
+  const services = servicesIn(value);
+  const nodes = [...(context.nodes ?? []), ...services];
   throwIfAny([
     ...problems,
     ...checkFaultFiles([{ value, problems, locate }]),
-    ...[...checkNemesis(value, context)].map(locate),
+    ...[...checkNemesis(value, { ...context, nodes })].map(locate),
   ]);
   const spec = parseNemesis(value as NemesisConfig);
-  printWarnings([...warnNemesis(spec, context)].map(locate), onWarning);
+  const message = `the system must have these services or replicas, which a run checks: ${services.join(", ")}`;
+  // The other warnings need the topology of the application.
+  const warnings = services.length > 0 ? [{ path: [], message }] : warnNemesis(spec, context);
+  printWarnings([...warnings].map(locate), onWarning);
   return spec;
+}
+
+/** The names that can only be those of an application's services. A name that resembles a selector is taken for a typo. */
+function servicesIn(schedule: unknown): string[] {
+  const { faults, script } = mappingIn(schedule);
+  const leaves = (part: unknown): unknown[] =>
+    typeof part === "object" ? Object.values(part ?? {}).flatMap(leaves) : [part];
+  const names = listIn(faults ?? script).flatMap((entry) => {
+    const { fault, instance, ...keys } = mappingIn(entry);
+    const { targets, effect } = mappingIn(instance);
+    const typed = nodeKeysOf(fault).flatMap((key) => [keys[key]].flat(2));
+    const unlikeSelectors = typed.filter((one) => !nearestName(`${one}`, selectors));
+    return [...unlikeSelectors, ...leaves([targets, effect])];
+  });
+  const words = [...new Set(names)].filter((name) => typeof name === "string");
+  return words.filter((name) => !/^n\d+$/.test(name) && !reservedNames.includes(name));
 }

@@ -87,7 +87,7 @@ function announce(output: Output, run: string, bundle: Bundle): void {
     output.warn(`warning: these files changed after the run: ${changed.join(", ")}`);
   for (const tag of bundle.missingImages)
     output.warn(
-      `warning: the local image ${tag} is missing from the bundle. Send the output of \`docker save\` too, or repeat the run with \`image: { build: FOLDER }\``,
+      `warning: the local image ${tag} is missing from the bundle. Send the output of \`docker save\` too, or build the image in a new run: replace the tag with \`{ build: FOLDER }\` in a system file, or give its service \`build: FOLDER\` in a Compose file`,
     );
   const again = (command: string) => `run \`${typedCommand(command, run)}\` and bundle again.`;
   const advice = [

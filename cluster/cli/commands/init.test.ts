@@ -127,6 +127,24 @@ t.test("init ci writes a workflow, and reports what GitHub would not find", asyn
   }
 });
 
+t.test("workflows and campaigns run the system file, and get its secrets", async (t) => {
+  const cwd = t.testdir({
+    "system.yaml": `{ system: a, compose: c.yaml, entry: "a:80", headers: { A: "\${secret.LOGIN}" } }`,
+    "c.yaml": `services: { a: { command: "\${DB_PASSWORD} \${A_KEY:-x} $$B_KEY $TAG" } }`,
+  });
+  const read = (file: string) => parse(readFileSync(join(cwd, file), "utf8"));
+  const env = { LOGIN: `\${{ secrets.LOGIN }}`, DB_PASSWORD: `\${{ secrets.DB_PASSWORD }}` };
+
+  for (const what of ["ci", "nightly", "campaign", "cron"])
+    t.notMatch(await init([what, what], cwd), "init workload");
+
+  t.match(read("ci").jobs.run.steps[3], { run: / run system\.yaml /, env });
+  t.same(read("nightly").jobs.campaign.steps[4].env, env);
+  t.match(read("campaign"), { workloads: ["system.yaml"], bugs: undefined });
+  writeFileSync(join(cwd, "workload.yaml"), "system: ./system.yaml");
+  t.match(await init(["ci"], cwd), /gh secret set LOGIN\n.*git add \S+ workload\.yaml/s);
+});
+
 const skip = process.platform === "linux" ? false : "needs flock and the env of GNU";
 
 t.test(

@@ -11,6 +11,7 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 import { applicationTemplate } from "../init/application-template.ts";
 import { nextForGitHub } from "../init/next-for-github.ts";
 import { nameAfterFile, type Template } from "../init/template.ts";
+import { fillWorkflow } from "../init/tested-file.ts";
 import { unattendedTemplates } from "../init/unattended-templates.ts";
 import { createOutput, visiblePath } from "../terminal/output.ts";
 
@@ -31,7 +32,8 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
     {
       sources: ["cluster/cli/templates/ci.yml"],
       file: ".github/workflows/whitewater.yml",
-      next: (file) => nextForGitHub(file, "workload.yaml"),
+      fill: fillWorkflow,
+      next: nextForGitHub,
     },
   ],
   ...unattendedTemplates,

@@ -28,7 +28,7 @@ export function declareShrink(command: Command): void {
     .argument("<run-dir>", "the folder of an invalid run")
     .option(
       "--budget <time>",
-      `the time limit (default: ${simulated} in the simulator, otherwise ${real})`,
+      `the time limit, including confirmation; a run in progress still finishes (default: ${simulated} in the simulator, otherwise ${real})`,
     )
     .option(...trustFlag)
     .option("--json", "print the result as JSON")
@@ -94,7 +94,8 @@ function printRecord(record: ShrinkRecord, runDir: string, output: Output): void
     interrupted: "; interrupted",
   }[stopped];
   const unclear = undecided === 0 ? "" : ` (${undecided} undecided)`;
-  const effort = `${plural(runs, "run")} in ${formatDuration(record.tookMs)}`;
+  const { made = 0, skipped = 0 } = record.finalRuns ?? {};
+  const effort = `${plural(runs, "run")}${unclear} and ${plural(made, "confirmation run")} in ${formatDuration(record.tookMs)}`;
   const isExact = verified && record.driver === "sim";
   if (record.schedule.length > 0) output.say(["", ...record.schedule].join("\n  - "));
   output.say("");
@@ -104,12 +105,14 @@ function printRecord(record: ShrinkRecord, runDir: string, output: Output): void
     { label: "After", text: describeSize(after) },
     {
       label: "Search",
-      text: `${effort}${unclear}${record.isSmaller ? "" : "; found no smaller test"}${ending}`,
+      text: `${effort}${record.isSmaller ? "" : "; found no smaller test"}${ending}`,
     },
     { label: "Recurs", text: isExact ? `always, with seed ${record.seed}` : describeRate(rate) },
     verbatimRow("Workload", path(record.workload)),
     ...(report === null ? [] : [verbatimRow("Report", path(report))]),
     verbatimRow("Reproduce", record.command),
   ]);
+  if (skipped > 0) output.note(`${plural(skipped, "confirmation run")} did not fit the budget`);
+  if (!verified) output.warn("warning: the result is unconfirmed. To confirm it, run shrink again");
   output.json(record);
 }

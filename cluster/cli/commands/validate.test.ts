@@ -94,3 +94,16 @@ t.test("system files are validated, and workloads that name one", async (t) => {
   const file = join(t.testdir({ "s.yaml": "system: s\nimage: s\nport: 99999\n" }), "s.yaml");
   t.match(await callCli("validate", file), { code: 64, stderr: /s\.yaml:3:7: port/ });
 });
+
+t.test("a schedule may name services, also a recorded one", async (t) => {
+  const folder = t.testdir({
+    "own.yaml":
+      "faults: [{ fault: partition, groups: [[api, worker-2], [db]], every: 5s, for: 1s }]",
+    "recorded.yaml":
+      "script: [{ at: 1s, action: inject, id: a, fault: lose-responses, instance: { targets: [api], detail: { caller: api, callee: db } } }]",
+  });
+  const validate = (name: string) => callCli("validate", join(folder, name));
+
+  t.match(await validate("own.yaml"), { code: 0, stderr: /must have .*: api, worker-2, db$/m });
+  t.match(await validate("recorded.yaml"), { code: 0, stderr: /^.*: api\n$/ });
+});

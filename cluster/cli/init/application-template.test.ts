@@ -60,3 +60,20 @@ t.test("init lists what the user must supply, and refuses other files", async (t
   await t.rejects(init(t, "{}"), { name: "InputError", message: /has no service/ });
   await t.rejects(writeTemplate("system", undefined, "gone.yaml"), /cannot read gone\.yaml/);
 });
+
+t.test("the examples name exactly the services that a run does not kill", async (t) => {
+  const services = `api: { image: a, ports: [80], volumes: ["files:/files"] }
+  main: { image: own, healthcheck: { test: [CMD, pg_isready, -h, 127.0.0.1] } }
+  db: { image: b }
+  index: { image: c, volumes: ["files:/files"] }
+  worker: { image: a, healthcheck: { test: pg_isready -h main } }
+  migrate: { image: postgres }
+volumes: { files: {} }`;
+  const { text, load } = await init(t, services);
+
+  const { services: stores, check, timeouts } = parse(text.replace(/# (?![A-Z])/g, ""));
+  t.same(Object.keys(stores), ["main", "db", "index"]);
+  t.same(load().topology([]).application?.unkillable, Object.keys(stores));
+  t.match(check, [{ in: "main", run: /^psql/ }, { in: "db" }, { in: "index" }]);
+  t.hasProps(timeouts, ["call", "drain"]);
+});

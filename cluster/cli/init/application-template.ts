@@ -5,10 +5,10 @@ import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
+import { isJob, isStore } from "../../systems/compose/application-services.ts";
 import { findOverride } from "../../systems/compose/compose-files.ts";
 import { ComposeSource } from "../../systems/compose/compose-source.ts";
 import { convertService, type Service } from "../../systems/compose/convert-service.ts";
-import { storeOf } from "../../systems/compose/known-stores.ts";
 import { enabledServices } from "../../systems/compose/read-compose.ts";
 import { refusedKeys } from "../../systems/compose/service-keys.ts";
 import { readSystem, readText } from "../../systems/read-system.ts";
@@ -36,7 +36,8 @@ export function applicationTemplate(compose: string): Template {
     ...Object.keys(refusedKeys).filter((key) => services.some(({ written }) => written[key])),
     ...all.filter((one) => !services.includes(one)).map(({ name }) => name),
   ];
-  const [entry, ...others] = services
+  const running = services.filter((one) => !isJob(source, one, services));
+  const [entry, ...others] = running
     .map((one) => entryOf(source, one))
     .sort((a, b) => b.rank - a.rank);
   if (entry === undefined)
@@ -46,13 +47,7 @@ export function applicationTemplate(compose: string): Template {
   const choices = others
     .filter(({ isGuess, rank }) => !isGuess && rank > 0)
     .map(({ text }) => text);
-  const stores = services
-    .map(({ name, written, container }) => ({
-      name,
-      kind: storeOf(name, written),
-      env: container.env,
-    }))
-    .filter(({ kind }) => kind !== null);
+  const stores = running.filter((one) => isStore(one, [entry.service]));
   const words = basename(source.folder)
     .toLowerCase()
     .match(/[a-z][a-z0-9]*/g);
@@ -82,7 +77,8 @@ export function applicationTemplate(compose: string): Template {
 }
 
 /** A service as the entry. The higher its rank, the more likely it serves the application's API. */
-function entryOf(source: ComposeSource, { name, written, container }: Service) {
+function entryOf(source: ComposeSource, service: Service) {
+  const { name, written, container } = service;
   const listed = ["ports", "expose"].flatMap((key) => listIn(source.read("services", name, key)));
   const commands = JSON.stringify([written["healthcheck"], written["command"]]);
   const ports = [
@@ -93,7 +89,7 @@ function entryOf(source: ComposeSource, { name, written, container }: Service) {
     /^\d+$/.exec(container.env["PORT"] ?? "")?.[0],
   ].filter((port) => port !== undefined);
   const port = ports.find((port) => webPort.test(port)) ?? ports[0];
-  const isOwn = storeOf(name, written) === null && !tool.test(`${name} ${written["image"]}`);
+  const isOwn = !isStore(service, [service]) && !tool.test(`${name} ${written["image"]}`);
   // Each sign outweighs all later ones.
   const signs = [
     port,
@@ -103,7 +99,7 @@ function entryOf(source: ComposeSource, { name, written, container }: Service) {
     written["build"],
   ];
   const rank = isOwn ? signs.reduce<number>((sum, sign) => 2 * sum + (sign ? 1 : 0), 1) : 0;
-  return { text: `${name}:${port ?? 8080}`, isGuess: port === undefined, rank };
+  return { service, text: `${name}:${port ?? 8080}`, isGuess: port === undefined, rank };
 }
 
 /** What only the user can supply, such as a variable or an env file. */

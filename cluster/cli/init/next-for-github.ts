@@ -3,12 +3,14 @@ import { basename } from "node:path";
 import { projectVersion } from "../../interfaces/project.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { missing } from "./template.ts";
+import { testedFile, testedSecrets } from "./tested-file.ts";
 
 /**
- * The commands to run after writing a workflow for these files. GitHub installs what `package.json` names, which must be a URL
+ * The commands to run after writing a workflow for the tested file and `others`. GitHub installs what `package.json` names, which must be a URL
  * or a committed tarball.
  */
-export function nextForGitHub(file: string, ...executed: readonly string[]): string[] {
+export function nextForGitHub(file: string, ...others: readonly string[]): string[] {
+  const executed = [testedFile(), ...others];
   const spec = installedFrom();
   const isAddress = spec !== "" && !spec.startsWith("file:");
   const named = /^file:(.+\.tgz)$/.exec(spec)?.[1];
@@ -24,6 +26,7 @@ export function nextForGitHub(file: string, ...executed: readonly string[]): str
   if (permission !== null) committed.push(".npmrc");
   return [
     ...missing(executed),
+    ...testedSecrets().map((name) => `gh secret set ${name}`),
     ...(isAddress || isHere ? [] : install),
     ...(permission === null || isConfigured(permission)
       ? []

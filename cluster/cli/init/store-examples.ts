@@ -1,20 +1,15 @@
 import { stringify } from "yaml";
 import { shellWord } from "../../run/planning/shell-word.ts";
-import type { storeOf } from "../../systems/compose/known-stores.ts";
+import type { Service } from "../../systems/compose/convert-service.ts";
+import { storeOf } from "../../systems/compose/known-stores.ts";
 
-type Env = Readonly<Record<string, string>>;
 type Command = { readonly run: string; readonly expect: string };
-
-export type FoundStore = {
-  readonly name: string;
-  readonly kind: ReturnType<typeof storeOf>;
-  readonly env: Env;
-};
 
 const duplicates = "'SELECT ref FROM orders GROUP BY ref HAVING count(*) > 1'";
 
 /** A password is never copied. The command reads it from the service's own variable or file. */
-function commandsOf({ kind, env }: FoundStore): { check?: string; drained?: Command } {
+function commandsOf(store: Service): { check?: string; drained?: Command } {
+  const { env } = store.container;
   const nameOf = (pattern: string) =>
     Object.keys(env).find((name) => env[name] && new RegExp(`^${pattern}$`).test(name));
   const setting = (pattern: string) => env[nameOf(pattern) ?? ""];
@@ -23,7 +18,7 @@ function commandsOf({ kind, env }: FoundStore): { check?: string; drained?: Comm
     if (name === undefined) return "";
     return name.endsWith("_FILE") ? `${prefix}"$(cat "$${name}")" ` : `${prefix}"$${name}" `;
   };
-  switch (kind) {
+  switch (storeOf(store.name, store.written)) {
     case "postgres": {
       const user = setting("POSTGRES(QL)?_USER(NAME)?") ?? "postgres";
       const database = setting("POSTGRES(QL)?_(DB|DATABASE)") ?? user;
@@ -63,12 +58,12 @@ function commandsOf({ kind, env }: FoundStore): { check?: string; drained?: Comm
       };
     }
     default:
-      return {};
+      return { check: "COMMAND" };
   }
 }
 
 /** Commented examples of `drained`, `check` and `services`. */
-export function storeExamples(stores: readonly FoundStore[]): string {
+export function storeExamples(stores: readonly Service[]): string {
   const all = stores.map((store) => ({ ...store, ...commandsOf(store) }));
   const drained = all.flatMap(({ name, drained }) => (drained ? { in: name, ...drained } : []));
   const check = all.flatMap(({ name, check: run }) =>

@@ -6,6 +6,7 @@ import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { nextForGitHub } from "./next-for-github.ts";
 import { missing, nameAfterFile, type Template } from "./template.ts";
+import { fillWorkflow, testedFile } from "./tested-file.ts";
 
 const folder = "cluster/cli/templates";
 const installedCommand = "node_modules/.bin/whitewater";
@@ -17,11 +18,8 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     {
       sources: [`${folder}/campaign.yaml`],
       file: "campaign.yaml",
-      fill: nameAfterFile("campaign"),
-      next: (file) => [
-        ...missing(["workload.yaml"]),
-        `${typedCommand("campaign", file)} --dry-run`,
-      ],
+      fill: fillCampaign,
+      next: (file) => [...missing([testedFile()]), `${typedCommand("campaign", file)} --dry-run`],
     },
   ],
   [
@@ -29,7 +27,8 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     {
       sources: [`${folder}/nightly.yml`],
       file: ".github/workflows/whitewater-nightly.yml",
-      next: (file) => nextForGitHub(file, "workload.yaml", "campaign.yaml"),
+      fill: fillWorkflow,
+      next: (file) => nextForGitHub(file, "campaign.yaml"),
     },
   ],
   [
@@ -45,7 +44,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
       next: (file) => {
         const units = [file, `${dirname(file)}/whitewater.timer`].map(shellWord).join(" ");
         return [
-          ...missing(["workload.yaml", "campaign.yaml"]),
+          ...missing([testedFile(), "campaign.yaml"]),
           `sudo cp ${units} /etc/systemd/system/`,
           "sudo systemctl enable --now whitewater.timer",
         ];
@@ -59,7 +58,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
       file: "whitewater.cron",
       fill: (text) => placed(text, (path) => shellWord(path).replaceAll("%", "\\%")),
       next: (file) => [
-        ...missing(["workload.yaml", "campaign.yaml"]),
+        ...missing([testedFile(), "campaign.yaml"]),
         `(crontab -l; cat ${shellWord(file)}) | crontab -`,
       ],
     },
@@ -71,7 +70,7 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
       file: "whitewater.Dockerfile",
       fill: (text, file) => text.replace("whitewater.Dockerfile", shellWord(file)),
       next: (file) => [
-        ...missing(["workload.yaml", "campaign.yaml"]),
+        ...missing([testedFile(), "campaign.yaml"]),
         `docker build -f ${shellWord(file)} -t whitewater-campaign .  # see ${basename(file)} for the run command`,
       ],
     },
@@ -87,6 +86,15 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
     },
   ],
 ]);
+
+/** A system file has no planted bugs, and the built-in schedules need a leader, which it may not have. */
+function fillCampaign(text: string, file: string): string {
+  const named = nameAfterFile("campaign")(text, file);
+  if (testedFile(dirname(file)) === "workload.yaml") return named;
+  return named
+    .replace("[workload.yaml]", "[system.yaml]")
+    .replace(/^(?=schedules:|bugs:|expect:)/gm, "# ");
+}
 
 /** Fills in the current folder and Node executable, which neither cron nor systemd would find. */
 function placed(text: string, quote: (path: string) => string, quoteCommand = quote): string {

@@ -11,3 +11,6 @@ operations:
   #   http: POST /orders
   #   body: "${value}"
   #   eventually: { http: "GET /orders/${value.ref}", expect: "${body.shipped === value.quantity}" }
+
+# Set `call` to the longest timeout between your services, and `drain` above your queue's redelivery timeout.
+# timeouts: { call: 1s, drain: 10s }

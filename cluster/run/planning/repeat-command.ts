@@ -42,11 +42,12 @@ export function repeatCommand(options: {
   return assignments(options.environment) + typedCommand(...words, "--seed", String(options.seed));
 }
 
-/** The start of a command that needs these variables. The shell takes a null value from its own environment, or stops and names it. */
-export function assignments(environment: UsedEnvironment = {}): string {
-  return Object.entries(environment)
+/** The start of a command that needs these variables. The shell takes a null value from its own environment, or stops and prints `hint`. */
+export function assignments(used: UsedEnvironment = {}, hint = "export it as in the run"): string {
+  const fromShell = (name: string): string => `"\${${name}?${hint}}"`;
+  return Object.entries(used)
     .filter(([name]) => /^[a-z_]\w*$/i.test(name))
-    .map(([name, value]) => `${name}=${value === null ? `"\${${name}?}"` : shellCommand([value])} `)
+    .map(([name, value]) => `${name}=${value === null ? fromShell(name) : shellCommand([value])} `)
     .join("");
 }
 

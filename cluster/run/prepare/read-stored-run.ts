@@ -5,7 +5,11 @@ import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { withImagesOfRun } from "../../interfaces/planned-images.ts";
-import { findArchivedSystem, readArchivedSystem } from "../../systems/archive/archived-system.ts";
+import {
+  findArchivedSystem,
+  readArchivedSystem,
+  warnVariables,
+} from "../../systems/archive/archived-system.ts";
 import { readSystem } from "../../systems/read-system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import { withImage } from "../planning/with-image.ts";
@@ -68,6 +72,7 @@ export async function readStoredRun(
         }
       : readArchivedSystem(runDir, registries.models, variant);
   if (isCurrent) onNote(`using the system file ${system.file}`);
+  for (const warning of warnVariables(runDir, system)) onNote(warning);
   for (const { path } of isCurrent ? [] : system.parts) {
     if (path.startsWith(resolve(runDir) + sep)) continue;
     onNote(

@@ -10,7 +10,7 @@ import type { UsedEnvironment } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
-import { hideDeclaredSecrets, secretsUsedIn } from "../system-secrets.ts";
+import { hideDeclaredSecrets, secretsUsedIn, secretValue } from "../system-secrets.ts";
 import { copySystem, type SystemCopy } from "./copy-system.ts";
 import { isSecret } from "./redact.ts";
 
@@ -63,12 +63,23 @@ export async function keepSystem(
 export function environmentOf({ variables, text }: System): UsedEnvironment {
   const isPlain = (name: string, value: string): boolean =>
     /^(|yes|no|true|false|v?\d{1,3}(\.\d{1,3}){0,2})$/.test(value) && !isSecret(name, value);
-  return Object.fromEntries([
-    ...[...variables]
-      .filter(([name]) => environment()[name] !== undefined)
-      .map(([name, value]) => [name, isPlain(name, value) ? value : null]),
-    ...[...secretsUsedIn(text)].map((name) => [name, null]),
-  ]);
+  const used = [
+    ...[...variables].map(([name, value]) => [name, isPlain(name, value) ? value : null] as const),
+    ...[...secretsUsedIn(text)].map((name) => [name, null] as const),
+  ];
+  return Object.fromEntries(used.filter(([name]) => environment()[name] !== undefined));
+}
+
+/** Warns about each Compose variable that is not what the user may expect in a repeat. A secret is not stored, so it cannot be compared. */
+export function* warnVariables(runDir: string, { variables }: System): Generator<string> {
+  const [stored, file] = [readContents(runDir)?.variables ?? {}, join(runDir, contentsFile)];
+  for (const name of new Set([...Object.keys(stored), ...variables.keys()])) {
+    const value = variables.get(name);
+    if (stored[name] === null ? value === undefined : stored[name] !== value)
+      yield `warning: ${name} has changed since the run, which may hide the failure. The run's variables are in ${file}`;
+    else if ((environment()[name] ?? value) !== value)
+      yield `warning: your value of ${name} is ignored. Whitewater uses the value in ${file}`;
+  }
 }
 
 export function environmentOfRun(runDir: string): UsedEnvironment {
@@ -121,7 +132,7 @@ export function readArchivedSystem(
   const head = `${runDir} does not include secrets or large files. Restore the following, then run this command again:`;
   if (missing.length > 0) throw new InputError([head, ...missing].join("\n  "));
   const variables = Object.entries(contents.variables).map(
-    ([name, value]) => [name, value ?? environment()[name] ?? ""] as const,
+    ([name, value]) => [name, value ?? secretValue(name) ?? ""] as const,
   );
   return { system: readSystem(file, models, undefined, new Map(variables), variant), otherImage };
 }
@@ -152,7 +163,7 @@ export function readContents(runDir: string): Contents | null {
 
 function* findMissing({ variables, hidden, lacks }: Contents, folder: string): Generator<string> {
   for (const [name, value] of Object.entries(variables)) {
-    if (value === null && environment()[name] === undefined)
+    if (value === null && secretValue(name) === undefined)
       yield `${name}: set this environment variable`;
   }
   for (const [name, hash] of Object.entries(hidden)) {

@@ -10,7 +10,7 @@ import { InputError } from "../../interfaces/errors.ts";
 import { notedSecrets } from "../../interfaces/history-secrets.ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
-import { hideDeclaredSecrets, isSecretName } from "../system-secrets.ts";
+import { hideDeclaredSecrets, isSecretName, secretValue } from "../system-secrets.ts";
 import { sha256 } from "./archived-system.ts";
 import { hasPrivateKey, hasPrivateName } from "./copy-system.ts";
 import { hideByName, learnSecret, redactFile } from "./redact.ts";
@@ -125,7 +125,7 @@ async function refuseUnknownSecrets(
   const ofCompose = Object.entries(contents?.variables ?? {}).filter(([, value]) => value === null);
   const isNoted = notedSecrets(runDir) !== null;
   const unknown = [...new Set([...declared, ...(isNoted ? [] : ofCompose.map(([name]) => name))])]
-    .filter((name) => !process.env[name])
+    .filter((name) => !(declared.includes(name) ? secretValue(name) : process.env[name]))
     .map((name) => `${name}: set this environment variable to the value that the run used`);
   if (!isNoted) {
     const gone = originals.filter(

@@ -3,7 +3,12 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { withEnvironment } from "../../interfaces/environment.ts";
-import { keepSystem, readArchivedSystem } from "../archive/archived-system.ts";
+import {
+  environmentOf,
+  keepSystem,
+  readArchivedSystem,
+  warnVariables,
+} from "../archive/archived-system.ts";
 import { readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
 import { mergedProjects } from "./testing/merged-projects.ts";
@@ -138,4 +143,49 @@ t.test("a mistake is reported in the file and line that has it", async (t) => {
   ];
   for (const [main, other, error] of cases)
     t.throws(() => open(t, { "compose.yaml": main, "b.yaml": other }), error);
+});
+
+t.test("a cluster starts a side service with `extends` only if it lists its files", async (t) => {
+  const files = { "compose.yaml": `${one}  side: { extends: db1 }` };
+  const sidecars = (keys: string) => {
+    const { deployment } = open(t, files, keys).system;
+    return deployment.kind === "containers" && deployment.topology?.sidecars.length;
+  };
+  t.equal(sidecars(cluster), 0);
+  t.equal(sidecars(cluster.replace("compose.yaml", "[compose.yaml]")), 1);
+});
+
+t.test("a repeat never takes another value of a variable silently", async (t) => {
+  const files = { "compose.yaml": `${one}    environment: [BUG]` };
+  const { own, run, store } = withEnvironment({ BUG: "early-ack" }, () => open(t, files));
+  const current = readSystem(join(own, "system.yaml"), known);
+  const read = await store();
+
+  t.same([...warnVariables(run, read())], []);
+  t.match([...warnVariables(run, current)], [/BUG has changed .*system\.json/]);
+  withEnvironment({ BUG: "none" }, () => {
+    t.same(nodeOf(read(), "db1").env, { BUG: "early-ack" });
+    t.match([...warnVariables(run, read())], [/your value of BUG is ignored/]);
+  });
+});
+
+t.test("a secret may be in the working directory's .env, also for a stored run", async (t) => {
+  const before = process.cwd();
+  process.chdir(t.testdir({ ".env": "API_KEY=from-the-file" }));
+  await t.test("in that directory", async (t) => {
+    const keys = `${application}\nsetup: login \${secret.API_KEY}`;
+    const files = {
+      "compose.yaml": `${one}    environment: [API_KEY]`,
+      ".env": "API_KEY=from-the-file",
+    };
+    const { run, system, store } = open(t, files, keys);
+    const read = await store();
+
+    t.same(environmentOf(system), {}, "the shell need not supply it");
+    t.notMatch(textIn(run), "from-the-file");
+    t.same(nodeOf(read(), "db1").env, { API_KEY: "from-the-file" });
+    const shell = { API_KEY: "from-the-shell" };
+    t.same(nodeOf(withEnvironment(shell, read), "db1").env, shell);
+  });
+  process.chdir(before);
 });

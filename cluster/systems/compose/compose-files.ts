@@ -27,6 +27,8 @@ export function findOverride(file: string): string | undefined {
 export type FileOptions = {
   /** The keys and services to leave out. */
   readonly ignored: readonly string[];
+  /** The only services that may use `extends`. Default: all. */
+  readonly extending?: readonly string[] | undefined;
   /** For a copy stored with a run: that run's variables. */
   readonly kept?: ReadonlyMap<string, string> | undefined;
 };
@@ -57,7 +59,9 @@ export class ComposeFiles {
       const whole = includes.reduce((own, entry) => this.#include(own, entry, chain), file);
       if (ignored.includes("extends")) return whole;
       return mapEntries(whole, (part, key) =>
-        key === "services" ? mapEntries(part, (one) => this.#tryExtend(one, whole)) : part,
+        key === "services"
+          ? mapEntries(part, (one, name) => this.#tryExtend(name, one, whole))
+          : part,
       );
     });
     return complete.reduce((under, over) => mergeTrees(under, over));
@@ -100,8 +104,11 @@ export class ComposeFiles {
   }
 
   /** A mistake does no harm in a service that does not run. */
-  #tryExtend(service: Tree, file: Tree): Tree {
+  #tryExtend(name: string, service: Tree, file: Tree): Tree {
+    const link = treeAt(service, ["extends"]);
     try {
+      if (link?.value && this.#options.extending?.includes(name) === false)
+        refuse(link, "extends: to apply it, write `compose` as a list in the system file");
       return this.#extend(service, file, []);
     } catch (error) {
       if (!(error instanceof WorkloadError)) throw error;

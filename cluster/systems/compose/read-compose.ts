@@ -43,7 +43,9 @@ type Choice = SourceOptions & {
 /** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or `include` fails. */
 export function readCompose(file: string, text: string, choice: Choice): Compose {
   const { nodes, ignored, application } = choice;
-  const source = new ComposeSource(file, text, choice);
+  // Released system files rely on a cluster's side service with `extends` not starting. None of them lists its Compose files.
+  const extending = application || choice.overrides ? undefined : nodes;
+  const source = new ComposeSource(file, text, { ...choice, extending });
   checkTopLevel(source, ignored);
   throwIfAny(source.problems);
   const { services, sidecars, nodesOf } = chooseServices(source, choice);

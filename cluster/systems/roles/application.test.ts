@@ -136,6 +136,10 @@ t.test("stores are recognized, but their clients are not", async (t) => {
     [{ image: "localhost:5000/bitnami/postgresql:16@sha256:ab" }, "postgres"],
     [{ image: "rabbitmq:3-management" }, "rabbitmq"],
     [{ command: ["/usr/bin/valkey-server", "--save"] }, "redis"],
+    [{ healthcheck: { test: "mysqladmin ping -h localhost" } }, "mysql"],
+    [{ healthcheck: { test: ["CMD", "redis-cli", "ping"] } }, "redis"],
+    [{ healthcheck: { test: ["CMD", "redis-cli", "-h", "cache", "ping"] } }, null],
+    [{ healthcheck: { test: "pg_isready" }, environment: ["PGHOST=db"] }, null],
     [{ image: "someone/redis_exporter" }, null],
     [{ command: "worker --broker redis" }, null],
   ] as const)

@@ -6,6 +6,7 @@ import { formatHeader, formatOp, models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { writeResult } from "../../../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../../../reports/testing/synthetic-run.ts";
+import { callCli } from "../../../cli/testing/call-cli.ts";
 import {
   environmentOfRun,
   keepSystem,
@@ -196,7 +197,7 @@ t.test(
     const named = (name: string) => `${name}="\${${name}?}"`;
     t.match(report, `${named("DB_URL")} ${named("DB_PASS")} whitewater run ./run`);
     t.equal(
-      assignments(environmentOfRun(run)),
+      assignments(environmentOfRun(run), ""),
       `${named("DB_URL")} DB_TAG=7.2 ${named("DB_PIN")} ${named("DB_PASS")} `,
     );
     t.notMatch(readFileSync(join(top, "run/system.json"), "utf8"), "LEAK");
@@ -240,6 +241,7 @@ t.test("the report has the commands, addresses, lost writes and missing images",
   t.match(report, "`tiny:dev`. It is a local tag, and is missing from the archive.");
   t.notMatch(readFileSync(join(run, "nodes.json"), "utf8"), "swordfish");
   t.same(missingImages, ["tiny:dev", "client:dev"]);
+  t.match((await callCli("bundle", run)).stderr, /tiny:dev .*`build: FOLDER` in a Compose file/);
 });
 
 t.test("a trace is streamed, and a file or line over the limit is refused", async (t) => {

@@ -61,7 +61,8 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
     const shared = await options.share({ ...options, ...source, into: copy, startedMs });
     // Everything below reads only the copy, so no secret can reach the reports.
     const { result, workload } = await openFailure(copy);
-    const variables = assignments(Object.fromEntries(shared.variables.map((one) => [one, null])));
+    const unknown = Object.fromEntries(shared.variables.map((one) => [one, null]));
+    const variables = assignments(unknown, "");
     await writeResult(copy, { ...result, repeat: `${variables}whitewater run ./run` });
     const done = { shrink: shrunk !== null, bundle: true };
     await writeReport(copy, undefined, { launcher: ["whitewater"], runDir: "./run", done });

@@ -60,6 +60,7 @@ const trial: Trial = async ({ workload, seed, keepIn }) => {
   return { outcome: "same", reason: "", result: resultWith(injected, seed) };
 };
 const options = { failure, trial, policy: simulatorPolicy, budgetMs: 1000, now: () => 0 };
+const noSearch = { ...simulatorPolicy, stillFails: () => Promise.reject("budget") };
 const described = (workload: Mapping) =>
   entriesIn(workload).map(({ fault: name, shape, nodes }) => `${name} ${shape ?? nodes}`);
 
@@ -201,7 +202,7 @@ t.test(
   "a test that cannot be reduced loses its minimum of writes, and a broken one fails at once",
   async (t) => {
     const runDir = t.testdir();
-    const stored = { ...options, failure: { ...failure, runDir }, budgetMs: 0 };
+    const stored = { ...options, failure: { ...failure, runDir }, policy: noSearch };
     const same: Trial = async ({ keepIn = "" }) => {
       mkdirSync(keepIn);
       return { outcome: "same", reason: "" };
@@ -241,7 +242,11 @@ t.test("only a smaller result that failed again replaces an earlier one", async 
   t.match(unconfirmed, { isSmaller: true, verified: false });
   t.same([read("shrunk/report.html"), read("shrink.json")], ["earlier", "earlier"]);
 
-  const kept = await shrinkAndStore({ ...stored, earlier: await earlierWith({}), budgetMs: 0 });
+  const kept = await shrinkAndStore({
+    ...stored,
+    earlier: await earlierWith({}),
+    policy: noSearch,
+  });
   t.match(kept, { isSmaller: false, stopped: "done", before: { faults: 5 }, after: { faults: 2 } });
   t.equal(read("shrunk/report.html"), "earlier");
   t.notMatch(read("shrunk/workload.yaml"), "phase: gone");
@@ -263,5 +268,31 @@ t.test("the regression test has a relative path, and names its variables", async
   const written = readFileSync(join(folder, "run/shrunk/workload.yaml"), "utf8");
   t.equal(parse(written).system, "../../store.yaml");
   t.notMatch(written, folder);
-  for (const one of [written, command]) t.match(one, /STORE_LOGIN="\$\{STORE_LOGIN\?\}" /);
+  for (const one of [written, command])
+    t.match(one, /STORE_LOGIN="\$\{STORE_LOGIN\?export [a-z ]+\}" /);
+});
+
+t.test("the budget also limits the runs of the finished file", async (t) => {
+  for (const [budgetMs, made, tookMs] of [
+    [1000, 2, 900],
+    [400, 1, 600],
+    [200, 0, 300],
+  ] as const) {
+    let nowMs = 0;
+    const slow: Trial = async ({ keepIn }) => {
+      if (keepIn !== undefined) mkdirSync(keepIn);
+      nowMs += 300;
+      return { outcome: "same", reason: "", result: resultWith(faults.slice(0, 1)) };
+    };
+    const stored = { failure: { ...failure, runDir: t.testdir() }, trial: slow, storedTrial: slow };
+
+    const record = await shrinkAndStore({
+      ...stored,
+      policy: dockerPolicy(null),
+      budgetMs,
+      now: () => nowMs,
+    });
+
+    t.match(record, { tookMs, finalRuns: { made, skipped: 5 - made }, verified: made > 0 });
+  }
 });

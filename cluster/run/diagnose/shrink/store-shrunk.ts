@@ -27,6 +27,8 @@ export type ShrinkRecord = ShrinkSummary & {
   readonly runs: number;
   /** How many of the candidates' runs were no evidence either way. */
   readonly undecided: number;
+  /** The runs of the finished file: how many were made, and how many did not fit the budget. Absent in older files. */
+  readonly finalRuns?: { readonly made: number; readonly skipped: number };
   readonly tookMs: number;
   /** Whether this search improved on the earlier result, or on the original run if there was none. */
   readonly isSmaller: boolean;
@@ -73,8 +75,11 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   const candidate = { workload: parse(formatShrunk(workload, [])), seed };
   let rate = noRuns;
   let last: TrialResult | undefined;
-  // A simulated run is short enough to finish after Ctrl-C.
-  const limits = driver === "sim" ? {} : { signal };
+  const searchedMs = now();
+  const meanMs = () => (now() - searchedMs) / Math.max(1, allRuns(rate));
+  const budget = { limitMs: options.budgetMs, spentMs: () => now() - startedMs + meanMs() };
+  // A simulated run is short enough to finish after Ctrl-C or the budget.
+  const limits = driver === "sim" ? {} : { signal, budget };
   await runMany(range(1, policy.finalRuns), limits, async (run) => {
     const isStored = rate.same > 0 || (earlier && !isSmaller);
     const trial = await (isStored
@@ -84,12 +89,14 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     options.onProgress?.({ ...trial, runs: runs + run, change: "the finished file", best });
   });
   const verified = rate.same > 0;
+  const made = allRuns(rate);
+  const skipped = signal?.aborted ? 0 : policy.finalRuns - made;
   if (!verified && tally.same === 0) {
     const others = `Neither did it recur in ${plural(runs, "other run")} of the search`;
     const why = last?.outcome === "undecided" ? `. The last run was undecided: ${last.reason}` : "";
     const message = `the failure did not recur: ${describeRate(rate)}. ${others}${why}`;
     if (signal?.aborted) throw new ClusterError("E_INTERRUPTED", message);
-    throw last?.error ?? new InputError(message);
+    throw last?.error ?? new InputError(skipped > 0 ? `${message}. Raise --budget` : message);
   }
   const file = verified ? "shrunk/workload.yaml" : "shrunk.yaml";
   const command = await writeTest(failure, join(runDir, file), { workload, seed, verified });
@@ -99,6 +106,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     ...{ kind, driver, ...shrunk, runs, undecided: tally.undecided, isSmaller, verified, rate },
     ...(earlier && { before: earlier.before }),
     ...(earlier?.stopped === "done" && !isSmaller && { stopped: "done" }),
+    finalRuns: { made, skipped },
     tookMs: Math.round(now() - startedMs),
     schedule: scheduleLines(workload),
     workload: file,
