@@ -7,6 +7,7 @@ import { transactionFunction } from "./contracts/refuse-foreign.ts";
 import type { Op } from "./history/history.ts";
 import { models } from "./models.ts";
 import { generateHistory } from "./testing/histories.ts";
+import { largeLog } from "./testing/large-log.ts";
 import { createRandom } from "./testing/random.ts";
 import {
   type DatabaseShape,
@@ -68,7 +69,9 @@ for (const [name, checker] of Object.entries(checkers)) {
     );
     const isTransactional = known?.includes(transactionFunction);
     const ops = isTransactional
-      ? simulateTransactions(transactional, createRandom(11))
+      ? known?.includes("poll")
+        ? [...largeLog(100)]
+        : simulateTransactions(transactional, createRandom(11))
       : own === undefined
         ? generated.map(rename)
         : generated;

@@ -1,5 +1,6 @@
 import { checker as answers } from "./checkers/answers.ts";
 import { checker as counter } from "./checkers/collections/counter.ts";
+import { checker as partitionedLog } from "./checkers/collections/partitioned-log.ts";
 import { checker as queue } from "./checkers/collections/queue.ts";
 import { checker as records } from "./checkers/collections/records.ts";
 import { checker as set } from "./checkers/collections/set.ts";
@@ -37,6 +38,7 @@ const list: readonly Checker[] = [
   linearizable,
   liveness,
   logs,
+  partitionedLog,
   predicate,
   queue,
   records,
@@ -66,5 +68,7 @@ const readFunctions: ReadonlySet<string> = new Set(
 export function isReadOnly({ f, value, custom }: Pick<Op, "f" | "value" | "custom">): boolean {
   if (custom !== undefined) return custom === "read";
   if (readFunctions.has(f)) return true;
-  return f === "txn" && Array.isArray(value) && value.every((part) => part?.[0] === "r");
+  return (
+    f === "txn" && Array.isArray(value) && value.every((part) => ["r", "poll"].includes(part?.[0]))
+  );
 }

@@ -24,6 +24,7 @@ export type {
   Budget,
   Checker,
   CheckOptions,
+  CheckPlot,
   CheckResult,
   OpenOperation,
   Progress,
@@ -70,6 +71,7 @@ export { certify } from "./linearizability/certify.ts";
 export { relax } from "./linearizability/minimal-core/relax.ts";
 export { verifyWitness } from "./linearizability/verify-witness.ts";
 export { models } from "./models.ts";
+export { compareOffsets } from "./partitioned-log/offsets.ts";
 export type { StreamOptions } from "./streaming/history-stream.ts";
 export { HistoryStream } from "./streaming/history-stream.ts";
 export { OpFeed } from "./streaming/op-feed.ts";

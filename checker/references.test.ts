@@ -3,10 +3,11 @@ import { createRandom } from "./testing/random.ts";
 import { compareWithReference, referenced } from "./testing/reference.ts";
 
 // A quick sample of `npm run fuzz:checker`.
-const count = 1500;
+const countOf = (name: string): number => (name === "partitioned-log" ? 100 : 1500);
 
 for (const name of referenced) {
   t.test(`${name} agrees with its reference in both directions`, async (t) => {
+    const count = countOf(name);
     const { verdicts, differences } = await compareWithReference(name, createRandom(1), count);
 
     t.same(differences.slice(0, 1), []);

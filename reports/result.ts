@@ -1,4 +1,4 @@
-import type { Accounting, Anomaly, Progress, Verdict } from "porcupine-ts";
+import type { Accounting, Anomaly, CheckPlot, Progress, Verdict } from "porcupine-ts";
 import type { ApplicationResult, Attribution } from "./application-result.ts";
 import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
 
@@ -106,6 +106,8 @@ export type CheckerResult = {
   readonly attribution?: Attribution;
   /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */
   readonly progress?: Progress;
+  /** Quantities over time, such as the lag of consumers. */
+  readonly plots?: readonly CheckPlot[];
   /** For the `assertions` check: all assertions that the run saw, with the failed ones first. */
   readonly assertions?: readonly AssertionResult[];
   readonly stats?: Readonly<Record<string, unknown>>;

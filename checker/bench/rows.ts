@@ -163,6 +163,16 @@ const runRows: readonly Row[] = checks.flatMap((check) =>
   })),
 );
 
+const logRows: readonly Row[] = [100_000, million].map((operations) => ({
+  name: `partitioned-log, ${operations / 1000}k sends, each polled three times`,
+  goal: { verdict: "valid", coldCpuMs: 5000, memoryMb: 1024 },
+  what: {
+    kind: "run",
+    check: ["partitioned-log", "partitioned-log"],
+    shape: { model: "partitioned-log", operations, unknown: 0 },
+  },
+}));
+
 const csvRow: Row = {
   name: "reading a CSV of 200k rows",
   goal: { verdict: "valid", memoryMb: 200 },
@@ -211,6 +221,7 @@ export const rows: readonly Row[] = [
   ...madeRows,
   ...transactionRows,
   ...runRows,
+  ...logRows,
   csvRow,
   ...streamedRows,
   ...searchRows,

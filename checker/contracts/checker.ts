@@ -49,6 +49,15 @@ export type Progress = {
 /** An operation as its model describes it. `index` is the index of its invocation. */
 export type OpenOperation = { readonly index: number; readonly text: string };
 
+/** A quantity over time, for the report. Value i belongs to the time `startNs + i * stepNs`, and is null if it is unknown. */
+export type CheckPlot = {
+  readonly title: string;
+  readonly label: string;
+  readonly startNs: number;
+  readonly stepNs: number;
+  readonly values: readonly (number | null)[];
+};
+
 export type CheckResult = {
   readonly verdict: Verdict;
   /** A one-sentence, human-readable summary with figures. */
@@ -58,6 +67,7 @@ export type CheckResult = {
   readonly accounting?: Accounting;
   /** Set if `linearizable` returns `unknown` because a limit stopped a search. */
   readonly progress?: Progress;
+  readonly plots?: readonly CheckPlot[];
   /** Figures that a report may show, JSON values only. */
   readonly stats?: Readonly<Record<string, unknown>>;
 };

@@ -6,7 +6,7 @@ import { operationsOf } from "../history/operations-of.ts";
 import type { Checker } from "./checker.ts";
 import type { Model } from "./model.ts";
 
-/** The function name of transactions. Only one checker supports it. */
+/** The function name of transactions. */
 export const transactionFunction = "txn";
 
 /** Throws a `HistoryError` for an operation that the model does not know or cannot read. */

@@ -1,6 +1,8 @@
 /** The events that led to an anomaly, as a table with one column per participant. */
 export type Story = {
   readonly title: string;
+  /** The heading of the rows' positions. Default: "Time". */
+  readonly axis?: string;
   readonly columns: readonly string[];
   /** In order of occurrence. */
   readonly rows: readonly StoryRow[];

@@ -1,5 +1,6 @@
 import type { Op } from "../history/history.ts";
 import { toOp } from "../history/op-codec.ts";
+import { keylessLine } from "./log-lines.ts";
 import { nameOf, type OpFields, refuseMisplacedResult } from "./op-fields.ts";
 import { OpKeys } from "./op-keys.ts";
 import { errorOfLine } from "./op-lines.ts";
@@ -38,7 +39,7 @@ export class ForeignOps {
   }
 
   #keyed(f: string, fields: OpFields, isInvoke: boolean, line: number): OpFields {
-    const { key, value } = this.#keys.split(f, fields, isInvoke, line);
+    const { key, value } = keylessLine(f, fields) ?? this.#keys.split(f, fields, isInvoke, line);
     // The argument of a read: Jepsen writes nil for none.
     const isNone = value === undefined || (isInvoke && value === null);
     return { value: isNone ? undefined : value, ...(key !== null && { key }) };

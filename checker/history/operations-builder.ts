@@ -2,7 +2,7 @@ import { HistoryError } from "../base/errors.ts";
 import { type Column, resized } from "../base/grown.ts";
 import { SinkNames } from "./names.ts";
 import type { OperationSink, SinkEvent } from "./operation-sink.ts";
-import { type FailedCalls, never, type Operations, outcomes } from "./operations.ts";
+import { type FailedCalls, forms, never, type Operations, outcomes } from "./operations.ts";
 import { takeApart, type ValueForm } from "./value-form.ts";
 import { type Values, ValueTable } from "./values.ts";
 
@@ -42,6 +42,7 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
   node: Int16Array = new Int16Array(firstCapacity);
 
   readonly values: ValueTable = new ValueTable();
+  readonly partial: Map<number, unknown> = new Map();
   readonly #taken: ValueForm = { form: 0, a: 0, b: 0 };
 
   /** Adds an open row without key, argument, times or node, and returns its number. */
@@ -89,10 +90,22 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
       this.returnTime[row] = event.time;
       this.node[row] = event.node;
     }
-    if (event.outcome !== outcomes.ok) return;
+    if (event.outcome !== outcomes.ok) {
+      this.#keepPartial(row, event);
+      return;
+    }
     this.outputForm[row] = event.form;
     this.outputA[row] = event.a;
     this.outputB[row] = event.b;
+  }
+
+  #keepPartial(row: number, { form, a, b }: ValueForm): void {
+    const isEcho = a === this.inputA[row] && b === this.inputB[row];
+    // A reader with a table of its own has only integers.
+    if (form === forms.none || isEcho || Math.max(a, b) >= this.values.count) return;
+    const first = this.values.value(a);
+    const result = form === forms.pair ? [first, this.values.value(b)] : first;
+    if (Array.isArray(result)) this.partial.set(this.index[row] ?? 0, result);
   }
 
   setInput(row: number, value: unknown): void {
@@ -121,6 +134,7 @@ export class OperationsBuilder extends SinkNames implements OperationSink {
       nodes: this.nodes.list,
       values,
       ...(failed === null ? {} : { failed }),
+      ...(this.partial.size > 0 && { partial: this.partial }),
     };
   }
 

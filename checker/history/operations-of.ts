@@ -1,3 +1,4 @@
+import { isSameJson } from "../base/json.ts";
 import type { Op } from "./history.ts";
 import type { Operation } from "./operation.ts";
 import { never, type Operations, outcomes } from "./operations.ts";
@@ -40,7 +41,10 @@ export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): 
     builder.returnTime[row] = completion.time;
     if (completion.node !== undefined) builder.node[row] = builder.nodes.intern(completion.node);
   }
-  for (const [{ index, time, process, f, key, value }, end] of failedLines(ops)) {
+  for (const [{ index, time, process, f, key, value }, end] of unsuccessful(ops)) {
+    if (Array.isArray(end.value) && !isSameJson(end.value, value))
+      builder.partial.set(index, end.value);
+    if (outcomeOf(end) !== null) continue;
     const row = builder.addRow();
     builder.index[row] = index;
     builder.process[row] = Number(process);
@@ -58,15 +62,15 @@ export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): 
   return builder.finish();
 }
 
-/** The invocation and the completion of each operation that did nothing and saw nothing. */
-function failedLines(ops: readonly Op[]): [Op, Op][] {
+/** The invocation and the completion of each operation that ended with `fail` or `info`. */
+function unsuccessful(ops: readonly Op[]): [Op, Op][] {
   const failed: [Op, Op][] = [];
   const pending = new Map<Op["process"], Op>();
   for (const op of ops) {
     if (op.process === "nemesis") continue;
     const invocation = pending.get(op.process);
     if (op.type === "invoke") pending.set(op.process, op);
-    else if (invocation !== undefined && outcomeOf(op) === null) failed.push([invocation, op]);
+    else if (invocation !== undefined && op.type !== "ok") failed.push([invocation, op]);
   }
   return failed;
 }

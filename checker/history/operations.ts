@@ -62,6 +62,8 @@ export type Operations = {
   readonly values: Values;
   /** The operations omitted from the columns above. Absent if there are none or they were not kept. */
   readonly failed?: FailedCalls;
+  /** By `index`: the list that a `fail` or `info` returned in place of its argument, such as the steps before an abort. */
+  readonly partial?: ReadonlyMap<number, unknown>;
 };
 
 /**
@@ -70,7 +72,7 @@ export type Operations = {
  */
 export type FailedCalls = Omit<
   Operations,
-  "functions" | "keys" | "errors" | "nodes" | "values" | "failed"
+  "functions" | "keys" | "errors" | "nodes" | "values" | "failed" | "partial"
 >;
 
 /** The failed operations as a history of their own, in which every outcome is `refused`. */

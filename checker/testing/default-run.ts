@@ -1,5 +1,6 @@
 import type { Op } from "../history/history.ts";
 import { type Load, loads, type Request } from "./default-loads.ts";
+import { largeLog } from "./large-log.ts";
 import { createRandom } from "./random.ts";
 import type { Answer } from "./stores.ts";
 import { Output } from "./write-history.ts";
@@ -90,7 +91,8 @@ export function writeDefaultRun(path: string, shape: RunShape): void {
   const out = new Output(path);
   const { model } = shape;
   out.line(JSON.stringify({ whitewater: 1, run: "generated", seed: 7, subject: "store", model }));
-  for (const op of defaultRun(shape)) out.line(JSON.stringify(op));
+  const ops = model === "partitioned-log" ? largeLog(shape.operations) : defaultRun(shape);
+  for (const op of ops) out.line(JSON.stringify(op));
   out.close();
 }
 

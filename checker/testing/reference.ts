@@ -14,6 +14,8 @@ export type Reference = {
   generate(random: Random): Case;
   /** Decides by brute force whether the history meets the definition. */
   holds(one: Case): boolean;
+  /** Whether the history lacks the evidence that `valid` needs. Default: never. */
+  isUndecided?(one: Case): boolean;
 };
 
 const folder = new URL("./references/", import.meta.url);
@@ -43,7 +45,7 @@ export async function compareWithReference(
     const result = checkers[name]?.check(one.ops, one.options, unlimited);
     if (result === undefined) throw new RangeError(`no checker "${name}"`);
     verdicts[result.verdict]++;
-    const problem = problemOf(one, result, reference.holds(one));
+    const problem = problemOf(one, result, reference);
     if (problem === null) continue;
     const lines = [one.options, ...one.ops].map((line) => JSON.stringify(line));
     differences.push([`${name}: ${problem}: ${result.summary}`, ...lines].join("\n"));
@@ -51,12 +53,14 @@ export async function compareWithReference(
   return { verdicts, differences: differences.sort((a, b) => a.length - b.length) };
 }
 
-function problemOf({ ops }: Case, result: CheckResult, holds: boolean): string | null {
+function problemOf(one: Case, result: CheckResult, reference: Reference): string | null {
   const { verdict, anomalies, accounting } = result;
-  if (verdict === "unknown") return "undecided without a limit";
+  if (verdict === "unknown")
+    return reference.isUndecided?.(one) ? null : "undecided without a limit";
+  const holds = reference.holds(one);
   if (holds === (verdict === "invalid")) return holds ? "false alarm" : "false pass";
   if (!holds && anomalies.length === 0) return "no evidence";
-  const invoked = ops.filter(({ type }) => type === "invoke").length;
+  const invoked = one.ops.filter(({ type }) => type === "invoke").length;
   const counts = [accounting?.examined ?? 0, ...Object.values(accounting?.skipped ?? {})];
   const counted = counts.reduce((sum, count) => sum + count);
   return counted === invoked ? null : `accounts for ${counted} of ${invoked} operations`;

@@ -108,7 +108,8 @@ function describeWithoutGroups(check: CheckerResult, anomaly: Anomaly, facts: Ru
   if (loss === null) return explained;
   const { band, effect, headline, clause } = loss;
   // What the nodes' traces show explains more than the timing does, unless a real disk was seen to lose data.
-  const isTraced = serving !== null || rule !== null || anomaly.story !== undefined;
+  const hasEvents = anomaly.story !== undefined && anomaly.story.axis === undefined;
+  const isTraced = serving !== null || rule !== null || hasEvents;
   const isTotal = band.targets.length === facts.nodes?.length;
   if (isTraced && (headline === undefined || !(isTotal || band.unsyncedLostMs !== undefined))) {
     return explained;

@@ -163,7 +163,7 @@ function storyBlocks({ story }: Focus): Block[] {
   ]);
   return [
     paragraph(text(`${short(story.title)}:`)),
-    table([["time", ...story.columns].map(text), ...rows]),
+    table([[story.axis ?? "time", ...story.columns].map(text), ...rows]),
   ];
 }
 

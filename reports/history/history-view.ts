@@ -21,12 +21,14 @@ const witnessCharactersMax = 50_000;
 
 /** Presents a checked history as a run without nodes or faults, so that it gets the same explanations and drawings. */
 export function filesOf(checked: HistoryCheck, { table, originNs }: HistoryTable): RunFiles {
-  const { verdict, summary, anomalies, stats = {} } = checked.result;
+  const { verdict, summary, anomalies, plots = [], stats = {} } = checked.result;
   const { witness, ...figures } = stats;
   const check = {
     ...checked.result,
     checker: checked.checker,
     anomalies: anomalies.map((anomaly) => onAxis(anomaly, originNs)),
+    plots:
+      originNs === null ? [] : plots.map((one) => ({ ...one, startNs: one.startNs - originNs })),
     stats: JSON.stringify(witness ?? null).length > witnessCharactersMax ? figures : stats,
     tookMs: checked.checkMs,
   };

@@ -17,7 +17,14 @@ export type PowerLossCause = NearFault & {
 };
 
 /** Going back to an older state cannot produce these. */
-const notRollbacks: ReadonlySet<AnomalyClass> = new Set(["phantom", "dirty-read", "torn-read"]);
+const notRollbacks: ReadonlySet<AnomalyClass> = new Set([
+  "phantom",
+  "dirty-read",
+  "torn-read",
+  "phantom-message",
+  "uncommitted-read",
+  "read-cycle",
+]);
 
 /** Finds the power loss that separates the last sign of some state from the response that lacks it. */
 export function lostAtPowerLoss(

@@ -3,7 +3,8 @@ import type { VNode } from "preact";
 import { formatPlace, printable } from "../../wording/describe.ts";
 
 /** Each participant's actions in its own column. A column is shaded while its participant waits. */
-export function StoryTable({ story: { title, columns, rows } }: { readonly story: Story }): VNode {
+export function StoryTable({ story }: { readonly story: Story }): VNode {
+  const { title, axis = "Time", columns, rows } = story;
   const markOf = (row: number, column: number): string => {
     const cell = rows[row]?.cells[column];
     if (cell != null) return cell.mark ?? "";
@@ -16,7 +17,7 @@ export function StoryTable({ story: { title, columns, rows } }: { readonly story
         <caption>{printable(title)}</caption>
         <thead>
           <tr>
-            <th class="number">Time</th>
+            <th class="number">{printable(axis)}</th>
             {columns.map((column) => (
               <th key={column}>{printable(column)}</th>
             ))}

@@ -57,6 +57,16 @@ export function Plots({ timeline, moves }: Props): VNode {
     }),
     [view],
   );
+  const ofChecks = useMemo(
+    () =>
+      view.result.checks
+        .flatMap(({ plots = [] }) => plots)
+        .map(({ startNs, stepNs, values, ...names }) => ({
+          ...names,
+          columns: () => [values.map((_, step) => (startNs + step * stepNs) / 1e9), values],
+        })),
+    [view],
+  );
   return (
     <Section id="plots" title={isRun ? "Latency, rate, clocks and logs" : "Latency and rate"}>
       <p class="hint">
@@ -100,6 +110,16 @@ export function Plots({ timeline, moves }: Props): VNode {
         height={130}
         lines={(palette) => [{ label: "open", stroke: palette.ok, width: 1.5 }]}
       />
+      {ofChecks.map(({ label, ...plot }) => (
+        <Plot
+          {...common}
+          {...plot}
+          key={plot.title}
+          scale="from-zero"
+          height={130}
+          lines={(palette) => [{ label, stroke: palette.ok, width: 1.5 }]}
+        />
+      ))}
       {hasNodePlots(view) && <NodePlots data={data} {...common} />}
     </Section>
   );

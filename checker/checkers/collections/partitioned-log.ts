@@ -1,0 +1,158 @@
+import { formatCount, plural } from "../../base/plural.ts";
+import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
+import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { columnChecker, transactionFunction } from "../../contracts/refuse-foreign.ts";
+import type { Totals } from "../../contracts/totals.ts";
+import { jepsenDebugFunction } from "../../formats/log-lines.ts";
+import type { Operations } from "../../history/operations.ts";
+import { checkCycles } from "../../partitioned-log/check-cycles.ts";
+import { checkEntries } from "../../partitioned-log/check-entries.ts";
+import { checkGroups } from "../../partitioned-log/check-groups.ts";
+import { checkLosses } from "../../partitioned-log/check-losses.ts";
+import { checkOrder } from "../../partitioned-log/check-order.ts";
+import { type LogClass, logClasses } from "../../partitioned-log/classes.ts";
+import { explain } from "../../partitioned-log/explain.ts";
+import type { Log } from "../../partitioned-log/log.ts";
+import { plotsOf, TimeAxis } from "../../partitioned-log/plots.ts";
+import { readLog } from "../../partitioned-log/read-log.ts";
+import { type Violation, Violations } from "../../partitioned-log/violations.ts";
+import { anomaliesMax } from "../evidence/findings.ts";
+
+const queries = ["committed", "offsets", jepsenDebugFunction];
+/** None of these changes the messages of a partition. */
+const reads = ["poll", "assign", "subscribe", "commit", "crash", ...queries];
+
+/**
+ * Checks a log with offsets, partitions and consumer groups, such as Kafka's, in O(n log n). `docs/partitioned-logs.md` has the
+ * definition.
+ *
+ * `unknown`: a final read or a consumer group did not reach the end. `vacuous`: no message was polled.
+ */
+export const checker: Checker = columnChecker({
+  name: "partitioned-log",
+  summary: "no message of a log with offsets is lost, duplicated, skipped or reordered",
+  options: {
+    delivery: {
+      enum: ["exactly-once", "at-least-once"],
+      default: "exactly-once",
+      description: "Whether a message may be stored at more than one offset.",
+    },
+    isolation: {
+      enum: ["read-committed", "read-uncommitted"],
+      default: "read-committed",
+      description: "Whether polls may receive the messages of open and aborted transactions.",
+    },
+    groups: {
+      enum: ["exclusive", "shared"],
+      default: "exclusive",
+      description:
+        "Whether one member of a consumer group reads a partition at a time, or the members share its messages.",
+    },
+    retention: {
+      type: "boolean",
+      default: false,
+      description: "Whether messages below a partition's first offset may be deleted.",
+    },
+  },
+  required: [],
+  functions: ["send", transactionFunction, ...reads],
+  reads,
+  anomalyClasses: logClasses,
+  advice: "Send messages, and assign or subscribe each consumer before it polls",
+  checkOperations,
+});
+
+function checkOperations(operations: Operations, options: CheckOptions): CheckResult {
+  const guarantees = {
+    isExactlyOnce: options["delivery"] !== "at-least-once",
+    isReadCommitted: options["isolation"] !== "read-uncommitted",
+    areGroupsShared: options["groups"] === "shared",
+    hasRetention: options["retention"] === true,
+  };
+  const axis = new TimeAxis(operations);
+  const log = readLog(operations, guarantees, axis);
+  const found = new Violations(guarantees);
+  for (const partition of log.partitions.values()) {
+    checkEntries(partition, found);
+    checkOrder(partition, found);
+    checkLosses(partition, log, found);
+    checkGroups(partition, found);
+  }
+  checkCycles(log, found);
+  const { functions, f, failed } = operations;
+  const isQuery = (id = 0): boolean => queries.includes(functions[id] ?? "");
+  const whySkipped = (row: number): string | null => {
+    if (functions[f[row] ?? 0] === jepsenDebugFunction) return "ignored";
+    return isQuery(f[row]) ? whyNoResult(operations, row) : null;
+  };
+  const accounting = accountFor(
+    operations,
+    whySkipped,
+    failed?.f.filter((id) => !isQuery(id)).length,
+  );
+  return { ...conclude(log, found), accounting, plots: plotsOf(log, axis) };
+}
+
+function conclude({ partitions }: Log, found: Violations): CheckResult {
+  const stats = { partitions: partitions.size, acknowledged: 0, polled: 0, ...found.notes };
+  for (const { messages } of partitions.values()) {
+    for (const { send, poll } of messages.values()) {
+      if (send?.type === "ok") stats.acknowledged++;
+      if (poll !== null) stats.polled++;
+    }
+  }
+  if (found.byClass.size > 0) return invalid(found, stats);
+  const common = { anomalies: [], stats };
+  const [doubt] = found.doubts.values();
+  if (doubt !== undefined) {
+    const summary = `${formatCount(found.doubts.size)} of ${plural(partitions.size, "partition")} undecided: ${doubt}`;
+    return { verdict: "unknown", summary, ...common };
+  }
+  if (stats.polled === 0)
+    return { verdict: "vacuous", summary: "no message was polled", ...common };
+  const notes = Object.entries(found.notes).map(
+    ([name, count]) => `; ${noteTexts[name]}: ${formatCount(count)}`,
+  );
+  const summary = `${plural(stats.polled, "message")} in ${plural(partitions.size, "partition")} polled correctly${notes.join("")}`;
+  return { verdict: "valid", summary, ...common };
+}
+
+const noteTexts: Readonly<Record<string, string>> = {
+  duplicates: "allowed duplicates",
+  uncommittedReads: "allowed uncommitted reads",
+  readCycles: "allowed read cycles",
+  writeCycles: "cycles of transactions with interleaved writes",
+  expired: "removed by retention",
+  maybeReceived: "may have reached a group through a poll with an unknown outcome",
+};
+
+function invalid(found: Violations, stats: object): CheckResult {
+  const names = (Object.keys(logClasses) as LogClass[]).filter((name) => found.byClass.has(name));
+  const casesOf = (name: LogClass): Violation[] => [...(found.byClass.get(name)?.values() ?? [])];
+  const countOf = (name: LogClass): number =>
+    casesOf(name).reduce((sum, { offsets }) => sum + offsets.length, 0);
+  // Every class gets an example before any class gets a second.
+  const all = [
+    ...new Set([...names.flatMap((name) => casesOf(name).slice(0, 1)), ...names.flatMap(casesOf)]),
+  ];
+  const anomalies = all.slice(0, anomaliesMax).map(explain);
+  const counts = names.map((name) => plural(countOf(name), logClasses[name].title.toLowerCase()));
+  const lost = [...found.lost].filter(({ send }) => send?.type === "ok");
+  const keysOf = (list: readonly Pick<Violation, "partition">[]): number =>
+    new Set(list.map(({ partition }) => partition)).size;
+  const isExact = found.doubts.size === 0;
+  const totals: Totals = {
+    keys: { count: keysOf(all), isExact },
+    ...(lost.length > 0 && { lostWrites: { count: lost.length, keys: keysOf(lost), isExact } }),
+  };
+  return {
+    verdict: "invalid",
+    summary: `${counts.join(", ")}; ${anomalies[0]?.reason}`,
+    anomalies,
+    stats: {
+      ...stats,
+      found: Object.fromEntries(names.map((name) => [name, countOf(name)])),
+      totals,
+    },
+  };
+}

@@ -1,0 +1,93 @@
+import {
+  type Call,
+  highest,
+  type Log,
+  type Mark,
+  type Message,
+  type Partition,
+  type Scan,
+} from "./log.ts";
+import { beginning, written } from "./offsets.ts";
+import { isBelowStart, retentionFor, type Violations, what, who } from "./violations.ts";
+
+/** The final read holds every message that was known to be committed when it began. */
+export function checkLosses(partition: Partition, log: Log, found: Violations): void {
+  const { finalRead, key } = partition;
+  const furthest = finalRead === undefined ? furthestRead(partition, log) : undefined;
+  for (const message of partition.messages.values()) {
+    const { proof, poll, entry } = message;
+    if (proof === null || isHeld(message, log)) continue;
+    if (
+      log.guarantees.hasRetention &&
+      isBelowStart(partition, entry?.offset ?? null) &&
+      finalRead
+    ) {
+      found.note("expired");
+    } else if (finalRead !== undefined) {
+      if (proof.return < finalRead.assign.call) addMissing(message, proof, finalRead, log, found);
+      else if (poll === null) {
+        const reason = `the transaction that sent ${what(message)} may have committed after the final read began`;
+        found.doubt(partition, `${reason}; read the partition again`);
+      }
+    } else if (poll === null && entry !== null && furthest && entry.offset <= furthest.offset) {
+      found.lost.add(message);
+      found.add("lost-message", partition, entry.offset, () => ({
+        calls: [furthest.by, message.send, proof],
+        reason: `${proven(message, proof)}, but no poll received it, although ${who(furthest.by)} reached offset ${written(furthest.offset)}`,
+        allowedBy: retentionFor(partition, entry.offset),
+      }));
+    } else {
+      const unseen = message.scannedAt > log.quietAt ? "" : `, or saw ${what(message)}`;
+      found.doubt(partition, `no final read reached the end of partition ${key}${unseen}`);
+    }
+  }
+}
+
+/** Without `offsets`, the known messages are the only measure of a partition's end. */
+function isHeld({ partition: { finalRead }, scannedAt }: Message, log: Log): boolean {
+  if (finalRead !== undefined) return scannedAt >= finalRead.assign.call;
+  return !log.asksForBounds && scannedAt > log.quietAt;
+}
+
+/** The offset up to which the polls together must have received everything. */
+function furthestRead({ scans, batches }: Partition, log: Log): Mark | undefined {
+  if (log.guarantees.hasRetention) return undefined;
+  const polled = (log.mayHaveGaps ? [] : batches).flatMap(({ entries, by }) => ({
+    offset: highest(entries)?.offset ?? beginning,
+    by,
+  }));
+  return highest([...scans.map(({ reached }) => reached), ...polled]);
+}
+
+function addMissing(message: Message, proof: Call, read: Scan, log: Log, found: Violations): void {
+  const { partition, send, poll, entry } = message;
+  const [offset, end] = [entry?.offset ?? null, read.end ?? read.assign];
+  if (!found.wasRetained(partition, offset, end)) return;
+  found.lost.add(message);
+  const kept = send?.sent?.find((other) => isHeld(other, log));
+  const isBeyond = offset === null || offset > read.reached.offset;
+  const name = isBeyond && poll === null ? "unseen-message" : "lost-message";
+  found.add(kept === undefined ? name : "partial-transaction", partition, offset, () => {
+    const passing = partition.batches.find(
+      ({ scan, entries }) =>
+        scan === read && entries.some((one) => one.offset >= (offset ?? Infinity)),
+    );
+    const { offset: last } = read.reached;
+    const ending = last === beginning ? "is empty" : `ends at offset ${written(last)} without it`;
+    const rest =
+      kept === undefined ? "" : `, while ${what(kept)} from the same transaction remains`;
+    const mayHaveAborted = send?.type === "info" && send.sent !== null;
+    return {
+      calls: [passing?.by ?? end, send, proof],
+      reason: `${proven(message, proof)}, but the final read ${isBeyond ? ending : "lacks it"}${rest}`,
+      allowedBy:
+        retentionFor(partition, offset) || (mayHaveAborted && "isolation: read-uncommitted"),
+    };
+  });
+}
+
+function proven(message: Message, proof: Call): string {
+  if (proof === message.send) return `${what(message)} was acknowledged to client ${proof.process}`;
+  const part = proof === message.poll ? "" : "a part of the transaction that sent ";
+  return `${who(proof)} received ${part}${what(message)}`;
+}

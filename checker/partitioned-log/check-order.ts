@@ -1,0 +1,70 @@
+import { countWhile } from "../base/numbers.ts";
+import type { Batch, Entry, Mark, Partition } from "./log.ts";
+import { beginning, type Offset, written } from "./offsets.ts";
+import { retentionFor, type Violations, what, who } from "./violations.ts";
+
+/** Each producer's offsets rise, and each consumer receives the committed messages in order, with none left out. */
+export function checkOrder(partition: Partition, found: Violations): void {
+  checkSends(partition, found);
+  const committed = partition.entries.filter(({ message }) => message.proof !== null);
+  for (const batch of partition.batches) {
+    if (!batch.isSubscribed || !found.guarantees.areGroupsShared)
+      checkBatch(batch, committed, found);
+  }
+}
+
+function checkSends(partition: Partition, found: Violations): void {
+  const latest = new Map<number, Mark>();
+  for (const message of partition.messages.values()) {
+    const { send, reported, entry, proof } = message;
+    // If duplicates are allowed, a polled copy may be a late retry.
+    const offset = reported ?? (found.guarantees.isExactlyOnce ? entry?.offset : undefined);
+    if (send === null || proof === null || offset === undefined) continue;
+    const before = latest.get(send.process);
+    latest.set(send.process, { offset, by: send });
+    if (before === undefined || offset > before.offset) continue;
+    found.add("send-rewind", partition, offset, () => ({
+      calls: [send, before.by],
+      reason: `${who(send)} put ${what(message, offset)}, although that client's previous message has offset ${written(before.offset)}`,
+    }));
+  }
+}
+
+function checkBatch(batch: Batch, committed: readonly Entry[], found: Violations): void {
+  const { by, from, entries, passed } = batch;
+  const countTo = (offset: Offset): number =>
+    countWhile(committed.length, (i) => (committed[i] as Entry).offset <= offset);
+  const sharing = batch.isSubscribed && "groups: shared";
+  let position = from?.offset;
+  let previous = from?.by ?? null;
+  // Retention removes the oldest messages, so the last message before a jump is the one to judge.
+  const checkJump = (to: Offset, skipped: Entry | undefined): void => {
+    if (position === undefined || skipped === undefined || skipped.offset <= position) return;
+    const { message, offset } = skipped;
+    if (!found.wasRetained(message.partition, offset, by)) return;
+    const start = position === beginning ? "the beginning" : `offset ${written(position)}`;
+    found.add("poll-skip", message.partition, offset, () => ({
+      calls: [by, previous, skipped.by],
+      reason: `${who(by)} went from ${start} to offset ${written(to)}, and skipped ${what(message, offset)}`,
+      allowedBy: sharing || retentionFor(message.partition, offset),
+    }));
+  };
+  // The number of committed entries below the current offset. It usually grows by one, which saves the search.
+  let below = -1;
+  for (const { offset, message } of entries) {
+    if (committed[++below]?.offset !== offset || committed[below - 1]?.offset === offset) {
+      below = countWhile(committed.length, (i) => (committed[i] as Entry).offset < offset);
+    }
+    if (position !== undefined && offset <= position) {
+      const reached = written(position);
+      found.add("poll-rewind", message.partition, offset, () => ({
+        calls: [by, previous],
+        reason: `${who(by)} received ${what(message, offset)}, although its consumer had reached offset ${reached}`,
+        allowedBy: sharing,
+      }));
+    } else checkJump(offset, committed[below - 1]);
+    position = offset;
+    previous = by;
+  }
+  if (passed !== null) checkJump(passed, committed[countTo(passed) - 1]);
+}

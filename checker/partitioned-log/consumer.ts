@@ -1,0 +1,138 @@
+import { fieldsOf } from "../base/json.ts";
+import { nameOf } from "../formats/op-fields.ts";
+import { type Call, earlier, type Log, type Mark, type Partition, type Scan } from "./log.ts";
+import { beginning } from "./offsets.ts";
+import {
+  boundsOf,
+  commitsOf,
+  groupOf,
+  keyOf,
+  keysOf,
+  messageOf,
+  offsetOf,
+  placeOf,
+  polledOf,
+} from "./shapes.ts";
+
+/** Follows the consumer of one process through its operations, and records in the log what it saw. */
+export class Consumer {
+  readonly #log: Log;
+  /** Null unless it subscribed. */
+  #subscribed: readonly Partition[] | null = null;
+  #group: string | null = null;
+  readonly #positions = new Map<Partition, Mark>();
+  readonly #scans = new Map<Partition, Scan>();
+  #sampledStep = -1;
+
+  constructor(log: Log) {
+    this.#log = log;
+  }
+
+  /** After this, the next poll may start anywhere. */
+  reset(): void {
+    this.#positions.clear();
+    this.#scans.clear();
+  }
+
+  assign(call: Call, input: unknown): void {
+    const partitions = keysOf(call, input).map((key) => this.#log.partition(key));
+    const { seek = null } = fieldsOf(input);
+    const isScan = nameOf(seek) === "beginning";
+    this.reset();
+    if (call.type !== "ok") return;
+    this.#subscribed = this.#group = null;
+    this.#log.mayHaveGaps ||= seek !== null && !isScan;
+    for (const partition of isScan ? partitions : []) {
+      const reached = { offset: beginning, by: call };
+      const scan = { assign: call, reached, bounds: null, end: null };
+      partition.scans.push(scan);
+      this.#scans.set(partition, scan);
+      this.#positions.set(partition, reached);
+    }
+  }
+
+  subscribe(call: Call, input: unknown): void {
+    const partitions = keysOf(call, input).map((key) => this.#log.partition(key));
+    const group = Array.isArray(input) ? null : groupOf(call, input);
+    this.reset();
+    if (call.type !== "ok") return;
+    this.#subscribed = partitions;
+    this.#group = group;
+    if (group === null) return;
+    this.#log.mayHaveGaps = true;
+    for (const partition of partitions) partition.group(group).isSubscribed = true;
+  }
+
+  commit(call: Call, input: unknown): void {
+    const [offsets, name] = [commitsOf(call, input), groupOf(call, input)];
+    if (call.type === "fail") return;
+    this.#log.mayHaveGaps = true;
+    for (const [key, offset] of offsets) {
+      const group = this.#log.partition(key).group(name);
+      group.commits.push({ offset, by: call });
+      // The polls of an outsider are not counted for the group.
+      if (name !== this.#group) group.blindAt = Math.min(group.blindAt, call.call);
+    }
+  }
+
+  offsets(call: Call, partition: Partition, output: unknown): void {
+    partition.bounds = boundsOf(call, output);
+    const scan = this.#scans.get(partition);
+    if (scan === undefined) return;
+    scan.bounds ??= partition.bounds;
+    advance(scan, { offset: beginning, by: call });
+  }
+
+  poll(call: Call, result: unknown): void {
+    // A group may rebalance during any poll, even between two polls of one transaction.
+    if (this.#subscribed !== null) this.reset();
+    for (const [key, pairs] of polledOf(call, result)) {
+      if (pairs.length > 0) this.#receive(call, this.#log.partition(keyOf(call, key)), pairs);
+    }
+    this.#log.mayHaveGaps ||= call.type !== "ok";
+    if (this.#group === null || call.type === "fail") return;
+    for (const partition of this.#subscribed ?? []) {
+      const group = partition.group(this.#group);
+      if (call.type === "info") group.blindAt = Math.min(group.blindAt, call.call);
+      if (call.sent !== null) group.commits.push({ offset: null, by: call });
+    }
+  }
+
+  /** Records the positions after a poll, once in each step of the plots. */
+  sample(by: Call, step: number): void {
+    if (!(step > this.#sampledStep) || by.type !== "ok") return;
+    for (const [partition, { offset }] of this.#positions) {
+      // A final read starts far behind on purpose.
+      if ((this.#scans.get(partition)?.assign.call ?? -1) > this.#log.quietAt) continue;
+      partition.positions.push({ offset, by });
+      this.#sampledStep = step;
+    }
+  }
+
+  #receive(by: Call, partition: Partition, pairs: readonly unknown[][]): void {
+    const last = pairs.at(-1) ?? [];
+    const passed = last.length === 1 ? offsetOf(by, last[0]) : null;
+    const entries = (passed === null ? pairs : pairs.slice(0, -1)).map((pair) =>
+      partition.place(placeOf(by, pair[0]), messageOf(by, pair[1]), by),
+    );
+    const scan = by.type === "ok" ? this.#scans.get(partition) : undefined;
+    const group = this.#group === null ? null : partition.group(this.#group);
+    for (const { message } of entries) {
+      message.poll = earlier(message.poll, by);
+      message.scannedAt = Math.max(message.scannedAt, scan?.assign.call ?? -1);
+      group?.received.add(message);
+    }
+    const from = this.#positions.get(partition);
+    const isSubscribed = this.#subscribed !== null;
+    partition.batches.push({ by, from, entries, passed, isSubscribed, scan });
+    const { offset = beginning } = entries.at(-1) ?? from ?? {};
+    const position = { offset: passed !== null && passed > offset ? passed : offset, by };
+    this.#positions.set(partition, position);
+    if (scan !== undefined) advance(scan, position);
+  }
+}
+
+function advance(scan: Scan, position: Mark): void {
+  if (position.offset > scan.reached.offset) scan.reached = position;
+  if (scan.bounds !== null && scan.reached.offset >= scan.bounds.last) scan.end ??= position.by;
+}

@@ -1,0 +1,98 @@
+import { formatCount, plural } from "../base/plural.ts";
+import type { Anomaly } from "../contracts/anomaly.ts";
+import type { Story, StoryCell, StoryRow } from "../contracts/story.ts";
+import { logClasses } from "./classes.ts";
+import type { Batch, Call, Entry } from "./log.ts";
+import { ascending, type Offset, written } from "./offsets.ts";
+import { label, type Violation, who } from "./violations.ts";
+
+export function explain(violation: Violation): Anomaly {
+  const { name, partition, reason, allowedBy, calls, offsets } = violation;
+  const [culprit] = calls;
+  const related = [...new Set(calls)].slice(1).filter((call) => call !== null);
+  const wrong = offsets.filter((offset) => offset !== null).sort(ascending);
+  const [low, high] = [wrong[0], wrong.at(-1)].map((offset) => written(offset ?? 0));
+  const range = low === high ? "" : ` at offsets ${low} to ${high}`;
+  const count =
+    offsets.length === 1 ? "" : ` (one of ${formatCount(offsets.length)} cases${range})`;
+  return {
+    kind: logClasses[name].kind,
+    class: name,
+    key: partition.key,
+    operation: culprit.index,
+    related: related.map(({ index }) => index).sort((a, b) => a - b),
+    reason: reason + count + (allowedBy ? ` (\`${allowedBy}\` would allow this)` : ""),
+    ...(wrong.length > 0 && { story: offsetTable(violation, wrong) }),
+  };
+}
+
+/** `text` describes the entries of one offset, and is empty if the column has nothing to say about them. */
+type Column = {
+  readonly title: string;
+  readonly isCulprit?: boolean;
+  readonly text: (entries: readonly Entry[]) => string;
+};
+
+const endings = { ok: "acknowledged", fail: "failed", info: "outcome unknown" };
+
+/** Draws the first and the last affected offsets, with their neighbours, against the operations that saw them. */
+function offsetTable(violation: Violation, wrong: readonly Offset[]): Story {
+  const { entries, key } = violation.partition;
+  const columns = columnsOf(violation);
+  const blamed = columns.find(({ isCulprit }) => isCulprit) ?? columns[0];
+  const focus = [...wrong.slice(0, 5), ...wrong.slice(-1)];
+  const at = (offset: Offset): Entry[] => entries.filter((entry) => entry.offset === offset);
+  // A duplicate is shown with its original.
+  focus.push(...focus.flatMap(at).flatMap(({ message }) => message.entry?.offset ?? []));
+  const offsets = entries.map(({ offset }) => offset).filter((one, i, all) => one !== all[i - 1]);
+  const places = focus.map((one) => offsets.indexOf(one)).flatMap((i) => [i - 1, i, i + 1]);
+  const shown = [...new Set(places)].filter((i) => i in offsets).sort((a, b) => a - b);
+  const rows = shown.flatMap((place, i): StoryRow[] => {
+    const offset = offsets[place] as Offset;
+    const own = at(offset);
+    const cells = columns.map((column): StoryCell | null => {
+      const text = column.text(own);
+      if (column === blamed && wrong.includes(offset))
+        return { text: text || "not received", mark: "wrong" };
+      return text === "" ? null : { text };
+    });
+    const omitted = place - (shown[i - 1] ?? place) - 1;
+    const gap = { at: `… ${plural(omitted, "offset")}`, cells: columns.map(() => null) };
+    return [...(omitted > 0 ? [gap] : []), { at: String(written(offset)), cells }];
+  });
+  const title = `The offsets of partition ${key}, and the operations that saw them`;
+  return { title, axis: "Offset", columns: columns.map((column) => column.title), rows };
+}
+
+function columnsOf({ partition: { batches, finalRead }, calls }: Violation): Column[] {
+  const sent = ({ message, message: { send } }: Entry): string =>
+    `${label(message)}: ${send === null ? "never sent" : `op ${send.index}, ${endings[send.type]}`}`;
+  const isFinal = ({ scan }: Batch): boolean => scan !== undefined && scan === finalRead;
+  const polls = batches.filter((batch) => !isFinal(batch));
+  const polled = (entry: Entry): string[] => {
+    const all = polls.filter(({ entries }) => entries.includes(entry));
+    const more = all.length > 1 ? ` and ${formatCount(all.length - 1)} more` : "";
+    return all.slice(0, 1).map(({ by }) => `${label(entry.message)}: op ${by.index}${more}`);
+  };
+  const reader = (title: string, own: readonly Batch[], isCulprit: boolean): Column => ({
+    title,
+    isCulprit,
+    text: (here) =>
+      own
+        .flatMap(({ entries }) => entries.filter((entry) => here.includes(entry)))
+        .map(({ message }) => label(message))
+        .join(", "),
+  });
+  const ofCall = (call: Call | null): Column[] => {
+    const own = polls.filter(({ by }) => by === call);
+    return call === null || own.length === 0 ? [] : [reader(who(call), own, call === calls[0])];
+  };
+  const final = batches.filter(isFinal);
+  const isFinalWrong = finalRead?.end === calls[0] || final.some(({ by }) => by === calls[0]);
+  return [
+    { title: "Sends", text: (here) => here.map(sent).join("; ") },
+    { title: "Polls", text: (here) => here.flatMap(polled).join("; ") },
+    ...[...new Set(calls)].slice(0, 3).reverse().flatMap(ofCall),
+    ...(finalRead === undefined ? [] : [reader("Final read", final, isFinalWrong)]),
+  ];
+}
