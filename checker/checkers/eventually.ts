@@ -156,7 +156,11 @@ function judge(evidence: Evidence, line: Op): CheckResult {
     const advice = when
       ? `That was still so after ${limit}. Either the bug needs no fault, or \`eventually\` is wrong`
       : `The system had stopped making progress at ${limit}. If it has a queue with a longer redelivery timeout, raise that limit`;
-    const anomalies = wrong.slice(0, anomaliesMax).map((one) => anomalyOf(one, line.time, advice));
+    // The first objects may all stem from one fault.
+    const step = Math.ceil(wrong.length / anomaliesMax);
+    const anomalies = wrong
+      .filter((_, at) => at % step === 0)
+      .map((one) => anomalyOf(one, line.time, advice));
     const indexes = wrong.flatMap(failedCalls).map(({ invocation }) => invocation.index);
     const text = `${plural(wrong.length, "object")} did not settle: ${anomalies[0]?.reason}`;
     return { ...result("invalid", text), anomalies, stats: { stage, failedCalls: indexes } };

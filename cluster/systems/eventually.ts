@@ -22,7 +22,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
       context.report({ path, message, at: "key" });
     }
-    for (const name of (compiled && compiled.ignoredAfter) || []) {
+    for (const name of (compiled || undefined)?.ignoredAfter ?? []) {
       if (writtenOperations(written).some(([other, one]) => other === name && one.eventually))
         continue;
       const message = `ignoredAfter: ${name} is not an operation with \`eventually\``;

@@ -243,7 +243,9 @@ export function noOperations(
   checked: readonly Window[],
 ): VacuousReason[] {
   // All clients of an application may be waiting for the service that the fault has hit.
+  // A fault on an edge is proven by the calls that it affected.
   return checked
+    .filter(({ record }) => !traitsOf(record.fault).onEdge)
     .filter(
       ({ from }) =>
         !(topology.application && calls.some(({ at, endAt }) => at <= from && from <= endAt)),

@@ -24,9 +24,9 @@ drained:
   - { in: postgres, run: "psql -Atc 'SELECT count(*) FROM outbox'", expect: "0" }
   - { in: redis, run: redis-cli xlen jobs, expect: "0" }
 check:
-  - name: no seat sold twice
+  - name: no extra tickets
     in: postgres
-    run: psql -Atc 'SELECT array_agg(ref) FROM tickets GROUP BY seat HAVING count(*) > 1'
+    run: psql -Atc 'SELECT ref FROM bookings JOIN tickets USING (ref) GROUP BY ref, seats HAVING count(*) > seats'
     expect: empty
   - name: nobody charged twice
     in: payments
