@@ -1,4 +1,5 @@
 import type { Operation } from "./operation.ts";
+import { parseCanonical } from "./parse-canonical.ts";
 import type { Values } from "./values.ts";
 
 /** Codes of the column `outcome`, see `Operation`. */
@@ -124,12 +125,8 @@ export function valueAt(
 
 /** Like `valueAt`, but the table does not keep the parsed value. This saves memory if each value is needed once. */
 export function passingValueAt(values: Values, column: ValueColumn, row: number): unknown {
-  return valueAt({ value: (id) => parseValue(values.text(id)) }, column, row);
-}
-
-/** `JSON.parse` is slow for short strings, because it interns them. */
-function parseValue(text: string): unknown {
-  return text[0] === '"' && !text.includes("\\") ? text.slice(1, -1) : JSON.parse(text);
+  if (column.form[row] === forms.plain) return parseCanonical(values.text(column.a[row] ?? 0));
+  return valueAt({ value: (id) => parseCanonical(values.text(id)) }, column, row);
 }
 
 /** Rows grouped by key, in call order within each key. Rows without a key form one more part. */

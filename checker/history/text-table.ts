@@ -44,7 +44,13 @@ export class TextTable {
   }
 
   text(id: number): string {
-    return decoder.decode(this.bytes(id));
+    const [from, to] = [this.#ends[id] as number, this.#ends[id + 1] as number];
+    // A call of the decoder costs more than copying a short ASCII text.
+    let text = "";
+    for (let at = from; to - from <= 12 && at < to && (this.#bytes[at] as number) < 128; at++) {
+      text += String.fromCharCode(this.#bytes[at] as number);
+    }
+    return text !== "" && text.length === to - from ? text : decoder.decode(this.bytes(id));
   }
 
   /** A view of the arena, so never mutate it. */

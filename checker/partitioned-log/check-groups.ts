@@ -20,11 +20,14 @@ function checkUnion(partition: Partition, name: string, group: Group, found: Vio
   const certain = listings.filter(({ by }) => by.return < blindAt).sort(byReturn);
   const rising = records(certain, ({ offset }) => offset);
   for (const message of partition.messages.values()) {
-    if (message.proof === null || received.has(message) || found.lost.has(message)) continue;
+    if (message.proof === null || received[message.id] === 1 || found.lost.has(message)) continue;
     const offset = message.entry?.offset ?? Infinity;
     if (found.guarantees.hasRetention && isBelowStart(partition, offset)) continue;
     const listing = rising[countWhile(rising.length, (i) => (rising[i] as Mark).offset < offset)];
     if (offset > finished) {
+      // A send that timed out may land after the group has finished.
+      const end = partition.finalRead?.bounds?.last ?? Infinity;
+      if (message.send?.type !== "ok" && offset > end) continue;
       const reason = `no member received ${what(message)}, and no committed offset passed it`;
       found.doubt(partition, `group ${name} did not finish: ${reason}`);
     } else if (listing === undefined) found.note("maybeReceived");

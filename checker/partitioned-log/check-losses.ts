@@ -33,7 +33,7 @@ export function checkLosses(partition: Partition, log: Log, found: Violations): 
       found.lost.add(message);
       found.add("lost-message", partition, entry.offset, () => ({
         calls: [furthest.by, message.send, proof],
-        reason: `${proven(message, proof)}, but no poll received it, although ${who(furthest.by)} reached offset ${written(furthest.offset)}`,
+        reason: `${who(furthest.by)} reached offset ${written(furthest.offset)}, but no poll received ${proven(message, proof)}`,
         allowedBy: retentionFor(partition, entry.offset),
       }));
     } else {
@@ -73,13 +73,13 @@ function addMissing(message: Message, proof: Call, read: Scan, log: Log, found: 
         scan === read && entries.some((one) => one.offset >= (offset ?? Infinity)),
     );
     const { offset: last } = read.reached;
-    const ending = last === beginning ? "is empty" : `ends at offset ${written(last)} without it`;
+    const ending = last === beginning ? "was empty and" : `ended at offset ${written(last)} and`;
     const rest =
       kept === undefined ? "" : `, while ${what(kept)} from the same transaction remains`;
     const mayHaveAborted = send?.type === "info" && send.sent !== null;
     return {
       calls: [passing?.by ?? end, send, proof],
-      reason: `${proven(message, proof)}, but the final read ${isBeyond ? ending : "lacks it"}${rest}`,
+      reason: `the final read ${isBeyond ? `${ending} ` : ""}lacked ${proven(message, proof)}${rest}`,
       allowedBy:
         retentionFor(partition, offset) || (mayHaveAborted && "isolation: read-uncommitted"),
     };
@@ -87,7 +87,8 @@ function addMissing(message: Message, proof: Call, read: Scan, log: Log, found: 
 }
 
 function proven(message: Message, proof: Call): string {
-  if (proof === message.send) return `${what(message)} was acknowledged to client ${proof.process}`;
-  const part = proof === message.poll ? "" : "a part of the transaction that sent ";
-  return `${who(proof)} received ${part}${what(message)}`;
+  if (proof === message.send)
+    return `${what(message)}, which was acknowledged to client ${proof.process}`;
+  const part = proof === message.poll ? "which" : "a part of whose transaction";
+  return `${what(message)}, ${part} ${who(proof)} had received`;
 }

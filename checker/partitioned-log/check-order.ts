@@ -34,6 +34,8 @@ function checkBatch(batch: Batch, committed: readonly Entry[], found: Violations
   const { by, from, entries, passed } = batch;
   const countTo = (offset: Offset): number =>
     countWhile(committed.length, (i) => (committed[i] as Entry).offset <= offset);
+  const countBelow = (offset: Offset): number =>
+    countWhile(committed.length, (i) => (committed[i] as Entry).offset < offset);
   const sharing = batch.isSubscribed && "groups: shared";
   let position = from?.offset;
   let previous = from?.by ?? null;
@@ -49,20 +51,21 @@ function checkBatch(batch: Batch, committed: readonly Entry[], found: Violations
       allowedBy: sharing || retentionFor(message.partition, offset),
     }));
   };
+  const addRewind = (reached: Offset, { message, offset }: Entry): void =>
+    found.add("poll-rewind", message.partition, offset, () => ({
+      calls: [by, previous],
+      reason: `${who(by)} received ${what(message, offset)}, although its consumer had reached offset ${written(reached)}`,
+      allowedBy: sharing,
+    }));
   // The number of committed entries below the current offset. It usually grows by one, which saves the search.
   let below = -1;
-  for (const { offset, message } of entries) {
+  for (const entry of entries) {
+    const { offset } = entry;
     if (committed[++below]?.offset !== offset || committed[below - 1]?.offset === offset) {
-      below = countWhile(committed.length, (i) => (committed[i] as Entry).offset < offset);
+      below = countBelow(offset);
     }
-    if (position !== undefined && offset <= position) {
-      const reached = written(position);
-      found.add("poll-rewind", message.partition, offset, () => ({
-        calls: [by, previous],
-        reason: `${who(by)} received ${what(message, offset)}, although its consumer had reached offset ${reached}`,
-        allowedBy: sharing,
-      }));
-    } else checkJump(offset, committed[below - 1]);
+    if (position !== undefined && offset <= position) addRewind(position, entry);
+    else checkJump(offset, committed[below - 1]);
     position = offset;
     previous = by;
   }

@@ -1,26 +1,5 @@
-import type { Anomaly } from "../contracts/anomaly.ts";
-import type { AnomalyClassText } from "../contracts/checker.ts";
-
-export type LogClass =
-  | "lost-message"
-  | "unseen-message"
-  | "partial-transaction"
-  | "conflicting-offset"
-  | "phantom-message"
-  | "failed-send-read"
-  | "missed-message"
-  | "lost-commit"
-  | "poll-skip"
-  | "poll-rewind"
-  | "send-rewind"
-  | "uncommitted-read"
-  | "read-cycle"
-  | "duplicate-message";
-
-type Described = AnomalyClassText & Pick<Anomaly, "kind">;
-
 /** In the order of reports. Lost data comes first, because it causes many of the other anomalies. */
-export const logClasses: Readonly<Record<LogClass, Described>> = {
+export const logClasses = {
   "lost-message": {
     kind: "lost-write",
     title: "Lost message",
@@ -95,4 +74,6 @@ export const logClasses: Readonly<Record<LogClass, Described>> = {
     title: "Duplicate message",
     meaning: "A message was sent once and stored at more than one offset.",
   },
-};
+} as const;
+
+export type LogClass = keyof typeof logClasses;

@@ -1,3 +1,4 @@
+import { grown } from "../base/grown.ts";
 import { fieldsOf } from "../base/json.ts";
 import { nameOf } from "../formats/op-fields.ts";
 import { type Call, earlier, type Log, type Mark, type Partition, type Scan } from "./log.ts";
@@ -117,10 +118,11 @@ export class Consumer {
     );
     const scan = by.type === "ok" ? this.#scans.get(partition) : undefined;
     const group = this.#group === null ? null : partition.group(this.#group);
+    if (group !== null) group.received = grown(group.received, partition.messages.size);
     for (const { message } of entries) {
       message.poll = earlier(message.poll, by);
       message.scannedAt = Math.max(message.scannedAt, scan?.assign.call ?? -1);
-      group?.received.add(message);
+      if (group !== null) group.received[message.id] = 1;
     }
     const from = this.#positions.get(partition);
     const isSubscribed = this.#subscribed !== null;

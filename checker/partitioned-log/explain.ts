@@ -33,8 +33,6 @@ type Column = {
   readonly text: (entries: readonly Entry[]) => string;
 };
 
-const endings = { ok: "acknowledged", fail: "failed", info: "outcome unknown" };
-
 /** Draws the first and the last affected offsets, with their neighbours, against the operations that saw them. */
 function offsetTable(violation: Violation, wrong: readonly Offset[]): Story {
   const { entries, key } = violation.partition;
@@ -66,7 +64,7 @@ function offsetTable(violation: Violation, wrong: readonly Offset[]): Story {
 
 function columnsOf({ partition: { batches, finalRead }, calls }: Violation): Column[] {
   const sent = ({ message, message: { send } }: Entry): string =>
-    `${label(message)}: ${send === null ? "never sent" : `op ${send.index}, ${endings[send.type]}`}`;
+    `${label(message)}: ${send === null ? "never sent" : `op ${send.index} (${send.type})`}`;
   const isFinal = ({ scan }: Batch): boolean => scan !== undefined && scan === finalRead;
   const polls = batches.filter((batch) => !isFinal(batch));
   const polled = (entry: Entry): string[] => {

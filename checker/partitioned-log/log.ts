@@ -26,6 +26,8 @@ export type Call = {
 export type Value = string | number;
 
 export type Message = {
+  /** Counts from 0 in each partition. */
+  readonly id: number;
   readonly value: Value;
   readonly partition: Partition;
   send: Call | null;
@@ -74,7 +76,8 @@ export type Scan = {
 /** What one consumer group did with one partition. */
 export type Group = {
   isSubscribed: boolean;
-  readonly received: Set<Message>;
+  /** 1 at the `id` of each message that a member received. */
+  received: Uint8Array;
   /** From this position on, the group may have received messages that the history does not show. */
   blindAt: number;
   /** In call order, without those that failed. A transaction commits an unknown offset, which is null. */
@@ -99,8 +102,8 @@ export class Partition {
   bounds: Bounds | null = null;
   /** The last scan that began after all acknowledged sends and reached the end. */
   finalRead: Scan | undefined;
-  // V8 hashes only the low bits of a bigint, and most stream IDs end in 0.
-  readonly #byOffset = new Map<number | string, Entry>();
+  // V8 stores the integer keys of an object in an array, which is far faster than a map.
+  readonly #byOffset: Record<number | string, Entry> = {};
 
   constructor(key: string) {
     this.key = key;
@@ -110,6 +113,7 @@ export class Partition {
     let message = this.messages.get(value);
     if (message === undefined) {
       message = {
+        id: this.messages.size,
         value,
         partition: this,
         send: null,
@@ -125,16 +129,16 @@ export class Partition {
   }
 
   /** Records that `by` saw a value at an offset. */
-  place(offset: Offset, value: Value, by: Call): Entry {
+  place(offset: Offset, value: Value, by: Call, known?: Message): Entry {
     const name = written(offset);
-    const rival = this.#byOffset.get(name);
+    const rival = this.#byOffset[name];
     for (let one = rival; one !== undefined; one = one.rival) {
       if (one.message.value === value) return one;
     }
-    const message = this.message(value);
+    const message = known ?? this.message(value);
     const entry = { offset, by, message, rival };
     if (message.entry === null || offset < message.entry.offset) message.entry = entry;
-    this.#byOffset.set(name, entry);
+    this.#byOffset[name] = entry;
     this.entries.push(entry);
     return entry;
   }
@@ -142,7 +146,7 @@ export class Partition {
   group(name: string): Group {
     const group = this.groups.get(name) ?? {
       isSubscribed: false,
-      received: new Set(),
+      received: new Uint8Array(0),
       blindAt: never,
       commits: [],
       listings: [],

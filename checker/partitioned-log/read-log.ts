@@ -99,7 +99,7 @@ function addSend(log: Log, call: Call, { key, value }: Omit<SendStep, "offset">)
 function report(message: Message, call: Call, offset: unknown): void {
   if ((offset ?? beginning) === beginning) return;
   message.reported = placeOf(call, offset);
-  if (call.type === "ok") message.partition.place(message.reported, message.value, call);
+  if (call.type === "ok") message.partition.place(message.reported, message.value, call, message);
 }
 
 function follow(log: Log, consumer: Consumer, { call, table }: Pending, axis: TimeAxis): void {

@@ -104,7 +104,7 @@ function against(focus: Focus): Words[] {
   if (expected === null && observed === null) return [];
   return [
     [strong("Expected:"), text(` ${short(expected ?? "not stated")}`)],
-    [strong("Observed:"), text(` ${short(observed ?? "not stated")}`)],
+    [strong("Observed:"), text(` ${short(observed ?? "not stated", 4000)}`)],
   ];
 }
 

@@ -157,6 +157,7 @@ function stepsOf({ f }: PairedOperation, value: unknown): readonly MicroOperatio
 
 /** `r k1`, `append k2 v7`. */
 function describeStep([f, key, value]: MicroOperation): string {
+  if (key === undefined) return formatValue(f);
   return (f === "r" ? [f, key] : [f, key, value]).map(formatValue).join(" ");
 }
 

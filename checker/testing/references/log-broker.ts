@@ -82,7 +82,8 @@ class Broker {
       return random.chance(0.6) ? this.#commit(consumer, type) : this.#committed(key);
     }
     if (this.#hasBounds && random.chance(0.05)) return this.#offsets(key);
-    if (random.chance(0.3)) return this.#transaction(consumer, type);
+    if (random.chance(this.#defect === "dirty" ? 0.9 : 0.3))
+      return this.#transaction(consumer, type);
     return random.chance(0.5) ? this.#send(key, type) : this.#poll(consumer, type);
   }
 
@@ -125,7 +126,6 @@ class Broker {
     if (this.#random.chance(0.3)) this.#delayed.shift()?.();
     if (this.#strikes("drop")) stored.splice(this.#random.below(stored.length), 1);
     if (this.#strikes("truncate")) partition.next = stored.pop()?.offset ?? partition.next;
-    if (this.#strikes("forget")) partition.committed = -1;
     if (this.#strikes("expire", this.#options["retention"] === true) && stored.length > 0) {
       partition.first = (stored.shift()?.offset ?? 0) + 1;
     }
@@ -238,7 +238,8 @@ class Broker {
   }
 
   #committed(key: string): Planned {
-    const complete = () => this.#end("ok", () => this.#shown(this.#at(key).committed));
+    const listed = () => this.#at(key).committed - (this.#strikes("forget") ? 2 : 0);
+    const complete = () => this.#end("ok", () => this.#shown(listed()));
     return { f: "committed", key, value: { group }, complete };
   }
 

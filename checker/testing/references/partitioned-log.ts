@@ -33,7 +33,7 @@ export function findingsOf(one: Case): string[] {
 
 /** A send or a receipt. `offset` is NaN if it is unknown, and a consumer that passes a gap receives no `value`. */
 type Fact = { call: Call; step: number; key: string; offset: number; value: unknown };
-type Read = { assign: Call; reached: number; end: Call | undefined };
+type Read = { assign: Call; reached: number; last: number; end: Call | undefined };
 
 function numberOf(offset: unknown, none = NaN): number {
   const [ms = 0, sequence = 0] = String(offset).split("-").map(Number);
@@ -214,7 +214,7 @@ class Definition {
         ({ start }) =>
           bounds && start >= bounds.start && (first > last || reachedBy(start) >= last),
       );
-      return { assign, reached: reachedBy(Infinity), end };
+      return { assign, reached: reachedBy(Infinity), last: first > last ? -1 : last, end };
     });
   }
 
@@ -268,7 +268,8 @@ class Definition {
       (call) => call.type === "info" && polls(call) && this.isMember(call),
     );
     const past = this.all("committed", send.key).filter(({ output }) => numberOf(output) >= offset);
-    if (past.length === 0) yield "unknown";
+    const isLate = send.call.type !== "ok" && offset > (this.finalRead(send.key)?.last ?? Infinity);
+    if (past.length === 0 && !isLate) yield "unknown";
     for (const listing of past.filter(({ end }) => blind.every(({ start }) => start > end))) {
       yield* this.unlessExpired("missed-message", send.key, offset, listing);
     }

@@ -58,6 +58,8 @@ const shapes: { readonly [name in AnomalyClass]?: string } = {
   "unrepeatable-read": "read skew",
   "long-fork": "long fork",
   "write-skew": "write skew",
+  // Whether a lost message was at the end of its partition is a matter of timing.
+  "unseen-message": "lost-message",
   // These differ only in what the client learned about the first failed call, and in how far that call got.
   "lost-call": "wrong-final-state",
   "half-done-call": "wrong-final-state",

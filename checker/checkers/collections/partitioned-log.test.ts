@@ -1,0 +1,94 @@
+import t from "tap";
+import type { CheckOptions } from "../../contracts/checker.ts";
+import { logClasses } from "../../partitioned-log/classes.ts";
+import { compareLogs } from "../../testing/compare-logs.ts";
+import { done, lost, script, unlimited } from "../../testing/script.ts";
+import { checker } from "./partitioned-log.ts";
+
+type Lines = ReturnType<typeof done>;
+
+const check = (steps: Lines[], options: CheckOptions = {}) =>
+  checker.check(script(...steps.flat()), options, unlimited);
+const sends = [0, 1, 2].flatMap((offset) => done(0, "send", `v${offset}`, offset));
+const poll = (process: number, ...offsets: number[]) =>
+  done(process, "poll", undefined, { k1: offsets.map((offset) => [offset, `v${offset}`]) });
+const subscribe = (process: number) => done(process, "subscribe", { keys: ["k1"], group: "g" });
+const rewind = (first: number, last: number) => [
+  ...done(9, "assign", { keys: ["k1"], seek: "beginning" }),
+  ...done(9, "offsets", undefined, { first, last }),
+];
+const readAll = [...rewind(0, 2), ...poll(9, 0, 1, 2)];
+
+t.test("the classes agree with the reference, and a correct broker is never invalid", async (t) => {
+  const { reached, differences } = compareLogs(300);
+
+  t.same(differences, []);
+  t.same(
+    [...Object.keys(logClasses), "valid", "unknown"].filter((name) => !reached[name]),
+    [],
+  );
+});
+
+t.test("a missing tail is invalid only if the final read reached the end", async (t) => {
+  const truncated = check([sends, rewind(0, 1), poll(9, 0, 1)]);
+
+  t.equal(check([sends, readAll]).verdict, "valid");
+  t.equal(check([sends, rewind(0, 2), poll(9, 0, 1), poll(9)]).verdict, "unknown");
+  t.match(truncated.summary, "1 unseen message; the final read ended at offset 1 and lacked v2");
+  t.same(truncated.anomalies[0]?.story?.rows.at(-1), {
+    at: "2",
+    cells: [{ text: "v2: op 4 (ok)" }, null, { text: "not received", mark: "wrong" }],
+  });
+});
+
+t.test("the verdict names the option that allows an anomaly", async (t) => {
+  const expired = [sends, rewind(1, 2), poll(9, 1, 2)];
+  const shared = [sends, subscribe(1), subscribe(2), poll(1, 0, 2), poll(2, 1), readAll];
+
+  t.match(check(expired).summary, "`retention: true` would allow this");
+  t.equal(check(expired, { retention: true }).verdict, "valid");
+  t.match(check(shared).summary, "`groups: shared` would allow this");
+  t.equal(check(shared, { groups: "shared" }).verdict, "valid");
+});
+
+t.test("only a committed offset proves that a group missed a message", async (t) => {
+  const start = [sends, readAll, subscribe(1), poll(1, 0, 1)];
+  const listing = done(2, "committed", { group: "g" }, 2);
+
+  t.match(check(start), { verdict: "unknown", summary: "group g did not finish" });
+  t.match(check([...start, listing]).summary, "1 missed message");
+  t.equal(check([...start, lost(1, "poll"), listing]).verdict, "valid");
+  t.equal(check([...start, poll(1, 2), lost(3, "send", "v3"), poll(4, 3)]).verdict, "valid");
+});
+
+t.test("the plots show the lag and the unseen messages", async (t) => {
+  const [lag, unseen] = check([sends, poll(1, 0), poll(1), poll(1, 1, 2)]).plots ?? [];
+
+  t.same(
+    lag?.values.filter((ms) => ms !== null),
+    [30, 50, 0],
+  );
+  t.same(
+    unseen?.values.filter((count, i, all) => count !== all[i - 1]),
+    [0, 1, 2, 3, 2, 0],
+  );
+});
+
+t.test("a malformed operation is refused with the expected shape", async (t) => {
+  const cases: [Lines, string][] = [
+    [done(0, "send", { a: 1 }, 3), "a string or a number"],
+    [done(0, "send", "v3", "3"), "an offset, such as"],
+    [done(0, "send", "v0", 3), "a message that is unique"],
+    [done(0, "poll"), "{key: [[offset, value], ...]}"],
+    [done(0, "poll", null, { k1: ["v0"] }), "{key: [[offset, value], ...]}"],
+    [done(0, "txn", [["r", "k1"]], []), 'a list of ["send"'],
+    [done(0, "txn", [["poll"]], []), "the steps of the call"],
+    [done(0, "assign", "k1"), '{"keys"'],
+    [done(0, "subscribe", { keys: [] }), 'a value with "group"'],
+    [done(0, "commit", { group: "g" }), '{"group": name, "offsets"'],
+    [done(0, "offsets", null, { end: 3 }), '{"first"'],
+  ];
+  for (const [lines, shape] of cases) {
+    t.throws(() => check([sends, lines]), { message: `expected ${shape}`, details: { index: 6 } });
+  }
+});

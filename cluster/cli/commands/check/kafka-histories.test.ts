@@ -1,0 +1,33 @@
+import { join } from "node:path";
+import { checkFile } from "porcupine-ts/node";
+import t from "tap";
+import { checkerFor } from "./choose-checker.ts";
+
+const op = (f: string, call: string, result = call, type = "ok"): string =>
+  `{:type :invoke, :process 0, :f :${f}, :value ${call}}\n{:type :${type}, :process 0, :f :${f}, :value ${result}}\n`;
+
+const historyOn = (key: string): string =>
+  op("assign", `[${key} 8]`) +
+  op("send", `[[:send ${key} 1]]`, `[[:send ${key} [0 1]]]`) +
+  op("debug-topic-partitions", `(${key} 8)`, "{}") +
+  op("assign", `[${key} 8], :seek-to-beginning? true`) +
+  op("poll", "[[:poll]]", `[[:poll {${key} [[0 1]]}]]`);
+
+t.test("Kafka histories of Jepsen and Maelstrom need no flags", async (t) => {
+  const folder = t.testdir({
+    jepsen: historyOn("7"),
+    maelstrom: historyOn('"7"') + op("crash", "nil", "nil", "info"),
+    aborted: historyOn(":x") + op("txn", "[[:poll]]", "[[:poll {:x [[5 1]]}]]", "fail"),
+    malformed: historyOn("7") + op("poll", "[[:poll]]", "[[:poll {7 [1]}]]"),
+  });
+  const check = async (name: string) => {
+    const file = join(folder, name);
+    const limits = { timeoutMs: 60_000, memoryBytes: 2 ** 31, reuseThread: true };
+    return (await checkFile({ file, format: "auto", ...checkerFor(file, null), ...limits })).result;
+  };
+
+  t.equal((await check("jepsen")).verdict, "valid");
+  t.equal((await check("maelstrom")).verdict, "valid");
+  t.match((await check("aborted")).summary, "1 duplicate message");
+  await t.rejects(check("malformed"), { message: "line 11: op 10 (poll): expected {key:" });
+});
