@@ -52,6 +52,10 @@ export type ModelEntry = {
   /** Describes the systems that this model suits. */
   readonly chooseWhen: string;
   readonly operations: Readonly<Record<string, ModelOperation>>;
+  /** The operations that a system must have. Default: any subset will do. */
+  readonly required?: readonly string[];
+  /** Whether each client keeps a consumer between its operations. `tryConsumers` then replaces `preflight`. */
+  readonly hasConsumers?: true;
   /** The operation that reads a key, which may be a transaction with one read. Absent if there is none. */
   readonly read?: string;
   /** The result of `read` for a key that was never written. */

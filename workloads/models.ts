@@ -211,7 +211,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
   },
   queue: {
     chooseWhen:
-      "a dequeue removes the element; for a log or topic that is read from the start, use `append-list`",
+      "a dequeue removes the element; for a log or topic with offsets, use `partitioned-log`",
     operations: {
       enqueue: { given: "`value`", answers: "", refusals: {} },
       dequeue: { given: "", answers: "the element", refusals: { empty: "the queue is empty" } },

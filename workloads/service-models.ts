@@ -1,9 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { createRecords } from "./clients/generators/records.ts";
 import { createZnodes } from "./clients/generators/znodes.ts";
+import { partitionedLog } from "./log-model.ts";
 import { fails, loadOf, type ModelEntry, ok, onlyLinearizable, returns } from "./model-entry.ts";
 
-export type ServiceModelName = "znodes" | "records";
+export type ServiceModelName = "znodes" | "records" | "partitioned-log";
 
 const noKey = { ErrNoKey: "the znode does not exist" };
 const conditional = { ErrVersion: "the znode has a different version", ...noKey };
@@ -94,4 +95,5 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
     ],
     promises: onlyLinearizable([{ checker: "records", options: {} }], everywhere),
   },
+  "partitioned-log": partitionedLog,
 };

@@ -88,7 +88,7 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
         {
           args: mapValues(args, parseArgument),
           hasKey: key,
-          isReadOnly: readOnly ?? (final || isReadOnly({ f })),
+          isReadOnly: readOnly ?? (final || isNamedLikeRead(f)),
           isFinal: final,
           weight,
           ...(idempotent && { isIdempotent: true }),
@@ -107,6 +107,11 @@ function parseArgument(written: unknown): CustomArgument {
   if (!isMapping(written)) return { kind: "choice", choices: [written].flat() };
   const [f = "", ...path] = String(written["from"]).split(".");
   return { kind: "earlier", f, path };
+}
+
+/** Outside a log, names such as `assign` and `subscribe` usually mean a write. */
+function isNamedLikeRead(f: string): boolean {
+  return isReadOnly({ f }) && !(f in models["partitioned-log"].operations);
 }
 
 /** Each operation belongs to the model, or is clearly meant as a custom operation. A misspelled name is neither. */

@@ -23,11 +23,23 @@ export const guaranteeKeys: KeySchemas = {
   ),
   delivery: key(
     oneOf(["exactly-once", "at-least-once"]),
-    "For a queue: whether a message may be delivered more than once. Default: `exactly-once`, or `at-least-once` with `consistency: eventual`.",
+    "For a queue: whether a message may be delivered more than once. For a partitioned log: whether it may be stored at two offsets. Default: `exactly-once`, or `at-least-once` with `consistency: eventual`.",
   ),
   order: key(
     oneOf(["fifo", "any"]),
     "For a queue: whether messages are delivered in the order in which they were sent. Default: `fifo`, or `any` with `consistency: eventual`.",
+  ),
+  isolation: key(
+    oneOf(["read-committed", "read-uncommitted"]),
+    "For a partitioned log: whether consumers may see the messages of aborted and unfinished transactions. Default: `read-committed`.",
+  ),
+  groups: key(
+    oneOf(["exclusive", "shared"]),
+    "For a partitioned log: whether a partition belongs to one member of a consumer group at a time, or the members share its messages. Default: `exclusive`.",
+  ),
+  retention: key(
+    boolean,
+    "For a partitioned log: whether the system may delete the oldest messages of a partition during a run. Default: `false`.",
   ),
   survives: key(
     {
@@ -53,6 +65,9 @@ export const guaranteeKeys: KeySchemas = {
   ),
 };
 
+/** The keys that become options of the model's checker. */
+export const optionKeys = ["delivery", "order", "isolation", "groups", "retention"] as const;
+
 export function isIsolationLevel(value: unknown): boolean {
   return isolationLevels.some((level) => level === value);
 }
@@ -63,18 +78,15 @@ export function parseGuarantees(
   System,
   "promise" | "checkOptions" | "survives" | "hasFailover" | "allowsRestartAll" | "valueBytesMax"
 > {
-  const { consistency = "linearizable", delivery, order } = written;
+  const { consistency = "linearizable" } = written;
+  const stated = optionKeys.filter((name) => name in written).map((name) => [name, written[name]]);
   const [model] = builtInModels(written);
   // `causal` is an isolation level only for transactions.
-  const hasTransactions = model !== undefined && "txn" in models[model].operations;
+  const hasTransactions = model !== undefined && models[model].read === "txn";
   const isLevel = consistency === "causal" ? hasTransactions : isIsolationLevel(consistency);
   return {
     promise: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
-    checkOptions: {
-      ...(isLevel && { consistency }),
-      ...(delivery && { delivery }),
-      ...(order && { order }),
-    },
+    checkOptions: { ...(isLevel && { consistency }), ...Object.fromEntries(stated) },
     survives: written.survives ?? null,
     valueBytesMax: readBytes(written.maxValueSize) ?? valueBytesMax,
     hasFailover: written.failover ?? true,

@@ -2,9 +2,8 @@ import { readFileSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
 import { decodeText, messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
-import { type ConsistencyLevel, models as specifications } from "../../workloads/models.ts";
 import { resolveAliases } from "../../workloads/yaml/aliases.ts";
-import { type Diagnostic, type Path, unexpected } from "../../workloads/yaml/diagnostic.ts";
+import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
 import type { Schema } from "../../workloads/yaml/schema.ts";
 import { findSchemaProblems } from "../../workloads/yaml/schema-problems.ts";
 import {
@@ -24,14 +23,15 @@ import {
 import { mapValues } from "../interfaces/callbacks.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
+import { checkClient, checkGuarantees } from "./check-model.ts";
 import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { findOverride } from "./compose/compose-files.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
-import { builtInModels, checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
+import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
-import { isIsolationLevel, parseGuarantees } from "./guarantees.ts";
+import { isIsolationLevel } from "./guarantees.ts";
 import { checkReady } from "./ready.ts";
 import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
 import { checkTopology } from "./roles/check-topology.ts";
@@ -75,6 +75,7 @@ export function readSystem(
     ...checkCustomOperations(written),
     ...checkSystemChecks(written, folderOf),
     ...checkGuarantees(written),
+    ...checkClient(written),
     ...checkTimeouts(written.timeouts),
     ...checkWithRoles(written, checkRequests, checkReady, checkLocal, ({ data }) =>
       checkData(data),
@@ -350,32 +351,4 @@ function* checkLocal(written: SystemConfig): Generator<Diagnostic> {
     const message = `${path.join(".")}: needs containers, so it cannot be combined with \`local\``;
     yield { path, message, at: "key" };
   }
-}
-
-/** For some models, no checker can verify a weak guarantee. */
-function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
-  const { promise, checkOptions } = parseGuarantees(written);
-  const [model] = builtInModels(written);
-  if (model === undefined) {
-    for (const name of ["consistency", "delivery", "order"].filter((key) => key in written)) {
-      yield { path: [name], message: `${name}: applies only to a built-in model`, at: "key" };
-    }
-    return;
-  }
-  const { promises, operations } = specifications[model];
-  if ("consistency" in checkOptions && !("txn" in operations)) {
-    const message = `consistency: an isolation level applies only to the models list-append and rw-register, but the model is ${model}`;
-    yield { path: ["consistency"], message, at: "key" };
-  }
-  for (const name of ["delivery", "order"] as const) {
-    if (written[name] === undefined || model === "queue") continue;
-    const message = `${name}: applies only to the model queue, but the model is ${model}`;
-    yield { path: [name], message, at: "key" };
-  }
-  const why = promises[promise];
-  if (typeof why !== "string") return;
-  const known = Object.keys(promises).filter(
-    (name) => typeof promises[name as ConsistencyLevel] !== "string",
-  );
-  yield unexpected(["consistency"], `${known.join(" or ")} with model ${model} (${why})`, promise);
 }

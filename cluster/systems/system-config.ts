@@ -132,6 +132,9 @@ export type SystemConfig = MembershipConfig & {
   readonly consistency?: string;
   readonly delivery?: "exactly-once" | "at-least-once";
   readonly order?: "fifo" | "any";
+  readonly isolation?: "read-committed" | "read-uncommitted";
+  readonly groups?: "exclusive" | "shared";
+  readonly retention?: boolean;
   readonly survives?: readonly string[];
   readonly maxValueSize?: number | string;
   readonly failover?: boolean;

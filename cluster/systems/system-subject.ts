@@ -11,12 +11,8 @@ import { summaryOf } from "./clients/open-http-client.ts";
 import { ShardsError } from "./clients/read-shards.ts";
 import { RunClients } from "./clients/run-clients.ts";
 import { defaultSchedules, promises, unpromisedFaults } from "./default-workload.ts";
-import {
-  type Answered,
-  type FirstCheck,
-  operationLimitMs,
-  runPreflight,
-} from "./preflight/run-preflight.ts";
+import type { Answered, FirstCheck } from "./preflight/first-check.ts";
+import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { operationsOf, type System } from "./system.ts";
 
 /** Turns a system file into a subject. Anything that its nodes do not report stays unknown. */
@@ -147,7 +143,7 @@ function refuseOnWindows({ client, deployment, placeOf }: System): void {
   throw new InputError(`${placeOf(["client"])}: client: ${problem}. ${advice}`);
 }
 
-/** Runs the preflight check once a system's nodes respond. Each operation uses a new client. */
+/** Runs the preflight check once a system's nodes respond. Each operation uses a new client, unless clients keep consumers. */
 export async function checkSystem(options: {
   readonly system: System;
   readonly env: ClientEnv;
@@ -169,10 +165,12 @@ export async function checkSystem(options: {
   });
   clients.programs?.launch(nodes.map(userAt));
   const startedByMs = performance.now() + system.timeouts.startMs;
+  const kept = new Map<NodeName, ProgramUser>();
   const ask: FirstCheck["ask"] = (home, invocation) =>
     new Promise<Answered>((resolve, reject) => {
       let said = "";
-      const user = userAt(home);
+      const user = kept.get(home) ?? userAt(home);
+      if (models[system.model as ModelName]?.hasConsumers) kept.set(home, user);
       const startMs = clients.programs?.isStarting(user) ? startedByMs - performance.now() : 0;
       const client = clients.open({
         ...user,
@@ -183,7 +181,7 @@ export async function checkSystem(options: {
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {
-        client.close();
+        if (!kept.has(home)) client.close();
         const completion = { ...rest, ...(error !== undefined && { error: plainText(error) }) };
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;
@@ -198,6 +196,7 @@ export async function checkSystem(options: {
       await runPreflight({ ...options, nodes, system: { ...system, model }, ask });
   } finally {
     options.signal.removeEventListener("abort", end);
+    for (const user of kept.values()) clients.programs?.leave(user);
     if (options.clients === undefined) end();
   }
 }

@@ -121,8 +121,8 @@ export type System = NamedNodes & {
   readonly commandChecks?: CommandChecks | undefined;
   /** The checks that the file adds to its default run. */
   readonly checks: readonly CheckSpec[];
-  /** Checker options that the file states: `consistency` for transactions, `delivery` and `order` for a queue. */
-  readonly checkOptions: Readonly<Record<string, string>>;
+  /** Checker options that the file states, such as `consistency` for transactions and `delivery` for a queue. */
+  readonly checkOptions: Readonly<Record<string, string | boolean>>;
   readonly promise: ConsistencyLevel;
   /** What the store promises to survive. Null: the default faults, which do not include `power-loss` and `data-loss`. */
   readonly survives: readonly string[] | null;

@@ -6,7 +6,7 @@ export type FinalReadsOutcome = {
   /** The number of final reads, and how many of them never succeeded. */
   readonly total: number;
   readonly failed: number;
-  /** How many queues were not yet empty when their drain was given up. Absent if there were none. */
+  /** How many reads of a queue or a partition were given up before its end. Absent if there were none. */
   readonly undrained?: number;
 };
 

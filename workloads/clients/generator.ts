@@ -8,7 +8,7 @@ import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { customModel, finalFunctionOf } from "../workload-model.ts";
 import { withCustomOperations } from "./generators/custom.ts";
-import type { Caller, Draws, ModelGenerator } from "./generators/model-generator.ts";
+import type { Caller, Draws, ModelGenerator, ReadScript } from "./generators/model-generator.ts";
 import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
 import { createValues } from "./unique-values.ts";
 
@@ -33,6 +33,8 @@ export type Generator = {
    * until the queue is empty. Empty if the model has nothing to read.
    */
   finalReads(): Invocation[];
+  /** See `ModelGenerator.finalScripts`. Undefined if the model has none. */
+  finalScripts(): ReadScript[][] | undefined;
 };
 
 /** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
@@ -47,7 +49,8 @@ export function createGenerator(
   assert(model in models || model === customModel, `model ${model} exists`);
   const createModel = models[model as ModelName]?.generator ?? createUniqueValues;
   const { uniqueValue, withSizes } = createValues(operations, rng.fork("sizes"));
-  const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey };
+  const functions = operations.map(({ f }) => f);
+  const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions };
   const withCustom = withCustomOperations(createModel(draws), custom, draws);
   const modelGenerator = withSizes(withCustom);
   const keyRng = rng.fork("keys");
@@ -95,6 +98,7 @@ export function createGenerator(
       const index = slots.findIndex(({ key }) => key === write.key);
       if (index >= 0 && !custom.get(write.f)?.ignoresKey) rotate(slots[index] as Slot, index);
     },
+    finalScripts: () => modelGenerator.finalScripts?.(touched),
     finalReads: () => {
       const f = finalFunctionOf(model);
       const reads =

@@ -161,7 +161,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     },
     runFinalReads: (withinMs, onEnd, context) => {
       const plan = { ...context, reads: generator.finalReads(), timeoutMs, withinMs };
-      running = readBack({ ...plan, workers, threads, clock, onEnd });
+      running = readBack({ ...plan, workers, threads, clock, onEnd }, generator.finalScripts());
     },
     servedNs: () => servedNs,
     counts: () => ({ ...workers.counts(), droppedArrivals: load.droppedArrivals }),

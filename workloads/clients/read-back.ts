@@ -2,7 +2,9 @@ import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { CheckSpec } from "../workload.ts";
 import type { Loop } from "./closed-loop.ts";
 import { type FinalReadsOptions, type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
+import type { ReadScript } from "./generators/model-generator.ts";
 import { awaitedBy, ReadRounds, type ReadRoundsOptions } from "./read-rounds.ts";
+import { runReadScripts } from "./read-scripts.ts";
 import type { JournalLine } from "./recorder.ts";
 
 export type ReadBackContext = Partial<Pick<ReadRoundsOptions, "heal" | "onProgress">> & {
@@ -13,7 +15,7 @@ export type ReadBackContext = Partial<Pick<ReadRoundsOptions, "heal" | "onProgre
 export type ReadBack = {
   /** Records a line of the clients, and keeps it if the rounds will need it. */
   record(line: JournalLine): void;
-  start(options: FinalReadsOptions & ReadBackContext): Loop;
+  start(options: FinalReadsOptions & ReadBackContext, scripts?: ReadScript[][]): Loop;
 };
 
 /** The end of a run: the final reads and, if a check lets the system catch up, rounds of reads through every node. */
@@ -23,7 +25,9 @@ export function createReadBack(
   record: ReadBack["record"],
 ): ReadBack {
   const awaited = awaitedBy(checks);
-  if (awaited.length === 0) return { record, start: runFinalReads };
+  const readOnce: ReadBack["start"] = (options, scripts) =>
+    scripts === undefined ? runFinalReads(options) : runReadScripts(scripts, options);
+  if (awaited.length === 0) return { record, start: readOnce };
   const lines = new Map<string | undefined, JournalLine[]>();
   const linesOf = (key: string | undefined): JournalLine[] => lines.get(key) ?? [];
   /** By name, because the completion of an abandoned operation is not marked as custom. */
@@ -37,12 +41,12 @@ export function createReadBack(
       if (!lines.has(line.key)) lines.set(line.key, []);
       linesOf(line.key).push(line);
     },
-    start: (options) => {
+    start: (options, scripts) => {
       const { heal = { healedAt: options.clock.now() }, retired = [] } = options;
       const nodes = allNodes.filter((node) => !retired.includes(node));
       const reads = options.reads.filter((read) => read.custom === undefined);
       let isStopped = false;
-      let running = runFinalReads({ ...options, onEnd: startRounds });
+      let running = readOnce({ ...options, onEnd: startRounds }, scripts);
 
       function startRounds(outcome: FinalReadsOutcome): void {
         const onEnd = (): void => options.onEnd(outcome);

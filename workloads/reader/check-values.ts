@@ -21,6 +21,7 @@ const writers: Readonly<Record<string, readonly string[]>> = {
   "fenced-lock": ["acquire", "write"],
   "list-append": ["txn"],
   "rw-register": ["txn"],
+  "partitioned-log": ["send", "txn"],
   znodes: ["create", "create-ephemeral", "create-sequential", "set"],
 };
 const distributions = { exponent: "zipf", hotKeys: "hotspot", hotOperations: "hotspot" } as const;

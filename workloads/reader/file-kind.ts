@@ -5,7 +5,7 @@ import { isMapping, listIn, mappingIn, type YamlSource } from "../yaml/yaml-sour
 /** The kinds of YAML file that a user can write. */
 export type FileKind = "workload" | "campaign" | "schedule" | "system";
 
-/** `keys` are those that no other kind has, except that a workload and a system both have `check` and `rate`. */
+/** `keys` are those that no other kind has, except that a workload and a system both have `check`, `rate` and `groups`. */
 const kinds = {
   workload: {
     keys: "subject search randomStreams options clients clientsMax groups phases route rate timeout keys nemesis after check",
@@ -23,7 +23,7 @@ const kinds = {
     command: "whitewater run WORKLOAD --nemesis FILE",
   },
   system: {
-    keys: "image compose ignore extends command local consistency auth commands admin orders user env files data versions variants port setup restart leader promise delivery order survives failover restartAll timeouts ready headers tls client fail tryNextNode elsewhere logs version maxValueSize assertions check rate roles entry drained services needs zones zoneLatency shards spares join leave members joinCommand",
+    keys: "image compose ignore extends command local consistency auth commands admin orders user env files data versions variants port setup restart leader promise delivery order isolation groups retention survives failover restartAll timeouts ready headers tls client fail tryNextNode elsewhere logs version maxValueSize assertions check rate roles entry drained services needs zones zoneLatency shards spares join leave members joinCommand",
     needs: "system, image, port, model and operations",
     command: "whitewater run FILE",
   },

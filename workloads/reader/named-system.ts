@@ -8,7 +8,7 @@ import type { Registries } from "./registries.ts";
 
 /** The third-party systems that `whitewater init system --from` has a template for. */
 const templates =
-  /^(etcd|redis-cluster|redis|postgres|patroni|zookeeper|nats|mariadb|rabbitmq)[^./]*$/i;
+  /^(etcd|jetstream|redis-cluster|redis-streams|redis|postgres|patroni|zookeeper|nats|mariadb|rabbitmq)[^./]*$/i;
 
 /** Any string can be a path, so the readers check the name. Editors offer the `examples` as completions. */
 export function systemNameSchema({ subjects }: Registries): Schema {

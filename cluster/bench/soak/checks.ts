@@ -5,6 +5,7 @@ import { compareWithSearch } from "../../../checker/testing/transactions/compare
 import type { RunResult } from "../../../reports/result.ts";
 import { applicationChecks } from "./applications.ts";
 import { labChecks } from "./labs.ts";
+import { logChecks } from "./logs.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
 import { systemChecks } from "./system-truths.ts";
 import { topologyChecks } from "./topologies.ts";
@@ -17,6 +18,7 @@ const bugRuns = 5;
 export const checks: Checks = [
   ...systemChecks,
   ...topologyChecks,
+  ...logChecks,
   ...applicationChecks,
   ...labChecks,
   ["planted/M20", (folder) => checkPlantedBug(folder, "M20")],

@@ -1,6 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
-import type { Answered } from "../../systems/preflight/run-preflight.ts";
+import type { Answered } from "../../systems/preflight/first-check.ts";
 import { visible } from "./output.ts";
 
 type Asked = { readonly text: string; readonly sinceMs: number; count: number };

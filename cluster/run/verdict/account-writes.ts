@@ -98,10 +98,10 @@ function follow(ops: readonly Op[], model: Model) {
   return { writes, readAt };
 }
 
-function accessesOf(op: Op, { drain }: Model): Access[] {
+function accessesOf(op: Op, { read, drain }: Model): Access[] {
   if (op.custom !== undefined) return [{ key: null, f: "", isRead: isReadOnly(op) }];
   if (op.f === "txn" && Array.isArray(op.value)) {
-    return op.value.map(([f, key]) => ({ key, f, isRead: f === "r" }));
+    return op.value.map(([f, key]) => ({ key, f, isRead: f === "r" || f === read }));
   }
   return [{ key: op.key, f: op.f, isRead: op.f === drain || isReadOnly(op) }];
 }

@@ -53,7 +53,7 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   const stats = { withinMs: end.withinMs, finalReads: end.reads };
   const problem = problemOf(end);
   if (problem === null && end.reads?.undrained !== undefined) {
-    const summary = `the final reads are incomplete, because ${plural(end.reads.undrained, "queue")} kept delivering messages and never became empty`;
+    const summary = `the final reads are incomplete, because ${end.reads.undrained} of them kept getting responses, but never reached the end of the queue or partition`;
     return [{ ...result("unknown", summary), stats }];
   }
   if (problem === null) return [{ ...result("valid", successOf(end)), stats }];

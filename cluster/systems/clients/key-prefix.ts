@@ -1,26 +1,46 @@
+import { isMapping, listIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { Client } from "../../interfaces/subject.ts";
 
-/** Wraps a client to prefix its keys in the store, including keys in transactions. The history omits the prefix. */
+type Rename = (key: unknown) => string;
+
+/** Wraps a client to prefix its keys and consumer groups in the store, wherever they appear. The history omits the prefix. */
 export function withKeyPrefix(client: Client, prefix: string): Client {
+  const add: Rename = (key) => prefix + key;
+  const remove: Rename = (key) => String(key).replace(prefix, "");
   return {
     ...client,
     invoke(invocation, done) {
-      const { f, key, value } = invocation;
-      if (f !== "txn") {
-        client.invoke({ ...invocation, ...(key !== undefined && { key: prefix + key }) }, done);
-        return;
-      }
-      client.invoke({ f, value: renamed(value, (own) => prefix + own) }, (completion) =>
-        done({ ...completion, value: renamed(completion.value, (own) => own.replace(prefix, "")) }),
-      );
+      const { f, key, custom } = invocation;
+      const within = <Line extends { value?: unknown }>(line: Line, rename: Rename): Line =>
+        custom || !line.value ? line : { ...line, value: renamed(f, line.value, rename) };
+      const sent = { ...within(invocation, add), ...(key !== undefined && { key: add(key) }) };
+      client.invoke(sent, (completion) => done(within(completion, remove)));
     },
   };
 }
 
-/** A value that is not a transaction is left unchanged, for the checker to reject. */
-function renamed(steps: unknown, rename: (key: string) => string): unknown {
-  if (!Array.isArray(steps)) return steps;
-  return steps.map((step) =>
-    Array.isArray(step) ? [step[0], rename(String(step[1])), ...step.slice(2)] : step,
-  );
+/** A malformed value is left unchanged, for the checker to reject. */
+function renamed(f: string, value: unknown, rename: Rename): unknown {
+  if (f === "poll") return withKeys(value, rename);
+  if (f === "txn" && Array.isArray(value)) {
+    return value.map((step) =>
+      listIn(step).length < 2
+        ? step
+        : step.with(1, step[0] === "poll" ? withKeys(step[1], rename) : rename(step[1])),
+    );
+  }
+  if (!isMapping(value) || !["assign", "subscribe", "commit", "committed"].includes(f))
+    return value;
+  const { keys, group, offsets } = value;
+  return {
+    ...value,
+    ...(Array.isArray(keys) && { keys: keys.map(rename) }),
+    ...(group !== undefined && { group: rename(group) }),
+    ...(offsets !== undefined && { offsets: withKeys(offsets, rename) }),
+  };
+}
+
+function withKeys(value: unknown, rename: Rename): unknown {
+  if (!isMapping(value)) return value;
+  return Object.fromEntries(Object.entries(value).map(([key, one]) => [rename(key), one]));
 }

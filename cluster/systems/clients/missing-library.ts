@@ -4,6 +4,7 @@ const pythonPackages: Readonly<Record<string, string>> = {
   cassandra: "cassandra-driver",
   consul: "python-consul",
   kafka: "kafka-python",
+  nats: "nats-py",
   psycopg2: "psycopg2-binary",
 };
 

@@ -8,37 +8,11 @@ import { customModel } from "../../../workloads/workload-model.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
-import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { operationsOf, type System } from "../system.ts";
-
-/** Runs one operation through one node, with no concurrency. */
-type SendOperation = (node: NodeName, invocation: Invocation) => Promise<Answered>;
-
-export type Answered = {
-  readonly completion: Completion;
-  /** The store's last raw response; empty if there was none. */
-  readonly said: string;
-  /** No response came within the limit of one operation. */
-  readonly isTimeout?: boolean;
-};
-
-export type FirstCheck = {
-  readonly system: System;
-  readonly nodes: readonly NodeName[];
-  readonly ask: SendOperation;
-  readonly signal: AbortSignal;
-  /** Not in a run: a custom write may change data that the load reads, and the history would not show that write. */
-  readonly sendsCustomWrites?: boolean;
-  /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. A custom operation awaits it. */
-  readonly onStep?: (
-    question: string,
-    node: NodeName,
-    invocation: Invocation,
-    answered: Answered,
-  ) => unknown;
-};
+import type { Answered, FirstCheck, SendOperation } from "./first-check.ts";
+import { tryConsumers } from "./try-consumers.ts";
 
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
 const showsWithinMs = scaled(5_000);
@@ -90,6 +64,8 @@ type PlannedStep = {
 /** Null if everything matched the model. Otherwise the reason why the store did not serve. */
 async function runScript(options: FirstCheck, round: number): Promise<string | null> {
   const { ask, run } = customSteps(options, round);
+  if (models[options.system.model as ModelName]?.hasConsumers)
+    return (await tryConsumers({ ...options, ask }, round)) ?? run();
   for (const planned of options.system.model === customModel ? [] : planSteps(options, round)) {
     const reason = await doStep({ ...options, ask }, planned);
     if (reason !== null) return reason;

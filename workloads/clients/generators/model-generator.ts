@@ -11,6 +11,16 @@ export type Draws = {
   readonly uniqueValue: () => string;
   /** Chooses another key for an operation that has several. */
   readonly drawKey: (operation: OperationSpec) => string;
+  /** The names of the workload's operations. */
+  readonly functions: readonly string[];
+};
+
+/** A final read that needs several operations of one process. */
+export type ReadScript = {
+  /** Yields each operation, and receives the value of its `ok`. */
+  steps(process: number): Generator<Invocation, void, unknown>;
+  /** Grows whenever the steps read something that no earlier attempt has read. */
+  progress(): number;
 };
 
 /** Adds arguments to a randomly chosen operation and key, based on what the clients have seen. */
@@ -22,6 +32,8 @@ export type ModelGenerator = {
   observe?(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** The operations that reveal a key's final contents, if a single operation on the key does not. */
   finalReads?(key: string): Invocation[];
+  /** Stages of scripts that reveal the contents of these keys. The scripts of a stage may run concurrently. */
+  finalScripts?(keys: readonly string[]): ReadScript[][];
   /** Whether a retired process may block a key for all other processes permanently. */
   readonly blocksKeys?: true;
   /** Called when the key is rotated out and will not be chosen again. */

@@ -29,7 +29,9 @@ export const consistencyLevels: readonly ConsistencyLevel[] = [
 export const transactional: readonly ModelName[] = ["list-append", "rw-register"];
 
 const all = Object.keys(models) as ModelName[];
-const readable = all.filter((model) => models[model].read !== undefined);
+const log = "partitioned-log";
+/** A stale read shows in these. The consumer of a log may always lag. */
+const readable = all.filter((model) => models[model].read !== undefined && model !== log);
 const registers: readonly ModelName[] = ["versioned-kv", "kv", "register", "cas-register"];
 /** No later write hides what happened to an earlier write. */
 const accumulating: readonly ModelName[] = [
@@ -39,6 +41,7 @@ const accumulating: readonly ModelName[] = [
   "list-append",
   "bank",
   "records",
+  log,
 ];
 const staleSnapshots = {
   keeps: ["serializable", "strong-read-committed"],
@@ -110,6 +113,23 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
     models: ["queue"],
     keeps: "eventual",
   },
+  skips: { does: "skips messages between polls", switches: { defect: "skips" }, models: [log] },
+  rewinds: { does: "moves consumers back", switches: { defect: "rewinds" }, models: [log] },
+  forgetsCommits: {
+    does: "loses committed offsets",
+    switches: { defect: "forgets-commits" },
+    models: [log],
+  },
+  commitsAhead: {
+    does: "commits messages that a group has not received",
+    switches: { defect: "commits-ahead" },
+    models: [log],
+  },
+  tears: {
+    does: "stores only a part of a transaction",
+    switches: { defect: "tears" },
+    models: [log],
+  },
   losesOne: {
     does: "loses one write",
     switches: { oneWrite: "lost" },
@@ -128,14 +148,14 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
   garbles: {
     does: "garbles one response",
     switches: { defect: "garbles" },
-    models: [...readable, "queue"],
+    models: [...readable, "queue", log],
     isolation: { breaks: ["read-uncommitted"] },
   },
   duplicates: {
     does: "duplicates one write",
     switches: { oneWrite: "duplicated" },
     models: [...accumulating, "queue"],
-    keeps: { queue: "eventual", records: "linearizable" },
+    keeps: { queue: "eventual", [log]: "eventual", records: "linearizable" },
     isolation: { breaks: ["read-uncommitted"] },
     missedBy: ["bank"],
   },

@@ -1,22 +1,6 @@
-import type { Completion } from "../../../cluster/interfaces/subject.ts";
 import type { ModelName } from "../../models.ts";
-
-/** A response, and the change that the operation adds to the log of its key. */
-type Step = Completion & { readonly change?: unknown };
-
-type Context = {
-  readonly process: number;
-  /** How many changes to all keys the replica has applied. */
-  readonly position: number;
-  /** Whether the store rejects an operation, given whether it should. */
-  readonly rejects: (should: boolean) => boolean;
-  /** What the store returns in place of a stored value. */
-  readonly show: <T>(value: T) => T;
-};
-
-/** Runs an operation on the changes of its key that a replica has, oldest first. */
-type Rule<Change> = (log: readonly Change[], value: never, context: Context) => Step;
-type Rules<Change> = Readonly<Record<string, Rule<Change>>>;
+import { partitionedLog } from "./partitioned-log.ts";
+import type { Context, Rule, Rules, Step } from "./rules.ts";
 
 const returns = (value?: unknown): Step => ({ type: "ok", value });
 const changes = (change: unknown, value?: unknown): Step => ({ type: "ok", value, change });
@@ -213,4 +197,5 @@ export const dataTypes: Readonly<Record<ModelName, Rules<never>>> = {
   predicate,
   znodes,
   records: { ...files, ...fileNames },
+  "partitioned-log": partitionedLog,
 };

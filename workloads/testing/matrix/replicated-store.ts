@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isReadOnly } from "porcupine-ts";
 import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
-import type { ModelName } from "../../models.ts";
+import { type ModelName, models } from "../../models.ts";
 import { dataTypes } from "./data-types.ts";
 
 export const nodes: readonly string[] = ["n1", "n2", "n3"];
@@ -22,6 +22,11 @@ export type Switches = {
     | "frozen"
     | "reorders"
     | "redelivers"
+    | "skips"
+    | "rewinds"
+    | "forgets-commits"
+    | "commits-ahead"
+    | "tears"
     | "ignores-conditions";
 };
 
@@ -56,6 +61,7 @@ export class ReplicatedStore {
   readonly #byKey = new Map<string | undefined, Entry[]>();
   /** The position that each session has reached. */
   readonly #sessions = new Map<string, number>();
+  readonly #clients: object[] = [];
   #requests = 0;
   /** Every replica has the log up to this position. */
   #healthy = 0;
@@ -66,7 +72,9 @@ export class ReplicatedStore {
     this.#planned = switches;
   }
 
-  serve(request: Request): Completion {
+  serve(given: Request): Completion {
+    // Polls and transactions span partitions, so all partitions share one log.
+    const request = models[this.#model].hasConsumers ? { ...given, key: "" } : given;
     if (this.#requests++ === healthyRequests) {
       this.#switches = this.#planned;
       this.#healthy = this.#log.length;
@@ -79,7 +87,11 @@ export class ReplicatedStore {
     const session = lag === "sticky-per-key" ? `${process} ${key}` : `${process}`;
     const position = this.#positionFor(request, session);
     const log = this.#viewOf(request, position).map(({ change }) => change as never);
+    this.#clients[process] ??= {};
     const { change, ...response } = rule(log, value as never, {
+      key: given.key ?? "",
+      defect,
+      client: this.#clients[process],
       process,
       position,
       rejects: (should) => should && defect !== "ignores-conditions",
@@ -88,7 +100,7 @@ export class ReplicatedStore {
     this.#sessions.set(session, position + Number(change !== undefined));
     if (change === undefined) return { node, ...response };
 
-    const isAdded = ["add", "append", "enqueue", "transfer", "txn"].includes(f);
+    const isAdded = ["add", "append", "enqueue", "send", "transfer", "txn"].includes(f);
     const fate = oneWrite !== undefined && isAdded && this.#strikesOnce() ? oneWrite : null;
     const isLost =
       f === "dequeue"

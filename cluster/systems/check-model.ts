@@ -1,0 +1,52 @@
+import { checkers } from "porcupine-ts";
+import { type ConsistencyLevel, models } from "../../workloads/models.ts";
+import { type Diagnostic, unexpected } from "../../workloads/yaml/diagnostic.ts";
+import { builtInModels, writtenOperations } from "./custom-operations.ts";
+import { optionKeys, parseGuarantees } from "./guarantees.ts";
+import type { SystemConfig } from "./system-config.ts";
+
+/** For some models, no checker can verify a weak guarantee. */
+export function* checkGuarantees(written: SystemConfig): Generator<Diagnostic> {
+  const { promise, checkOptions } = parseGuarantees(written);
+  const [model] = builtInModels(written);
+  if (model === undefined) {
+    for (const name of ["consistency", ...optionKeys].filter((key) => key in written)) {
+      yield { path: [name], message: `${name}: applies only to a built-in model`, at: "key" };
+    }
+    return;
+  }
+  const { promises, read } = models[model];
+  if ("consistency" in checkOptions && read !== "txn") {
+    const message = `consistency: an isolation level applies only to the models list-append and rw-register, but the model is ${model}`;
+    yield { path: ["consistency"], message, at: "key" };
+  }
+  for (const name of optionKeys.filter((key) => key in written)) {
+    const fitting = Object.keys(models).filter((one) => checkers[one]?.options?.[name]);
+    if (fitting.includes(model)) continue;
+    const message = `${name}: applies only to the model ${fitting.join(" or ")}, but the model is ${model}`;
+    yield { path: [name], message, at: "key" };
+  }
+  const why = promises[promise];
+  if (typeof why !== "string") return;
+  const known = Object.keys(promises).filter(
+    (name) => typeof promises[name as ConsistencyLevel] !== "string",
+  );
+  yield unexpected(["consistency"], `${known.join(" or ")} with model ${model} (${why})`, promise);
+}
+
+/** The client must be able to do what its model needs. */
+export function* checkClient(written: SystemConfig): Generator<Diagnostic> {
+  const [model] = builtInModels(written);
+  if (model === undefined) return;
+  const { required = [], hasConsumers } = models[model];
+  const missing = required.filter((f) => writtenOperations(written).every(([own]) => own !== f));
+  if (missing.length > 0) {
+    const message = `operations: the model ${model} needs ${required.join(", ")}. Add ${missing.join(", ")}`;
+    yield { path: ["operations"], message, at: "key" };
+  }
+  const { client } = written;
+  if (hasConsumers && (!client || (typeof client === "object" && (client.outstanding ?? 1) > 1))) {
+    const message = `model: each client of ${model} keeps its own consumer, so it needs a client program without \`outstanding\``;
+    yield { path: ["model"], message };
+  }
+}

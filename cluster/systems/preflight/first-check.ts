@@ -1,0 +1,30 @@
+import type { NodeName } from "../../interfaces/node-env.ts";
+import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { System } from "../system.ts";
+
+/** Runs one operation through one node, with no concurrency. */
+export type SendOperation = (node: NodeName, invocation: Invocation) => Promise<Answered>;
+
+export type Answered = {
+  readonly completion: Completion;
+  /** The store's last raw response; empty if there was none. */
+  readonly said: string;
+  /** No response came within the limit of one operation. */
+  readonly isTimeout?: boolean;
+};
+
+export type FirstCheck = {
+  readonly system: System;
+  readonly nodes: readonly NodeName[];
+  readonly ask: SendOperation;
+  readonly signal: AbortSignal;
+  /** Not in a run: a custom write may change data that the load reads, and the history would not show that write. */
+  readonly sendsCustomWrites?: boolean;
+  /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. A custom operation awaits it. */
+  readonly onStep?: (
+    question: string,
+    node: NodeName,
+    invocation: Invocation,
+    answered: Answered,
+  ) => unknown;
+};

@@ -1,0 +1,75 @@
+import { compareOffsets } from "porcupine-ts";
+import type { Completion, Invocation } from "../../../cluster/interfaces/subject.ts";
+import { listIn, mappingIn } from "../../yaml/yaml-source.ts";
+
+export type Offset = number | string;
+
+/** An entry without a value says that the consumer has passed the offset. */
+type Entry = readonly [offset: Offset, value?: unknown];
+
+type Consumer = { readonly group: string | undefined; uncommitted: Record<string, Offset> };
+
+export function isOffset(value: unknown): value is Offset {
+  return typeof value === "number" || typeof value === "string";
+}
+
+export function reaches(offset: unknown, goal: Offset): boolean {
+  return isOffset(offset) && compareOffsets(offset, goal) >= 0;
+}
+
+/** What a poll returned for one partition. The checker reports malformed entries. */
+export function entriesIn(polled: unknown, key: string): Entry[] {
+  return listIn(mappingIn(polled)[key]).filter((one): one is Entry => isOffset(listIn(one)[0]));
+}
+
+/** Follows the consumer of each process, and what each group has received. */
+export class LogConsumers {
+  readonly #consumers = new Map<number, Consumer>();
+  /** The offsets that members have received, by group and by each partition that the group has subscribed to. */
+  readonly received: Map<string, Map<string, Set<Offset>>> = new Map();
+  hasUnknownTransaction = false;
+
+  has(process: number): boolean {
+    return this.#consumers.has(process);
+  }
+
+  /** Null unless the process is in a group, and has polled something since its last commit. */
+  commitOf(process: number): Invocation | null {
+    const { group, uncommitted = {} } = this.#consumers.get(process) ?? {};
+    if (Object.keys(uncommitted).length === 0) return null;
+    return { f: "commit", value: { group, offsets: { ...uncommitted } } };
+  }
+
+  observe(process: number, { f, value }: Invocation, { type, value: result }: Completion): void {
+    this.hasUnknownTransaction ||= f === "txn" && type === "info";
+    const consumer = this.#consumers.get(process);
+    if (type === "fail" && ["send", "offsets", "committed"].includes(f)) return;
+    // A failed poll may have moved the consumer past messages, which a later commit would acknowledge.
+    if (type !== "ok" || f === "crash") this.#consumers.delete(process);
+    else if (f === "assign" || f === "subscribe") this.#open(process, value);
+    else if (consumer === undefined) return;
+    else if (f === "commit") consumer.uncommitted = {};
+    else if (f === "poll") this.#receive(consumer, result);
+    else if (f === "txn")
+      for (const step of listIn(result)) this.#receive(consumer, listIn(step)[1]);
+  }
+
+  #open(process: number, value: unknown): void {
+    const { keys, group } = value as { keys: string[]; group?: string };
+    this.#consumers.set(process, { group, uncommitted: {} });
+    if (group === undefined) return;
+    const partitions = this.received.get(group) ?? new Map();
+    for (const key of keys) partitions.set(key, partitions.get(key) ?? new Set());
+    this.received.set(group, partitions);
+  }
+
+  #receive({ group, uncommitted }: Consumer, polled: unknown): void {
+    if (group === undefined) return;
+    for (const key of Object.keys(mappingIn(polled))) {
+      for (const [offset] of entriesIn(polled, key)) {
+        this.received.get(group)?.get(key)?.add(offset);
+        if (!reaches(uncommitted[key], offset)) uncommitted[key] = offset;
+      }
+    }
+  }
+}

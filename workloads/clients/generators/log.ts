@@ -1,0 +1,59 @@
+import type { Invocation } from "../../../cluster/interfaces/subject.ts";
+import type { OperationSpec } from "../../operation-spec.ts";
+import { lengthOf } from "../../transaction-length.ts";
+import { LogConsumers } from "./log-consumers.ts";
+import { finalLogReads } from "./log-reads.ts";
+import type { Draws, ModelGenerator } from "./model-generator.ts";
+
+/** With two groups, a commit that moves the wrong group makes that group miss messages. */
+const groups = ["g1", "g2"];
+const keysPerConsumerMax = 3;
+
+/**
+ * The `partitioned-log` model. An operation that cannot run yet is replaced by the one that it needs: a commit by a poll, and a
+ * poll by `assign` or `subscribe`.
+ */
+export function createLog({ rng, uniqueValue, drawKey, functions }: Draws): ModelGenerator {
+  const consumers = new LogConsumers();
+  const openers = ["assign", "subscribe"].filter((f) => functions.includes(f));
+
+  function keysFrom(first: string, count: number, operation: OperationSpec): string[] {
+    return [first, ...Array.from({ length: count - 1 }, () => drawKey(operation))];
+  }
+
+  function open(operation: OperationSpec, key: string): Invocation {
+    const keys = [...new Set(keysFrom(key, rng.int(1, keysPerConsumerMax), operation))];
+    const asked = openers.includes(operation.f) ? [operation.f] : openers;
+    const f = asked.length === 0 ? "assign" : rng.pick(asked);
+    if (f === "subscribe") return { f, value: { keys, group: rng.pick(groups) } };
+    // Most consumers follow the end, where a failover may take back what they have seen.
+    return { f, value: { keys, seek: rng.chance(1, 4) ? "beginning" : "end" } };
+  }
+
+  function transaction(operation: OperationSpec, first: string): Invocation {
+    const { shape = "mixed" } = operation;
+    const keys = keysFrom(first, rng.int(...lengthOf(operation)), operation);
+    const send = (key: string) => ["send", key, uniqueValue()];
+    const isSend = () => shape === "write" || (shape === "mixed" && rng.chance(2, 3));
+    const steps = keys.map((key) => (isSend() ? send(key) : ["poll"]));
+    return { f: "txn", value: shape === "read-then-write" ? [...steps, send(first)] : steps };
+  }
+
+  return {
+    build(operation, key, { process }) {
+      const { f, shape } = operation;
+      if (f === "send") return { f, key, value: uniqueValue() };
+      if (f === "offsets") return { f, key };
+      if (f === "committed") return { f, key, value: { group: rng.pick(groups) } };
+      if (f === "crash") return { f };
+      const lacksConsumer = !consumers.has(process) && shape !== "write";
+      if (lacksConsumer || openers.includes(f)) return open(operation, key);
+      if (f === "txn") return transaction(operation, key);
+      return (f === "commit" && consumers.commitOf(process)) || { f: "poll" };
+    },
+    observe: ({ process }, invocation, completion) =>
+      consumers.observe(process, invocation, completion),
+    finalReads: () => [],
+    finalScripts: (keys) => finalLogReads(keys, consumers, functions),
+  };
+}

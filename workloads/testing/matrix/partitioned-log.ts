@@ -1,0 +1,75 @@
+import type { Context, Rules } from "./rules.ts";
+
+type Message = { readonly key: string; readonly value: unknown };
+type Commit = { readonly group: string; readonly offsets: Readonly<Record<string, number>> };
+type Change = Partial<Commit> & { readonly sent?: readonly Message[] };
+type Log = readonly Change[];
+/** The last offset that a consumer has passed in each of its partitions. */
+type Positions = Map<string, number>;
+type Opening = { readonly keys: string[]; readonly seek: string; readonly group: string };
+
+const batch = 8;
+const ok = (value?: unknown, change?: Change) => ({ type: "ok", value, change }) as const;
+
+/** All partitions count their offsets together, so each has gaps. */
+const endOf = (log: Log): number => log.reduce((sum, { sent = [] }) => sum + sent.length, 0);
+
+function partitionOf(log: Log, key: string): [number, unknown][] {
+  const all = log.flatMap(({ sent = [] }) => sent);
+  return all.flatMap((one, offset) => (one.key === key ? [[offset, one.value]] : []));
+}
+
+function committed(log: Log, group: string, key: string): number | undefined {
+  return log.findLast((one) => one.group === group && key in (one.offsets ?? {}))?.offsets?.[key];
+}
+
+function poll(log: Log, { client, defect, show }: Context): object {
+  const positions = client.consumer as Positions;
+  const drift = { skips: 4, rewinds: -1 }[defect ?? ""] ?? 0;
+  const polled = [...positions].map(([key, after]) => {
+    const found = partitionOf(log, key)
+      .filter(([offset]) => offset > after)
+      .slice(0, batch);
+    for (const [offset] of found) positions.set(key, offset + drift);
+    return [key, found.map(([offset, value]) => [offset, show(value)])];
+  });
+  return Object.fromEntries(polled);
+}
+
+export const partitionedLog: Rules<Change> = {
+  send: (log, value, { key }) => ok(endOf(log), { sent: [{ key, value }] }),
+  poll: (log, _, context) => ok(poll(log, context)),
+  txn: (log, steps: [string, string, unknown][], context) => {
+    const sent: Message[] = [];
+    const result = steps.map(([f, key, value]) => {
+      if (f === "poll") return [f, poll(log, context)];
+      sent.push({ key, value });
+      return [f, key, [endOf(log) + sent.length - 1, value]];
+    });
+    if (sent.length === 0) return ok(result);
+    return ok(result, { sent: context.defect === "tears" ? sent.slice(0, 1) : sent });
+  },
+  assign: (log, { keys, seek }: Opening, { client }) => {
+    client.consumer = new Map(keys.map((key) => [key, seek === "end" ? endOf(log) - 1 : -1]));
+    return ok();
+  },
+  subscribe: (log, { keys, group }: Opening, { client }) => {
+    client.consumer = new Map(keys.map((key) => [key, committed(log, group, key) ?? -1]));
+    return ok();
+  },
+  crash: (_log, _, { client }) => {
+    client.consumer = undefined;
+    return ok();
+  },
+  commit: (_, { group, offsets }: Commit, { defect }) => {
+    if (defect === "forgets-commits") return ok();
+    const ahead = defect === "commits-ahead" ? 50 : 0;
+    const stored = Object.entries(offsets).map(([key, offset]) => [key, offset + ahead]);
+    return ok(undefined, { group, offsets: Object.fromEntries(stored) });
+  },
+  committed: (log, { group }: Commit, { key }) => ok(committed(log, group, key) ?? null),
+  offsets: (log, _, { key }) => {
+    const offsets = partitionOf(log, key).map(([offset]) => offset);
+    return ok({ first: offsets[0] ?? null, last: offsets.at(-1) ?? null });
+  },
+};
