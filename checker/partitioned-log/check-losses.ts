@@ -62,7 +62,9 @@ function furthestRead({ scans, batches }: Partition, log: Log): Mark | undefined
 function addMissing(message: Message, proof: Call, read: Scan, log: Log, found: Violations): void {
   const { partition, send, poll, entry } = message;
   const [offset, end] = [entry?.offset ?? null, read.end ?? read.assign];
-  if (!found.wasRetained(partition, offset, end)) return;
+  // The known copy may be a late retry, whose original expired at an offset that nobody saw.
+  const mayBeRetry = message.reported === null && !log.guarantees.isExactlyOnce;
+  if (!found.wasRetained(partition, mayBeRetry ? null : offset, end)) return;
   found.lost.add(message);
   const kept = send?.sent?.find((other) => isHeld(other, log));
   const isBeyond = offset === null || offset > read.reached.offset;

@@ -51,6 +51,14 @@ t.test("the verdict names the option that allows an anomaly", async (t) => {
   t.equal(check(shared, { groups: "shared" }).verdict, "valid");
 });
 
+t.test("a late copy does not prove that its original was retained", async (t) => {
+  const bounds = done(9, "offsets", undefined, { first: 1, last: 1 });
+  const steps = [done(0, "send", "v1", null), rewind(1, 0), poll(1, 1), bounds];
+
+  t.equal(check(steps, { retention: true, delivery: "at-least-once" }).verdict, "unknown");
+  t.equal(check(steps, { retention: true }).verdict, "invalid");
+});
+
 t.test("only a committed offset proves that a group missed a message", async (t) => {
   const start = [sends, readAll, subscribe(1), poll(1, 0, 1)];
   const listing = done(2, "committed", { group: "g" }, 2);

@@ -240,10 +240,12 @@ class Definition {
     } else if (this.proofs(send).some(({ end }) => end < read.assign.start)) {
       const isPartial = this.sends.some((one) => one.call === send.call && this.isHeld(one));
       const name = wasPolled || offset <= read.reached ? "lost-message" : "unseen-message";
+      const mayBeRetry = Number.isNaN(send.offset) && this.options["delivery"];
+      const original = mayBeRetry && !this.hasExpired(send.key, offset) ? Infinity : offset;
       yield* this.unlessExpired(
         isPartial ? "partial-transaction" : name,
         send.key,
-        offset,
+        original,
         read.end,
       );
     } else if (!wasPolled && !this.hasExpired(send.key, offset)) yield "unknown";
