@@ -1,5 +1,5 @@
 # Redis Streams with consumer groups on one server. Each partition is a stream. The server syncs its log before it responds,
-# so the correct verdict is `valid`. To see a run fail, change `always` to `everysec`.
+# so the correct verdict is `valid`.
 #
 #   npx whitewater run system.yaml
 system: redis-streams
