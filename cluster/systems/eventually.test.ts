@@ -94,9 +94,9 @@ const elsewhere = {
   ...bare,
   eventually: { http: "GET /s-${value.ref}", expect: "${body.tickets === 0}" },
 };
-const inCart = (expect: string, part?: string) => ({
+const inCart = (expect: string, part?: string, more = {}) => ({
   ...book,
-  eventually: { http: "GET /cart", expect, part },
+  eventually: { http: "GET /cart", expect, part, ...more },
 });
 const cart = (part?: string) => ({
   add: inCart("${body.includes(value.ref)}", part),
@@ -104,6 +104,32 @@ const cart = (part?: string) => ({
   clear: inCart("${body.length === 0}"),
 });
 const [adds, byItem] = ["add a ok, add b ok, add c ok", cart("${value.ref}")];
+// "a?" stands for an incomplete item, and "a+" for an edited one.
+const shop = {
+  ...byItem,
+  add: inCart("${body.includes(value.ref)}", "${value.ref}", {
+    absent: "${!body.some((one) => one[0] === value.ref)}",
+  }),
+  close: inCart("${body.includes('-')}", "status"),
+  open: inCart("${!body.includes('-')}", "status"),
+  edit: inCart("${body.includes(value.ref + '+')}", "${value.ref}", {
+    ignoredAfter: ["close", "clear", "drop"],
+  }),
+};
+const shopCases: [string, calls: string, items: string, RegExp][] = [
+  ["a half-done item", "clear x ok, add a info, add b ok, add c info", "a? b", /^half.*"a"/],
+  ["an item that another call changed", "add a info, edit a ok", "a+", /^valid/],
+  ["an absent item", "add a info, add b ok, add c rejected", "b", /^valid/],
+  ["a doubled item", "add b ok, add a info 2 copy, add a rejected 2 copy", "a? b", /^half/],
+  ["a part of a rejected item", "add a rejected, add b ok", "a? b", /^rejected-/],
+  ["an edit of a closed cart", "add a ok, close x ok, edit a ok", "a -", /^valid/],
+  ["an edit before closing", "add a ok, edit a ok, close x ok", "a -", /^wrong/],
+  ["an edit after reopening", "add a ok, close x ok, open x ok, edit a ok", "a", /^wrong/],
+  ["a cart that never closed", "add a ok, close x info, edit a ok", "a", /^wrong/],
+  ["an edit of a cleared item", "add a ok, clear x ok, add b ok, edit a ok", "b", /^valid/],
+  ["an edit of a new item", "clear x ok, add a ok, edit a ok", "a", /^wrong/],
+  ["another item's removal", "add a ok, drop b ok, edit a ok", "a", /^wrong/],
+];
 const lateEdit = "book a ok, cancel a ok, edit a ok";
 const edits = (ignoredAfter?: string[]) => ({
   book,
@@ -219,6 +245,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
   ["equal by chance", "book a ok 1, book a ok, book a ok", { a: 2 }, /^valid/],
   ["rejected and absent", "book a ok, book b rejected", { a: 2 }, /^valid/],
   ["rejected but stored", "book a rejected", { a: 2 }, /^rejected-call-applied.*taken/],
+  ["rejected but begun", "book a rejected", { a: 0 }, /^rejected-call-applied.*`absent`/],
   ["a rejected item", "add a rejected, add b ok", { cart: ["a", "b"] }, /^rejected-/, byItem],
   ["a rejected copy", "add a ok 2 copy, add a rejected 2 copy", { cart: ["a"] }, /^valid/, byItem],
   ["a default state", "book a ok 3, book b rejected", { a: 3, "*": 2 }, /^valid/],
@@ -229,6 +256,8 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
   ["a lost edit", "book a ok, edit a ok 3", { a: 2 }, /^wrong-final/, edits(["cancel"])],
   ["nothing acknowledged", "book a info", {}, /^vacuous/],
 ];
+for (const [name, calls, items, expected] of shopCases)
+  cases.push([name, calls, { cart: items.split(" ") }, expected, shop]);
 for (const [name, calls, state, expected, operations] of cases) {
   t.test(`the verdict: ${name}`, async (t) => {
     const run = await open(t, state, operations);

@@ -67,6 +67,9 @@ function convertEventually(
     expect,
     ...(ignoredAfter && { ignoredAfter }),
     ...(partOf && { partOf: (call) => partOf(valuesOf(call)) }),
+    ...(part &&
+      !uses("value", part, context) &&
+      !uses("key", part, context) && { changesField: true }),
     ...(uses("result", [expect, absent], context) && { needsResult: "expect" }),
     ...(uses("result", asked, context) && { needsResult: "request" }),
     requestOf(call) {

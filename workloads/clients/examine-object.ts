@@ -35,7 +35,10 @@ export function examine(
   }
   const cumulative = cumulativeOperations(held, seen);
   const rejected = appliedRejections(object, seen, rules).map(indexOf);
-  const details = Object.entries({ problems, parts, cumulative, rejected });
+  const partial = calls
+    .filter((call) => indexOf(call) in parts && !held.includes(call) && hasOwnItem(call, seen))
+    .map(indexOf);
+  const details = Object.entries({ problems, parts, cumulative, partial, rejected });
   return {
     ...lookup,
     holds: held.map(indexOf),
@@ -50,6 +53,15 @@ function indexOf({ invocation }: MadeCall): number {
 
 function isAbsent(call: MadeCall, seen: LookupResponse): boolean {
   return evaluate(() => call.eventually.isAbsent(call, seen)) === true;
+}
+
+function isPresent(call: MadeCall, seen: LookupResponse): boolean {
+  return evaluate(() => call.eventually.isAbsent(call, seen)) === false;
+}
+
+/** Whether `absent` finds the call's unique values in the response, and would not find others. */
+function hasOwnItem(call: MadeCall, seen: LookupResponse): boolean {
+  return isPresent(call, seen) && isAbsent({ ...call, ...call.decoy }, seen);
 }
 
 /** Undefined for the whole object, and null if the template fails. */
@@ -85,11 +97,11 @@ function appliedRejections(
 ): MadeCall[] {
   return rejected.filter((call) => {
     const { f, eventually, decoy = call } = call;
-    if (evaluate(() => eventually.holds(call, seen)) !== true || isAbsent(call, seen)) return false;
-    if (calls.some((one) => areCopies(one, call))) return false;
+    if (isAbsent(call, seen) || calls.some((one) => areCopies(one, call))) return false;
+    const holds = evaluate(() => eventually.holds(call, seen)) === true;
+    if (requestOf(eventually, decoy) === request)
+      return hasOwnItem(call, seen) || (holds && showsOwnValue(call, seen));
     // A lookup may echo the value that it was asked for, so the control must tell the difference.
-    const { control } = rules[f] ?? {};
-    const hasOwnObject = requestOf(eventually, decoy) !== request;
-    return hasOwnObject ? calls.length === 0 && control?.isAbsent : showsOwnValue(call, seen);
+    return calls.length === 0 && rules[f]?.control?.isAbsent && (holds || isPresent(call, seen));
   });
 }

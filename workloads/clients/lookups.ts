@@ -129,11 +129,12 @@ export class Lookups {
 
   /** The lookup for a call that was never made. Its `from` values are real, because an earlier call may create the object. */
   #control(f: string, eventually: Eventually): Job[] {
-    const { expect, needsResult, ignoredAfter, holds, isAbsent } = eventually;
+    const { expect, needsResult, ignoredAfter, changesField, holds, isAbsent } = eventually;
     const rule = {
       expect,
       ...(needsResult && { needsResult }),
       ...(ignoredAfter && { ignoredAfter }),
+      ...(changesField && { changesField }),
     };
     this.#rules[f] ??= rule;
     if (needsResult) return [];

@@ -10,6 +10,8 @@ export type LookupRule = {
   readonly needsResult?: "request" | "expect";
   /** The operations after which the system may acknowledge this one and ignore it. */
   readonly ignoredAfter?: readonly string[];
+  /** Its `part` is a field of the object, and not an item that depends on the call. */
+  readonly changesField?: true;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */
   readonly control?: { readonly isAbsent: boolean; readonly holds: boolean };
 };
@@ -26,6 +28,8 @@ export type Lookup = {
   readonly parts?: Readonly<Record<number, string>>;
   /** The operations without a part of which the response shows several calls, so that they do not replace each other. */
   readonly cumulative?: readonly string[];
+  /** The calls whose own item is neither complete nor absent. */
+  readonly partial?: readonly number[];
   /** The rejected calls that the response shows. */
   readonly rejected?: readonly number[];
   readonly isAbsent?: true;
@@ -81,12 +85,43 @@ function canPrevail(calls: readonly RecordedCall[], rules: LookupsLine["rules"])
   );
 }
 
-/** The last acknowledged call of each part that fits none of its calls. */
-export function unsettledParts(
-  { parts = {}, holds }: Lookup,
+function precedes(one: RecordedCall, other: RecordedCall): boolean {
+  return one.completion?.type === "ok" && one.completion.index < other.invocation.index;
+}
+
+/** Leaves out each change of a part that does not show, if the part may have been closed at that time. */
+function withoutIgnored(
+  { parts = {}, holds, partial = [] }: Lookup,
   calls: readonly RecordedCall[],
   rules: LookupsLine["rules"],
 ): RecordedCall[] {
+  const partOf = ({ invocation }: RecordedCall) => parts[invocation.index];
+  const shows = ({ invocation: { index } }: RecordedCall) =>
+    holds.includes(index) || partial.includes(index);
+  const isClosedBy = (call: RecordedCall, { invocation: { f } }: RecordedCall) =>
+    rules[call.invocation.f]?.ignoredAfter?.includes(f);
+  const excuses = (closing: RecordedCall, call: RecordedCall): boolean => {
+    if (!isClosedBy(call, closing) || precedes(call, closing)) return false;
+    if (!isAcknowledged(closing) && !shows(closing)) return false;
+    const part = rules[closing.invocation.f]?.changesField ? partOf(closing) : partOf(call);
+    const covers = (one: RecordedCall) => (partOf(one) ?? part) === part;
+    const reopens = (one: RecordedCall) =>
+      precedes(closing, one) && precedes(one, call) && covers(one) && !isClosedBy(one, closing);
+    return covers(closing) && !calls.some(reopens);
+  };
+  return calls.filter(
+    (call) => partOf(call) === undefined || shows(call) || !calls.some((one) => excuses(one, call)),
+  );
+}
+
+/** For each part that fits none of its calls: the last call that is known to have happened. */
+export function unsettledParts(
+  lookup: Lookup,
+  all: readonly RecordedCall[],
+  rules: LookupsLine["rules"],
+): RecordedCall[] {
+  const { parts = {}, holds, partial = [] } = lookup;
+  const calls = withoutIgnored(lookup, all, rules);
   // What a call to the whole object expects may no longer hold, because other parts have changed since.
   const explains = (call: RecordedCall): boolean =>
     parts[call.invocation.index] === undefined ||
@@ -94,8 +129,14 @@ export function unsettledParts(
     (!isAcknowledged(call) && rules[call.invocation.f]?.needsResult !== undefined);
   const doubted = calls.filter((call) => !explains(call));
   return [...new Set(doubted.map(({ invocation }) => parts[invocation.index]))].flatMap((part) => {
-    const own = calls.filter(({ invocation }) => (parts[invocation.index] ?? part) === part);
-    return canPrevail(own, rules).some(explains) ? [] : (own.findLast(isAcknowledged) ?? []);
+    const begun = doubted.find(
+      ({ invocation: { index } }) => parts[index] === part && partial.includes(index),
+    );
+    const own = calls
+      .filter(({ invocation }) => (parts[invocation.index] ?? part) === part)
+      .filter((call) => begun === undefined || !precedes(call, begun));
+    if (canPrevail(own, rules).some(explains)) return [];
+    return own.findLast(isAcknowledged) ?? begun ?? [];
   });
 }
 
@@ -109,8 +150,8 @@ export function standingOf(
   if (calls.length === 0) return "holds";
   if (unsettledParts(lookup, calls, rules).length > 0) return "unsettled";
   const holds = new Set(lookup.holds);
-  if (canPrevail(calls, rules).some(({ invocation }) => holds.has(invocation.index)))
-    return "holds";
+  const last = canPrevail(withoutIgnored(lookup, calls, rules), rules);
+  if (last.some(({ invocation }) => holds.has(invocation.index))) return "holds";
   const open = calls
     .filter((call) => !isAcknowledged(call))
     .map((call) => rules[call.invocation.f]);

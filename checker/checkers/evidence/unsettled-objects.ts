@@ -78,15 +78,16 @@ export function anomalyOf(object: LookedUp, time: number, advice: string): Anoma
   const { f, key, index, callId } = call.invocation;
   const isRejected = rejected.length > 0;
   const stale = isRejected ? undefined : staleCall(object, call);
-  const isLost = lookup.isAbsent === true;
-  const alternative = isRejected ? " to be false" : ", or an absent object";
-  const expected = `${rules[f]?.expect}${isAcknowledged(call) ? "" : alternative}`;
+  const isLost = lookup.isAbsent && isAcknowledged(call) && !lookup.partial?.includes(index);
+  const alternative = isAcknowledged(call) ? "" : ", or an absent object";
+  const expected = isRejected ? "no effect" : `${rules[f]?.expect}${alternative}`;
   const problem = lookup.problems?.[f];
   const copies = calls.filter(({ invocation }) => callId && invocation.callId === callId).length;
   const reason = [
     `${describe(call)} ${outcomeOf(call)}, but ${quote(lookup)}`,
     stale && `That fits the earlier call ${describe(stale)}`,
     `Expected ${expected}`,
+    isRejected && "If the system keeps a record of rejected calls, make `absent` true for it",
     problem && `The expression ${problem}`,
     copies > 1 &&
       `The clients sent this call ${copies} times, because ${f} has \`idempotent: true\``,
