@@ -1,3 +1,5 @@
+import type { Steps } from "../../interfaces/pace.ts";
+
 /** Something that happens at a point in time, such as a timer, the arrival of a frame or the end of a write. */
 export type SimEvent = { fire(): void };
 
@@ -54,6 +56,24 @@ export class EventQueue {
     }
     if (this.#isHalted) this.#isHalted = false;
     else this.nowNs = Math.max(this.nowNs, untilNs);
+  }
+
+  /** Does the work of `runUntil` one event at a time. */
+  stepsUntil(untilNs: number, stop?: () => boolean): Steps {
+    const dueNs = (): number =>
+      this.#isHalted ? this.nowNs : Math.min(untilNs, this.#times.at(-1) ?? untilNs);
+    const afterOne = (): boolean => true;
+    return {
+      dueNs,
+      skipTo: (ns) => {
+        this.nowNs = Math.max(this.nowNs, Math.min(Math.floor(ns), dueNs()));
+      },
+      next: () => {
+        const { fired } = this;
+        this.runUntil(untilNs, afterOne);
+        return this.fired > fired && stop?.() !== true;
+      },
+    };
   }
 
   /** Makes `runUntil` return after the current event. Outside of a run, the next `runUntil` returns immediately. */
