@@ -71,6 +71,13 @@ const values = [
     { value: "v", version: -1 },
     { value: "v", version: 2 ** 31 },
     { value: {}, version: 1 },
+    { a: [[1, "x"]], ab: {}, b: { c: null } },
+    { "a!": 1, a: 2 },
+    { 9: 1, 10: 2 },
+    [
+      { a: 1, b: 2 },
+      { b: 2, a: 1 },
+    ],
   ],
 ];
 

@@ -45,7 +45,7 @@ const closeBracket = 0x5d;
 const letter = { f: 0x66, n: 0x6e, o: 0x6f };
 const openBrace = 0x7b;
 const closeBrace = 0x7d;
-/** Deeper lists are not usual. */
+/** Deeper values are not usual. */
 const depthMax = 8;
 /** More digits may not be exact. */
 const digitsMax = 15;
@@ -166,9 +166,9 @@ export class JsonScanner {
 
   #value(event: SinkEvent, from: number): number {
     const bytes = this.#bytes;
-    if (bytes[from] === openBrace) return this.#versioned(event, from);
+    if (literal(bytes, from, versionedValue) !== unusual) return this.#versioned(event, from);
     if (bytes[from] === openBracket) return this.#list(event, from);
-    const end = this.#scalar(from);
+    const end = this.#element(from, depthMax);
     if (end === unusual) return unusual;
     event.form = forms.plain;
     event.a = this.#sink.values.internBytes(bytes, from, end);
@@ -178,7 +178,7 @@ export class JsonScanner {
 
   #versioned(event: SinkEvent, from: number): number {
     const bytes = this.#bytes;
-    const start = literal(bytes, from, versionedValue);
+    const start = from + versionedValue.length;
     const end = this.#scalar(start);
     const at = this.#integer(literal(bytes, end, version));
     if (at === unusual || bytes[at] !== closeBrace) return unusual;
@@ -213,9 +213,10 @@ export class JsonScanner {
     return at + 1;
   }
 
-  /** The end of a scalar, or of a list of elements: transactions are lists of lists. */
+  /** The end of a scalar, a list or an object. */
   #element(from: number, levels: number): number {
     const bytes = this.#bytes;
+    if (bytes[from] === openBrace) return this.#object(from, levels);
     if (bytes[from] !== openBracket) return this.#scalar(from);
     if (levels === 0) return unusual;
     if (bytes[from + 1] === closeBracket) return from + 2;
@@ -229,6 +230,24 @@ export class JsonScanner {
       if (at === unusual) return unusual;
     } while (bytes[at] === comma);
     return bytes[at] === closeBracket ? at + 1 : unusual;
+  }
+
+  /** The bytes of an object are canonical only if its names ascend. */
+  #object(from: number, levels: number): number {
+    const bytes = this.#bytes;
+    if (levels === 0) return unusual;
+    if (bytes[from + 1] === closeBrace) return from + 2;
+    let at = from;
+    let previous = unusual;
+    do {
+      const name = at + 2;
+      at = bytes[at + 1] === quote ? stringEnd(bytes, name) : unusual;
+      if (at === unusual || bytes[at] !== colon) return unusual;
+      if (previous !== unusual && !sortsBefore(bytes, previous, name)) return unusual;
+      previous = name;
+      at = this.#element(at + 1, levels - 1);
+    } while (at !== unusual && bytes[at] === comma);
+    return bytes[at] === closeBrace ? at + 1 : unusual;
   }
 
   /** The end of a string, an integer or null whose bytes are canonical JSON. */
@@ -255,6 +274,16 @@ export class JsonScanner {
     if (count === 0 || count > digitsMax || isOdd) return unusual;
     this.#number = isNegative ? -number : number;
     return at;
+  }
+}
+
+/** Compares two strings, each given by the position after its opening quote. */
+function sortsBefore(bytes: Uint8Array, first: number, second: number): boolean {
+  for (let place = 0; ; place++) {
+    const a = bytes[first + place] as number;
+    const b = bytes[second + place] as number;
+    if (b === quote) return false;
+    if (a !== b) return a === quote || a < b;
   }
 }
 
