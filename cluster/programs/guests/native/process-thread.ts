@@ -1,0 +1,64 @@
+import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { ClusterError } from "../../../interfaces/errors.ts";
+import { isForNode } from "./executable.ts";
+import type { Order, Report, ThreadData } from "./orders.ts";
+
+const answerMs = 60_000;
+
+/** Talks synchronously to `thread-main.ts`. */
+export class ProcessThread {
+  readonly #file: string;
+  readonly #channel = new MessageChannel();
+  readonly #unread = new Int32Array(new SharedArrayBuffer(4));
+  readonly #worker: Worker;
+
+  constructor(file: string) {
+    this.#file = file;
+    const port = this.#channel.port2;
+    const command: ThreadData["command"] = isForNode(file) ? [process.execPath, file] : [file];
+    const workerData: ThreadData = { port, unread: this.#unread, command };
+    // Only a checkout runs from the sources, with the loader of the tests.
+    const isSource = import.meta.url.endsWith(".ts");
+    const loader = new URL("../../../../.ci/typescript.mjs", import.meta.url);
+    const main = new URL(`./thread-main.${isSource ? "ts" : "js"}`, import.meta.url);
+    const execArgv = isSource ? [`--import=${loader}`] : [];
+    // The thread's sockets close the descriptors that it opens.
+    const options = { workerData, transferList: [port], execArgv, trackUnmanagedFds: false };
+    this.#worker = new Worker(main, options);
+    this.#worker.unref();
+    this.#await("ready");
+  }
+
+  send(order: Order): void {
+    this.#channel.port1.postMessage(order);
+  }
+
+  /** Returns the unread reports. If there are none, waits this long for one. */
+  receive(waitMs: number): Report[] {
+    Atomics.wait(this.#unread, 0, 0, waitMs);
+    return Array.from({ length: Atomics.exchange(this.#unread, 0, 0) }, () => {
+      const report: Report = receiveMessageOnPort(this.#channel.port1)?.message;
+      return report;
+    });
+  }
+
+  close(): void {
+    this.send({ kind: "close" });
+    this.#await("closed");
+    void this.#worker.terminate();
+  }
+
+  failure(reason: string): ClusterError {
+    return new ClusterError("E_NODE_EXITED", `cannot run ${this.#file}: ${reason}`);
+  }
+
+  #await(kind: "ready" | "closed"): void {
+    for (const endMs = performance.now() + answerMs; performance.now() < endMs; ) {
+      for (const report of this.receive(100)) {
+        if (report.kind === kind) return;
+        if (report.kind === "failed" && kind === "ready") throw this.failure(report.message);
+      }
+    }
+    throw this.failure("the thread for its processes does not respond");
+  }
+}

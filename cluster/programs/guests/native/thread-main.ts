@@ -1,0 +1,110 @@
+// The thread that owns the real processes of one run. The simulation blocks its own thread, so it cannot serve pipes.
+import { execFileSync, spawn } from "node:child_process";
+import { closeSync, constants, mkdirSync, mkdtempSync, openSync } from "node:fs";
+import { Socket } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { workerData } from "node:worker_threads";
+import type { Ending } from "../guest.ts";
+import type { Order, Report, Start, ThreadData } from "./orders.ts";
+
+const { port, unread, command } = workerData as ThreadData;
+/** Beyond this, the pipes fill up and slow the programs down. */
+const unreadMax = 500;
+const processes = new Map<number, { readonly pid: number; readonly stdin: Socket }>();
+
+process.on("uncaughtException", ({ message }) => report({ kind: "failed", message }));
+const root = mkdtempSync(join(tmpdir(), "whitewater-program-"));
+
+// Each line lists the live process groups. The input ends however Whitewater does, even by SIGKILL.
+const cleanUp = 'while read -r line; do live=$line; done; kill -s KILL -- $live; rm -rf "$0"';
+const cleaner = spawn("/bin/sh", ["-c", cleanUp, root], {
+  detached: true,
+  stdio: ["pipe", "ignore", "ignore"],
+});
+cleaner.on("exit", () => report({ kind: "closed" }));
+
+port.on("message", (order: Order) => {
+  if (order.kind === "start") start(order);
+  else if (order.kind === "input") processes.get(order.id)?.stdin.write(`${order.line}\n`);
+  else if (order.kind === "signal") signal(order.id, order.signal);
+  else close();
+});
+report({ kind: "ready" });
+
+function report(message: Report): void {
+  port.postMessage(message);
+  Atomics.add(unread, 0, 1);
+  Atomics.notify(unread, 0);
+}
+
+function start({ id, folder, args, env }: Start): void {
+  const cwd = join(root, `data-${folder}`);
+  mkdirSync(cwd, { recursive: true });
+  const [input, output, errors] = [pipe(`in-${id}`), pipe(`out-${id}`), pipe(`err-${id}`)];
+  const stdio = [input.read, output.write, errors.write];
+  const options = { cwd, env: { ...process.env, ...env }, stdio, detached: true };
+  const child = spawn(command[0], [...command.slice(1), ...args], options);
+  for (const descriptor of stdio) closeSync(descriptor);
+  // A write fails when the program has ended, which is reported below.
+  const stdin = new Socket({ fd: input.write, readable: false }).on("error", () => undefined);
+  const drained = [forward(id, "stdout", output.read), forward(id, "stderr", errors.read)];
+  if (child.pid === undefined) return;
+  processes.set(id, { pid: child.pid, stdin });
+  tellCleaner();
+  child.on("exit", async (code, cause) => {
+    // A wrapper script may leave children behind.
+    signal(id, "SIGKILL");
+    processes.delete(id);
+    tellCleaner();
+    stdin.destroy();
+    await Promise.all(drained);
+    const ending: Ending =
+      code === null ? { kind: "crash", reason: `signal ${cause}` } : { kind: "exit", code };
+    report({ kind: "ended", id, ending });
+  });
+}
+
+/** Node's own pipes are sockets, on which a program cannot open `/dev/stdin` or `/dev/stderr`. */
+function pipe(name: string): { read: number; write: number } {
+  const path = join(root, name);
+  execFileSync("mkfifo", [path]);
+  // Opening one end would block until the other is open.
+  const both = openSync(path, constants.O_RDWR);
+  const ends = { read: openSync(path, "r"), write: openSync(path, "w") };
+  closeSync(both);
+  return ends;
+}
+
+function forward(id: number, kind: "stdout" | "stderr", fd: number): Promise<unknown> {
+  const stream = new Socket({ fd, writable: false }).setEncoding("utf8");
+  const resumeIfRead = (): unknown =>
+    Atomics.load(unread, 0) < unreadMax ? stream.resume() : setTimeout(resumeIfRead, 1);
+  stream.on("data", (text: string) => {
+    report({ kind, id, text });
+    if (Atomics.load(unread, 0) < unreadMax) return;
+    stream.pause();
+    resumeIfRead();
+  });
+  return new Promise((resolve) => stream.on("close", resolve));
+}
+
+function signal(id: number, name: NodeJS.Signals): void {
+  const pid = processes.get(id)?.pid;
+  try {
+    if (pid !== undefined) process.kill(-pid, name);
+  } catch {
+    // The whole group has already ended.
+  }
+}
+
+function tellCleaner(): void {
+  cleaner.stdin.write(`${[...processes.values()].map(({ pid }) => -pid).join(" ")}\n`);
+}
+
+/** Waits for the exits, because nothing would collect them after this thread. */
+function close(): void {
+  for (const id of processes.keys()) signal(id, "SIGKILL");
+  if (processes.size === 0) cleaner.stdin.end();
+  else setTimeout(close, 2);
+}
