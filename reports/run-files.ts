@@ -8,6 +8,7 @@ import type { KeyShards } from "./operations/locate.ts";
 import type { OperationTable } from "./operations/operation-table.ts";
 import type { Attempts } from "./operations/request-attempts.ts";
 import type { RunResult, TraceLine } from "./result.ts";
+import type { Traffic } from "./traffic/traffic.ts";
 
 /** A run's result and the other data that its page shows. */
 export type RunFiles = {
@@ -31,6 +32,8 @@ export type RunFiles = {
   readonly copies?: Attempts;
   /** What the nodes logged and sent around the anomalies. */
   readonly around: TraceExcerpts;
+  /** The messages and output of a user's program. Read only for the page. */
+  readonly traffic?: Traffic | undefined;
 };
 
 /** The nodes' recordings: sampled for the whole run, and complete in the windows around the anomalies. */

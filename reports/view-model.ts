@@ -37,6 +37,8 @@ export type ViewModel = LoadStructure & {
   readonly omittedLogBytes: Readonly<Record<string, number>>;
   /** Present for a stored run that is invalid. */
   readonly diagnosis?: Diagnosis;
+  /** Whether the page has a message diagram. */
+  readonly hasTraffic?: true;
   /** Present if the page shows a plain history instead of a run. */
   readonly history?: HistorySource;
 };

@@ -21,7 +21,7 @@ export async function renderReport(
     title: titleOf(view),
     header: header(result, view),
     plain: plainPage(view),
-    view,
+    view: files.traffic ? { ...view, hasTraffic: true } : view,
     files,
     orders: findOrders(result, table),
   });

@@ -45,6 +45,7 @@ async function embedParts({ files, orders }: Page): Promise<string> {
     inside: packInside(insideOf(files)),
     orders: JSON.stringify(orders),
     logs: JSON.stringify(files.logs),
+    ...(files.traffic && { traffic: JSON.stringify(files.traffic) }),
   };
   const elements = Object.entries(parts).map(async ([name, content]) => {
     const packed = await promisify(deflateRaw)(content);

@@ -26,6 +26,7 @@ import { createTimeline } from "./timeline/model/timeline-model.ts";
 import { type Moves, movesOf } from "./timeline/model/timeline-moves.ts";
 import { initialState } from "./timeline/model/timeline-state.ts";
 import { Timeline } from "./timeline-section.tsx";
+import { TrafficSection } from "./traffic/traffic-section.tsx";
 
 /** A history with fewer time windows than this is too short for plots. */
 const plottedMin = 10;
@@ -89,6 +90,7 @@ export function App({ data }: { data: PageData }): VNode {
       <NothingClaimed result={result} />
       {anomaly}
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
+      {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
       <Services result={result} />
       <Exercised result={result} />
       <Timeline timeline={timeline} moves={moves} />

@@ -17,6 +17,8 @@ import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { schemaError } from "../schema/parse-result.ts";
 import { isRecord } from "../schema/shapes.ts";
+import { momentsOf } from "../traffic/moments.ts";
+import { readTraffic } from "../traffic/read-traffic.ts";
 import { factsOf, viewModel } from "../view-model.ts";
 import type { NextTarget } from "../wording/next-steps.ts";
 import { writeWhole } from "../write-whole.ts";
@@ -104,7 +106,8 @@ export async function writeReport(
     ...viewModel(files),
     ...(diagnosis && { diagnosis: { ...diagnosis, ...target } }),
   };
-  await writeWhole(page, await renderReport(files, view));
+  const traffic = await readTraffic(runDir, view.focuses.map(momentsOf));
+  await writeWhole(page, await renderReport({ ...files, traffic }, view));
   await writeRunExports(runDir, files.result, view);
   if (files.result !== stored.result) await writeResult(runDir, files.result);
   return page;

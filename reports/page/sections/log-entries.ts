@@ -34,18 +34,19 @@ export function logEntries(
   focuses: readonly Focus[],
 ): LogEntry[] {
   const isInside = ({ at }: LogEntry) => windows.some(({ from, to }) => from <= at && at <= to);
+  const entries = [...runEntries(bands, focuses), ...nodes.flatMap(nodeEntries)];
+  return entries.filter(isInside).sort((a, b) => a.at - b.at);
+}
+
+/** The faults, and the operations of the anomalies. */
+export function runEntries(bands: readonly FaultBand[], focuses: readonly Focus[]): LogEntry[] {
   const operations = new Map(
     focuses
       .flatMap((focus) => focus.operations)
       .filter(({ part }) => part !== "context")
       .map((operation) => [operation.index, operation]),
   );
-  const entries = [
-    ...bands.flatMap(faultEntries),
-    ...[...operations.values()].flatMap(operationEntries),
-    ...nodes.flatMap(nodeEntries),
-  ];
-  return entries.filter(isInside).sort((a, b) => a.at - b.at);
+  return [...bands.flatMap(faultEntries), ...[...operations.values()].flatMap(operationEntries)];
 }
 
 function nodeEntries({ node, events, log }: InsideNode): LogEntry[] {

@@ -55,7 +55,12 @@ function opening(file: string, runtime: "simulator" | "node", { inputs }: Metafi
     .flatMap(({ imports }) => imports)
     .filter(({ external, path }) => external && !isBuiltin(path) && !path.endsWith(".node"));
   const isModule = inputs[basename(file)]?.format === "esm";
+  // The mode applies to the whole bundle, and CommonJS files may rely on sloppy mode.
+  const isStrict = Object.entries(inputs).every(
+    ([name, { format }]) => format === "esm" || name.startsWith("builtin:"),
+  );
   return [
+    isStrict ? '"use strict";' : "",
     runtime === "simulator"
       ? `require.absent = ${JSON.stringify(optional.map(({ path }) => path))};`
       : `process.argv[1] = __filename = ${JSON.stringify(file)}; __dirname = ${JSON.stringify(dirname(file))};` +

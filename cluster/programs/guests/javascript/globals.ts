@@ -55,10 +55,10 @@ export function installGlobals(global: Global, runtime: Runtime, require: Requir
   };
   Object.assign(global, pick(globalThis, shared), timers, {
     global,
-    process: require("process"),
-    console: require("console"),
-    performance: require("perf_hooks")["performance"],
-    crypto: require("crypto")["webcrypto"],
+    process: require("node:process"),
+    console: require("node:console"),
+    performance: require("node:perf_hooks")["performance"],
+    crypto: require("node:crypto")["webcrypto"],
     queueMicrotask: (run: () => void) => void Promise.resolve().then(() => turns.guard(run)),
     structuredClone: (value: unknown) => adopt(global, structuredClone(value)),
     Event: new Proxy(Event, stamped),

@@ -78,6 +78,7 @@ const programs: Record<string, string> = {
     log(/^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}$/.test(randomUUID()), randomInt(1), randomInt(5, 6));
     log(createHash("md5").update("a").digest("hex"), randomFillSync(new BigUint64Array(3), 1, 1).map((n) => BigInt(n > 0)));
     randomBytes(3, (error, bytes) => log(error, bytes.length));`,
+  "strict.mjs": `import "fs"; log("before"); undeclared = 1;`,
   "throw.cjs": `process.on("exit", log); setTimeout(() => { Promise.resolve().then(() => log("never")); null.x; });`,
   "reject.mjs": `log("before"); Promise.reject(new Error("no")); setTimeout(log, 1, "never");`,
   "handlers.cjs": `process.on("uncaughtException", (error, origin) => log(error.message, origin));

@@ -36,7 +36,7 @@ export function loadJavaScript(file: string): StartGuest {
       const own = frames.filter((frame) => frame.getFileName() === bundleName);
       return mapStacks([Error.prototype.toString.call(error), ...own].join("\n    at "));
     };
-    const stdin = require("process")["stdin"] as Readable;
+    const stdin = require("node:process")["stdin"] as Readable;
     turns.run(() => {
       const module: { exports?: Promise<void> } = {};
       main(require, module, mainPath, posix.dirname(mainPath));

@@ -27,11 +27,11 @@ export function createModules(runtime: Runtime, timerPromises: object): Require 
     console: () => createConsole(runtime, process),
     crypto: () => createCrypto(runtime),
     fs: () => createFs(runtime, process.stdin),
-    "fs/promises": () => require("fs")["promises"],
+    "fs/promises": () => require("node:fs")["promises"],
     module: () => ({ createRequire: () => require, isBuiltin }),
     os: () => ({ ...os }),
     path: () => ({ ...posix, resolve: (...parts: string[]) => posix.resolve(dataPath, ...parts) }),
-    "path/posix": () => require("path"),
+    "path/posix": () => require("node:path"),
     perf_hooks: () => ({
       performance: refuseRest(turns, "performance.", performance, {
         now: clock.uptimeMs,
