@@ -20,7 +20,12 @@ const layers = [
   [/^cluster\/raft\//, "checker interfaces"],
   [/^cluster\/subjects\//, "checker interfaces raft"],
   [/^cluster\/node-runtime\//, "node checker interfaces"],
-  [/^cluster\/registry\//, "node checker interfaces nemesis workloads subjects"],
+  [/^cluster\/registry\//, "node checker interfaces nemesis workloads subjects programs"],
+  // Users' programs plug in through the registry and the table of commands.
+  [/^cluster\/programs\/maelstrom\/command\//, `${cli} cli`],
+  [/^cluster\/programs\/maelstrom\//, `${testbed} node run systems simulator`],
+  [/^cluster\/programs\/guests\//, "node checker interfaces"],
+  [/^cluster\/cli\/command-table\b/, "programs"],
   // The testbed knows no built-in system and no simulator. The command line passes them in.
   [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
   [/^cluster\/drivers\//, "node checker interfaces registry"],

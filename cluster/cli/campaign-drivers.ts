@@ -1,8 +1,9 @@
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
+import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import type { CampaignRunOptions } from "../run/campaign/plan-campaign.ts";
-import { chooseDriver, driverOfRunning } from "./choose-driver.ts";
+import { chooseDriver, driverOfHosted, driverOfRunning } from "./choose-driver.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
 type DriverFlags = Parameters<typeof driverOfRunning>[2] & {
@@ -46,6 +47,15 @@ export async function campaignDrivers(
     const own = startsNone ? flags : { driver: "auto" };
     existing.set(cluster.name, await driverOfRunning(cluster.name, cluster.deployment, own));
   }
+  // A campaign has one driver, so all of its programs must agree with the first.
+  let hosted: CampaignRunOptions["driver"] | undefined;
+  for (const subject of [...names].flatMap((name) => subjects.get(name) ?? []).filter(hostedOf))
+    hosted = await driverOfHosted(
+      subject,
+      { ...flags, driver: hosted?.name ?? flags.driver },
+      onNote,
+    );
+  if (hosted !== undefined) return { driver: hosted, existing };
   const [first] = existing.values();
   const isSearch = all.every(({ workload }) => workload.search !== undefined);
   const name = flags.driver === "auto" && isSearch ? "sim" : flags.driver;

@@ -1,15 +1,17 @@
 import type { Workload } from "../../workloads/workload.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import type { Driver, DriverName, MachineNeed } from "../interfaces/control.ts";
+import { hostedOf } from "../interfaces/deployment.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
+import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { loadRegistries } from "../registry/registry.ts";
 import type { Registries } from "../run/planning/plan-run.ts";
 import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
 import type { AnyDriver } from "../run/run-request.ts";
-import { simDriver } from "../simulator/driver/driver.ts";
+import { realTimeDriver, simDriver } from "../simulator/driver/driver.ts";
 
 export const driverNames = ["auto", "docker", "process", "sim"] as const;
 
@@ -52,7 +54,9 @@ export async function chooseDriver(
 export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
   const { drainSignal: signal, onProgress, onNote } = watcher;
   const driverFor: Testbed["driverFor"] = async (workload, registries, settings) => {
-    const deployment = registries.subjects.get(workload.subject)?.deployment;
+    const subject = registries.subjects.get(workload.subject);
+    if (subject && hostedOf(subject)) return driverOfHosted(subject, settings, onProgress);
+    const deployment = subject?.deployment;
     if (deployment?.kind === "external")
       return driverOfRunning(workload.subject, deployment, settings);
     const name =
@@ -64,6 +68,24 @@ export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
     return onThisMachine(driver, [workload], { ...registries, signal, onProgress });
   };
   return { ...watcher, registries: await loadRegistries(), driverFor };
+}
+
+/** Builds a user's program, because that decides between virtual and real time. Throws an `InputError`. */
+export async function driverOfHosted(
+  subject: Subject,
+  flags: ImageChoice & { readonly driver: string },
+  onProgress: (line: string) => void,
+): Promise<AnyDriver> {
+  onProgress(`preparing ${subject.name}`);
+  const { isRealTime } = (await hostedOf(subject)?.prepare()) ?? {};
+  const driver = isRealTime ? realTimeDriver() : simDriver();
+  checkDriverName(driver.name, flags);
+  if (flags.driver === "auto" || flags.driver === driver.name) return driver;
+  throw new InputError(
+    isRealTime
+      ? `${subject.name} runs as real processes, which the ${flags.driver} driver cannot start. Use \`run\` or \`campaign\` without --driver`
+      : `${subject.name} runs in the simulator. Remove --driver, and set \`realTime: true\` in its system file if you want real processes`,
+  );
 }
 
 function hasImage({ image, base }: ImageChoice): boolean {

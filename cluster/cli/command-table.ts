@@ -56,6 +56,12 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import("./commands/lab.ts")).declareLab,
   },
   {
+    call: "maelstrom <command> [arguments...]",
+    description: "test a Maelstrom program, with exact replay for JavaScript and Go",
+    manual: "cluster/docs/maelstrom.md",
+    load: async () => (await import("../programs/maelstrom/command/command.ts")).declareMaelstrom,
+  },
+  {
     call: "campaign <file>",
     description: "run a matrix of workloads, schedules and seeds, with HTML and JUnit reports",
     manual: "workloads/docs/campaigns.md",

@@ -6,7 +6,12 @@ import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
 import type { NamedFile } from "../run/prepare/named-file.ts";
-import { addSystem, type WithSystems, withSystem } from "../run/prepare/with-system.ts";
+import {
+  addSystem,
+  isProgramFile,
+  type WithSystems,
+  withSystem,
+} from "../run/prepare/with-system.ts";
 import { defaultWorkload } from "../systems/default-workload.ts";
 import { readAllVariants } from "../systems/read-system.ts";
 import { systemSubject } from "../systems/system-subject.ts";
@@ -50,6 +55,7 @@ export async function readCampaign(
 /** Reads all variants now, so that nothing boots if one is invalid, and later changes to the files have no effect. */
 function readVariants({ systemFiles = new Map(), models }: WithSystems) {
   return [...systemFiles.keys()]
+    .filter((file) => !isProgramFile(file))
     .flatMap((file) => readAllVariants(file, models))
     .flatMap((system) => {
       if (system.variants === undefined) return [];

@@ -23,6 +23,8 @@ export type RunOutcome = {
     readonly summary: string;
     /** The class of the first anomaly. */
     readonly class?: string;
+    /** For a Maelstrom program: the figures of the summary, such as messages per operation. */
+    readonly stats?: Readonly<Record<string, unknown>>;
   }[];
   readonly faults: readonly {
     readonly id: string;

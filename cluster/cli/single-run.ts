@@ -3,6 +3,7 @@ import { openStatusFile } from "../../reports/campaign/files/status-file.ts";
 import type { RunResult } from "../../reports/result.ts";
 import { writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
+import { hostedOf } from "../interfaces/deployment.ts";
 import { seedMax } from "../interfaces/rng.ts";
 import { hideSecrets } from "../interfaces/secrets.ts";
 import { executeRun, withFolder } from "../run/execute/executor.ts";
@@ -86,7 +87,7 @@ export function removalOf(run: string): string {
 }
 
 function outcomeOf(
-  { run, runDir }: RunRequest,
+  { run, runDir, subject }: RunRequest,
   result: RunResult,
   kept: readonly KeptNode[],
 ): RunOutcome {
@@ -106,6 +107,7 @@ function outcomeOf(
       verdict: check.verdict,
       summary: hideSecrets(check.summary),
       ...(check.class === undefined ? {} : { class: check.class }),
+      ...(hostedOf(subject) && check.stats && { stats: check.stats }),
     })),
     faults: result.faults,
     ...(result.exercised === undefined ? {} : { exercised: result.exercised }),

@@ -13,7 +13,21 @@ export type Program = {
   readonly program: NodeProgram<unknown>;
   /** Absolute path of the module that exports it as `program`. This module is bundled for real nodes. */
   readonly programFile: string;
+  /** Present for a user's program, which only the simulator's world can run. It replaces the three fields above. */
+  readonly hosted?: {
+    /** Builds the program at the first call. Rejects with an `InputError`. */
+    prepare(): Promise<PreparedProgram>;
+    /** What faults can do to it. */
+    readonly capabilities: readonly string[];
+  };
 };
+
+/** Plain JSON for a simulator thread. Only the program's host knows the other fields. */
+export type PreparedProgram = { readonly isRealTime: boolean };
+
+export function hostedOf(owner?: { readonly deployment: Deployment }): Program["hosted"] {
+  return owner?.deployment.kind === "program" ? owner.deployment.hosted : undefined;
+}
 
 /** The part of a deployment that real nodes need. */
 export type RealDeployment = Pick<Program, "kind" | "programFile"> | ContainerPlan | RunningCluster;

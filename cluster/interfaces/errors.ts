@@ -15,6 +15,7 @@ export type ClusterErrorCode =
   | "E_PROXY"
   | "E_AGENT"
   | "E_QUEUE"
+  | "E_UNSUPPORTED"
   | "E_INTERRUPTED";
 
 /** Details that help the user act on an error, for any code. */

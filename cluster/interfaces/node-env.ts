@@ -108,6 +108,8 @@ export type TraceLine = TraceRecord & {
   readonly seq: number;
 };
 
+export type Signal = "kill" | "pause" | "resume";
+
 /** Everything a node may use. */
 export type NodeEnv = {
   readonly node: NodeName;
@@ -119,6 +121,8 @@ export type NodeEnv = {
   randomSeed(): number;
   /** The record is written before any later effect becomes visible outside the node. */
   trace(record: TraceRecord): void;
+  /** Simulator only: for a node that owns something outside the simulation, such as a process. */
+  onSignal?(handler: (signal: Signal) => void): void;
   /** Marks a protocol step. If a fault crashes the node here, nothing that the program does next has any effect. */
   reach(step: string): void;
   /** Writes a human-readable line to the node's log. */

@@ -234,6 +234,8 @@ export type Subject = NamedNodes & {
   readonly nodesDefault: number;
   /** Absent if a workload cannot set `search` for this subject. */
   readonly search?: SearchSpace;
+  /** Replaces `search`: completes the keys of a workload file for one seed. */
+  readonly drawWorkload?: (given: Readonly<Record<string, unknown>>, seed: number) => object;
   /** The operations that the client supports, by model: `{ "versioned-kv": ["get", "put"] }`. */
   readonly models: Readonly<Record<string, readonly string[]>>;
   /** Whether any decision of the program depends on the wall clock, or null if unknown. Shown in the report. */

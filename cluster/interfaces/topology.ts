@@ -48,7 +48,11 @@ export type Topology = {
   };
 };
 
-export type NamedNodes = { readonly nodeNames?: readonly NodeName[] | undefined };
+export type NamedNodes = {
+  readonly nodeNames?: readonly NodeName[] | undefined;
+  /** The number in the name of the first node. Default: 1. */
+  readonly firstNode?: number | undefined;
+};
 
 /**
  * `n1`, `n2`, ... The names are taken from object keys, which V8 interns and compares by address. This matters because a
@@ -56,7 +60,10 @@ export type NamedNodes = { readonly nodeNames?: readonly NodeName[] | undefined 
  */
 export function nodeNames(count: number, system?: NamedNodes): NodeName[] {
   if (system?.nodeNames !== undefined) return [...system.nodeNames];
-  const names = Array.from({ length: count }, (_, at) => [`n${at + 1}`, null]);
+  const names = Array.from({ length: count }, (_, at) => [
+    `n${at + (system?.firstNode ?? 1)}`,
+    null,
+  ]);
   return Object.keys(Object.fromEntries(names));
 }
 

@@ -5,8 +5,11 @@ import { models as workloadModels } from "../../workloads/models.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { ProgramSubject } from "../interfaces/subject.ts";
+import { readProgram } from "../programs/maelstrom/read-program.ts";
 import { loadFaults } from "./faults.ts";
 import { loadSubjects } from "./subjects.ts";
+
+export { configSchema as programSchema } from "../programs/maelstrom/config.ts";
 
 /** All registries, with their complete entries. Workloads need only a subset (`workloads/reader/registries.ts`). */
 export type FullRegistries = {
@@ -16,6 +19,8 @@ export type FullRegistries = {
   readonly models: ReadonlyMap<string, Pick<Model, "name" | "functions">>;
   /** The YAML source of each schedule. */
   readonly schedules: ReadonlyMap<string, string>;
+  /** Reads the system file of a user's program. */
+  readonly readProgram: typeof readProgram;
 };
 
 /** These models have no specification of single operations. Each has its own checker instead. */
@@ -29,6 +34,7 @@ const checkedModels = Object.entries(workloadModels).flatMap(([name, { promises 
 export async function loadRegistries(): Promise<FullRegistries> {
   const [faults, subjects] = await Promise.all([loadFaults(), loadSubjects()]);
   return {
+    readProgram,
     faults: byName(faults),
     subjects: byName(subjects),
     schedules: readWorkloads(join(projectRoot, "nemesis", "schedules")),

@@ -83,7 +83,7 @@ export type Simulator = Omit<Driver, "onThisMachine" | "unavailable" | "getImage
 export type Signals = Pick<RunRequest, "drainSignal" | "abortSignal">;
 export type SimRun = Pick<RunRequest, "workload" | "subject" | "bug" | "seed"> & Signals;
 
-export type AnyDriver = Driver | Simulator;
+export type AnyDriver = Driver | Simulator | Omit<Simulator, "simulate">;
 
 /** The output of the load phase, read back from the history on disk. */
 export type Load = {

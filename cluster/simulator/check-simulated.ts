@@ -33,13 +33,23 @@ export function evaluateSimulated(
   { workload, subject }: SimPlan,
   simulated: Simulated,
 ): Evaluation {
-  const { load, unhealthy, invariants, watch, exits, logs, stats } = simulated;
+  const { load, unhealthy, invariants, watch, exits, logs, stats, hosted } = simulated;
+  const stop = hosted?.stoppedBy();
   const { protocol, checkTraces } = subject;
   return evaluateRunNow({
     ...subjectTermsOf({ workload, subject }),
     workload,
     load,
-    ...(unhealthy === null ? { checkHistory } : { bootFailure: unhealthy }),
+    ...(stop && { checks: [stop] }),
+    // A host reports itself why its nodes did not start.
+    ...(unhealthy === null || hosted
+      ? {
+          checkHistory: (checks, ops) => [
+            ...(hosted?.judge(ops, checkHistory) ?? []),
+            ...checkHistory(checks, ops),
+          ],
+        }
+      : { bootFailure: unhealthy }),
     checkInvariants: (moments, safeUntilNs) => {
       if (checkTraces === null) return [];
       const before = observedBefore(invariants, safeUntilNs);

@@ -1,4 +1,5 @@
 import { formatOp, type Op } from "porcupine-ts";
+import type { CheckerResult } from "../../reports/result.ts";
 import type { NodeOutput } from "./observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
 import { simulate } from "./simulate.ts";
@@ -64,6 +65,11 @@ export class Comparison {
       },
     };
   }
+}
+
+/** A user's program may run in real time, and a watchdog's `unknown` depends on real time too. */
+export function isRepeatable({ host }: SimPlan, checks: readonly CheckerResult[] = []): boolean {
+  return !host?.isRealTime && !checks.some(({ stats }) => stats?.["dependsOnRealTime"]);
 }
 
 /** Runs the seed again for the comparison, and keeps nothing else of that run. */

@@ -14,6 +14,8 @@ export type NodeOutput = {
   trace(node: NodeName, line: string): void;
   log?(node: NodeName, line: string): void;
   message?(node: NodeName, line: string): void;
+  /** A user's program has one log of all messages instead. */
+  readonly traffic?: (line: string) => void;
 };
 
 /** Observes the nodes during a run. */

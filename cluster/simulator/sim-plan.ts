@@ -1,11 +1,13 @@
 import { workloadOfSeed } from "../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { modelOf } from "../../workloads/workload-model.ts";
+import type { PreparedProgram } from "../interfaces/deployment.ts";
 import { type NodeProgram, plantBug } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import type { RunContext } from "../run/lifecycle/clients-and-nemesis.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
+import type { ProgramHost } from "./hosted.ts";
 import type { Simulation } from "./simulate.ts";
 import { calm } from "./world/background-faults.ts";
 
@@ -13,6 +15,7 @@ import { calm } from "./world/background-faults.ts";
 export type SimPlan = Omit<RunContext, "seed" | "onProgress"> & {
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
+  readonly host?: ProgramHost | undefined;
 };
 
 /** Creates the plan for a workload, and plants the bug with this ID. */
@@ -32,6 +35,8 @@ export function createPlan(
 export type SimTask = {
   /** The URL of the module that exports the workload's `subject`. */
   readonly module: string;
+  /** A user's program, from which the thread creates the subject instead. */
+  readonly prepared?: PreparedProgram | undefined;
   readonly workload: Workload;
   /** The ID of a planted bug. */
   readonly bug: string | null;
@@ -61,7 +66,8 @@ export function drawSimulation(
     ...how,
     seed,
     background:
-      nemesis.swarm === true ? drawBackgroundFaults(rng.fork("hostility"), options) : calm,
-    codecs: rng.fork("codecs").chance(1, 20),
+      plan.host?.background ??
+      (nemesis.swarm === true ? drawBackgroundFaults(rng.fork("hostility"), options) : calm),
+    codecs: !plan.host && rng.fork("codecs").chance(1, 20),
   };
 }

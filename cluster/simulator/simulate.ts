@@ -7,7 +7,7 @@ import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import { checkOption } from "../../workloads/check-option.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
 import { operationsMax } from "../../workloads/workload.ts";
-import { InputError } from "../interfaces/errors.ts";
+import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { Exit } from "../interfaces/exits.ts";
 import { formatCount } from "../interfaces/format-count.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
@@ -28,6 +28,7 @@ import { runPhases } from "../run/lifecycle/run-phases.ts";
 import { topologyOf } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";
+import type { HostedRun, ProgramHost } from "./hosted.ts";
 import {
   describeAway,
   drawCore,
@@ -46,6 +47,7 @@ export type Simulation = RunContext & {
   readonly subject: Partial<Pick<Subject, "checkTraces">>;
   /** The program, including the planted bug if there is one. */
   readonly program: NodeProgram<unknown>;
+  readonly host?: ProgramHost | undefined;
   readonly background: BackgroundFaults;
   /** Whether frames and records pass through the real codecs. */
   readonly codecs: boolean;
@@ -76,6 +78,7 @@ export type Simulated = {
   readonly logs: NodeObserver["logs"];
   readonly turns: NodeObserver["turns"];
   readonly bursts: readonly Burst[];
+  readonly hosted?: HostedRun;
 };
 
 type SimulatedStats = {
@@ -101,8 +104,29 @@ const steadyMs = 1500;
  * The same simulation gives the same history and traces, byte for byte.
  */
 export function simulate(simulation: Simulation): Simulated {
+  const { host, workload, seed, output } = simulation;
+  if (host === undefined) return simulateIn(createWorld, simulation);
+  let world: World;
+  const hosted = host.open({ workload, seed, world: () => world, traffic: output?.traffic });
+  const { program, generator, pace } = hosted;
+  const createPaced: typeof createWorld = (options) => {
+    world = createWorld({ ...options, pace });
+    return world;
+  };
+  const isInterrupted = () => hosted.stoppedBy() !== null || simulation.isInterrupted?.() === true;
+  try {
+    return {
+      ...simulateIn(createPaced, { ...simulation, program, generator, isInterrupted }),
+      hosted,
+    };
+  } finally {
+    hosted.close();
+  }
+}
+
+function simulateIn(create: typeof createWorld, simulation: Simulation): Simulated {
   const { workload, seed, background, codecs } = simulation;
-  const nodes = nodeNames(workload.nodes);
+  const nodes = nodeNames(workload.nodes, simulation.subject);
   const watch = simulation.subject.protocol?.watch();
   const judge = traceJudgeOf(simulation.subject, watch);
   const observer = observeNodes(nodes, simulation.output, judge);
@@ -111,7 +135,7 @@ export function simulate(simulation: Simulation): Simulated {
     judge === "raft" ? inspected(simulation.program, observer.invariants) : simulation.program,
   );
   const program = alone?.wrap(watched) ?? watched;
-  const world = createWorld({
+  const world = create({
     program,
     rules: program.rules,
     nodes,
@@ -164,7 +188,7 @@ function inspected(program: NodeProgram<unknown>, invariants: Invariants): NodeP
 }
 
 /** Waits for the cluster to be healthy. Returns null on success, and otherwise the problem. */
-function bringUp({ subject }: Simulation, world: World): string | null {
+function bringUp({ subject, host, isInterrupted }: Simulation, world: World): string | null {
   let outcome: string | null | undefined;
   awaitHealth(
     {
@@ -172,7 +196,10 @@ function bringUp({ subject }: Simulation, world: World): string | null {
       subject,
       env: world.clientEnv,
       withinMs: healthyWithinMs,
-      giveUp: () => null,
+      giveUp: () =>
+        host && isInterrupted?.()
+          ? new ClusterError("E_INTERRUPTED", "the nodes were starting")
+          : null,
     },
     (error) => {
       outcome = error?.message ?? null;

@@ -65,6 +65,11 @@ export function readSystem(
   variant: Variant = {},
 ): System {
   const { source, chosen } = readVariant(path, variant);
+  if ("bin" in mappingIn(source.value)) {
+    throw new InputError(
+      `${path} has \`bin\`, so it supports neither \`try\`, \`extends\`, variants nor --queue. Use it with \`run\`, \`sim\` or \`campaign\``,
+    );
+  }
   throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
   throwIfAny([...checkTopology(source.value as SystemConfig)].map(source.locate));
   const folderOf = (path: Path): string =>

@@ -178,6 +178,14 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     meaning:
       "An operation that worked before the faults still failed after all of them were healed.",
   },
+  unavailable: {
+    title: "Too few successes",
+    meaning: "Fewer operations succeeded than the test requires.",
+  },
+  "broken-protocol": {
+    title: "Protocol violation",
+    meaning: "A node did not send the message that its protocol requires.",
+  },
   custom: {
     title: "Custom check violation",
     meaning: "The history violates a custom checker or model.",

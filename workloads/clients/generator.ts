@@ -35,6 +35,8 @@ export type Generator = {
   finalReads(): Invocation[];
   /** See `ModelGenerator.finalScripts`. Undefined if the model has none. */
   finalScripts(): ReadScript[][] | undefined;
+  /** Replaces the other final reads: every client runs these operations, until it gets no more. */
+  readonly finalTurn?: (caller: Caller) => Invocation | undefined;
 };
 
 /** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */

@@ -5,6 +5,7 @@ import type { LoadPhase } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 import type { FinalReadsOutcome } from "./final-reads.ts";
+import { finalTurns } from "./final-turns.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import { withTwins } from "./repeated-calls.ts";
@@ -161,7 +162,8 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     },
     runFinalReads: (withinMs, onEnd, context) => {
       const plan = { ...context, reads: generator.finalReads(), timeoutMs, withinMs };
-      running = readBack({ ...plan, workers, threads, clock, onEnd }, generator.finalScripts());
+      const read = generator.finalTurn ? finalTurns(generator.finalTurn, rng) : readBack;
+      running = read({ ...plan, workers, threads, clock, onEnd }, generator.finalScripts());
     },
     servedNs: () => servedNs,
     counts: () => ({ ...workers.counts(), droppedArrivals: load.droppedArrivals }),

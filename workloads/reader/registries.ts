@@ -9,6 +9,8 @@ export type RegisteredSubject = Pick<
   | "nodeNames"
   | "nodeCounts"
   | "nodesDefault"
+  | "firstNode"
+  | "drawWorkload"
   | "search"
   | "events"
   | "models"

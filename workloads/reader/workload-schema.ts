@@ -61,7 +61,7 @@ export function workloadSchema(registries: Registries): Schema {
     ),
     search: key(
       boolean,
-      "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. Only for built-in systems in the simulator. Default: `false`.",
+      "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. Only for built-in systems and Maelstrom programs in the simulator. Default: `false`.",
     ),
     randomStreams: key(
       { enum: ["shared", "separate"] },

@@ -14,6 +14,7 @@ export function withDrawnKeys(
     new WorkloadError([source.locate({ path: [key], message: `${key}: ${message}`, at: "key" })]);
   const { search: _, ...given } = mappingIn(source.value);
   const subject = registries.subjects.get(String(given["system"]));
+  if (subject?.drawWorkload) return { ...source, value: subject.drawWorkload(given, seed) };
   if (subject?.search === undefined) {
     throw reject(
       "search",

@@ -68,6 +68,14 @@ const systems: ReadonlyMap<string, Template> = new Map([
   ["rabbitmq", systemTemplate("rabbitmq", "client.py")],
   ["program", systemTemplate("program", "client.mjs")],
   [
+    "maelstrom",
+    {
+      sources: ["cluster/cli/templates/maelstrom.yaml", "cluster/cli/templates/broadcast.mjs"],
+      file: "system.yaml",
+      next: (file) => [typedCommand("sim", file)],
+    },
+  ],
+  [
     "6.5840",
     {
       ...systemTemplate("mit-6.5840"),

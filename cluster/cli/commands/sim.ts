@@ -13,8 +13,7 @@ import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { loadCustomCode } from "../../checks/run-custom-checks.ts";
-import { InputError } from "../../interfaces/errors.ts";
-import { seedMax } from "../../interfaces/rng.ts";
+import { hostedOf } from "../../interfaces/deployment.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { executeSeed } from "../../run/execute/executor.ts";
 import { range, runMany } from "../../run/execute/run-many.ts";
@@ -23,6 +22,7 @@ import { planRun } from "../../run/planning/plan-run.ts";
 import { repeatCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
+import { withSystem } from "../../run/prepare/with-system.ts";
 import { simDriver } from "../../simulator/driver/driver.ts";
 import {
   failureOf,
@@ -30,9 +30,10 @@ import {
   type SweepSummary,
   summarize,
 } from "../../simulator/sweep/summary.ts";
+import { driverOfHosted } from "../choose-driver.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
-import { parseInteger } from "../terminal/inputs.ts";
+import { parseInteger, parseSeeds } from "../terminal/inputs.ts";
 import { watchInterrupts, wordsOfSweep } from "../terminal/interrupt.ts";
 import { verbatimRow, verdictRow } from "../terminal/layout.ts";
 import { printNextSteps } from "../terminal/next-steps.ts";
@@ -45,7 +46,6 @@ type SimFlags = OutputFlags & {
   readonly verify?: boolean;
 };
 
-const seedsMax = 10_000_000;
 /** A sweep with a higher share of vacuous runs has not tested enough. */
 const vacuousPercentMax = 2;
 /** A search also tries clusters in which some fault cannot take effect. This is the default limit of a campaign. */
@@ -57,7 +57,7 @@ export function declareSim(command: Command): void {
   command
     .argument(
       "[workload]",
-      "a workload file or a built-in workload (default: search-raft-kv, or the search of the system that has --bug)",
+      "a workload file, the system file of a Maelstrom program, or a built-in workload (default: search-raft-kv, or the search of the system that has --bug)",
     )
     .option("--seeds <A..B>", "the range of seeds to run, including both ends", "1..100")
     .option("--jobs <count>", "the number of parallel worker threads (default: one per core)")
@@ -83,22 +83,13 @@ Example:
     });
 }
 
-async function simCommand(given: string | undefined, flags: SimFlags): Promise<number> {
+export async function simCommand(given: string | undefined, flags: SimFlags): Promise<number> {
   const output = createOutput(flags);
   const { from, to } = parseSeeds(flags.seeds);
   const count = to - from + 1;
   const threads = flags.jobs === undefined ? null : parseInteger("--jobs", flags.jobs, 1, 256);
   const jobs = Math.min(threads ?? availableParallelism(), count);
-  const registries = await loadRegistries();
-  const name = given ?? defaultSearch(flags, registries);
-  const named = await readNamed(name, "workloads");
-  const workload = loadWorkload({
-    ...named,
-    registries,
-    isSimulated: true,
-    onWarning: output.note,
-  });
-  await loadCustomCode([workload]);
+  const { name, workload, registries } = await readSweep(given, flags, output);
   const driver = simDriver();
   const plan = planRun({ workload, source: name, flags, registries, driver, seed: from });
   // The thread draws a search's workload for each seed.
@@ -144,6 +135,20 @@ async function simCommand(given: string | undefined, flags: SimFlags): Promise<n
   return code;
 }
 
+async function readSweep(given: string | undefined, flags: SimFlags, output: Output) {
+  const builtIn = await loadRegistries();
+  const name = given ?? defaultSearch(flags, builtIn);
+  const named = await readNamed(name, "workloads");
+  const own = withSystem(named, builtIn);
+  const program = [...own.registries.subjects.values()].find(hostedOf);
+  // The reader refuses any other system file, and says which command takes it.
+  const read = { ...named, ...(program ? own : { registries: builtIn }) };
+  const workload = loadWorkload({ ...read, isSimulated: true, onWarning: output.note });
+  await loadCustomCode([workload]);
+  if (program) await driverOfHosted(program, { driver: "sim" }, output.progress);
+  return { name, workload, registries: read.registries };
+}
+
 /** A sweep stores no runs, so the first step stores one. */
 function printSteps(output: Output, { failures }: SweepSummary, name: string): void {
   const first = failures.find(({ verdict }) => verdict === "invalid");
@@ -170,17 +175,6 @@ function codesOf({ runs, verdicts, failures }: SweepSummary, isSearch: boolean):
   const percentMax = isSearch ? searchVacuousPercentMax : vacuousPercentMax;
   const isIdle = isOverVacuousShare({ vacuous: verdicts.vacuous, total: runs }, percentMax);
   return [...codes, isIdle ? exitCodes.vacuous : exitCodes.valid];
-}
-
-function parseSeeds(text: string): { readonly from: number; readonly to: number } {
-  const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
-  const expected = `--seeds must be an ascending range such as 1..200, within 0..${seedMax}`;
-  const [from, to] = [Number(first), Number(last)];
-  if (first === undefined || from > to || to > seedMax)
-    throw new InputError(`${expected}, got ${text}`);
-  if (to - from >= seedsMax)
-    throw new InputError(`--seeds must cover at most ${formatCount(seedsMax)} seeds, got ${text}`);
-  return { from, to };
 }
 
 /** Prints a failure as soon as it is found, because a sweep can take hours. The totals only list its seed. */

@@ -7,7 +7,7 @@ import { type OnWarning, throwIfAny } from "../../../workloads/yaml/workload-err
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
-import { withSystem } from "../../run/prepare/with-system.ts";
+import { isProgramFile, withSystem } from "../../run/prepare/with-system.ts";
 import { readAllVariants } from "../../systems/read-system.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
@@ -105,7 +105,12 @@ const readers: Readonly<
         : `a script of ${plural(script.length, "step")}`;
     return { description, value: schedule };
   },
-  system: async ({ file }, { models }, onWarning) => {
+  system: async ({ file }, { models, readProgram }, onWarning) => {
+    if (isProgramFile(file)) {
+      const { config, subject } = readProgram(file);
+      const facts = `${subject.name} with ${plural(config.nodes, "node")}, ${config.workload}`;
+      return { description: sentence(facts, subject.summary), value: config };
+    }
     const [system, ...others] = readAllVariants(file, models, onWarning);
     const { name, summary, nodesDefault, deployment, model, promise } = system;
     const place =

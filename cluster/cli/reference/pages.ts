@@ -11,7 +11,7 @@ import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
 import type { Schema } from "../../../workloads/yaml/schema.ts";
 import { storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/project.ts";
-import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
+import { type FullRegistries, loadRegistries, programSchema } from "../../registry/registry.ts";
 import { systemSchema } from "../../systems/system-schema.ts";
 import { type CommandEntry, commands } from "../command-table.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
@@ -21,6 +21,7 @@ import { type KeyRow, keyRows } from "./key-rows.ts";
 const pages = [
   "cluster/docs/cli-reference.md",
   "cluster/docs/system-reference.md",
+  "cluster/docs/maelstrom.md",
   "workloads/docs/workload-reference.md",
   "workloads/docs/campaign-reference.md",
   "nemesis/docs/faults.md",
@@ -98,6 +99,7 @@ function fileRegions(registries: FullRegistries): Regions {
     ),
     checks: groupedKeyTable("Checker", [...registries.checkers.keys()], checks),
     options: groupedKeyTable("System", [...registries.subjects.keys()], options),
+    program: keyTable(keyRows(programSchema)),
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
     system: keyTable(
       without(

@@ -1,5 +1,7 @@
 import { durationPattern, parseDurationMs } from "../../../workloads/yaml/units.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { formatCount } from "../../interfaces/format-count.ts";
+import { seedMax } from "../../interfaces/rng.ts";
 
 /** Parses a duration flag into milliseconds. */
 export function parseTime(flag: string, text: string, example: string): number {
@@ -18,3 +20,16 @@ export const variantFlag = [
   "--variant <values>",
   "values for the system file's `variants`, such as reads=serializable,nodes=5 (default: the first value of each dimension)",
 ] as const;
+
+const seedsMax = 10_000_000;
+
+export function parseSeeds(text: string): { readonly from: number; readonly to: number } {
+  const [, first, last] = /^(\d+)\.\.(\d+)$/.exec(text) ?? [];
+  const expected = `--seeds must be an ascending range such as 1..200, within 0..${seedMax}`;
+  const [from, to] = [Number(first), Number(last)];
+  if (first === undefined || from > to || to > seedMax)
+    throw new InputError(`${expected}, got ${text}`);
+  if (to - from >= seedsMax)
+    throw new InputError(`--seeds must cover at most ${formatCount(seedsMax)} seeds, got ${text}`);
+  return { from, to };
+}

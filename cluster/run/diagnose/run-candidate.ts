@@ -9,8 +9,8 @@ import { InputError } from "../../interfaces/errors.ts";
 import { errorKind } from "../execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../execute/executor.ts";
 import { planRun } from "../planning/plan-run.ts";
-import { readNamed } from "../prepare/named-file.ts";
 import { prepareRun, type Testbed } from "../prepare/prepare-run.ts";
+import { readStoredRun } from "../prepare/read-stored-run.ts";
 import { type Failure, namingAnomaly, readAnomalyNs } from "./failure.ts";
 import { entriesIn } from "./shrink/failing-run.ts";
 import { classifyTrial, type Trial } from "./trial.ts";
@@ -62,9 +62,12 @@ export function pathOf({ runDir }: Failure): string {
  * the start of the load.
  */
 export async function memoryTrial(failure: Failure, testbed: Testbed): Promise<Trial> {
-  const { registries } = testbed;
-  const named = await readNamed(join(failure.runDir, "workload.yaml"), "workloads");
-  const stored = { ...named, registries, onWarning: () => undefined };
+  const { file, text, registries } = await readStoredRun(
+    failure.runDir,
+    testbed.registries,
+    testbed.onNote,
+  );
+  const stored = { file, text, registries, onWarning: () => undefined };
   const flags = { driver: "sim", bug: failure.bug ?? undefined };
   // An error in an edited file should have its own line number, so the file itself is loaded first.
   const driver = await testbed.driverFor(loadWorkload(stored), registries, flags);
@@ -78,7 +81,7 @@ export async function memoryTrial(failure: Failure, testbed: Testbed): Promise<T
       const matchesSchema = parts.every((part) => validParts.has(part));
       const workload = loadWorkload({ ...stored, value: written, matchesSchema });
       for (const part of parts) validParts.add(part);
-      const plan = planRun({ source: named.file, flags, driver, workload, registries, seed });
+      const plan = planRun({ source: file, flags, driver, workload, registries, seed });
       const { result, ...run } = await executeInMemory(plan, testbed);
       const inLoad = (ns: number | null) => ns && Math.max(0, ns - run.loadStartNs);
       const faults = result.faults.map((one) => ({

@@ -7,6 +7,7 @@ import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
+import type { Generator } from "../../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
 import {
@@ -38,6 +39,8 @@ export type RunContext = {
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
+  /** Default: the model's generator. */
+  readonly generator?: Generator;
   /** Null if progress is not displayed. */
   readonly onProgress: ((line: string) => void) | null;
 };
@@ -120,7 +123,7 @@ export function createClientsAndNemesis(options: {
   const interpreter = createInterpreter({
     workload,
     nodes: entry,
-    generator: custom.generator,
+    generator: context.generator ?? custom.generator,
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),

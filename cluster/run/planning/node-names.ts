@@ -6,7 +6,8 @@ export function topologyOf(run: {
   readonly subject: Subject;
   readonly workload: Workload;
 }): Topology {
-  return run.subject.topology(nodeNames(run.workload.nodes), run.workload.options);
+  const { firstNode } = run.subject;
+  return run.subject.topology(nodeNames(run.workload.nodes, { firstNode }), run.workload.options);
 }
 
 /** What reports label the nodes with. Roles that share their nodes would not tell them apart. */

@@ -4,6 +4,7 @@ import { workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
 import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { modelOf } from "../../../workloads/workload-model.ts";
+import { hostedOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import { healsMajority } from "../lifecycle/demand-liveness.ts";
@@ -147,7 +148,7 @@ function checkDeployment(
   driver: AnyDriver,
   { keep, image }: PlanFlags,
 ): void {
-  if (!driver.supports(deployment)) {
+  if (!driver.supports(deployment) || (hostedOf({ deployment }) && !driver.isSimulated)) {
     const problems = {
       program: `is a program, which the ${driver.name} driver cannot start`,
       containers: `runs in containers, so it needs Docker and cannot use --driver ${driver.name}`,

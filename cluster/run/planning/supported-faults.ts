@@ -8,7 +8,7 @@ import { variantsOf } from "../../../nemesis/plan/variants.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
-import { containersOf } from "../../interfaces/deployment.ts";
+import { containersOf, hostedOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
@@ -26,6 +26,8 @@ export function whyNot(
 ): string | null {
   const need = fault?.needs;
   const { deployment } = subject;
+  if (hostedOf(subject)?.capabilities.includes(need ?? "") === false)
+    return "not supported for a system file with `bin`";
   if (fault?.usesMemberCommands && deployment.kind !== "program") {
     if (!driver.hasContainers)
       return "membership changes need nodes that Whitewater starts in Docker";

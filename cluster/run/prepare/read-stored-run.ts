@@ -5,6 +5,7 @@ import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.
 import { containersOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { withImagesOfRun } from "../../interfaces/planned-images.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import {
   findArchivedSystem,
   readArchivedSystem,
@@ -14,7 +15,7 @@ import { readSystem } from "../../systems/read-system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import { withImage } from "../planning/with-image.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";
-import type { WithSystems } from "./with-system.ts";
+import { isProgramFile, type WithSystems } from "./with-system.ts";
 
 /** The inputs of a stored run. */
 type StoredRun = NamedFile & {
@@ -58,6 +59,17 @@ export async function readStoredRun(
 
   const recorded = resolve(runDir, original);
   const own = isOutsideRun(original) ? findOwnSystem(recorded, name, runDir) : undefined;
+  const withSubject = (read: Subject): WithSystems => {
+    // The new run refers to the user's file too, so that it can be repeated with that.
+    const source = read.source && { ...read.source, path: own ?? read.source.path };
+    const subjects = new Map([...registries.subjects, [read.name, { ...read, source }]]);
+    return { ...registries, subjects, systemFiles: new Map([[recorded, read.name]]) };
+  };
+  const copy = join(runDir, "system.yaml");
+  if (isProgramFile(copy)) {
+    const { subject } = registries.readProgram(isCurrent ? (own ?? missing(recorded)) : copy);
+    return { file, text, flags, registries: withSubject(subject) };
+  }
   const { system, otherImage } =
     isCurrent && isOutsideRun(original)
       ? {
@@ -80,19 +92,15 @@ export async function readStoredRun(
     );
   }
   const subject = { ...withImage(systemSubject(system), otherImage ?? undefined) };
-  // The new run refers to the user's file too, so that it can be repeated with that.
-  if (own !== undefined) subject.source &&= { ...subject.source, path: own };
   const containers = containersOf(subject);
   if (containers) subject.deployment = withImagesOfRun(containers, isCurrent ? {} : provenance);
-  const subjects = new Map([...registries.subjects, [system.name, subject]]);
-  const systemFiles = new Map([[recorded, system.name]]);
   const hasStoppedEarly = exercised?.stoppedEarly !== undefined;
   return {
     file,
     text,
     flags,
     hasStoppedEarly,
-    registries: { ...registries, subjects, systemFiles },
+    registries: withSubject(subject),
   };
 }
 

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { stringify } from "yaml";
 import { isSystemPath } from "../../../workloads/reader/named-system.ts";
@@ -6,9 +7,10 @@ import type { OnWarning } from "../../../workloads/yaml/workload-error.ts";
 import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { defaultWorkload } from "../../systems/default-workload.ts";
-import { readSystem } from "../../systems/read-system.ts";
+import { readSystem, readText } from "../../systems/read-system.ts";
 import { systemSubject } from "../../systems/system-subject.ts";
 import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
 import type { Registries } from "../planning/plan-run.ts";
@@ -17,7 +19,17 @@ import type { NamedFile } from "./named-file.ts";
 /** The registries, including the stores that system files describe. */
 export type WithSystems = Omit<ReaderRegistries, "subjects"> &
   Pick<Registries, "subjects" | "systemFiles"> &
-  Pick<CampaignRunOptions["registries"], "variants">;
+  Pick<CampaignRunOptions["registries"], "variants"> & {
+    readonly readProgram: (path: string) => ReadSystem;
+  };
+
+/** A system, and the text of its default workload. */
+type ReadSystem = { readonly subject: Subject; readonly text: string };
+
+/** Whether this system file describes a user's program for the simulator. */
+export function isProgramFile(file: string): boolean {
+  return existsSync(file) && "bin" in mappingIn(parseYamlSource(file, readText(file)).value);
+}
 
 /** Returns the text of a workload file. For a system file, returns its default workload and adds the system to the subjects. */
 export function withSystem(
@@ -35,7 +47,9 @@ export function withSystem(
 /** A workload has the key `system` too, so other keys decide. */
 export function isSystemFile({ file, text }: NamedFile): boolean {
   const written = mappingIn(parseYamlSource(file, text).value);
-  const hasOwnKey = ["image", "compose", "extends", "port", "roles"].some((key) => key in written);
+  const hasOwnKey = ["bin", "image", "compose", "extends", "port", "roles"].some(
+    (key) => key in written,
+  );
   return hasOwnKey || Array.isArray(written["nodes"]);
 }
 
@@ -46,19 +60,24 @@ export function addSystem(
   onWarning?: OnWarning,
   variant?: Variant,
 ): { readonly text: string; readonly registries: WithSystems } {
-  const system = readSystem(path, registries.models, onWarning, undefined, variant);
+  const read = (): ReadSystem => {
+    if (isProgramFile(path) && variant === undefined) return registries.readProgram(path);
+    const system = readSystem(path, registries.models, onWarning, undefined, variant);
+    return { subject: systemSubject(system), text: stringify(defaultWorkload(system)) };
+  };
+  const { subject, text } = read();
   const { subjects, systemFiles = new Map<string, string>() } = registries;
   for (const [file, name] of systemFiles) {
-    if (name !== system.name || file === resolve(path)) continue;
+    if (name !== subject.name || file === resolve(path)) continue;
     const message = `${path} and ${file} are both named ${name}. Change \`system\` in one of them`;
     throw new InputError(message);
   }
   return {
-    text: stringify(defaultWorkload(system)),
+    text,
     registries: {
       ...registries,
-      subjects: new Map([...subjects, [system.name, systemSubject(system)]]),
-      systemFiles: new Map([...systemFiles, [resolve(path), system.name]]),
+      subjects: new Map([...subjects, [subject.name, subject]]),
+      systemFiles: new Map([...systemFiles, [resolve(path), subject.name]]),
     },
   };
 }

@@ -8,6 +8,7 @@ import { firstFew } from "../../../reports/wording/exercised.ts";
 import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
+import { hostedOf } from "../../interfaces/deployment.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import type { Load, RunRequest } from "../run-request.ts";
 
@@ -35,6 +36,8 @@ export function owesService(
     records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
   );
   return (
+    // The host of a user's program has its own rule for availability.
+    hostedOf(subject) === undefined &&
     schedulesOf(workload.nemesis).every(({ atlas }) => atlas !== "beyond") &&
     expectationsOf(topology, records, subject.guarantees.survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.

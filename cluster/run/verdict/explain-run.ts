@@ -33,6 +33,7 @@ import { damagedNodes } from "./failed-restarts.ts";
 import type { Judged } from "./judged.ts";
 import { overloadOf } from "./overload.ts";
 import { uncheckedResults } from "./unchecked.ts";
+import { untestedFaults, vacuityInput } from "./vacuity-rules.ts";
 import { describeWhichCameFirst } from "./which-came-first.ts";
 
 type Circumstances = {
@@ -55,7 +56,8 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   const { workload, load } = run;
   const notJudged = [
     ...(options.notJudged ?? []),
-    ...(run.hasInvariants ? [] : uncheckedResults(workload)),
+    ...(run.hasInvariants || run.hasOwnChecks ? [] : uncheckedResults(workload)),
+    ...(run.hasOwnChecks && verdict === "valid" ? untestedFaults(vacuityInput(run)) : []),
   ];
   const { ops, records } = load;
   const { roles, zones } = labelsOf(run.topology);

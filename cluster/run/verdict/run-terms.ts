@@ -1,4 +1,5 @@
 import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
+import { hostedOf } from "../../interfaces/deployment.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/supported-faults.ts";
@@ -13,6 +14,8 @@ export type RunTerms = {
   readonly survivesDataLoss?: boolean;
   /** Whether commands of the system file check the final state. */
   readonly hasInvariants?: boolean;
+  /** Whether the checks alone decide the verdict, as for a user's program. Reasons for `vacuous` are then only notes. */
+  readonly hasOwnChecks?: boolean;
   /** False or absent in the simulator. */
   readonly isRealCluster?: boolean;
   /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */
@@ -23,7 +26,8 @@ type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
 
 /** The terms that hold on every driver. */
 export function subjectTermsOf(plan: Omit<Plan, "driver">): RunTerms {
-  return { ...plan.subject.guarantees, topology: topologyOf(plan) };
+  const own = hostedOf(plan.subject) && { hasOwnChecks: true };
+  return { ...plan.subject.guarantees, ...own, topology: topologyOf(plan) };
 }
 
 export function termsOf(plan: Plan): RunTerms {

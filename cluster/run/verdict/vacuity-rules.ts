@@ -86,7 +86,7 @@ const rules: readonly Rule[] = [
 export function vacuousReasons(input: Input): VacuousReason[] {
   // If the cluster never came up, that is the only finding.
   if (input.bootFailure !== undefined) return [];
-  if (endedInWarmUp(input) && !input.isInterrupted)
+  if ((input.hasOwnChecks || endedInWarmUp(input)) && !input.isInterrupted)
     return (input.checks ?? []).flatMap(provedNothing);
   // A swarm promises no particular fault, and one that follows events cannot plan for each entry to find a target.
   const isMixed =
@@ -117,6 +117,12 @@ export function vacuityInput(run: RunEvidence & CheckedRange): Input {
     okAtLeast: checkOption(workload, "stats", "okAtLeast", 100),
     withinMs: checkOption(workload, "recovery", "withinMs", 10_000),
   };
+}
+
+/** For a run with its own checks: the requested faults that tested nothing. */
+export function untestedFaults(input: Input): string[] {
+  const run = { ...input, ...timelineOf(input) };
+  return [...neverBegun(run, []), ...neverEffective(run)].map(({ text }) => text);
 }
 
 function notHealed({ records }: Facts): VacuousReason[] {

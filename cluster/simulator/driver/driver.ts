@@ -21,6 +21,13 @@ export function simDriver(): Simulator {
   };
 }
 
+/** The same world, paced by the real clock for real processes. Its runs do not repeat, so it cannot run them without files. */
+export function realTimeDriver(): Omit<Simulator, "simulate"> {
+  const { simulate: _, ...driver } = simDriver();
+  const possible = [...capabilities].filter((one) => one !== "clock");
+  return { ...driver, name: "process", capabilities: new Set(possible) };
+}
+
 async function drive(request: RunRequest): Promise<DriverResult> {
   const { seed, runDir, drainSignal, onProgress, onViolation } = request;
   const interrupted = new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT);

@@ -1,5 +1,6 @@
 import { appendFileSync, closeSync, mkdirSync, openSync, readSync, renameSync } from "node:fs";
 import { join } from "node:path";
+import { trafficFile } from "../../../reports/traffic/traffic-log.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
@@ -38,6 +39,7 @@ export class RunFiles implements Required<NodeOutput> {
   };
   /** Message files whose earlier lines are in a second file. */
   readonly #rotated = new Set<OpenFile>();
+  #traffic: OpenFile | null = null;
   #failure: Error | null = null;
 
   /** Keeps between `messagesMin` and twice that many of each node's latest messages, as on a real node. */
@@ -57,6 +59,11 @@ export class RunFiles implements Required<NodeOutput> {
 
   history(line: string): void {
     this.#append(this.#history, line);
+  }
+
+  traffic(line: string): void {
+    this.#traffic ??= openFile(join(this.#runDir, trafficFile));
+    this.#append(this.#traffic, line);
   }
 
   trace(node: NodeName, line: string): void {
@@ -81,6 +88,7 @@ export class RunFiles implements Required<NodeOutput> {
   /** Throws a `ClusterError` (`E_DISK`) if any write has failed. */
   close(): void {
     this.#flush(this.#history);
+    if (this.#traffic !== null) this.#flush(this.#traffic);
     for (const files of Object.values(this.#files)) {
       for (const file of files.values()) this.#flush(file);
     }

@@ -5,7 +5,7 @@ import type { DriverResult } from "../../run/run-request.ts";
 import { checkedRange } from "../../run/verdict/run-evidence.ts";
 import { subjectTermsOf } from "../../run/verdict/run-terms.ts";
 import { evaluateSimulated } from "../check-simulated.ts";
-import { type ComparedRun, Comparison, repeat } from "../compare-runs.ts";
+import { type ComparedRun, Comparison, isRepeatable, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
 import { drawSimulation, type SimPlan } from "../sim-plan.ts";
 import { type Simulated, simulate } from "../simulate.ts";
@@ -37,7 +37,7 @@ export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
   const comparison = new Comparison(seed);
   const { result, lines } = checkedRun(plan, order, comparison.next());
   // Verify determinism, because a run that cannot be reproduced exactly is useless.
-  if (!isInterrupted()) {
+  if (!isInterrupted() && isRepeatable(plan, result.checks)) {
     order.onProgress("verifying determinism");
     const again = repeat(plan, seed, comparison, isInterrupted);
     // Comparing runs proves nothing unless both ran to the end.
@@ -83,7 +83,9 @@ function simulateAndWrite(plan: SimPlan, order: SimRequest, compared: ComparedRu
       compared.trace(node, line);
     },
     log: (node, line) => files.log(node, line),
-    message: (node, line) => files.message(node, line),
+    ...(plan.host
+      ? { traffic: (line) => files.traffic(line) }
+      : { message: (node, line) => files.message(node, line) }),
   };
   const isInterrupted = (): boolean => files.hasFailed || order.isInterrupted();
   try {

@@ -12,7 +12,7 @@ import type { DriverResult } from "../../run/run-request.ts";
 import { countOutcomes } from "../../run/verdict/explain-run.ts";
 import type { Judged } from "../../run/verdict/judged.ts";
 import { simulateAndCheck } from "../check-simulated.ts";
-import { Comparison, repeat } from "../compare-runs.ts";
+import { Comparison, isRepeatable, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";
 import type { Simulated } from "../simulate.ts";
 
@@ -30,7 +30,8 @@ export function runSeed(
   const checkMs = performance.now() - startMs - simulationMs;
   const { verdict, sentence, vacuous, vacuousCodes = [], checks } = judged;
   const isFailure = verdict === "invalid" || verdict === "unknown";
-  if (repeats === "all" || (repeats === "failures" && isFailure)) verify(plan, seed, simulated);
+  const isRepeated = repeats === "all" || (repeats === "failures" && isFailure);
+  if (isRepeated && isRepeatable(plan, checks)) verify(plan, seed, simulated);
   const untilNs = judged.checkedUntilNs ?? Number.POSITIVE_INFINITY;
   const { ok, fail, info } = countOutcomes(simulated.load.ops.filter(({ time }) => time < untilNs));
   const kinds = plan.subject.events ?? [];

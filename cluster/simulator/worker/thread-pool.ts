@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { hostedOf } from "../../interfaces/deployment.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { SimRun } from "../../run/run-request.ts";
 import type { SimTask } from "../sim-plan.ts";
@@ -35,7 +36,8 @@ export class ThreadPool {
     job: Of,
     onEvent?: (event: JobEvent) => void,
   ): Promise<ResultOf<Of>> {
-    const task = this.#taskOf(run);
+    const hosted = hostedOf(run.subject);
+    const task = this.#taskOf(run, hosted && (await hosted.prepare()));
     const isLong = run.workload.durationMs > longRunMs;
     // A thread returns its memory only when it ends. In a sweep, the next seed needs that memory again.
     const isAlone = isLong && (job.kind === "files" || job.hasDetails === true);
@@ -76,13 +78,22 @@ export class ThreadPool {
   }
 
   /** A thread keeps its plan for as long as it gets the same object. */
-  #taskOf({ workload, subject: { deployment }, bug: planted }: SimRun): SimTask {
+  #taskOf(
+    { workload, subject: { deployment }, bug: planted }: SimRun,
+    prepared: SimTask["prepared"],
+  ): SimTask {
     assert(deployment.kind === "program", "the simulator supports only programs");
     const { module } = deployment;
     const bug = planted?.id ?? null;
     const last = this.#task;
-    if (last?.module === module && last.workload === workload && last.bug === bug) return last;
-    this.#task = { module, workload, bug };
+    if (
+      last?.module === module &&
+      last.prepared === prepared &&
+      last.workload === workload &&
+      last.bug === bug
+    )
+      return last;
+    this.#task = { module, prepared, workload, bug };
     return this.#task;
   }
 }

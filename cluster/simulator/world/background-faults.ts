@@ -7,6 +7,8 @@ export type BackgroundFaults = {
   readonly network: {
     readonly delayMinUs: number;
     readonly delayMaxUs: number;
+    /** The mean of an additional delay with an exponential distribution. */
+    readonly tailMeanUs?: number;
     /** This share of the frames takes up to `slowMaxUs` longer, so other frames overtake them. */
     readonly slowPermille: number;
     readonly slowMaxUs: number;

@@ -64,6 +64,7 @@ export function createControl({
     pause: (name, done) =>
       toNode(name, done, ({ incarnation }) => {
         if (incarnation !== null) incarnation.isPaused = true;
+        incarnation?.onSignal?.("pause");
       }),
     resume: (name, done) =>
       toNode(name, done, ({ incarnation }) => {

@@ -14,7 +14,7 @@ export class EventQueue {
    */
   readonly #events: SimEvent[] = [];
   readonly #times: number[] = [];
-  #isHalted = false;
+  protected isHalted = false;
 
   add(delayNs: number, event: SimEvent): void {
     if (!(delayNs >= 0))
@@ -45,7 +45,7 @@ export class EventQueue {
   runUntil(untilNs: number, stop?: () => boolean): void {
     const events = this.#events;
     const times = this.#times;
-    while (!this.#isHalted && events.length > 0) {
+    while (!this.isHalted && events.length > 0) {
       const time = times[times.length - 1] as number;
       if (time > untilNs) break;
       times.pop();
@@ -54,14 +54,14 @@ export class EventQueue {
       (events.pop() as SimEvent).fire();
       if (stop?.() === true) return;
     }
-    if (this.#isHalted) this.#isHalted = false;
+    if (this.isHalted) this.isHalted = false;
     else this.nowNs = Math.max(this.nowNs, untilNs);
   }
 
   /** Does the work of `runUntil` one event at a time. */
   stepsUntil(untilNs: number, stop?: () => boolean): Steps {
     const dueNs = (): number =>
-      this.#isHalted ? this.nowNs : Math.min(untilNs, this.#times.at(-1) ?? untilNs);
+      this.isHalted ? this.nowNs : Math.min(untilNs, this.nextNs() ?? untilNs);
     const afterOne = (): boolean => true;
     return {
       dueNs,
@@ -76,8 +76,12 @@ export class EventQueue {
     };
   }
 
+  protected nextNs(): number | undefined {
+    return this.#times.at(-1);
+  }
+
   /** Makes `runUntil` return after the current event. Outside of a run, the next `runUntil` returns immediately. */
   halt(): void {
-    this.#isHalted = true;
+    this.isHalted = true;
   }
 }

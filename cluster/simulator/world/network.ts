@@ -10,7 +10,7 @@ import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";
 import { LateFrames } from "./late-frames.ts";
 import { LateRequests } from "./late-requests.ts";
-import { below, between, isDrawn } from "./random-draws.ts";
+import { below, between, exponential, isDrawn } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
 /** A one-way link for frames. */
@@ -188,9 +188,7 @@ export class SimNetwork {
 
   #delayNs(link: SimLink): number {
     const { shape, from } = link;
-    const { delayMinUs, delayMaxUs, slowPermille, slowMaxUs } = this.#background;
-    let ns = between(link.rng, delayMinUs * 1000, delayMaxUs * 1000);
-    if (isDrawn(link.rng, slowPermille)) ns += below(link.rng, slowMaxUs * 1000);
+    let ns = drawDelayNs(link.rng, this.#background);
     if (shape !== null && shape.delayMaxMs > 0) {
       ns += between(link.rng, shape.delayMinMs * 1e6, shape.delayMaxMs * 1e6);
       from.counters.framesDelayed += 1;
@@ -228,6 +226,15 @@ export class SimNetwork {
     frame.content = null;
     this.#spare.push(frame);
   }
+}
+
+/** The delay of a frame on a link that has no fault. */
+export function drawDelayNs(rng: Rng, background: BackgroundFaults["network"]): number {
+  const { delayMinUs, delayMaxUs, slowPermille, slowMaxUs, tailMeanUs } = background;
+  let ns = between(rng, delayMinUs * 1000, delayMaxUs * 1000);
+  if (isDrawn(rng, slowPermille)) ns += below(rng, slowMaxUs * 1000);
+  if (tailMeanUs) ns += Math.floor(tailMeanUs * 1000 * exponential(rng));
+  return ns;
 }
 
 /** A frame in flight. */

@@ -1,6 +1,6 @@
 import type { ClockSetting, MessageLoss } from "../../interfaces/control.ts";
 import { type MutableCounters, noCounters } from "../../interfaces/counters.ts";
-import type { Disk, Json, NodeName, Request, Response } from "../../interfaces/node-env.ts";
+import type { Disk, Json, NodeName, Request, Response, Signal } from "../../interfaces/node-env.ts";
 import type { FaultyDisk } from "./disk/faulty-disk.ts";
 import type { EventQueue, SimEvent } from "./event-queue.ts";
 import { PendingRequests } from "./pending-requests.ts";
@@ -33,6 +33,7 @@ export class Incarnation {
   readonly inc: number;
   isAlive = true;
   isPaused = false;
+  onSignal: ((signal: Signal) => void) | null = null;
   onFrame: ((from: NodeName, frame: Json) => void) | null = null;
   onRequest: ((request: Request, respond: (response: Response) => void) => void) | null = null;
   /** The events that became due while it was paused, in order. */
@@ -48,6 +49,7 @@ export class Incarnation {
   /** Schedules all deferred events to fire now, in their original order. */
   resume(queue: EventQueue): void {
     this.isPaused = false;
+    this.onSignal?.("resume");
     for (const event of this.deferred) queue.add(0, event);
     this.deferred.length = 0;
   }
@@ -90,6 +92,7 @@ export class SimNode {
     if (incarnation === null) return;
     this.incarnation = null;
     incarnation.isAlive = false;
+    incarnation.onSignal?.("kill");
     this.disk.onKill();
     incarnation.unanswered.end();
     incarnation.deferred.length = 0;

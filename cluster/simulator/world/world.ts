@@ -11,6 +11,7 @@ import type {
   Timer,
   TraceRecord,
 } from "../../interfaces/node-env.ts";
+import type { Pace } from "../../interfaces/pace.ts";
 import type { NodeConfig, NodeOptions, NodeProgram } from "../../interfaces/program.ts";
 import { createRng, type Rng } from "../../interfaces/rng.ts";
 import type { NodeListener } from "../../interfaces/run-events.ts";
@@ -25,6 +26,7 @@ import { createRecordImage } from "./disk/record-image.ts";
 import type { Engine } from "./engine.ts";
 import { EventQueue } from "./event-queue.ts";
 import { freezePorts } from "./freeze-ports.ts";
+import { HeapQueue } from "./heap-queue.ts";
 import type { LateRequests } from "./late-requests.ts";
 import { NemesisDraws } from "./nemesis-draws.ts";
 import { SimNetwork } from "./network.ts";
@@ -44,6 +46,8 @@ export type WorldOptions<Rules> = {
   readonly codecs: boolean;
   /** Whether each link and client has its own random stream, so that extra traffic on one does not change the delays of others. */
   readonly separatesStreams?: boolean;
+  /** Present if the nodes run a user's program. */
+  readonly pace?: Pace | undefined;
   /** Whether frames and records are frozen, so that code that modifies one throws at that point. */
   readonly freezes?: boolean;
   /** Receives the record itself rather than a copy, and must not modify it. */
@@ -113,7 +117,10 @@ class SimWorld<Rules> implements World {
     this.#options = options;
     this.#config = { nodes: names, options: options.options };
     this.#rng = createRng(options.seed).fork("world");
-    const engine: Engine = { queue: new EventQueue(), running: null };
+    const engine: Engine = {
+      queue: options.pace ? new HeapQueue() : new EventQueue(),
+      running: null,
+    };
     this.#engine = engine;
     const nodes = new Map(names.map((name) => [name, this.#createNode(name)]));
     this.#nodes = nodes;
@@ -164,9 +171,11 @@ class SimWorld<Rules> implements World {
   };
 
   readonly runUntil = (ns: number, stop?: () => boolean): void => {
+    const { pace } = this.#options;
     for (;;) {
       try {
-        this.#engine.queue.runUntil(ns, stop);
+        if (pace) pace(this.#engine.queue.stepsUntil(ns, stop));
+        else this.#engine.queue.runUntil(ns, stop);
         return;
       } catch (error) {
         this.#onThrown(error);
@@ -281,6 +290,9 @@ class SimWorld<Rules> implements World {
         onTrace?.(node.name, inc, record);
         this.#protocol.onTrace(node.name, record);
         engine.running = incarnation;
+      },
+      onSignal: (handler) => {
+        incarnation.onSignal = handler;
       },
       reach: (step) => node.comeTo(step),
       log: (line) => {

@@ -1,0 +1,62 @@
+import { fileURLToPath } from "node:url";
+import t, { type Test } from "tap";
+import { callCliIn } from "../../../cli/testing/call-cli.ts";
+import { workloads } from "../workloads.ts";
+
+const bin = fileURLToPath(new URL("../testing/node.mjs", import.meta.url));
+const folder = t.testdir();
+
+function test(workload: string, words: string) {
+  const flags = `-w ${workload} --node-count 2 --time-limit 3 --rate 20 ${words} ${workload}`;
+  return callCliIn(folder, "maelstrom", "test", "--bin", bin, ...flags.split(" "));
+}
+
+/** A sweep writes no report, and verifies that a failure repeats. */
+async function expect(t: Test, workload: string, words: string, failure: RegExp | null) {
+  const { code, stdout, stderr } = await test(workload, `${words} --seeds 1..1 --json`);
+  t.equal(code, failure ? 1 : 0, `${workload} ${words}`, { stdout, stderr });
+  if (failure) t.match(JSON.parse(stdout).failures[0]?.sentence, failure);
+}
+
+t.test("each workload accepts a shared store, and rejects nodes that share nothing", async (t) => {
+  for (const workload of Object.keys(workloads)) {
+    await expect(t, workload, "lin-kv --strict", null);
+    await expect(t, workload, "memory", /./);
+  }
+});
+
+t.test("names each mistake of a program", async (t) => {
+  await expect(t, "echo", "lin-kv prints", /n0 printed the line `hello`, which is not JSON/);
+  await expect(t, "echo", "lin-kv exits", /n0 .*exit status 3/);
+  await expect(t, "unique-ids", "lin-kv extra-field", /does not allow the field "extra"/);
+  await expect(t, "unique-ids", "lin-kv no-reply-id", /in_reply_to is not the msg_id/);
+  await expect(t, "unique-ids", "lin-kv refuses --availability 0.9", /but 90% must/);
+  await expect(t, "kafka", "lin-kv hides-last", /no poll received/);
+  await expect(t, "lin-kv", "seq-kv", /stale read|read saw/i);
+});
+
+t.test("files survive a kill, and memory does not", async (t) => {
+  const kills = "--node-count 1 --nemesis kill --nemesis-interval 0.5";
+  await expect(t, "g-set", `file ${kills}`, null);
+  await expect(t, "g-set", `memory ${kills}`, /lacks/);
+});
+
+t.test("a stricter finding is a note, unless --strict is set", async (t) => {
+  const { verdict, checks } = JSON.parse(
+    (await test("broadcast", "lin-kv twice --seed 1 --json")).stdout,
+  );
+  t.equal(verdict, "valid");
+  t.match(checks, [
+    { checker: "broadcast", stats: { lost: 0, stableLatenciesMs: { 1: 0 } } },
+    { checker: "availability", stats: { okFraction: 1 } },
+    { checker: "note" },
+    // A read and a cas, each with its response.
+    { checker: "messages", summary: /between servers: 4\./ },
+  ]);
+  await expect(t, "broadcast", "lin-kv twice --strict", /./);
+});
+
+t.test("a bad value names its flag", async (t) => {
+  for (const flag of ["--rate", "--nemesis", "--concurrency", "--topology", "--bin", "--seeds"])
+    t.match(await test("echo", `${flag} wrong`), { code: 64, stderr: flag });
+});

@@ -1,0 +1,235 @@
+import type { Op } from "porcupine-ts";
+import type { CheckerResult } from "../../../reports/result.ts";
+import { TrafficLog } from "../../../reports/traffic/traffic-log.ts";
+import { formatCount, truncated } from "../../../reports/wording/describe.ts";
+import { parseDurationMs } from "../../../workloads/yaml/units.ts";
+import type { PreparedProgram } from "../../interfaces/deployment.ts";
+import { ClusterError } from "../../interfaces/errors.ts";
+import { processExit } from "../../interfaces/exits.ts";
+import type { NodeEnv, NodeName } from "../../interfaces/node-env.ts";
+import { createRng } from "../../interfaces/rng.ts";
+import type { ProgramSubject } from "../../interfaces/subject.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
+import { exitsResult } from "../../run/verdict/node-exits.ts";
+import type {
+  CheckHistory,
+  HostedRequest,
+  HostedRun,
+  ProgramHost,
+} from "../../simulator/hosted.ts";
+import { type BackgroundFaults, calm } from "../../simulator/world/background-faults.ts";
+import { DataDirectory } from "../guests/data-directory.ts";
+import type { Ending, Guests } from "../guests/guest.ts";
+import { load } from "../guests/load.ts";
+import type { Config, PreparedSystem } from "./config.ts";
+import { createGenerator, type MaelstromGenerator } from "./generator.ts";
+import { type Body, excerpt } from "./protocol.ts";
+import { Router } from "./router.ts";
+import { subjectOf } from "./subject.ts";
+import { neighboursOf } from "./topologies.ts";
+import { finding, outcome } from "./verdict/evidence.ts";
+import { judge } from "./verdict/judge.ts";
+
+/** Programs take no virtual time, so messages must take some, or requests would never overlap. */
+const delayMinUs = 500;
+/** Maelstrom's limit, and a longer one for real processes on a busy machine. */
+const setupMs = { virtual: 10_000, real: 25_000 };
+/** A program whose messages multiply would otherwise fill the memory. */
+const messagesPerSecondMax = 300_000;
+const lastLinesMax = 200;
+
+/** Loads a program into this thread. */
+export function openHost(prepared: PreparedProgram): {
+  readonly subject: ProgramSubject;
+  readonly host: ProgramHost;
+  readonly systemFiles: ReadonlyMap<string, string>;
+} {
+  const system = prepared as PreparedSystem;
+  const { config, isRealTime } = system;
+  const openGuests = load(system.program);
+  const open = (request: HostedRequest) => new MaelstromRun(system, openGuests(), request);
+  return {
+    subject: subjectOf(config, async () => system),
+    host: { isRealTime, background: backgroundOf(config), open },
+    systemFiles: new Map([[system.file, config.system]]),
+  };
+}
+
+function backgroundOf({ latency, latencyDistribution }: Config): BackgroundFaults {
+  const meanUs = parseDurationMs(latency) * 1000;
+  const constantUs = Math.max(delayMinUs, meanUs);
+  const delays = {
+    constant: { delayMinUs: constantUs, delayMaxUs: constantUs },
+    uniform: { delayMinUs, delayMaxUs: 2 * constantUs - delayMinUs },
+    exponential: { delayMinUs, delayMaxUs: delayMinUs, tailMeanUs: meanUs },
+  }[latencyDistribution];
+  return {
+    ...calm,
+    network: { ...calm.network, ...delays },
+    clients: { delayMinUs: 50, delayMaxUs: 250 },
+  };
+}
+
+/** Starts and watches the processes of one run. */
+class MaelstromRun implements HostedRun {
+  readonly program = { rules: null, start: (env: NodeEnv) => this.#start(env) };
+  readonly pace: Guests["pace"];
+  readonly generator: MaelstromGenerator;
+  readonly #system: PreparedSystem;
+  readonly #guests: Guests;
+  readonly #nodes: readonly NodeName[];
+  readonly #nowNs: () => number;
+  readonly #log: TrafficLog | undefined;
+  readonly #router: Router;
+  readonly #data = new Map<NodeName, DataDirectory>();
+  #second = { endNs: 0, messages: 0 };
+  #stop: CheckerResult | null = null;
+  #error: ClusterError | null = null;
+
+  constructor(system: PreparedSystem, guests: Guests, request: HostedRequest) {
+    const { workload, seed, world, traffic } = request;
+    const { config } = system;
+    const rng = createRng(seed).fork("maelstrom");
+    const { network } = backgroundOf(config);
+    this.#system = system;
+    this.#guests = guests;
+    this.#nodes = nodeNames(workload.nodes, config);
+    this.#nowNs = () => world().now();
+    this.#log = traffic && new TrafficLog(traffic, this.#nowNs);
+    this.#router = new Router({ nodes: this.#nodes, world, network, rng, log: this.#log });
+    this.generator = createGenerator(config.workload, workload, rng.fork("load"), this.#nowNs);
+    this.pace = guests.pace;
+  }
+
+  stoppedBy(): CheckerResult | null {
+    return this.#stop;
+  }
+
+  judge(ops: readonly Op[], checkHistory: CheckHistory): CheckerResult[] {
+    const { counts: messages, stray } = this.#router;
+    return judge({
+      ...this.#system,
+      ops,
+      checkHistory,
+      messages,
+      stray,
+      finalNs: this.generator.finalNs(),
+    });
+  }
+
+  close(): void {
+    this.#guests.close();
+    if (this.#error !== null) throw this.#error;
+  }
+
+  #start(env: NodeEnv): void {
+    if (this.#stop !== null) return;
+    const { node, clock } = env;
+    const isRestart = this.#data.has(node);
+    const data = this.#data.get(node) ?? new DataDirectory();
+    this.#data.set(node, data);
+    const lastLines: string[] = [];
+    const stderr = (line: string): void => {
+      if (lastLines.push(line) > 2 * lastLinesMax) lastLines.splice(0, lastLinesMax);
+      this.#log?.printed(node, line);
+      env.log(line);
+    };
+    const guest = this.#guests.start({
+      args: this.#system.config.args ?? [],
+      env: {},
+      // Once the run is stopped, no other node gets the chance to enter the same endless loop.
+      clock: { ...clock, setTimer: (ms, run) => clock.setTimer(ms, () => this.#stop ?? run()) },
+      seed: env.randomSeed(),
+      data,
+      stdout: (line) => this.#onOutput(env, line),
+      stderr,
+      ended: (ending) => {
+        if (ending.kind === "crash") ending.reason.split("\n").forEach(stderr);
+        this.#stop ??= this.#resultOf(node, ending, lastLines.join("\n"));
+      },
+    });
+    env.onSignal?.((signal) =>
+      signal === "kill" ? guest.kill() : guest.setPaused?.(signal === "pause"),
+    );
+    this.#router.connect(env, (line) => this.#stop ?? guest.input(line));
+    const { workload, topology } = this.#system.config;
+    const requests: Body[] = [{ type: "init", node_id: node, node_ids: this.#nodes }];
+    if (workload === "broadcast")
+      requests.push({ type: "topology", topology: neighboursOf(topology, this.#nodes) });
+    this.#setUp(env, requests, isRestart);
+  }
+
+  /** Sends the requests in turn, and then admits clients. A restart has no time limit, because faults may delay it. */
+  #setUp(env: NodeEnv, [request, ...later]: readonly Body[], isRestart: boolean): void {
+    const { node, clock } = env;
+    if (request === undefined) {
+      env.server.serve(({ path, body }, respond) => {
+        if (body === undefined) respond({ status: 200, body: clock.wallMs() });
+        else
+          this.#router.request(path, node, body as Body, (body) => respond({ status: 200, body }));
+      });
+      return;
+    }
+    const { type } = request;
+    const limitMs = this.#system.isRealTime ? setupMs.real : setupMs.virtual;
+    const timer = clock.setTimer(Math.max(0, limitMs - this.#nowNs() / 1e6), () => {
+      const hint = this.#router.stray ?? "End each message with a line break, and flush the output";
+      if (!isRestart)
+        this.#violate(node, `did not respond to ${type} within ${limitMs / 1000} s. ${hint}`);
+    });
+    this.#router.request("c0", node, request, (response) => {
+      timer.cancel();
+      if (response["type"] === `${type}_ok`)
+        clock.setTimer(0, () => this.#setUp(env, later, isRestart));
+      else
+        this.#violate(
+          node,
+          `responded to ${type} with ${excerpt(response)}, and not with ${type}_ok`,
+        );
+    });
+  }
+
+  #onOutput(env: NodeEnv, line: string): void {
+    if (this.#stop !== null) return;
+    const problem = this.#router.send(env, line);
+    if (problem !== null)
+      this.#violate(env.node, `printed the line \`${truncated(line, 200)}\`, which ${problem}`);
+    if (this.#nowNs() >= this.#second.endNs)
+      this.#second = { endNs: this.#nowNs() + 1e9, messages: 0 };
+    if (++this.#second.messages <= messagesPerSecondMax) return;
+    const summary = `the nodes sent more than ${formatCount(messagesPerSecondMax)} messages in one second, so the run was stopped. Check that they do not forward messages for ever. The last one was ${truncated(line, 200)}`;
+    this.#stop ??= outcome("messages", "unknown", summary);
+  }
+
+  #violate(node: NodeName, what: string): void {
+    const place = { time: this.#nowNs(), nodes: [node] };
+    this.#stop ??= finding("protocol", {
+      ...place,
+      class: "broken-protocol",
+      reason: `${node} ${what}`,
+    });
+  }
+
+  #resultOf(node: NodeName, ending: Ending, log: string): CheckerResult {
+    if (ending.kind === "unsupported") {
+      const summary = `${node} used ${ending.call}, which the simulator does not support`;
+      this.#error = new ClusterError(
+        "E_UNSUPPORTED",
+        `${summary}.\nTo use real processes, set \`realTime: true\` in the system file.`,
+      );
+      return outcome("program", "unknown", summary);
+    }
+    if (ending.kind === "watchdog") {
+      const summary = `${node} computed for ${Math.round(ending.afterMs / 1000)} s without waiting for a message or a timer, so the run was stopped. Look for an endless loop. A program that waits in a busy loop needs --real-time`;
+      return outcome("watchdog", "unknown", summary, { dependsOnRealTime: true });
+    }
+    const code = ending.kind === "exit" ? ending.code : null;
+    const exit = processExit({ node, atNs: this.#nowNs(), ending: { code, signal: null }, log });
+    const reason = ending.kind === "crash" ? ending.reason : exit.reason;
+    if (this.#system.isRealTime && (exit.isEnvironment || /SIG(KILL|TERM|INT|HUP)/.test(reason))) {
+      const message = `this machine could not run ${node}, or killed it: ${reason}`;
+      this.#error = new ClusterError("E_NODE_EXITED", [message, ...exit.lastLines].join("\n  "));
+    }
+    return exitsResult([{ ...exit, reason, isFatal: false }]);
+  }
+}

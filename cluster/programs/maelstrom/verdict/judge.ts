@@ -1,0 +1,98 @@
+import type { Op } from "porcupine-ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { formatCount, plural } from "../../../../reports/wording/describe.ts";
+import type { CheckHistory } from "../../../simulator/hosted.ts";
+import { malformed } from "../client.ts";
+import type { PreparedSystem } from "../config.ts";
+import { type Call, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
+import { workloadChecks } from "./workload-checks.ts";
+
+export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
+  readonly ops: readonly Op[];
+  readonly checkHistory: CheckHistory;
+  readonly finalNs: number;
+  readonly messages: { readonly clients: number; readonly servers: number };
+  readonly stray: string | undefined;
+};
+
+const ways = {
+  javascript: "JavaScript in virtual time; the seed replays this run exactly",
+  wasi: "WebAssembly (WASI) in virtual time; the seed replays this run exactly",
+  native: "real processes in real time; this run is not replayable",
+};
+
+/** Gives Maelstrom's verdict and figures. Stricter findings are notes, unless the system file sets `strict`. */
+export function judge(run: FinishedRun): CheckerResult[] {
+  const { config, program, ops, finalNs } = run;
+  const calls = callsIn(ops);
+  const finals = calls.filter((call) => call.start.time >= finalNs && isOk(call));
+  const check: Evidence["check"] = (checker, options = {}, checked = ops) =>
+    run.checkHistory([{ checker, options }], checked)[0] as CheckerResult;
+  const { results, stricter = [] } = workloadChecks[config.workload]({
+    config,
+    ops,
+    calls,
+    finals,
+    check,
+  });
+  const decisive = [...results, availability(calls, run)];
+  const isInvalid = ({ verdict }: CheckerResult): boolean => verdict === "invalid";
+  // After a finding, the stricter checks would only repeat it.
+  const others = [
+    ...wrongShapes(calls),
+    ...(decisive.some(isInvalid) ? [] : stricter.filter(isInvalid).slice(0, 1)),
+  ];
+  const notes = others.map(({ summary }) =>
+    outcome("note", "valid", `Maelstrom accepts this, but --strict does not: ${summary}`),
+  );
+  const why = program.whyNative ? ` (${program.whyNative})` : "";
+  return [
+    ...decisive,
+    ...(config.strict ? others : notes),
+    traffic(calls.length, run.messages),
+    outcome("program", "valid", ways[program.kind] + why, {
+      kind: program.kind,
+      hash: program.hash,
+    }),
+  ];
+}
+
+/** Every type of operation must succeed once, and so must the share that the system file asks for. */
+function availability(calls: readonly Call[], { config, stray }: FinishedRun): CheckerResult {
+  const ok = calls.filter(isOk);
+  const okFraction = calls.length === 0 ? 1 : ok.length / calls.length;
+  const percent = (share: number): string => `${Math.floor(share * 1e4 + 1e-6) / 100}%`;
+  const summary = `${formatCount(ok.length)} of ${plural(calls.length, "operation")} succeeded (${percent(okFraction)})`;
+  const served = new Set(ok.map(({ start }) => start.f));
+  const never = calls.findLast(({ start }) => !served.has(start.f));
+  const { availability: required = 0 } = config;
+  const example = never ?? (okFraction < required ? calls.find((call) => !isOk(call)) : undefined);
+  if (example === undefined) return outcome("availability", "valid", summary, { okFraction });
+  const { start, end } = example;
+  const problem = never ? `no ${start.f} succeeded` : `${summary}, but ${percent(required)} must`;
+  const hint = stray !== undefined && end.error === "timeout" ? `. ${stray}` : "";
+  const reason = `${problem}. One ${start.f} on ${end.node} ended with ${end.error}${hint}`;
+  return finding(
+    "availability",
+    { class: "unavailable", reason, operation: start.index },
+    { okFraction },
+  );
+}
+
+/** Maelstrom treats such a response as an unknown outcome. */
+function wrongShapes(calls: readonly Call[]): CheckerResult[] {
+  const wrong = calls.filter(({ end }) => end.error?.startsWith(malformed));
+  return wrong.slice(0, 1).map(({ start, end }) => {
+    const reason = `${plural(wrong.length, "response")} had the wrong shape. ${end.node} sent the ${end.error}`;
+    return finding("protocol", { class: "broken-protocol", reason, operation: start.index });
+  });
+}
+
+function traffic(operations: number, { clients, servers }: FinishedRun["messages"]): CheckerResult {
+  const figures = (count: number) => ({ count, perOperation: count / Math.max(1, operations) });
+  const stats = { servers: figures(servers), all: figures(clients + servers) };
+  const [between, all] = [stats.servers, stats.all].map(
+    ({ count, perOperation }) => `${perOperation.toFixed(2)} per operation (${formatCount(count)})`,
+  );
+  return outcome("messages", "valid", `between servers: ${between}; with clients: ${all}`, stats);
+}

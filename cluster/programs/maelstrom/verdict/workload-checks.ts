@@ -1,0 +1,120 @@
+import type { Op } from "porcupine-ts";
+import { faultRecords } from "../../../../nemesis/verdict/fault-records.ts";
+import { plural } from "../../../../reports/wording/describe.ts";
+import { firstFew } from "../../../../reports/wording/exercised.ts";
+import { definiteErrors, excerpt } from "../protocol.ts";
+import type { WorkloadName } from "../workloads.ts";
+import {
+  type Evidence,
+  finding,
+  isOk,
+  type Judgement,
+  outcome,
+  withoutFinalReads,
+} from "./evidence.ts";
+import { judgeSet } from "./sets.ts";
+
+export const workloadChecks: Readonly<Record<WorkloadName, (evidence: Evidence) => Judgement>> = {
+  echo: judgeEcho,
+  "unique-ids": ({ check }) => ({ results: [check("unique-ids")] }),
+  broadcast: judgeSet,
+  "g-set": judgeSet,
+  "g-counter": judgeCounter,
+  "pn-counter": judgeCounter,
+  "lin-kv": judgeRegisters,
+  "txn-list-append": (evidence) => judgeTransactions(evidence, []),
+  "txn-rw-register": (evidence) => judgeTransactions(evidence, ["wfr-keys"]),
+  kafka: judgeLogs,
+};
+
+/** Maelstrom requires a response to every request, but its only fault leaves the clients alone. */
+function judgeEcho({ calls, ops }: Evidence): Judgement {
+  const mayFail = faultRecords(ops).some(({ effect }) => effect.cut === undefined);
+  const checked = mayFail ? calls.filter(isOk) : calls;
+  const wrong = checked.find(({ start, end }) => start.value !== end.value);
+  if (wrong === undefined)
+    return { results: [outcome("echo", "valid", `${plural(checked.length, "request")} echoed`)] };
+  const { start, end } = wrong;
+  const reason = `${end.node} had to echo ${excerpt(start.value)}, but the result was ${end.error ?? excerpt(end.value)}`;
+  return {
+    results: [finding("echo", { class: "broken-protocol", reason, operation: start.index })],
+  };
+}
+
+/** Only final reads count. Maelstrom lets any unacknowledged add take effect, even after a definite error. */
+function judgeCounter({ config, calls, finals, check }: Evidence): Judgement {
+  if (finals.length === 0) return withoutFinalReads(config);
+  const adds = calls.filter(({ start }) => start.f === "add");
+  const certain = adds.filter(isOk).reduce((sum, { start }) => sum + Number(start.value), 0);
+  const sums = new Set([certain]);
+  for (const { start } of adds.filter((add) => !isOk(add)))
+    for (const sum of [...sums]) sums.add(sum + Number(start.value));
+  const finalReads = finals.map(({ end }) => Number(end.value));
+  const wrong = finals.find(({ end }) => !sums.has(Number(end.value)));
+  if (wrong === undefined) {
+    const summary = `${plural(finals.length, "final read")} returned the sum of the adds: ${firstFew([...new Set(finalReads)].map(String))}`;
+    return {
+      results: [outcome(config.workload, "valid", summary, { finalReads })],
+      stricter: [check("counter", { settledMs: 10_000 })],
+    };
+  }
+  const others = sums.size > 1 ? ", and the other adds cannot explain the difference" : "";
+  const reason = `the final read on ${wrong.end.node} returned ${wrong.end.value}, but the acknowledged adds sum to ${certain}${others}`;
+  const anomaly = { class: "wrong-count", reason, operation: wrong.start.index };
+  return { results: [finding(config.workload, anomaly, { finalReads })] };
+}
+
+/** Maelstrom ignores failed operations, although two of the errors say something about the key. */
+function judgeRegisters({ ops, check }: Evidence): Judgement {
+  const observing = ops.map((op): Op => {
+    const { error, ...others } = op;
+    if (error === definiteErrors[22] && op.f === "cas") return { ...op, error: "ErrVersion" };
+    if (error !== definiteErrors[20] || op.f === "write") return op;
+    return op.f === "read" ? { ...others, type: "ok", value: null } : { ...op, error: "ErrNoKey" };
+  });
+  const options = { model: "cas-register" };
+  return {
+    results: [check("linearizable", options)],
+    stricter: [{ ...check("linearizable", options, observing), checker: "linearizable-errors" }],
+  };
+}
+
+function judgeTransactions({ config, check }: Evidence, assume: readonly string[]): Judgement {
+  return {
+    results: config.consistency.map((consistency) =>
+      check("transactions", { consistency, assume }),
+    ),
+  };
+}
+
+/** Jepsen requires only that some poll receives each message, and forgets a client's offsets when it is assigned other keys. */
+function judgeLogs({ config, ops, calls, finals, check }: Evidence): Judgement {
+  if (finals.length === 0) return withoutFinalReads(config);
+  const sessions = new Map<number, number>();
+  const separate = ops.map((op): Op => {
+    if (op.process === "nemesis") return op;
+    const isAssign = op.f === "assign" && op.type === "invoke";
+    if (isAssign || !sessions.has(op.process)) sessions.set(op.process, op.index);
+    const value = isAssign ? { keys: (op.value as { keys: unknown }).keys } : op.value;
+    return { ...op, value, process: sessions.get(op.process) ?? 0 };
+  });
+  const [lenient, whole] = [check("partitioned-log", {}, separate), check("partitioned-log")];
+  // The whole history gives an explanation with the clients' real numbers.
+  if (lenient.verdict === "invalid")
+    return { results: [whole.verdict === "invalid" ? whole : lenient] };
+  const succeeded = (f: string) => calls.filter((call) => call.start.f === f && isOk(call));
+  const polled = new Set(
+    succeeded("poll").flatMap(({ end }) =>
+      Object.values(end.value as Record<string, unknown[][]>)
+        .flat()
+        .map(([, message]) => message),
+    ),
+  );
+  const unseen = succeeded("send").filter(({ start }) => !polled.has(start.value));
+  const [first] = unseen;
+  if (first === undefined)
+    return { results: [whole.verdict === "valid" ? whole : lenient], stricter: [whole] };
+  const { key = "", value, index: operation } = first.start;
+  const reason = `no poll received ${plural(unseen.length, "acknowledged message")}, such as ${value} at offset ${first.end.value} of key ${key}`;
+  return { results: [finding("kafka", { class: "unseen-message", reason, key, operation })] };
+}
