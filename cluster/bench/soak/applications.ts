@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { RunResult } from "../../../reports/result.ts";
 import { placeName } from "../../../reports/wording/node-list.ts";
@@ -28,9 +29,12 @@ async function runSeeds({ folder, bug }: Series, count: number): Promise<RunResu
   process.env["BUG"] = bug;
   const results = [];
   for (let seed = 1; seed <= count; seed++) {
-    const flags = ["--seed", String(seed), "--out", join(folder, String(seed))];
+    const out = join(folder, String(seed));
+    const flags = ["--seed", String(seed), "--out", out];
     const args = ["run", "workloads/systems/tickets/system.yaml", ...flags];
-    results.push(await runAndPrint(`seed ${seed}`, args));
+    await runAndPrint(`seed ${seed}`, args);
+    // The command's output has no suspects.
+    results.push(JSON.parse(readFileSync(join(out, "result.json"), "utf8")));
   }
   return results;
 }

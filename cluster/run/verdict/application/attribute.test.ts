@@ -103,6 +103,9 @@ t.test("an invariant leads to calls through its values, or else to a silent edge
   const edges = [{ caller: "worker", callee: "db", perSecond: 9, silentAfter: "kill-3" }];
   const silent = attribute(output("17"), applicationRun(faults, { edges }));
   t.match(silent, { basis: "silence", faults: ["kill-3"] });
+
+  const queued = attribute(plain.failed(range(52, 300)), applicationRun(faults, { edges }));
+  t.match(queued, { basis: "onset", faults: ["kill-3"] }, "a backlog is older than its fault");
 });
 
 t.test("log lines match whole values, and are capped, masked and escaped", async (t) => {

@@ -100,8 +100,9 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
   const first = streak[0]?.[0];
   if (first !== undefined) {
     // A request that failed cannot have been hit by a later fault, but the work after an acknowledgement can.
+    const later = isOutage ? undefined : silencing.find(({ from }) => from > first.to);
     const window =
-      closest(first, silencing) ?? closest(first, isOutage ? begunBy(first.to) : windows);
+      closest(first, silencing) ?? later ?? closest(first, isOutage ? begunBy(first.to) : windows);
     if (window !== undefined || silencing.length === 0) return single("onset", window, streak);
   } else if (failures.length > 0) return rank(failures, windows);
   if (windows.length === 0) return single("event");
