@@ -39,7 +39,7 @@ const layers = [
   ],
   [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime checks`],
   [/^cluster\/cli\/(choose-driver|commands\/(sim|scorecard))\b/, `${cli} simulator`],
-  [/^cluster\/(cli|build)\//, `${cli} cli`],
+  [/^cluster\/(cli|build|programs\/lab)\//, `${cli} cli`],
 ];
 
 /** Tests and benchmarks may import anything. */

@@ -51,9 +51,13 @@ export const commands: readonly CommandEntry[] = [
   },
   {
     call: "lab <folder>",
-    description: "test your MIT 6.5840 labs as a real cluster under faults",
+    description: "test your MIT 6.5840 labs as a real cluster under faults, or with seeds",
     manual: "cluster/docs/labs.md",
-    load: async () => (await import("./commands/lab.ts")).declareLab,
+    load: async () => {
+      const { declareLab } = await import("./commands/lab.ts");
+      const { runSeeds } = await import("../programs/lab/seeds-command.ts");
+      return (command) => declareLab(command, runSeeds);
+    },
   },
   {
     call: "maelstrom <command> [arguments...]",

@@ -13,11 +13,12 @@ import type { RunRequest } from "../../run/run-request.ts";
 import { buildLab, describeLab } from "../lab/build-lab.ts";
 import { findClerkEnd, stopAtClerkRestart } from "../lab/clerk-process.ts";
 import { findFlood } from "../lab/find-flood.ts";
-import { type Course, findLabs } from "../lab/find-labs.ts";
+import { type Course, findCourseFolder, findLabs } from "../lab/find-labs.ts";
 import { findSnapshots } from "../lab/find-snapshots.ts";
 import { checkGo } from "../lab/go-tool.ts";
 import { type Lab, labs } from "../lab/labs.ts";
 import { findChangedFiles } from "../lab/replaced-files.ts";
+import { addSeedFlags, type SeedFlags, type SeedsRequest } from "../lab/seed-flags.ts";
 import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import {
@@ -29,8 +30,7 @@ import {
 } from "../terminal/output.ts";
 import { runCommand } from "./run.ts";
 
-type LabFlags = {
-  readonly lab?: string;
+type LabFlags = SeedFlags & {
   readonly driver: string;
   readonly snapshots?: boolean;
   readonly race?: boolean;
@@ -44,10 +44,15 @@ type LabFlags = {
   readonly json?: boolean;
 };
 
-export function declareLab(command: Command): void {
+type RunSeeds = (request: SeedsRequest) => Promise<number>;
+
+export function declareLab(command: Command, runSeeds: RunSeeds): void {
   command
     .argument("<folder>", "the lab folder that contains go.mod")
-    .option("--lab <name>", `the lab to test: ${labs.map(({ name }) => name).join(", ")}`)
+    .option(
+      "--lab <name>",
+      `the lab to test: ${labs.map(({ name }) => name).join(", ")}; with --seeds, any folder with tests (default: Raft)`,
+    )
     .option("--snapshots", "enable snapshots (default: enabled if the lab calls Raft's Snapshot)")
     .option("--no-snapshots", "disable snapshots")
     .option("--race", "build with Go's race detector, which needs gcc")
@@ -76,28 +81,33 @@ It tests the Raft-based store if you have implemented it, and the key-value serv
 
 Go is required. Without Docker, the servers run as local processes. Your folder is not modified.
 
-Example:
-  whitewater lab ~/6.5840/src`,
+With --seeds, it runs the course's own tests (2023 to 2025) in virtual time instead. A failing
+seed repeats exactly.
+
+Examples:
+  whitewater lab ~/6.5840/src
+  whitewater lab ~/6.5840/src --seeds 1..100 --run 3B`,
     )
     .action(async (folder: string, flags: LabFlags) => {
-      process.exitCode = await labCommand(folder, flags);
+      process.exitCode = await labCommand(folder, flags, runSeeds);
     });
+  addSeedFlags(command);
   addOutputFlags(command);
 }
 
-async function labCommand(path: string, flags: LabFlags): Promise<number> {
+async function labCommand(path: string, flags: LabFlags, runSeeds: RunSeeds): Promise<number> {
   const output = createOutput({
     json: flags.json === true,
     quiet: flags.quiet === true,
     verbose: flags.verbose === true,
     ...process,
   });
+  const folder = findCourseFolder(path);
+  const cache = join(cacheFolder(), createHash("sha256").update(folder).digest("hex").slice(0, 12));
+  const createOut = async (): Promise<string> => flags.out ?? createRunFolder(folder, cache);
+  if (flags.seeds !== undefined) return runSeeds({ path, folder, flags, output, createOut });
   const course = findLabs(path, flags.lab);
   await checkGo(course.goVersion);
-  const cache = join(
-    cacheFolder(),
-    createHash("sha256").update(course.folder).digest("hex").slice(0, 12),
-  );
   const built = await buildFirstDone(course, cache, flags, output);
   if ("exit" in built) return describeCrash(built.exit, output);
   const { lab, into, unfinished, changed } = built;
@@ -108,10 +118,7 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
     output.say(`  ${typedCommand("run", relative(".", join(into, "workload.yaml")))}`);
     return exitCodes.valid;
   }
-  // Runs are stored in the current directory, which may be the student's folder.
-  const isInside = !/^\.\.([\\/]|$)/.test(relative(course.folder, process.cwd()));
-  const runs = isInside ? join(cache, "runs") : runsFolder();
-  const out = flags.out ?? (await createRunDir({ run: `lab-${timestamp(new Date())}`, runs }));
+  const out = await createOut();
   const restart = new AbortController();
   const amend = (request: RunRequest): RunRequest => ({
     ...stopAtClerkRestart(request, restart),
@@ -136,6 +143,13 @@ async function labCommand(path: string, flags: LabFlags): Promise<number> {
   if (flood === null) return code;
   output.warn(flood);
   return worstExitCode([code, exitCodes.badInput]);
+}
+
+function createRunFolder(course: string, cache: string): Promise<string> {
+  // Runs are stored in the current directory, which may be the student's folder.
+  const isInside = !/^\.\.([\\/]|$)/.test(relative(course, process.cwd()));
+  const runs = isInside ? join(cache, "runs") : runsFolder();
+  return createRunDir({ run: `lab-${timestamp(new Date())}`, runs });
 }
 
 /** The reproduce command rebuilds the lab, so a student who fixed something runs the same faults on the new code. */

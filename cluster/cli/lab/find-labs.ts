@@ -17,13 +17,19 @@ export type Course = {
   readonly labs: readonly Lab[];
 };
 
-/** Throws an `InputError` for a wrong folder, naming the right one if it is nearby. `named` selects one lab. */
-export function findLabs(path: string, named?: string): Course {
+/** Throws an `InputError` for a wrong folder, naming the right one if it is nearby. */
+export function findCourseFolder(path: string): string {
   if (!existsSync(path) || !statSync(path).isDirectory()) {
     throw new InputError(`${path} is not a folder. Pass the lab folder that contains go.mod`);
   }
   const folder = realpathSync(path);
   if (!existsSync(join(folder, "go.mod"))) throw new InputError(withoutModule(path, folder));
+  return folder;
+}
+
+/** Throws an `InputError` if the folder has no key-value lab. `named` selects one lab. */
+export function findLabs(path: string, named?: string): Course {
+  const folder = findCourseFolder(path);
   const text = readFileSync(join(folder, "go.mod"), "utf8");
   const module = /^module\s+"?([^\s"]+)/m.exec(text)?.[1];
   if (module === undefined) throw new InputError(`${join(path, "go.mod")} has no module directive`);

@@ -2,11 +2,16 @@ import type { Guests, Prepared } from "./guest.ts";
 import { loadJavaScript } from "./javascript/load-javascript.ts";
 import { abandonTurn } from "./javascript/turns.ts";
 import { openProcesses } from "./native/processes.ts";
+import { loadWasi } from "./wasi/load-wasi.ts";
 import { watchGuests } from "./watchdog.ts";
 
 /** Compiles a program for this thread. Call the result once for each run. */
 export function load({ kind, file }: Pick<Prepared, "kind" | "file">): () => Guests {
   if (kind === "native") return () => openProcesses(file);
+  if (kind === "wasi") {
+    const start = loadWasi(file);
+    return () => watchGuests(start);
+  }
   const start = loadJavaScript(file);
   return () => watchGuests(start, { abandon: abandonTurn });
 }

@@ -65,7 +65,7 @@ export function watchGuests(start: StartGuest, options: WatchOptions = {}): Gues
   };
 }
 
-function finishesWithin(timeout: number, run: () => void): boolean {
+export function finishesWithin(timeout: number, run: () => void): boolean {
   runner ??= { context: createContext({}), script: new Script("run()") };
   runner.context.run = run;
   try {

@@ -1,5 +1,6 @@
-import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { MessageChannel, receiveMessageOnPort, type Worker } from "node:worker_threads";
 import { ClusterError } from "../../../interfaces/errors.ts";
+import { startWorker } from "../start-worker.ts";
 import { isForNode } from "./executable.ts";
 import type { Order, Report, ThreadData } from "./orders.ts";
 
@@ -17,14 +18,9 @@ export class ProcessThread {
     const port = this.#channel.port2;
     const command: ThreadData["command"] = isForNode(file) ? [process.execPath, file] : [file];
     const workerData: ThreadData = { port, unread: this.#unread, command };
-    // Only a checkout runs from the sources, with the loader of the tests.
-    const isSource = import.meta.url.endsWith(".ts");
-    const loader = new URL("../../../../.ci/typescript.mjs", import.meta.url);
-    const main = new URL(`./thread-main.${isSource ? "ts" : "js"}`, import.meta.url);
-    const execArgv = isSource ? [`--import=${loader}`] : [];
     // The thread's sockets close the descriptors that it opens.
-    const options = { workerData, transferList: [port], execArgv, trackUnmanagedFds: false };
-    this.#worker = new Worker(main, options);
+    const options = { workerData, transferList: [port], trackUnmanagedFds: false };
+    this.#worker = startWorker("thread-main", import.meta.url, options);
     this.#worker.unref();
     this.#await("ready");
   }

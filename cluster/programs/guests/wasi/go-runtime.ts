@@ -1,0 +1,106 @@
+/**
+ * What Whitewater knows about the inside of a running Go program. Go keeps its stacks in linear memory, and a function finds
+ * its return address, its arguments and its results above the stack pointer.
+ */
+
+import type { Rng } from "../../../interfaces/rng.ts";
+import type { Memory } from "./memory.ts";
+import type { ProcessClock } from "./process-clock.ts";
+import { refuse } from "./stop.ts";
+
+type Process = { readonly memory: Memory; readonly clock: ProcessClock };
+
+/** Code of ours that runs at the start of some Go functions, or instead of them. */
+type Hook = {
+  /** The names that Go's linker gives them. */
+  readonly functions: readonly string[];
+  readonly replaces?: boolean;
+  readonly run?: (go: GoRuntime) => void;
+};
+
+export const hooks: readonly Hook[] = [
+  {
+    // These must have small frames. With a large one, Go's stack check overflows during a request for preemption.
+    functions: [
+      "sync.__Mutex_.Lock",
+      "sync.__RWMutex_.RLock",
+      "runtime.chansend",
+      "runtime.chanrecv",
+      "runtime.selectgo",
+    ],
+    run: (go) => go.maybePreempt(),
+  },
+  // WASI has no signals, and Go would wait for them in a loop that never sleeps.
+  { functions: ["os_signal.loop", "os_signal.signalWaitUntilIdle"], replaces: true },
+  // Go would give every node the same process id.
+  { functions: ["syscall.Getpid"], replaces: true, run: (go) => go.returnProcessId() },
+  // Go fakes or fails these without asking WASI, which would look like the program's fault.
+  { functions: ["net.socket", "syscall.Socket"], run: () => refuse("a network socket") },
+  {
+    functions: ["os_exec.__Cmd_.Start", "syscall.StartProcess"],
+    run: () => refuse("a child process"),
+  },
+  { functions: ["os.Pipe"], run: () => refuse("os.Pipe") },
+];
+
+/** The packages with functions that the compiler would inline, so that their hooks would not run. */
+export const hookedPackages: readonly string[] = ["sync", "syscall", "os"];
+
+/** A new import would renumber all functions, so a hook calls `proc_exit` with this code plus its index. */
+export const firstHookCode = 0x5757_0000;
+
+/** Offsets in a goroutine's descriptor. Go's assembler and cgo depend on them too. */
+const goroutine = { stackGuard: 16, systemStackGuard: 24 };
+/** Go's `stackPreempt`. With this guard, the next stack check yields if that is safe. */
+const preemptionRequest = -1314;
+
+export class GoRuntime {
+  readonly #stackPointer: WebAssembly.Global;
+  readonly #goroutine: WebAssembly.Global;
+  readonly #dispatch: () => void;
+  readonly #process: Process;
+  readonly #rng: Rng;
+  readonly #processId: number;
+  readonly #preemptsOneIn: number;
+
+  constructor(exports: WebAssembly.Exports, process: Process, rng: Rng) {
+    this.#stackPointer = exports["go.sp"] as WebAssembly.Global;
+    this.#goroutine = exports["go.g"] as WebAssembly.Global;
+    this.#dispatch = exports["go.dispatch"] as () => void;
+    this.#process = process;
+    this.#rng = rng;
+    this.#processId = rng.int(2, 2 ** 22);
+    // Some bugs need many switches, and others need one goroutine to get far ahead.
+    this.#preemptsOneIn = rng.pick([4, 16, 64]);
+  }
+
+  /** Returns false if the code is a real exit code. */
+  runHook(code: number): boolean {
+    const hook = hooks[code - firstHookCode];
+    hook?.run?.(this);
+    return hook !== undefined;
+  }
+
+  /** Continues after an exception left `poll_oneoff`. Go's dispatch loop needs only the stack in memory for that. */
+  returnFromPoll(): void {
+    // The error number follows the return address and four arguments.
+    this.#process.memory.set32(this.#stackPointer.value + 40, 0);
+    this.#stackPointer.value += 8;
+    this.#dispatch();
+  }
+
+  /** Go on WASI never interrupts a goroutine, which would hide every bug between an `Unlock` and the next `Lock`. */
+  maybePreempt(): void {
+    const { memory, clock } = this.#process;
+    clock.tick();
+    if (this.#rng.uint32() % this.#preemptsOneIn !== 0) return;
+    const at = Number(this.#goroutine.value);
+    // Timers send on channels from the scheduler's own stack.
+    const isScheduler = memory.get32(at + goroutine.systemStackGuard) !== 0xffff_ffff;
+    if (!isScheduler) memory.set64(at + goroutine.stackGuard, preemptionRequest);
+  }
+
+  returnProcessId(): void {
+    this.#process.memory.set64(this.#stackPointer.value + 8, this.#processId);
+  }
+}

@@ -1,0 +1,76 @@
+import { join } from "node:path";
+import t from "tap";
+import { DataDirectory } from "../data-directory.ts";
+import { prepare } from "../prepare.ts";
+import { runGuest } from "../testing/run-guest.ts";
+import { watchGuests } from "../watchdog.ts";
+import { canResume } from "./can-resume.ts";
+import { GoRuntime } from "./go-runtime.ts";
+import { loadWasi } from "./load-wasi.ts";
+import { useWasiGo } from "./testing/use-wasi-go.ts";
+import type { Program } from "./wasi-process.ts";
+
+t.test("a Go package", useWasiGo(), async (t) => {
+  const prepared = await prepare(join(import.meta.dirname, "testing/probe"), t.testdir());
+  t.same([prepared.kind, prepared.whyNative], ["wasi", undefined]);
+  let program: Program;
+  const start = loadWasi(prepared.file, (compiled) => {
+    program = compiled;
+    return true;
+  });
+  const run = (input: string[], options = {}) =>
+    runGuest(watchGuests(start), { input, ...options });
+
+  t.test("reads input while it sleeps in virtual time", async (t) => {
+    const long = "é".repeat(5000);
+    t.same(await run(["sleep", long]), {
+      stdout: [long],
+      stderr: ["slept 30000 in 2023"],
+      ending: null,
+    });
+  });
+
+  t.test("depends only on its seed, whether it is resumed or on a thread", async (t) => {
+    const input = ["count", "files", "sleep", "identity", "hello"];
+    const resumed = await run(input);
+    t.same(await runGuest(watchGuests(loadWasi(prepared.file, () => false)), { input }), resumed);
+    const pidOf = async (seed: number) =>
+      (await run(["identity"], { seed })).stderr[0]?.split(" ")[0];
+    t.not(await pidOf(1), await pidOf(2));
+  });
+
+  t.test("passes the self-test only if resuming works", async (t) => {
+    t.ok(canResume(program, [], 60_000));
+    t.capture(GoRuntime.prototype, "returnFromPoll");
+    t.notOk(canResume(program, []));
+  });
+
+  t.test("is preempted between critical sections", async (t) => {
+    t.ok(Number((await run(["count"])).stderr[0]) < 1000);
+  });
+
+  t.test("finds its files after a restart", async (t) => {
+    const data = new DataDirectory();
+    t.same((await run(["files"], { data })).stderr, ["true x 0-2+4 2 state"]);
+    t.same((await run(["files"], { data })).stderr, ["false xx 0-2+4 2 state"]);
+  });
+
+  t.test("ends at an unsupported call, even if it ignores errors", async (t) => {
+    const calls = {
+      socket: "a network socket",
+      child: "a child process",
+      outside: "the file /home/config",
+      link: "WASI's path_symlink",
+      poll: "a loop that never sleeps or blocks",
+    };
+    for (const [probe, call] of Object.entries(calls)) {
+      t.same((await run([probe])).ending, { kind: "unsupported", call });
+    }
+  });
+
+  t.test("ends at a panic or an endless loop", async (t) => {
+    t.match(await run(["panic"]), { stderr: ["panic: on purpose"], ending: { code: 2 } });
+    const looped = await runGuest(watchGuests(start, { limitMs: 300 }), { input: ["loop"] });
+    t.match(looped.ending, { kind: "watchdog" });
+  });
+});

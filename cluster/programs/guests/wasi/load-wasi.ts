@@ -1,0 +1,78 @@
+import { readFileSync } from "node:fs";
+import type { Timer } from "../../../interfaces/node-env.ts";
+import type { Guest, Host, StartGuest } from "../guest.ts";
+import { Lines } from "../lines.ts";
+import { canResume } from "./can-resume.ts";
+import { compileProgram } from "./compile-program.ts";
+import { OpenFiles } from "./open-files.ts";
+import { type Stepper, startOnThread } from "./thread-process.ts";
+import { type Program, WasiProcess } from "./wasi-process.ts";
+
+/** A program that polls in a loop never gives the simulator a turn. That is only a limit of ours, so it is refused. */
+const busyNsMax = 2e9;
+
+/** Compiles a WASI program. It behaves the same whether it is resumed or runs on threads. */
+export function loadWasi(file: string, selfTest: typeof canResume = canResume): StartGuest {
+  const program = compileProgram(file, readFileSync(file));
+  let resumes: boolean | undefined;
+  return (host) => {
+    resumes ??= selfTest(program, host.args);
+    return startGuest(program, resumes, host);
+  };
+}
+
+function startGuest(program: Program, resumes: boolean, host: Host): Guest {
+  const { args, env, seed, clock } = host;
+  const stdout = new Lines((line) => stepper && host.stdout(line));
+  const stderr = new Lines((line) => stepper && host.stderr(line));
+  const files = new OpenFiles(host.data, program.isGo, (fd, bytes) =>
+    (fd === 1 ? stdout : stderr).write(bytes),
+  );
+  const launch = { ...program, args, env, seed, busyNsMax };
+  let stepper: Stepper | null = resumes
+    ? new WasiProcess(launch, files)
+    : startOnThread(launch, files);
+  let wantsInput = true;
+  // The caller must have the guest before it runs, or it could not kill one that loops from the start.
+  let timer: Timer | null = clock.setTimer(0, () => onTimer(0));
+
+  function kill(): void {
+    timer?.cancel();
+    timer = null;
+    stepper?.close?.();
+    stepper = null;
+  }
+
+  function onTimer(dueNs: number): void {
+    timer = null;
+    // Rounding may fire a timer a nanosecond early.
+    run(Math.max(dueNs, clock.now()));
+  }
+
+  function run(nowNs: number): void {
+    timer?.cancel();
+    timer = null;
+    const stop = stepper?.step({ nowNs, wallMs: clock.wallMs() });
+    if (stop === undefined || stepper === null) return;
+    if (stop.kind === "waiting") {
+      wantsInput = stop.wantsInput;
+      // Programs sleep forever by asking for centuries.
+      if (stop.dueNs > Number.MAX_SAFE_INTEGER) return;
+      timer = clock.setTimer((stop.dueNs - clock.now()) / 1e6, () => onTimer(stop.dueNs));
+      return;
+    }
+    stdout.flush();
+    stderr.flush();
+    kill();
+    host.ended(stop);
+  }
+
+  return {
+    kill,
+    input: (line) => {
+      if (stepper === null) return;
+      files.addInput(line);
+      if (wantsInput) run(clock.now());
+    },
+  };
+}

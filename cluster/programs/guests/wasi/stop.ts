@@ -1,0 +1,39 @@
+import type { Ending } from "../guest.ts";
+
+/** The program is idle until a time, which may be infinite, or until input arrives. */
+export type Waiting = {
+  readonly kind: "waiting";
+  readonly dueNs: number;
+  readonly wantsInput: boolean;
+};
+
+export type Stop = Waiting | Ending;
+
+/** A system call throws this to leave the program. It is no `Error`, because collecting a stack would slow every wait. */
+export class Stopped {
+  readonly stop: Stop;
+
+  constructor(stop: Stop) {
+    this.stop = stop;
+  }
+}
+
+export function refuse(call: string): never {
+  throw new Stopped({ kind: "unsupported", call });
+}
+
+/** Runs a program's code, and returns why it stopped. */
+export function untilStop(run: () => void): Stop {
+  try {
+    run();
+    return { kind: "exit", code: 0 };
+  } catch (thrown) {
+    if (thrown instanceof Stopped) return thrown.stop;
+    if (thrown instanceof WebAssembly.RuntimeError) {
+      return { kind: "crash", reason: `WebAssembly trap: ${thrown.message}` };
+    }
+    if (!(thrown instanceof RangeError)) throw thrown;
+    // A real process has a much larger stack, so this is not the program's fault.
+    return { kind: "unsupported", call: `more than WebAssembly allows (${thrown.message})` };
+  }
+}

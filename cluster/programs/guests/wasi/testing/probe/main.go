@@ -1,0 +1,96 @@
+// Runs one probe for each line of input. It imports little, so that it builds quickly.
+package main
+
+import (
+	"bufio"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+	"time"
+)
+
+var probes = map[string]func(){
+	"sleep": func() {
+		signals := make(chan os.Signal, 1)
+		signal.Notify(signals, os.Interrupt)
+		start := time.Now()
+		time.Sleep(30 * time.Second)
+		signal.Stop(signals)
+		println("slept", time.Since(start).Milliseconds(), "in", start.Year())
+	},
+	"identity": func() { println(os.Getpid(), time.Now().UnixNano()) },
+	"count":    count,
+	"files":    files,
+	"socket":   func() { syscall.Socket(0, 0, 0) },
+	"child":    func() { os.StartProcess("child", nil, &os.ProcAttr{}) },
+	"outside":  func() { os.ReadFile("/home/config") },
+	"link":     func() { os.Symlink("a", "b") },
+	"panic":    func() { panic("on purpose") },
+	"poll": func() {
+		var never chan int
+		for {
+			select {
+			case <-never:
+			case never <- 1:
+			default:
+			}
+		}
+	},
+	"loop": func() {
+		for {
+		}
+	},
+}
+
+// Loses an update if a goroutine is preempted between its two critical sections.
+func count() {
+	var mu sync.Mutex
+	var group sync.WaitGroup
+	total := 0
+	for i := 0; i < 1000; i++ {
+		group.Add(1)
+		go func() {
+			defer group.Done()
+			mu.Lock()
+			seen := total
+			mu.Unlock()
+			mu.Lock()
+			total = seen + 1
+			mu.Unlock()
+		}()
+	}
+	group.Wait()
+	println(total)
+}
+
+func files() {
+	_, err := os.Stat("a/b/log")
+	os.MkdirAll("a/b", 0o755)
+	log, _ := os.OpenFile("a/b/log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
+	log.WriteString("x")
+	log.Sync()
+	file, _ := os.CreateTemp("", "next")
+	file.WriteString("0123456")
+	file.WriteAt([]byte("-"), 1)
+	file.Seek(-4, 1)
+	file.WriteString("+")
+	file.Truncate(5)
+	os.Rename(file.Name(), "a/state")
+	os.MkdirAll("a/old/older", 0o755)
+	os.RemoveAll("a/old")
+	entries, _ := os.ReadDir("a")
+	logged, _ := os.ReadFile("/data/a/b/log")
+	state, _ := os.ReadFile("a/state")
+	println(os.IsNotExist(err), string(logged), string(state), len(entries), entries[1].Name())
+}
+
+func main() {
+	for lines := bufio.NewScanner(os.Stdin); lines.Scan(); {
+		if probe := probes[lines.Text()]; probe != nil {
+			go probe()
+		} else {
+			os.Stdout.WriteString(lines.Text() + "\n")
+		}
+	}
+}

@@ -1,0 +1,37 @@
+import type { Verdict } from "porcupine-ts";
+import type { TestRun } from "./run-test.ts";
+
+export type Judgement = { readonly verdict: Verdict; readonly sentence: string };
+
+/** The verdict on one run of a Go test. Only the test's own failure or crash is `invalid`. */
+export function judgeTest(test: string, { ending, output, virtualSeconds }: TestRun): Judgement {
+  const time = `${virtualSeconds.toFixed(1)} s of virtual time`;
+  const unknown = (sentence: string): Judgement => ({ verdict: "unknown", sentence });
+  if (ending.kind === "unsupported") {
+    return unknown(`needs ${ending.call}, which the simulator lacks. Run it with go test`);
+  }
+  if (ending.kind === "watchdog") {
+    return unknown(
+      `was stopped after ${ending.afterMs / 1000} s of real time and ${time}. It is CPU-bound or has an endless loop. Raise --test-timeout, or run it with go test`,
+    );
+  }
+  // Go reports a program's own faults as panics, so a trap is not one.
+  if (ending.kind === "crash") return unknown(`ended with a ${ending.reason}`);
+  if (/^fatal error: (runtime: )?out of memory/m.test(output)) {
+    return unknown("needs more than WebAssembly's 4 GB of memory. Run it with go test");
+  }
+  if (ending.code !== 0) return { verdict: "invalid", sentence: `failed after ${time}` };
+  if (output.includes(`--- PASS: ${test} `)) return { verdict: "valid", sentence: "passed" };
+  return { verdict: "vacuous", sentence: "was skipped, or exited without a result" };
+}
+
+const excerptLines = 8;
+
+/** The lines that best explain a failure: the start of a panic or of the tester's message, or else the end. */
+export function excerptOf(output: string): string[] {
+  const lines = output.trimEnd().split("\n");
+  const first = lines.findIndex((line) => /^(panic|fatal error|Fatal): /.test(line));
+  const shown =
+    first === -1 ? lines.slice(-excerptLines) : lines.slice(first, first + excerptLines);
+  return shown.map((line) => line.replaceAll("\t", "  ").slice(0, 200));
+}
