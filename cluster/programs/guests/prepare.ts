@@ -4,7 +4,7 @@ import { mkdir, readFile, realpath, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { Prepared } from "./guest.ts";
-import { bundle, typeScript } from "./javascript/bundle.ts";
+import { bundle, NeedsNode, typeScript } from "./javascript/bundle.ts";
 import { assertExecutable, isForNode } from "./native/executable.ts";
 import { buildGo, isGoSource } from "./wasi/build-go.ts";
 import { compileProgram } from "./wasi/compile-program.ts";
@@ -18,7 +18,12 @@ export async function prepare(bin: string, cacheDir: string): Promise<Prepared> 
     return describe("wasi", file);
   }
   if (!isForNode(file)) return prepareNative(bin, cacheDir);
-  return describe("javascript", await store(cacheDir, await bundle(file, "simulator")));
+  try {
+    return await describe("javascript", await store(cacheDir, await bundle(file, "simulator")));
+  } catch (error) {
+    if (!(error instanceof NeedsNode)) throw error;
+    return prepareNative(bin, cacheDir, `it cannot be bundled (${error.message})`);
+  }
 }
 
 /** Prepares a program to run as real processes. */

@@ -34,9 +34,12 @@ export function Drawing({ rows, first, arrows, lanes, lanePx, bands, selected }:
         const top = rows.findIndex(({ at }) => at >= from);
         const bottom = rows.findLastIndex(({ at }) => at <= to);
         if (top === -1 || bottom < top) return [];
+        // Shading both sides of a partition would hide where it runs.
+        const worst = touched.filter(({ state }) => state !== "partly-cut");
+        const shaded = worst.length > 0 ? worst : touched;
         const line = (node: string) => `M${x(node)} ${y(first + top)}V${y(first + bottom)}`;
         return (
-          <path class={`under-fault ${kind}`} d={touched.map(({ node }) => line(node)).join("")} />
+          <path class={`under-fault ${kind}`} d={shaded.map(({ node }) => line(node)).join("")} />
         );
       })}
       <path class="lifeline" d={lanes.map((lane) => `M${x(lane)} 0V${height}`).join("")} />

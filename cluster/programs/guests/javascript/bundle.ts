@@ -1,10 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { builtinModules, isBuiltin } from "node:module";
 import { basename, dirname } from "node:path";
-import type { BuildFailure, Metafile, Plugin } from "esbuild";
+import type { BuildFailure, Message, Metafile, Plugin } from "esbuild";
 import { InputError } from "../../../interfaces/errors.ts";
 
 export const typeScript: RegExp = /\.[cm]?ts$/;
+
+/** Node.js can run the program, but the bundler refuses it. */
+export class NeedsNode extends Error {}
+
+const isAllowedInNode = /"esm" output format|is a constant/;
 
 /**
  * Compiles a program into one CommonJS script with a source map. For the simulator, the script includes the program's
@@ -13,7 +18,7 @@ export const typeScript: RegExp = /\.[cm]?ts$/;
 export async function bundle(file: string, runtime: "simulator" | "node"): Promise<string> {
   const { build } = await import("esbuild");
   const folder = dirname(file);
-  const { outputFiles, metafile } = await build({
+  const { outputFiles, metafile, warnings } = await build({
     // Importing the program drops its exports, which a script cannot have.
     stdin: { contents: `import ${JSON.stringify(`./${basename(file)}`)}`, resolveDir: folder },
     absWorkingDir: folder,
@@ -41,13 +46,36 @@ export async function bundle(file: string, runtime: "simulator" | "node"): Promi
   }).catch((error: BuildFailure) => {
     const [first] = error.errors ?? [];
     if (first === undefined) throw error;
-    const place = first.location ? `${first.location.file}:${first.location.line}: ` : "";
+    if (isAllowedInNode.test(first.text) && !typeScript.test(file))
+      throw new NeedsNode(describe(first));
     const advice = /resolve "[^.]/.test(first.text)
       ? ". Install the program's packages first."
       : "";
-    throw new InputError(`cannot compile ${file}: ${place}${first.text}${advice}`);
+    throw new InputError(`cannot compile ${file}: ${describe(first)}${advice}`);
   });
-  return `${opening(file, runtime, metafile)} ${outputFiles[0]?.text}`;
+  const script = outputFiles[0]?.text ?? "";
+  refuseOtherDialects(file, script, warnings);
+  return `${opening(file, runtime, metafile)} ${script}`;
+}
+
+/** These programs would crash here although they work with their own tools. */
+function refuseOtherDialects(file: string, script: string, warnings: readonly Message[]): void {
+  const call = warnings.find(({ id }) => id === "call-import-namespace");
+  if (call !== undefined) {
+    throw new InputError(
+      `cannot compile ${file}: ${describe(call)}. Use a default import, or name the output of your compiler.`,
+    );
+  }
+  const other = /\b(Deno|Bun)\.stdin\b/.exec(script)?.[1];
+  if (other !== undefined && !script.includes("process.stdin")) {
+    throw new InputError(
+      `${file} is a program for ${other}. Make it executable, with the first line \`#!/usr/bin/env -S ${other.toLowerCase()} run\`.`,
+    );
+  }
+}
+
+function describe({ location, text }: Message): string {
+  return location === null ? text : `${location.file}:${location.line}: ${text}`;
 }
 
 function opening(file: string, runtime: "simulator" | "node", { inputs }: Metafile): string {

@@ -62,7 +62,7 @@ t.test("a crash names the line of the TypeScript source, and no other", async (t
     "enum A { B }\nfunction fail(a: A) {\n  throw new Error(A[a]);\n}\nsetTimeout(fail, 1, 0);";
   const { ending } = await runGuest((await compile(source, "main.ts"))());
   t.match(ending, { kind: "crash", reason: /^Error: B\n {4}at .*fail \(main.ts:3:9\)$/ });
-  await t.rejects(compile("\nlet let"), { name: "InputError", message: /main.cjs:2: / });
+  await t.rejects(compile("\nlet 1"), { name: "InputError", message: /main.cjs:2: / });
 });
 
 t.test("a restart keeps finished writes, but neither memory nor later writes", async (t) => {
@@ -79,4 +79,21 @@ t.test("time passes while a program polls with immediates", async (t) => {
   const open = await compile(`let polls = 0; (function poll() { polls++; setImmediate(poll); })();
     setTimeout(() => process.exit(polls < 3000 ? 0 : 1), 1000);`);
   t.strictSame((await runGuest(open())).ending, { kind: "exit", code: 0 });
+});
+
+t.test("errors of Node's own modules have no path of this machine", async (t) => {
+  const open = await compile(
+    'try { require("fs").statSync("a") } catch (e) { console.log(e.stack) }',
+  );
+  t.match(
+    (await runGuest(open())).stdout.join(),
+    /^Error: ENOENT: '.data.a'[^/]*main.cjs:1:[^/]*$/,
+  );
+});
+
+t.test("what the bundler cannot translate does not count as a crash", async (t) => {
+  await t.rejects(compile('import * as ok from "assert"; ok(1)', "a.ts"), /default import/);
+  await t.rejects(compile("Deno.stdin.read()", "a.ts"), /a program for Deno/);
+  const sloppy = await compile("with (console) log('real')");
+  t.strictSame((await runGuest(sloppy())).stdout, ["real"]);
 });

@@ -1,14 +1,13 @@
 import { readFileSync } from "node:fs";
 import { posix } from "node:path";
 import type { Readable } from "node:stream";
-import { inspect, types } from "node:util";
 import vm from "node:vm";
 import { createRng } from "../../../interfaces/rng.ts";
 import type { StartGuest } from "../guest.ts";
 import { installGlobals } from "./globals.ts";
 import { createModules } from "./modules.ts";
 import { mainPath } from "./runtime.ts";
-import { bundleName, stackMapper } from "./stacks.ts";
+import { bundleName, stackFormatter } from "./stacks.ts";
 import { ProgramClock } from "./time.ts";
 import { createTimers } from "./timers.ts";
 import { assertCanRunPromises, Turns } from "./turns.ts";
@@ -18,12 +17,10 @@ export function loadJavaScript(file: string): StartGuest {
   const bundle = readFileSync(file, "utf8");
   const wrapped = `[globalThis, function (require, module, __filename, __dirname) { ${bundle}\n}]`;
   const script = new vm.Script(wrapped, { filename: bundleName });
-  const mapStacks = stackMapper(bundle);
-  const describe = (error: unknown): string =>
-    mapStacks(types.isNativeError(error) ? String(error.stack) : `Uncaught ${inspect(error)}`);
+  const formatStack = stackFormatter(bundle);
   return (host) => {
     assertCanRunPromises();
-    const turns = new Turns(host, describe);
+    const turns = new Turns(host, formatStack);
     const clock = new ProgramClock(host.clock);
     const { timers, promises } = createTimers(turns, clock);
     const runtime = { host, turns, clock, timers, rng: createRng(host.seed) };
@@ -32,10 +29,7 @@ export function loadJavaScript(file: string): StartGuest {
     const context = vm.createContext(Reflect.get(vm.constants, "DONT_CONTEXTIFY"));
     const [global, main] = script.runInContext(context);
     installGlobals(global, runtime, require);
-    global.Error.prepareStackTrace = (error: Error, frames: NodeJS.CallSite[]): string => {
-      const own = frames.filter((frame) => frame.getFileName() === bundleName);
-      return mapStacks([Error.prototype.toString.call(error), ...own].join("\n    at "));
-    };
+    global.Error.prepareStackTrace = formatStack;
     const stdin = require("node:process")["stdin"] as Readable;
     turns.run(() => {
       const module: { exports?: Promise<void> } = {};

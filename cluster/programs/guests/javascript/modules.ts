@@ -16,7 +16,7 @@ const requireReal = createRequire(import.meta.url);
 
 /** These modules only compute, so a program gets the real ones. */
 const pure =
-  /^(assert|buffer|constants|events|punycode|querystring|readline|stream|string_decoder|url|util\/types)(\/|$)/;
+  /^(assert|buffer|constants|diagnostics_channel|events|punycode|querystring|readline|stream|string_decoder|url|util\/types)(\/|$)/;
 
 /** Returns a program's `require`, which builds each of Node's modules at its first use. */
 export function createModules(runtime: Runtime, timerPromises: object): Require {

@@ -56,6 +56,8 @@ export function createProcess({ host, turns, clock, rng }: Runtime): ProgramProc
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(clock.now()) }),
     uptime: () => clock.uptimeMs() / 1000,
   });
+  // Libraries such as lodash use `binding` only if it exists.
+  Object.assign(own, { binding: undefined });
   Object.assign(own, { exitCode: undefined, send: undefined, mainModule: undefined });
   return refuseRest(turns, "process.", process, own);
 }

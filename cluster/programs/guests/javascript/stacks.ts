@@ -1,4 +1,5 @@
 import { SourceMap, type SourceMapping } from "node:module";
+import { inspect, types } from "node:util";
 
 /** The name of a bundle in stack frames. */
 export const bundleName = "whitewater-bundle.js";
@@ -6,16 +7,17 @@ export const bundleName = "whitewater-bundle.js";
 const place = new RegExp(`${bundleName}:(\\d+):(\\d+)`);
 const marker = "//# sourceMappingURL=data:application/json;base64,";
 
+export type FormatStack = (error: Error, frames: NodeJS.CallSite[]) => string;
+
 /**
- * Returns a function that makes the stacks in a text name the program's source files. It drops Whitewater's frames, which
- * would make a response that includes a stack depend on the machine.
+ * Returns an `Error.prepareStackTrace` that names the program's source files. It drops Whitewater's frames, which would make
+ * a response that includes a stack depend on the machine.
  */
-export function stackMapper(bundle: string): (text: string) => string {
+export function stackFormatter(bundle: string): FormatStack {
   let map: SourceMap | undefined;
   const mapLine = (line: string): string[] => {
     const found = place.exec(line);
-    if (found === null)
-      return /^\s+at (.*\(|async )?(node:|file:|\/|evalmachine)/.test(line) ? [] : [line];
+    if (found === null) return [];
     const encoded = (): string => bundle.slice(bundle.lastIndexOf(marker) + marker.length);
     map ??= new SourceMap(JSON.parse(Buffer.from(encoded(), "base64").toString()));
     const row = Number(found[1]) - 1;
@@ -24,5 +26,12 @@ export function stackMapper(bundle: string): (text: string) => string {
     const source = `${entry.originalSource}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
     return [line.replace(place, () => source)];
   };
-  return (text) => text.split("\n").flatMap(mapLine).join("\n");
+  return (error, frames) =>
+    [Error.prototype.toString.call(error), ...frames.map(String).flatMap(mapLine)].join(
+      "\n    at ",
+    );
+}
+
+export function describeUncaught(error: unknown): string {
+  return types.isNativeError(error) ? String(error.stack) : `Uncaught ${inspect(error)}`;
 }

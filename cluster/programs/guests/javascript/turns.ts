@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { EventEmitter } from "node:events";
 import type { Ending, Host } from "../guest.ts";
 import { Lines } from "../lines.ts";
+import { describeUncaught, type FormatStack } from "./stacks.ts";
 
 export type Callback = (...args: unknown[]) => unknown;
 
-/** The parts of the real `process` that Node's own modules use on a program's behalf. */
-type Hooks = Record<"nextTick" | "emit" | "emitWarning", unknown>;
+/** The parts of the real `process` and `Error` that Node's own modules use on a program's behalf. */
+type Hooks = Record<"nextTick" | "emit" | "emitWarning" | "formatStack", unknown>;
 const thread = process as unknown as Hooks & { _tickCallback?(): void };
 
 /** Unwinds the stack of a program that has ended. */
@@ -15,6 +16,17 @@ const stopped = Symbol("the program has ended");
 const turnOutputMax = 64 * 1024 * 1024;
 
 let current: { readonly turns: Turns; readonly hooks: Hooks } | null = null;
+
+/** Returns the previous hooks. */
+function install(hooks: Hooks): Hooks {
+  const { nextTick, emit, emitWarning } = thread;
+  const previous = { nextTick, emit, emitWarning, formatStack: Error.prepareStackTrace };
+  thread.nextTick = hooks.nextTick;
+  thread.emit = hooks.emit;
+  thread.emitWarning = hooks.emitWarning;
+  Error.prepareStackTrace = hooks.formatStack as FormatStack;
+  return previous;
+}
 
 /** `_tickCallback` is undocumented, and does nothing inside a microtask. */
 export function assertCanRunPromises(): void {
@@ -30,7 +42,7 @@ export function assertCanRunPromises(): void {
 export function abandonTurn(): Ending | null {
   if (current === null) return null;
   const { turns, hooks } = current;
-  Object.assign(thread, hooks);
+  install(hooks);
   current = null;
   turns.kill();
   return turns.ending;
@@ -49,7 +61,6 @@ export class Turns {
   references = 0;
   isReading: () => boolean = () => false;
   readonly #host: Host;
-  readonly #describe: (error: unknown) => string;
   readonly #lines: Record<1 | 2, Lines>;
   readonly #rejections = new Map<unknown, unknown>();
   readonly #hooks: Hooks;
@@ -60,9 +71,8 @@ export class Turns {
   #isKilled = false;
   #isExiting = false;
 
-  constructor(host: Host, describe: (error: unknown) => string) {
+  constructor(host: Host, formatStack: FormatStack) {
     this.#host = host;
-    this.#describe = describe;
     this.#lines = {
       1: new Lines((line) => this.#isKilled || host.stdout(line)),
       2: new Lines((line) => this.#isKilled || host.stderr(line)),
@@ -72,7 +82,7 @@ export class Turns {
       if (name === "rejectionHandled") this.#rejections.delete(value);
       return true;
     };
-    this.#hooks = { nextTick: this.nextTick, emit, emitWarning: this.warn };
+    this.#hooks = { nextTick: this.nextTick, emit, emitWarning: this.warn, formatStack };
   }
 
   get isAlive(): boolean {
@@ -81,15 +91,14 @@ export class Turns {
 
   run(callback: () => void): void {
     if (!this.isAlive) return;
-    const hooks = { nextTick: thread.nextTick, emit: thread.emit, emitWarning: thread.emitWarning };
+    const hooks = install(this.#hooks);
     current = { turns: this, hooks };
-    Object.assign(thread, this.#hooks);
     try {
       this.#settle(callback);
       if (this.#isDone()) this.#settle(() => this.events.emit("beforeExit", 0));
       if (this.#isDone()) this.#settle(() => this.exit());
     } finally {
-      Object.assign(thread, hooks);
+      install(hooks);
       current = null;
     }
     this.#report();
@@ -195,7 +204,7 @@ export class Turns {
   }
 
   #crash(error: unknown): void {
-    this.ending ??= { kind: "crash", reason: this.#describe(error) };
+    this.ending ??= { kind: "crash", reason: describeUncaught(error) };
   }
 
   #stop(ending: Ending): never {
