@@ -16,6 +16,6 @@ t.test(
       Object.keys(logClasses).filter((name) => (reached[name] ?? 0) < 100),
       [],
     );
-    t.ok((reached["valid"] ?? 0) >= 30_000);
+    t.ok((reached["valid"] ?? 0) >= 25_000);
   },
 );

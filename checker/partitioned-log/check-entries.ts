@@ -25,7 +25,9 @@ export function checkEntries(partition: Partition, found: Violations): void {
   }
   for (const { by, entries } of partition.batches) {
     const own = by.sent === null ? undefined : entries.find(({ message }) => message.send === by);
-    if (own !== undefined) addUncommitted(own, by, "it had not committed that message yet", found);
+    const why =
+      "it had not committed that message yet. If transactions may read their own sends, as in SQL, give `txn` the shape `read-then-write`, which keeps the check for aborted reads";
+    if (own !== undefined) addUncommitted(own, by, why, found);
   }
 }
 

@@ -1,29 +1,47 @@
 import { countWhile } from "../base/numbers.ts";
 import { never } from "../history/operations.ts";
-import { type Group, highest, type Mark, type Partition } from "./log.ts";
+import { type Group, highest, type Listing, type Log, type Mark, type Partition } from "./log.ts";
 import { beginning, written } from "./offsets.ts";
-import { isBelowStart, retentionFor, type Violations, what, who } from "./violations.ts";
+import { mayHaveExpired, retentionFor, type Violations, what, who } from "./violations.ts";
 
 /** Each consumer group receives every message and keeps its commits. Call this after `checkLosses`. */
 export function checkGroups(partition: Partition, found: Violations): void {
-  for (const [name, group] of partition.groups) {
-    if (group.isSubscribed) checkUnion(partition, name, group, found);
+  for (const group of partition.groups.values()) {
+    if (group.isSubscribed) checkUnion(partition, group, found);
     // A member of a shared group acknowledges only its own messages, which need not move the group's offset.
-    if (!found.guarantees.areGroupsShared) checkCommits(partition, name, group, found);
+    if (found.guarantees.areGroupsShared) continue;
+    checkCommits(partition, group, found);
+    checkEnd(partition, group, found);
   }
 }
 
+/** A group that works only after the faults have ended is untested. */
+export function whyGroupsIdle(log: Log): string | null {
+  const partitions = [...log.partitions.values()];
+  const starts = partitions.map(({ finalRead }) => finalRead?.assign.call ?? never);
+  const finalAt = starts.reduce((a, b) => Math.min(a, b), never);
+  if (log.subscribedAt >= finalAt) return null;
+  const isInLoad = ({ by }: Pick<Mark, "by">): boolean => by.type === "ok" && by.call < finalAt;
+  const polls = partitions.flatMap(({ batches }) => batches.filter(({ group }) => group !== null));
+  const commits = partitions.flatMap((one) => [...one.groups.values()].flatMap((g) => g.commits));
+  const hasReceived = polls.some((one) => one.entries.length > 0 && isInLoad(one));
+  const hasCommitted = commits.some((one) => one.offset !== null && isInLoad(one));
+  if (hasReceived && (hasCommitted || !log.triesToCommit)) return null;
+  const lack = hasReceived ? "committed an offset" : "received a message";
+  return `no consumer group ${lack} before the final reads; run for longer, and leave members time to join between faults`;
+}
+
 /** An empty poll proves nothing, because a message may wait for redelivery. Only the committed offset shows that it never comes. */
-function checkUnion(partition: Partition, name: string, group: Group, found: Violations): void {
-  const { received, listings, blindAt } = group;
+function checkUnion(partition: Partition, group: Group, found: Violations): void {
+  const { name, received, listings, blindAt } = group;
   const finished = highest(listings)?.offset ?? beginning;
   const certain = listings.filter(({ by }) => by.return < blindAt).sort(byReturn);
   const rising = records(certain, ({ offset }) => offset);
   for (const message of partition.messages.values()) {
     if (message.proof === null || received[message.id] === 1 || found.lost.has(message)) continue;
     const offset = message.entry?.offset ?? Infinity;
-    if (found.guarantees.hasRetention && isBelowStart(partition, offset)) continue;
     const listing = rising[countWhile(rising.length, (i) => (rising[i] as Mark).offset < offset)];
+    if (found.guarantees.hasRetention && mayHaveExpired(partition, offset, listing?.by)) continue;
     if (offset > finished) {
       // A send that timed out may land after the group has finished.
       const end = partition.finalRead?.bounds?.last ?? Infinity;
@@ -35,36 +53,71 @@ function checkUnion(partition: Partition, name: string, group: Group, found: Vio
       found.add("missed-message", partition, offset, () => ({
         calls: [listing.by, message.send],
         reason: `no member of group ${name} received ${what(message)}, although the group's committed offset reached ${written(listing.offset)}`,
-        allowedBy: retentionFor(partition, offset),
+        allowedBy: retentionFor(partition, offset, listing.by),
+        listing,
       }));
     }
   }
 }
 
 /** A commit may lower the offset, as in Kafka. So a listing is compared with the commit that began last, and with its rivals. */
-function checkCommits(partition: Partition, name: string, group: Group, found: Violations): void {
-  const { commits, listings } = group;
+function checkCommits(partition: Partition, group: Group, found: Violations): void {
+  const { name, commits, listings } = group;
   const acknowledged = commits.filter(
     (one): one is Mark => one.by.type === "ok" && one.offset !== null,
   );
   const latest = records(acknowledged.sort(byReturn), ({ by }) => by.call);
-  for (const { offset, by } of listings) {
+  for (const listing of listings) {
+    const { offset, by } = listing;
     const commit =
       latest[countWhile(latest.length, (i) => (latest[i] as Mark).by.return < by.call) - 1];
     if (commit === undefined || commit.offset <= offset) continue;
-    const explains = (other: Group["commits"][number] | undefined): boolean =>
-      other !== undefined && (other.offset ?? 0) <= offset && other.by.return > commit.by.call;
-    let rivals = countWhile(commits.length, (i) => (commits[i]?.by.call ?? never) < by.return);
-    while (rivals > 0 && !explains(commits[rivals - 1])) rivals--;
-    if (rivals > 0) continue;
+    if (mayHaveFallen(partition, commit, listing)) continue;
     found.add("lost-commit", partition, commit.offset, () => ({
       calls: [by, commit.by],
       reason: `${who(commit.by)} moved group ${name} to offset ${written(commit.offset)} of partition ${partition.key}, but op ${by.index} later found ${offset === beginning ? "no offset" : `offset ${written(offset)}`}`,
       allowedBy: "groups: shared",
+      listing,
     }));
     // Each further case would cost another pass over the commits.
     return;
   }
+}
+
+/** Whether a rival of `commit` set the listed offset, or set a lower one that an automatic commit may have raised. */
+function mayHaveFallen(partition: Partition, commit: Mark, listing: Listing): boolean {
+  const [{ entries, batches }, { offset, by, group }] = [partition, listing];
+  const { commits, blindAt } = group;
+  // An offset in a gap means the same as that of the message before it.
+  const below = countWhile(entries.length, (i) => (entries[i] as Mark).offset <= offset);
+  const floor = entries[below - 1]?.offset ?? beginning;
+  const begun = countWhile(commits.length, (i) => (commits[i]?.by.call ?? never) < by.return);
+  let wasLower = false;
+  for (let i = begun - 1; i >= 0; i--) {
+    const rival = commits[i] as Group["commits"][number];
+    if ((rival.offset ?? 0) > offset || rival.by.return < commit.by.call) continue;
+    if (rival.offset === null || rival.offset >= floor) return true;
+    wasLower = true;
+  }
+  const mayHaveRisen = batches
+    .filter((one) => one.by.return > commit.by.call && one.by.call < by.return)
+    .some((one) => one.group === group && one.entries.some((entry) => entry.offset === floor));
+  return wasLower && (blindAt < by.return || mayHaveRisen);
+}
+
+/** Kafka accepts a commit of any offset, and a deposed leader reports an old end. So every known offset extends the end. */
+function checkEnd(partition: Partition, group: Group, found: Violations): void {
+  const { bounds, entries, batches, key } = partition;
+  if (bounds === null || bounds.last === beginning) return;
+  const listing = highest(group.listings.filter(({ by }) => by.return < bounds.by.call));
+  if (listing === undefined || listing.offset <= bounds.last) return;
+  const known = [...entries, ...group.commits, ...batches.map((one) => ({ offset: one.passed }))];
+  if (known.some(({ offset }) => (offset ?? beginning) >= listing.offset)) return;
+  found.add("phantom-commit", partition, listing.offset, () => ({
+    calls: [listing.by, bounds.by],
+    reason: `${who(listing.by)} found group ${group.name} at offset ${written(listing.offset)}, which nobody committed, although partition ${key} later ended at offset ${written(bounds.last)}`,
+    listing,
+  }));
 }
 
 function byReturn(a: Mark, b: Mark): number {
@@ -72,8 +125,8 @@ function byReturn(a: Mark, b: Mark): number {
 }
 
 /** The marks whose measure exceeds that of all marks before them. */
-function records(marks: readonly Mark[], measure: (mark: Mark) => number | bigint): Mark[] {
-  const kept: Mark[] = [];
+function records<T>(marks: readonly T[], measure: (mark: T) => number | bigint): T[] {
+  const kept: T[] = [];
   for (const mark of marks) {
     const last = kept.at(-1);
     if (last === undefined || measure(mark) > measure(last)) kept.push(mark);

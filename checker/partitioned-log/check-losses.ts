@@ -8,18 +8,18 @@ import {
   type Scan,
 } from "./log.ts";
 import { beginning, written } from "./offsets.ts";
-import { isBelowStart, retentionFor, type Violations, what, who } from "./violations.ts";
+import { mayHaveExpired, retentionFor, type Violations, what, who } from "./violations.ts";
 
 /** The final read holds every message that was known to be committed when it began. */
 export function checkLosses(partition: Partition, log: Log, found: Violations): void {
-  const { finalRead, key } = partition;
+  const { finalRead } = partition;
   const furthest = finalRead === undefined ? furthestRead(partition, log) : undefined;
   for (const message of partition.messages.values()) {
     const { proof, poll, entry } = message;
     if (proof === null || isHeld(message, log)) continue;
     if (
       log.guarantees.hasRetention &&
-      isBelowStart(partition, entry?.offset ?? null) &&
+      mayHaveExpired(partition, entry?.offset ?? null, finalRead?.end) &&
       finalRead
     ) {
       found.note("expired");
@@ -34,19 +34,26 @@ export function checkLosses(partition: Partition, log: Log, found: Violations): 
       found.add("lost-message", partition, entry.offset, () => ({
         calls: [furthest.by, message.send, proof],
         reason: `${who(furthest.by)} reached offset ${written(furthest.offset)}, but no poll received ${proven(message, proof)}`,
-        allowedBy: retentionFor(partition, entry.offset),
+        allowedBy: retentionFor(partition, entry.offset, furthest.by),
       }));
-    } else {
-      const unseen = message.scannedAt > log.quietAt ? "" : `, or saw ${what(message)}`;
-      found.doubt(partition, `no final read reached the end of partition ${key}${unseen}`);
-    }
+    } else found.doubt(partition, whyUnread(message, log));
   }
 }
 
+function whyUnread(message: Message, { unrecorded, quietAt, asksForBounds }: Log): string {
+  if (unrecorded !== null && unrecorded.call > quietAt) {
+    const advice = "If Maelstrom wrote this history, check the history.txt in the same folder";
+    return `the history omits the results of final polls, such as ${who(unrecorded)}. ${advice}`;
+  }
+  if (asksForBounds) return `no final read reached the end of partition ${message.partition.key}`;
+  if (message.poll === null) return `no poll received ${what(message)}`;
+  return `${who(message.poll)} received ${what(message)}, but no final read shows that the log kept it`;
+}
+
 /** Without `offsets`, the known messages are the only measure of a partition's end. */
-function isHeld({ partition: { finalRead }, scannedAt }: Message, log: Log): boolean {
+function isHeld({ partition: { finalRead }, scannedAt, wasReadLate }: Message, log: Log): boolean {
   if (finalRead !== undefined) return scannedAt >= finalRead.assign.call;
-  return !log.asksForBounds && scannedAt > log.quietAt;
+  return !log.asksForBounds && wasReadLate;
 }
 
 /** The offset up to which the polls together must have received everything. */
@@ -83,7 +90,7 @@ function addMissing(message: Message, proof: Call, read: Scan, log: Log, found: 
       calls: [passing?.by ?? end, send, proof],
       reason: `the final read ${isBeyond ? `${ending} ` : ""}lacked ${proven(message, proof)}${rest}`,
       allowedBy:
-        retentionFor(partition, offset) || (mayHaveAborted && "isolation: read-uncommitted"),
+        retentionFor(partition, offset, end) || (mayHaveAborted && "isolation: read-uncommitted"),
     };
   });
 }

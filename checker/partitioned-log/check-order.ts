@@ -1,11 +1,16 @@
 import { countWhile } from "../base/numbers.ts";
-import type { Batch, Entry, Mark, Partition } from "./log.ts";
+import type { Batch, Entry, Log, Mark, Partition } from "./log.ts";
 import { beginning, type Offset, written } from "./offsets.ts";
 import { retentionFor, type Violations, what, who } from "./violations.ts";
 
 /** Each producer's offsets rise, and each consumer receives the committed messages in order, with none left out. */
-export function checkOrder(partition: Partition, found: Violations): void {
+export function checkOrder(partition: Partition, log: Log, found: Violations): void {
   checkSends(partition, found);
+  // The workloads of Jepsen and Maelstrom, which have no `offsets`, require neither of these.
+  if (log.asksForBounds) {
+    checkRealTime(partition, found);
+    checkAssignments(partition, found);
+  }
   const committed = partition.entries.filter(({ message }) => message.proof !== null);
   for (const batch of partition.batches) {
     if (!batch.isSubscribed || !found.guarantees.areGroupsShared)
@@ -30,6 +35,40 @@ function checkSends(partition: Partition, found: Violations): void {
   }
 }
 
+/** A send that began after another was acknowledged gets a higher offset. */
+function checkRealTime(partition: Partition, found: Violations): void {
+  // The send that began last, of those so far and of those at lower offsets.
+  let latest: Mark | undefined;
+  let lower: Mark | undefined;
+  let previous = beginning;
+  for (const { offset, message } of partition.entries) {
+    const { send, reported } = message;
+    if (send?.type !== "ok" || reported !== offset) continue;
+    if (offset > previous) lower = latest;
+    previous = offset;
+    if (send.call > (latest?.by.call ?? -1)) latest = { offset, by: send };
+    const late = lower;
+    // `checkSends` reports the sends of one process.
+    if (late === undefined || late.by.call < send.return || late.by.process === send.process)
+      continue;
+    found.add("send-rewind", partition, late.offset, () => ({
+      calls: [late.by, send],
+      reason: `${who(late.by)} got offset ${written(late.offset)}, although ${what(message, offset)} was acknowledged before it began`,
+    }));
+  }
+}
+
+function checkAssignments(partition: Partition, found: Violations): void {
+  for (const { by, excludedBy, entries } of partition.batches) {
+    const [entry] = entries;
+    if (excludedBy === null || entry === undefined) continue;
+    found.add("unassigned-read", partition, entry.offset, () => ({
+      calls: [by, excludedBy],
+      reason: `${who(by)} received ${what(entry.message, entry.offset)}, although ${who(excludedBy)} did not name that partition`,
+    }));
+  }
+}
+
 function checkBatch(batch: Batch, committed: readonly Entry[], found: Violations): void {
   const { by, from, entries, passed } = batch;
   const countTo = (offset: Offset): number =>
@@ -40,15 +79,22 @@ function checkBatch(batch: Batch, committed: readonly Entry[], found: Violations
   let position = from?.offset;
   let previous = from?.by ?? null;
   // Retention removes the oldest messages, so the last message before a jump is the one to judge.
-  const checkJump = (to: Offset, skipped: Entry | undefined): void => {
+  const checkJump = (to: Offset, skipped: Entry | undefined, isHole = false): void => {
     if (position === undefined || skipped === undefined || skipped.offset <= position) return;
-    const { message, offset } = skipped;
-    if (!found.wasRetained(message.partition, offset, by)) return;
+    const [{ message, offset }, { partition }] = [skipped, skipped.message];
+    if (!found.wasRetained(message.partition, offset, by)) {
+      // JetStream delivers a batch one message at a time, so a hole is unlikely but not impossible.
+      const reason = "inside one batch, which retention explains only if it overtook that poll";
+      const advice = "retain more messages, or call offsets more often";
+      if (isHole)
+        found.doubt(partition, `${who(by)} skipped ${what(message)} ${reason}; ${advice}`);
+      return;
+    }
     const start = position === beginning ? "the beginning" : `offset ${written(position)}`;
     found.add("poll-skip", message.partition, offset, () => ({
       calls: [by, previous, skipped.by],
       reason: `${who(by)} went from ${start} to offset ${written(to)}, and skipped ${what(message, offset)}`,
-      allowedBy: sharing || retentionFor(message.partition, offset),
+      allowedBy: sharing || (!isHole && retentionFor(message.partition, offset, by)),
     }));
   };
   const addRewind = (reached: Offset, { message, offset }: Entry): void =>
@@ -65,7 +111,7 @@ function checkBatch(batch: Batch, committed: readonly Entry[], found: Violations
       below = countBelow(offset);
     }
     if (position !== undefined && offset <= position) addRewind(position, entry);
-    else checkJump(offset, committed[below - 1]);
+    else checkJump(offset, committed[below - 1], entry !== entries[0]);
     position = offset;
     previous = by;
   }

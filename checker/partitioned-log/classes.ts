@@ -43,6 +43,17 @@ export const logClasses = {
     title: "Lost offset commit",
     meaning: "A consumer group's committed offset is lower than an acknowledged commit.",
   },
+  "phantom-commit": {
+    kind: "unordered",
+    title: "Phantom offset commit",
+    meaning:
+      "A consumer group's committed offset lies beyond the end of the partition, where no commit put it.",
+  },
+  "unassigned-read": {
+    kind: "unordered",
+    title: "Unassigned read",
+    meaning: "A consumer received a message from a partition that it had not asked for.",
+  },
   "poll-skip": {
     kind: "unordered",
     title: "Poll skip",
@@ -56,7 +67,7 @@ export const logClasses = {
   "send-rewind": {
     kind: "unordered",
     title: "Send rewind",
-    meaning: "A producer's message did not get a higher offset than its previous message.",
+    meaning: "A message did not get a higher offset than one that was sent before it.",
   },
   "uncommitted-read": {
     kind: "phantom",

@@ -23,6 +23,8 @@ export class Consumer {
   #group: string | null = null;
   readonly #positions = new Map<Partition, Mark>();
   readonly #scans = new Map<Partition, Scan>();
+  /** The last `assign` or `subscribe`, unless it may have failed. */
+  #opening: { readonly by: Call; readonly partitions: ReadonlySet<Partition> } | null = null;
   #sampledStep = -1;
 
   constructor(log: Log) {
@@ -39,7 +41,7 @@ export class Consumer {
     const partitions = keysOf(call, input).map((key) => this.#log.partition(key));
     const { seek = null } = fieldsOf(input);
     const isScan = nameOf(seek) === "beginning";
-    this.reset();
+    this.#open(call, partitions);
     if (call.type !== "ok") return;
     this.#subscribed = this.#group = null;
     this.#log.mayHaveGaps ||= seek !== null && !isScan;
@@ -55,7 +57,8 @@ export class Consumer {
   subscribe(call: Call, input: unknown): void {
     const partitions = keysOf(call, input).map((key) => this.#log.partition(key));
     const group = Array.isArray(input) ? null : groupOf(call, input);
-    this.reset();
+    this.#open(call, partitions);
+    if (group !== null) this.#log.subscribedAt = Math.min(this.#log.subscribedAt, call.call);
     if (call.type !== "ok") return;
     this.#subscribed = partitions;
     this.#group = group;
@@ -66,6 +69,7 @@ export class Consumer {
 
   commit(call: Call, input: unknown): void {
     const [offsets, name] = [commitsOf(call, input), groupOf(call, input)];
+    this.#log.triesToCommit = true;
     if (call.type === "fail") return;
     this.#log.mayHaveGaps = true;
     for (const [key, offset] of offsets) {
@@ -78,23 +82,31 @@ export class Consumer {
 
   offsets(call: Call, partition: Partition, output: unknown): void {
     partition.bounds = boundsOf(call, output);
+    const [{ starts }, { first }] = [partition, partition.bounds];
+    if (first !== null) {
+      while ((starts.at(-1)?.offset ?? -Infinity) >= first) starts.pop();
+      starts.push({ offset: first, by: call });
+    }
     const scan = this.#scans.get(partition);
     if (scan === undefined) return;
     scan.bounds ??= partition.bounds;
     advance(scan, { offset: beginning, by: call });
   }
 
+  /** `result` is undefined if the history omits it. */
   poll(call: Call, result: unknown): void {
+    const isUnrecorded = result === undefined && call.type === "ok";
+    if (isUnrecorded) this.#log.unrecorded = call;
     // A group may rebalance during any poll, even between two polls of one transaction.
-    if (this.#subscribed !== null) this.reset();
-    for (const [key, pairs] of polledOf(call, result)) {
+    if (this.#subscribed !== null || isUnrecorded) this.reset();
+    for (const [key, pairs] of result === undefined ? [] : polledOf(call, result)) {
       if (pairs.length > 0) this.#receive(call, this.#log.partition(keyOf(call, key)), pairs);
     }
-    this.#log.mayHaveGaps ||= call.type !== "ok";
+    this.#log.mayHaveGaps ||= call.type !== "ok" || isUnrecorded;
     if (this.#group === null || call.type === "fail") return;
     for (const partition of this.#subscribed ?? []) {
       const group = partition.group(this.#group);
-      if (call.type === "info") group.blindAt = Math.min(group.blindAt, call.call);
+      if (call.type === "info" || isUnrecorded) group.blindAt = Math.min(group.blindAt, call.call);
       if (call.sent !== null) group.commits.push({ offset: null, by: call });
     }
   }
@@ -110,6 +122,11 @@ export class Consumer {
     }
   }
 
+  #open(by: Call, partitions: readonly Partition[]): void {
+    this.reset();
+    this.#opening = by.type === "ok" ? { by, partitions: new Set(partitions) } : null;
+  }
+
   #receive(by: Call, partition: Partition, pairs: readonly unknown[][]): void {
     const last = pairs.at(-1) ?? [];
     const passed = last.length === 1 ? offsetOf(by, last[0]) : null;
@@ -119,14 +136,19 @@ export class Consumer {
     const scan = by.type === "ok" ? this.#scans.get(partition) : undefined;
     const group = this.#group === null ? null : partition.group(this.#group);
     if (group !== null) group.received = grown(group.received, partition.messages.size);
+    const opening = this.#opening;
+    const isLate =
+      by.type === "ok" && opening?.by.f === "assign" && opening.by.call > this.#log.quietAt;
     for (const { message } of entries) {
+      message.wasReadLate ||= isLate;
       message.poll = earlier(message.poll, by);
       message.scannedAt = Math.max(message.scannedAt, scan?.assign.call ?? -1);
       if (group !== null) group.received[message.id] = 1;
     }
     const from = this.#positions.get(partition);
     const isSubscribed = this.#subscribed !== null;
-    partition.batches.push({ by, from, entries, passed, isSubscribed, scan });
+    const excludedBy = opening === null || opening.partitions.has(partition) ? null : opening.by;
+    partition.batches.push({ by, from, entries, passed, isSubscribed, group, excludedBy, scan });
     const { offset = beginning } = entries.at(-1) ?? from ?? {};
     const position = { offset: passed !== null && passed > offset ? passed : offset, by };
     this.#positions.set(partition, position);

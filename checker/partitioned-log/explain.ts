@@ -3,7 +3,7 @@ import type { Anomaly } from "../contracts/anomaly.ts";
 import type { Story, StoryCell, StoryRow } from "../contracts/story.ts";
 import { logClasses } from "./classes.ts";
 import type { Batch, Call, Entry } from "./log.ts";
-import { ascending, type Offset, written } from "./offsets.ts";
+import { ascending, beginning, type Offset, written } from "./offsets.ts";
 import { label, type Violation, who } from "./violations.ts";
 
 export function explain(violation: Violation): Anomaly {
@@ -22,7 +22,7 @@ export function explain(violation: Violation): Anomaly {
     operation: culprit.index,
     related: related.map(({ index }) => index).sort((a, b) => a - b),
     reason: reason + count + (allowedBy ? ` (\`${allowedBy}\` would allow this)` : ""),
-    ...(wrong.length > 0 && { story: offsetTable(violation, wrong) }),
+    ...(violation.drawn.length > 0 && { story: offsetTable(violation) }),
   };
 }
 
@@ -30,26 +30,31 @@ export function explain(violation: Violation): Anomaly {
 type Column = {
   readonly title: string;
   readonly isCulprit?: boolean;
-  readonly text: (entries: readonly Entry[]) => string;
+  readonly text: (entries: readonly Entry[], offset: Offset) => string;
 };
 
 /** Draws the first and the last affected offsets, with their neighbours, against the operations that saw them. */
-function offsetTable(violation: Violation, wrong: readonly Offset[]): Story {
+function offsetTable(violation: Violation): Story {
+  const wrong = violation.drawn.toSorted(ascending);
   const { entries, key } = violation.partition;
   const columns = columnsOf(violation);
   const blamed = columns.find(({ isCulprit }) => isCulprit) ?? columns[0];
-  const focus = [...wrong.slice(0, 5), ...wrong.slice(-1)];
+  const focus = [...wrong.slice(0, 5), ...wrong.slice(-1), ...violation.drawn.slice(0, 1)];
+  const listed = violation.listing?.offset ?? beginning;
+  if (listed !== beginning) focus.push(listed);
   const at = (offset: Offset): Entry[] => entries.filter((entry) => entry.offset === offset);
   // A duplicate is shown with its original.
   focus.push(...focus.flatMap(at).flatMap(({ message }) => message.entry?.offset ?? []));
-  const offsets = entries.map(({ offset }) => offset).filter((one, i, all) => one !== all[i - 1]);
+  const offsets = [...entries.map(({ offset }) => offset), ...focus]
+    .sort(ascending)
+    .filter((one, i, all) => one !== all[i - 1]);
   const places = focus.map((one) => offsets.indexOf(one)).flatMap((i) => [i - 1, i, i + 1]);
   const shown = [...new Set(places)].filter((i) => i in offsets).sort((a, b) => a - b);
   const rows = shown.flatMap((place, i): StoryRow[] => {
     const offset = offsets[place] as Offset;
     const own = at(offset);
     const cells = columns.map((column): StoryCell | null => {
-      const text = column.text(own);
+      const text = column.text(own, offset);
       if (column === blamed && wrong.includes(offset))
         return { text: text || "not received", mark: "wrong" };
       return text === "" ? null : { text };
@@ -62,16 +67,28 @@ function offsetTable(violation: Violation, wrong: readonly Offset[]): Story {
   return { title, axis: "Offset", columns: columns.map((column) => column.title), rows };
 }
 
-function columnsOf({ partition: { batches, finalRead }, calls }: Violation): Column[] {
+function columnsOf({ partition, calls, name, listing }: Violation): Column[] {
+  const { batches, finalRead } = partition;
   const sent = ({ message, message: { send } }: Entry): string =>
     `${label(message)}: ${send === null ? "never sent" : `op ${send.index} (${send.type})`}`;
   const isFinal = ({ scan }: Batch): boolean => scan !== undefined && scan === finalRead;
   const polls = batches.filter((batch) => !isFinal(batch));
-  const polled = (entry: Entry): string[] => {
-    const all = polls.filter(({ entries }) => entries.includes(entry));
-    const more = all.length > 1 ? ` and ${formatCount(all.length - 1)} more` : "";
-    return all.slice(0, 1).map(({ by }) => `${label(entry.message)}: op ${by.index}${more}`);
+  const group = listing?.group;
+  const polled = (here: readonly Entry[], isMember: boolean): string => {
+    const own = polls.filter((one) => (one.group === group) === isMember);
+    const pollsOf = (entry: Entry): Batch[] => own.filter(({ entries }) => entries.includes(entry));
+    return here.flatMap((entry) => firstOf(label(entry.message), pollsOf(entry))).join("; ");
   };
+  const committed: Column["text"] = (_, at) => {
+    const commits = group?.commits.filter(({ offset }) => offset === at) ?? [];
+    const listings = listing?.offset === at ? [listing] : [];
+    return [...firstOf("commit", commits), ...firstOf("found here", listings)].join("; ");
+  };
+  const isMiss = name === "missed-message";
+  const ofGroup: Column[] | undefined = group && [
+    { title: `Polls of group ${group.name}`, isCulprit: isMiss, text: (all) => polled(all, true) },
+    { title: `Offset of group ${group.name}`, isCulprit: !isMiss, text: committed },
+  ];
   const reader = (title: string, own: readonly Batch[], isCulprit: boolean): Column => ({
     title,
     isCulprit,
@@ -89,8 +106,15 @@ function columnsOf({ partition: { batches, finalRead }, calls }: Violation): Col
   const isFinalWrong = finalRead?.end === calls[0] || final.some(({ by }) => by === calls[0]);
   return [
     { title: "Sends", text: (here) => here.map(sent).join("; ") },
-    { title: "Polls", text: (here) => here.flatMap(polled).join("; ") },
+    { title: group ? "Other polls" : "Polls", text: (here) => polled(here, false) },
+    ...(ofGroup ?? []),
     ...[...new Set(calls)].slice(0, 3).reverse().flatMap(ofCall),
     ...(finalRead === undefined ? [] : [reader("Final read", final, isFinalWrong)]),
   ];
+}
+
+/** `v7: op 12 and 3 more`, or nothing. */
+function firstOf(subject: string, all: readonly { readonly by: Call }[]): string[] {
+  const more = all.length > 1 ? ` and ${formatCount(all.length - 1)} more` : "";
+  return all.slice(0, 1).map(({ by }) => `${subject}: op ${by.index}${more}`);
 }

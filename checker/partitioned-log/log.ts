@@ -39,6 +39,8 @@ export type Message = {
   poll: Call | null;
   /** The start of the latest scan that received it, or -1. */
   scannedAt: number;
+  /** Whether it reached a consumer that was assigned after the last acknowledged send. */
+  wasReadLate: boolean;
   /** The first operation to prove that it is committed, so that the log must keep it. */
   proof: Call | null;
 };
@@ -58,6 +60,9 @@ export type Batch = {
   /** An offset without a message that the consumer passed after the entries. */
   readonly passed: Offset | null;
   readonly isSubscribed: boolean;
+  readonly group: Group | null;
+  /** The `assign` or `subscribe` of the consumer, if that left this partition out. */
+  readonly excludedBy: Call | null;
   readonly scan: Scan | undefined;
 };
 
@@ -75,6 +80,7 @@ export type Scan = {
 
 /** What one consumer group did with one partition. */
 export type Group = {
+  readonly name: string;
   isSubscribed: boolean;
   /** 1 at the `id` of each message that a member received. */
   received: Uint8Array;
@@ -82,9 +88,11 @@ export type Group = {
   blindAt: number;
   /** In call order, without those that failed. A transaction commits an unknown offset, which is null. */
   readonly commits: { readonly offset: Offset | null; readonly by: Call }[];
-  /** The results of `committed`. */
-  readonly listings: Mark[];
+  readonly listings: Listing[];
 };
+
+/** A result of `committed`. */
+export type Listing = Mark & { readonly group: Group };
 
 /** Everything that a history shows about one partition. */
 export class Partition {
@@ -100,6 +108,8 @@ export class Partition {
   readonly positions: Mark[] = [];
   /** The result of the last `offsets`. */
   bounds: Bounds | null = null;
+  /** In call order, each `first` that is below all later ones. */
+  readonly starts: Mark[] = [];
   /** The last scan that began after all acknowledged sends and reached the end. */
   finalRead: Scan | undefined;
   // V8 stores the integer keys of an object in an array, which is far faster than a map.
@@ -121,6 +131,7 @@ export class Partition {
         entry: null,
         poll: null,
         scannedAt: -1,
+        wasReadLate: false,
         proof: null,
       };
       this.messages.set(value, message);
@@ -145,6 +156,7 @@ export class Partition {
 
   group(name: string): Group {
     const group = this.groups.get(name) ?? {
+      name,
       isSubscribed: false,
       received: new Uint8Array(0),
       blindAt: never,
@@ -167,6 +179,11 @@ export class Log {
   asksForBounds: boolean = false;
   /** Whether a consumer can have passed a message without a poll in the history that shows it. */
   mayHaveGaps: boolean;
+  /** The position of the first attempt to join a named group. */
+  subscribedAt: number = never;
+  triesToCommit: boolean = false;
+  /** The last successful poll whose result the history omits. */
+  unrecorded: Call | null = null;
 
   constructor(guarantees: Guarantees) {
     this.guarantees = guarantees;
@@ -189,6 +206,6 @@ export function earlier(a: Call | null, b: Call | null): Call | null {
 }
 
 /** The first mark with the highest offset. */
-export function highest(marks: readonly Mark[]): Mark | undefined {
+export function highest<T extends Mark>(marks: readonly T[]): T | undefined {
   return marks.reduce((best, one) => (one.offset > (best?.offset ?? 0) ? one : best), marks[0]);
 }

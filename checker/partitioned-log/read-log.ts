@@ -109,7 +109,9 @@ function follow(log: Log, consumer: Consumer, { call, table }: Pending, axis: Ti
   const output = isOk ? passingValueAt(table.values, table.output, row) : table.partial?.get(index);
   if (call.sent !== null || f === "poll") {
     const steps =
-      call.sent === null ? [{ polled: isOk ? output : {} }] : completedSteps(call, input, output);
+      call.sent === null
+        ? [{ polled: isOk ? (output ?? null) : {} }]
+        : completedSteps(call, input, output);
     for (const step of steps) {
       if ("key" in step) report(log.partition(step.key).message(step.value), call, step.offset);
       else {
@@ -127,7 +129,8 @@ function follow(log: Log, consumer: Consumer, { call, table }: Pending, axis: Ti
     if (f === "offsets") consumer.offsets(call, partition, output);
     else {
       const offset = offsetOf(call, output ?? beginning);
-      partition.group(groupOf(call, input)).listings.push({ offset, by: call });
+      const group = partition.group(groupOf(call, input));
+      group.listings.push({ offset, by: call, group });
     }
   }
 }

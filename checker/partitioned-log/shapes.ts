@@ -44,7 +44,7 @@ export function stepsOf(call: Call, steps: unknown): Step[] {
   if (!Array.isArray(steps)) refuseShape(call, expected, steps);
   return steps.map((step) => {
     const [f, first, second] = Array.isArray(step) ? step : [];
-    if (nameOf(f) === "poll") return { polled: first ?? {} };
+    if (nameOf(f) === "poll") return { polled: first === null ? {} : first };
     if (nameOf(f) !== "send") refuseShape(call, expected, steps);
     const [offset, value] = Array.isArray(second) && second.length === 2 ? second : [null, second];
     return { key: keyOf(call, first), value: messageOf(call, value), offset };

@@ -1,5 +1,6 @@
+import { countWhile } from "../base/numbers.ts";
 import type { LogClass } from "./classes.ts";
-import type { Call, Guarantees, Message, Partition } from "./log.ts";
+import type { Call, Guarantees, Listing, Mark, Message, Partition } from "./log.ts";
 import { type Offset, written } from "./offsets.ts";
 
 export type Example = {
@@ -8,6 +9,7 @@ export type Example = {
   readonly reason: string;
   /** The option that would allow it. */
   readonly allowedBy?: string | false;
+  readonly listing?: Listing;
 };
 
 /** All violations of one class in one partition, with the first as an example. */
@@ -16,6 +18,8 @@ export type Violation = Example & {
   readonly partition: Partition;
   /** One for each case; null if the offset is unknown. */
   readonly offsets: (Offset | null)[];
+  /** The known offsets, without those of other groups than the example's. */
+  readonly drawn: Offset[];
 };
 
 /** Collects what is wrong with a log, and what the history cannot decide. */
@@ -39,8 +43,11 @@ export class Violations {
       name,
       partition,
       offsets: [],
+      drawn: [],
     };
     violation.offsets.push(offset);
+    const isAlike = !violation.listing || violation.listing.group === describe().listing?.group;
+    if (offset !== null && isAlike) violation.drawn.push(offset);
     this.byClass.set(name, own.set(partition, violation));
   }
 
@@ -54,25 +61,30 @@ export class Violations {
 
   /** Whether retention cannot explain why `by` did not see an offset. Only a start offset from after `by` proves that. */
   wasRetained(partition: Partition, offset: Offset | null, by: Call): boolean {
-    if (!this.guarantees.hasRetention) return true;
-    if (isBelowStart(partition, offset)) return false;
-    const { bounds, key } = partition;
-    if (offset !== null && bounds?.first != null && bounds.by.call > by.return) return true;
+    if (!this.guarantees.hasRetention || isKeptAfter(partition, offset, by)) return true;
+    if (mayHaveExpired(partition, offset, by)) return false;
     const advice = "call offsets after the last poll, and return every offset";
     this.doubt(
       partition,
-      `retention may have removed what ${who(by)} lacks in partition ${key}; ${advice}`,
+      `retention may have removed what ${who(by)} lacks in partition ${partition.key}; ${advice}`,
     );
     return false;
   }
 }
 
-export function isBelowStart({ bounds }: Partition, offset: Offset | null): boolean {
-  return offset !== null && offset < (bounds?.first ?? 0);
+function isKeptAfter({ starts }: Partition, offset: Offset | null, by: Call): boolean {
+  const start = starts[countWhile(starts.length, (i) => (starts[i] as Mark).by.call < by.return)];
+  return offset !== null && start !== undefined && start.offset <= offset;
 }
 
-export function retentionFor(partition: Partition, offset: Offset | null): string | false {
-  return isBelowStart(partition, offset) && "retention: true";
+/** Whether an offset is below the last start offset, and no `offsets` after `by` shows that it was still there. */
+export function mayHaveExpired(partition: Partition, at: Offset | null, by?: Call | null): boolean {
+  if (at === null || at >= (partition.bounds?.first ?? 0)) return false;
+  return !by || !isKeptAfter(partition, at, by);
+}
+
+export function retentionFor(partition: Partition, at: Offset | null, by: Call): string | false {
+  return mayHaveExpired(partition, at, by) && "retention: true";
 }
 
 /** `client 3's poll (op 17)`. */

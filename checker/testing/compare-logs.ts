@@ -20,7 +20,7 @@ export function compareLogs(seeds: number): LogComparison {
     const classes = Object.keys(stats?.["found"] ?? {}).sort();
     for (const name of [verdict, ...classes]) reached[name] = (reached[name] ?? 0) + 1;
     const [got, expected] = [
-      verdict === "unknown" ? verdict : classes.join(),
+      verdict === "unknown" || verdict === "vacuous" ? verdict : classes.join(),
       findingsOf(one).join(),
     ];
     if (got !== expected) differences.push(`seed ${seed}: expected [${expected}], got [${got}]`);

@@ -17,6 +17,9 @@ const rewind = (first: number, last: number) => [
   ...done(9, "assign", { keys: ["k1"], seek: "beginning" }),
   ...done(9, "offsets", undefined, { first, last }),
 ];
+const commit = (offset: number) => done(1, "commit", { group: "g", offsets: { k1: offset } });
+const listed = (offset: number) => done(2, "committed", { group: "g" }, offset);
+const startsAt = (first: number) => done(9, "offsets", undefined, { first, last: 2 });
 const readAll = [...rewind(0, 2), ...poll(9, 0, 1, 2)];
 
 t.test("the classes agree with the reference, and a correct broker is never invalid", async (t) => {
@@ -67,6 +70,78 @@ t.test("only a committed offset proves that a group missed a message", async (t)
   t.match(check([...start, listing]).summary, "1 missed message");
   t.equal(check([...start, lost(1, "poll"), listing]).verdict, "valid");
   t.equal(check([...start, poll(1, 2), lost(3, "send", "v3"), poll(4, 3)]).verdict, "valid");
+});
+
+t.test("groups that work only after the final reads are untested", async (t) => {
+  const [start, all] = [[sends, subscribe(1)], poll(1, 0, 1, 2)];
+
+  t.match(check([...start, readAll, all]), { verdict: "vacuous", summary: "group received" });
+  t.match(check([...start, all, readAll, commit(2)]).summary, "no consumer group committed");
+  t.equal(check([...start, all, commit(2), readAll]).verdict, "valid");
+});
+
+t.test("later retention excuses no earlier skip", async (t) => {
+  const expire = (...steps: Lines[]) =>
+    check([sends, ...steps, rewind(2, 2), poll(9, 2), startsAt(2)], { retention: true });
+
+  t.match(expire(poll(1, 0), poll(1, 2)), { verdict: /^valid/, summary: "excused most messages" });
+  t.match(expire(poll(1, 0), poll(1, 2), startsAt(1)).summary, /^1 poll skip[^`]*$/);
+  t.match(expire(poll(1, 0, 2)), { verdict: "unknown", summary: "inside one batch" });
+  t.match(expire(subscribe(1), poll(1, 2), listed(2), startsAt(0)).summary, "2 missed messages");
+});
+
+t.test("a committed offset needs an explanation, which may be an automatic commit", async (t) => {
+  const after = (...steps: Lines[]) =>
+    check([sends, subscribe(1), poll(1, 0, 1, 2), ...steps, readAll]);
+  const rivals = [subscribe(3), lost(3, "commit", { group: "g", offsets: { k1: 0 } }), commit(2)];
+
+  t.equal(after(listed(2)).verdict, "valid");
+  t.match(after(listed(999)).summary, "1 phantom offset commit");
+  t.equal(after(commit(999), listed(999)).verdict, "valid");
+  t.equal(after(...rivals, listed(0)).verdict, "valid");
+  t.match(after(...rivals, listed(1)).summary, "1 lost offset commit");
+  t.equal(after(...rivals, poll(1, 1), listed(1)).verdict, "valid");
+});
+
+t.test("sends follow real time, and polls follow their assignment", async (t) => {
+  const swapped = [1, 0, 2].flatMap((offset) => done(offset, "send", `v${offset}`, offset));
+  const stray = [...done(1, "assign", { keys: ["k2"] }), ...poll(1, 0)];
+
+  t.match(check([swapped, readAll]).summary, "1 send rewind");
+  t.match(check([sends, stray, readAll]).summary, "1 unassigned read");
+});
+
+t.test("Maelstrom's files omit either the final seek or the final results", async (t) => {
+  const start = [sends, poll(1, 0, 1, 2), done(9, "assign", ["k1"])];
+  const omitted = done(9, "poll", [["poll"]], [["poll"]]);
+
+  t.equal(check([...start, poll(9, 0, 1, 2)]).verdict, "valid");
+  t.match(check(start).summary, "no final read shows that the log kept it");
+  t.match(check([...start, poll(9, 0), omitted, poll(9, 2)]), {
+    verdict: "unknown",
+    summary: /omits the results.*history.txt/,
+  });
+});
+
+t.test("a transaction that reads its own send gets advice", async (t) => {
+  const result = [
+    ["send", "k1", [0, "v0"]],
+    ["poll", { k1: [[0, "v0"]] }],
+  ];
+
+  t.match(
+    check([done(0, "txn", [["send", "k1", "v0"], ["poll"]], result)]).summary,
+    "read-then-write",
+  );
+});
+
+t.test("the table of a missed message separates the group's polls and commits", async (t) => {
+  const steps = [sends, poll(3, 0), subscribe(1), poll(1, 1, 2), commit(2), listed(2)];
+  const story = check(steps).anomalies[0]?.story;
+
+  t.same(story?.columns, ["Sends", "Other polls", "Polls of group g", "Offset of group g"]);
+  t.same(story?.rows[0]?.cells[2], { text: "not received", mark: "wrong" });
+  t.same(story?.rows[2]?.cells[3], { text: "commit: op 12; found here: op 14" });
 });
 
 t.test("the plots show the lag and the unseen messages", async (t) => {

@@ -7,7 +7,7 @@ import { jepsenDebugFunction } from "../../formats/log-lines.ts";
 import type { Operations } from "../../history/operations.ts";
 import { checkCycles } from "../../partitioned-log/check-cycles.ts";
 import { checkEntries } from "../../partitioned-log/check-entries.ts";
-import { checkGroups } from "../../partitioned-log/check-groups.ts";
+import { checkGroups, whyGroupsIdle } from "../../partitioned-log/check-groups.ts";
 import { checkLosses } from "../../partitioned-log/check-losses.ts";
 import { checkOrder } from "../../partitioned-log/check-order.ts";
 import { type LogClass, logClasses } from "../../partitioned-log/classes.ts";
@@ -26,7 +26,7 @@ const reads = ["poll", "assign", "subscribe", "commit", "crash", ...queries];
  * Checks a log with offsets, partitions and consumer groups, such as Kafka's, in O(n log n). `docs/partitioned-logs.md` has the
  * definition.
  *
- * `unknown`: a final read or a consumer group did not reach the end. `vacuous`: no message was polled.
+ * `unknown`: a final read or a consumer group did not reach the end. `vacuous`: no message was polled, or the groups were idle.
  */
 export const checker: Checker = columnChecker({
   name: "partitioned-log",
@@ -74,7 +74,7 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   const found = new Violations(guarantees);
   for (const partition of log.partitions.values()) {
     checkEntries(partition, found);
-    checkOrder(partition, found);
+    checkOrder(partition, log, found);
     checkLosses(partition, log, found);
     checkGroups(partition, found);
   }
@@ -93,7 +93,8 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   return { ...conclude(log, found), accounting, plots: plotsOf(log, axis) };
 }
 
-function conclude({ partitions }: Log, found: Violations): CheckResult {
+function conclude(log: Log, found: Violations): CheckResult {
+  const { partitions } = log;
   const stats = { partitions: partitions.size, acknowledged: 0, polled: 0, ...found.notes };
   for (const { messages } of partitions.values()) {
     for (const { send, poll } of messages.values()) {
@@ -108,11 +109,13 @@ function conclude({ partitions }: Log, found: Violations): CheckResult {
     const summary = `${formatCount(found.doubts.size)} of ${plural(partitions.size, "partition")} undecided: ${doubt}`;
     return { verdict: "unknown", summary, ...common };
   }
-  if (stats.polled === 0)
-    return { verdict: "vacuous", summary: "no message was polled", ...common };
+  const idle = stats.polled === 0 ? "no message was polled" : whyGroupsIdle(log);
+  if (idle !== null) return { verdict: "vacuous", summary: idle, ...common };
   const notes = Object.entries(found.notes).map(
     ([name, count]) => `; ${noteTexts[name]}: ${formatCount(count)}`,
   );
+  if ((found.notes["expired"] ?? 0) > stats.acknowledged / 2)
+    notes.push("; retention excused most messages, so their durability was not tested");
   const summary = `${plural(stats.polled, "message")} in ${plural(partitions.size, "partition")} polled correctly${notes.join("")}`;
   return { verdict: "valid", summary, ...common };
 }

@@ -14,6 +14,8 @@ export const defects = [
   "rewind",
   "forget",
   "expire",
+  "overshoot",
+  "stray",
 ] as const;
 type Defect = (typeof defects)[number];
 
@@ -23,7 +25,7 @@ type Partition = { stored: Stored[]; first: number; next: number; committed: num
 type Consumer = { readonly isMember: boolean; readonly positions: Map<string, number> };
 type Ending = "ok" | "fail" | "info";
 
-const keys = ["a", "b"];
+export const keys: readonly string[] = ["a", "b"];
 const group = "g";
 
 /** A small history of a log that keeps the guarantees in `options`, except for its defect. */
@@ -222,7 +224,8 @@ class Broker {
       isMember || seek === null ? committed : seek === "end" ? next - 1 : -1;
     const positions = new Map(keys.map((key) => [key, startOf(this.#at(key))]));
     this.#consumers.set(process, { isMember, positions });
-    const value = isMember ? { keys, group } : { keys, seek };
+    const named = seek !== "beginning" && this.#defect === "stray" ? keys.slice(1) : keys;
+    const value = isMember ? { keys, group } : { keys: named, seek };
     return { f: isMember ? "subscribe" : "assign", value, complete: () => ({ type: "ok" }) };
   }
 
@@ -238,7 +241,10 @@ class Broker {
   }
 
   #committed(key: string): Planned {
-    const listed = () => this.#at(key).committed - (this.#strikes("forget") ? 2 : 0);
+    const listed = () =>
+      this.#at(key).committed -
+      (this.#strikes("forget") ? 2 : 0) +
+      (this.#defect === "overshoot" ? 3 : 0);
     const complete = () => this.#end("ok", () => this.#shown(listed()));
     return { f: "committed", key, value: { group }, complete };
   }

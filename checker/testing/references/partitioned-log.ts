@@ -3,7 +3,7 @@ import type { CheckOptions } from "../../contracts/checker.ts";
 import type { Random } from "../random.ts";
 import type { Case, Reference } from "../reference.ts";
 import { type Call, callsOf } from "./calls.ts";
-import { defects, simulateLog } from "./log-broker.ts";
+import { defects, keys, simulateLog } from "./log-broker.ts";
 
 export const reference: Reference = {
   generate(random) {
@@ -11,7 +11,7 @@ export const reference: Reference = {
     const defect = random.chance(0.2) ? null : random.pick(defects);
     return { options, ops: simulateLog(random, options, defect) };
   },
-  holds: (one) => findingsOf(one).every((name) => name === "unknown"),
+  holds: (one) => findingsOf(one).every((name) => name === "unknown" || name === "vacuous"),
   isUndecided: (one) => findingsOf(one).join() === "unknown",
 };
 
@@ -24,9 +24,11 @@ export function randomGuarantees(random: Random): CheckOptions {
   };
 }
 
-/** The sorted classes of a history's anomalies; only "unknown" if it has none and is undecided. */
+/** The sorted classes of a history's anomalies; if it has none, its verdict unless that is valid. */
 export function findingsOf(one: Case): string[] {
-  const found = new Set(new Definition(one).findings());
+  const definition = new Definition(one);
+  const found = new Set(definition.findings());
+  if (found.size === 0 && definition.isVacuous()) return ["vacuous"];
   if (found.size > 1) found.delete("unknown");
   return [...found].sort();
 }
@@ -47,9 +49,13 @@ function stepsOf({ f, key, input, output }: Call): unknown[][] {
 
 const isSame = (a: Fact, b: Fact): boolean => a.key === b.key && a.value === b.value;
 const polls = (call: Call): boolean => stepsOf(call).some(([f]) => f === "poll");
+const names = (call: Call | undefined, key: string): boolean =>
+  (fieldsOf(call?.input)["keys"] as string[]).includes(key);
+const commitIn = ({ input }: Call, key: string): number =>
+  numberOf(fieldsOf(fieldsOf(input)["offsets"])[key]);
 const isScan = (call?: Call): call is Call => fieldsOf(call?.input)["seek"] === "beginning";
 
-/** States each rule as a search over all facts. It relies on the broker's single group, and on consumers that read every partition. */
+/** States each rule as a search over all facts. It relies on the broker's single group, and on members that read every partition. */
 class Definition {
   readonly calls: Call[];
   readonly options: CheckOptions;
@@ -105,8 +111,37 @@ class Definition {
     }
     if (!this.options["groups"] && this.all("committed").some((one) => this.losesCommit(one)))
       yield "lost-commit";
+    if (!this.options["groups"] && this.all("committed").some((one) => this.isBeyondEnd(one)))
+      yield "phantom-commit";
+    if (this.all("offsets").length > 0) yield* this.beyondJepsen();
     if (this.isReadCommitted && this.calls.some((call) => this.closesCycle([call])))
       yield "read-cycle";
+  }
+
+  *beyondJepsen(): Generator<string> {
+    const acknowledged = this.sends.filter(({ call }) => call.type === "ok");
+    for (const a of acknowledged) {
+      if (
+        acknowledged.some(
+          (b) => a.key === b.key && a.call.end < b.call.start && a.offset > b.offset,
+        )
+      )
+        yield "send-rewind";
+    }
+    if (this.receipts.some(({ call, key }) => !names(this.openingOf(call), key)))
+      yield "unassigned-read";
+  }
+
+  isVacuous(): boolean {
+    const finalAt = Math.min(...keys.map((key) => this.finalRead(key)?.assign.start ?? Infinity));
+    const isEarly = ({ type, start }: Call) => type === "ok" && start < finalAt;
+    if (!this.all("subscribe").some(isEarly)) return this.receipts.length === 0;
+    if (!this.receipts.some(({ call }) => isEarly(call) && this.isMember(call))) return true;
+    const commits = this.calls.filter(({ f }) => f === "commit");
+    return (
+      commits.length > 0 &&
+      !commits.some((one) => isEarly(one) && keys.some((key) => commitIn(one, key) >= 0))
+    );
   }
 
   all(f: string, key?: string): Call[] {
@@ -135,8 +170,12 @@ class Definition {
     );
   }
 
+  openingOf(call: Call): Call | undefined {
+    return this.before(call, ({ f }) => f === "assign" || f === "subscribe");
+  }
+
   isMember(call: Call): boolean {
-    return this.before(call, ({ f }) => f === "assign" || f === "subscribe")?.f === "subscribe";
+    return this.openingOf(call)?.f === "subscribe";
   }
 
   resetOf(call: Call): Call | undefined {
@@ -154,16 +193,25 @@ class Definition {
     else if (send.type === "fail" && this.isReadCommitted) yield "uncommitted-read";
   }
 
-  hasExpired(key: string, offset: number): boolean {
+  isKept(key: string, offset: number, by?: Call): boolean {
+    const later = this.all("offsets", key).filter(({ start }) => by && start > by.end);
+    return (
+      offset < Infinity && later.some(({ output }) => numberOf(fieldsOf(output)["first"]) <= offset)
+    );
+  }
+
+  hasExpired(key: string, offset: number, by?: Call): boolean {
     const { first } = fieldsOf(this.all("offsets", key).at(-1)?.output);
-    return this.options["retention"] === true && offset < numberOf(first);
+    return (
+      this.options["retention"] === true &&
+      offset < numberOf(first) &&
+      !this.isKept(key, offset, by)
+    );
   }
 
   *unlessExpired(name: string, key: string, offset: number, by: Call): Generator<string> {
-    if (this.hasExpired(key, offset)) return;
-    const isKept =
-      offset < Infinity && this.all("offsets", key).some(({ start }) => start > by.end);
-    yield isKept || !this.options["retention"] ? name : "unknown";
+    if (this.hasExpired(key, offset, by)) return;
+    yield this.isKept(key, offset, by) || !this.options["retention"] ? name : "unknown";
   }
 
   *order(move: Fact): Generator<string> {
@@ -178,11 +226,15 @@ class Definition {
       if (isOwn && one.key === key && !(one.value === undefined && one.offset < position))
         position = one.offset;
     }
+    const isInside =
+      value !== undefined &&
+      move !== this.moves.find((one) => one.call === call && one.step === step && one.key === key);
     if (value !== undefined && offset <= position) yield "poll-rewind";
     for (const one of this.placed.filter((other) => other.key === key && other.offset > position)) {
       const isPassed = value === undefined ? one.offset <= offset : one.offset < offset;
       if (isPassed && this.committed.some((send) => isSame(send, one))) {
         yield* this.unlessExpired("poll-skip", key, one.offset, call);
+        if (isInside) yield "unknown";
       }
     }
   }
@@ -223,12 +275,14 @@ class Definition {
   }
 
   isHeld(send: Fact): boolean {
-    const since =
-      this.finalRead(send.key)?.assign.start ?? (this.all("offsets").length > 0 ? Infinity : 0);
+    const since = this.finalRead(send.key)?.assign.start ?? Infinity;
     return this.receipts
       .filter((one) => isSame(one, send) && one.call.type === "ok")
-      .map(({ call }) => this.resetOf(call))
-      .some((assign) => isScan(assign) && this.isFinal(assign) && assign.start >= since);
+      .some(({ call }) => {
+        const [opening, reset] = [this.openingOf(call), this.resetOf(call)];
+        if (this.all("offsets").length > 0) return isScan(reset) && reset.start >= since;
+        return opening?.f === "assign" && this.isFinal(opening);
+      });
   }
 
   *loss(send: Fact): Generator<string> {
@@ -241,14 +295,15 @@ class Definition {
       const isPartial = this.sends.some((one) => one.call === send.call && this.isHeld(one));
       const name = wasPolled || offset <= read.reached ? "lost-message" : "unseen-message";
       const mayBeRetry = Number.isNaN(send.offset) && this.options["delivery"];
-      const original = mayBeRetry && !this.hasExpired(send.key, offset) ? Infinity : offset;
+      const original =
+        mayBeRetry && !this.hasExpired(send.key, offset, read.end) ? Infinity : offset;
       yield* this.unlessExpired(
         isPartial ? "partial-transaction" : name,
         send.key,
         original,
         read.end,
       );
-    } else if (!wasPolled && !this.hasExpired(send.key, offset)) yield "unknown";
+    } else if (!wasPolled && !this.hasExpired(send.key, offset, read.end)) yield "unknown";
   }
 
   wasPassed(key: string, offset: number): boolean {
@@ -264,14 +319,14 @@ class Definition {
 
   *union(send: Fact): Generator<string> {
     const offset = this.offsetOf(send);
-    if (this.all("subscribe").length === 0 || this.hasExpired(send.key, offset)) return;
+    if (this.all("subscribe").length === 0) return;
     if (this.receipts.some((one) => isSame(one, send) && this.isMember(one.call))) return;
     const blind = this.calls.filter(
       (call) => call.type === "info" && polls(call) && this.isMember(call),
     );
     const past = this.all("committed", send.key).filter(({ output }) => numberOf(output) >= offset);
     const isLate = send.call.type !== "ok" && offset > (this.finalRead(send.key)?.last ?? Infinity);
-    if (past.length === 0 && !isLate) yield "unknown";
+    if (past.length === 0 && !isLate && !this.hasExpired(send.key, offset)) yield "unknown";
     for (const listing of past.filter(({ end }) => blind.every(({ start }) => start > end))) {
       yield* this.unlessExpired("missed-message", send.key, offset, listing);
     }
@@ -279,18 +334,41 @@ class Definition {
 
   losesCommit({ key = "", output, start, end }: Call): boolean {
     const listed = numberOf(output, -1);
-    const offsetOf = (call: Call) =>
-      call.f === "txn" && polls(call) && this.isMember(call)
-        ? 0
-        : numberOf(fieldsOf(fieldsOf(call.input)["offsets"])[key]);
-    const lowering = this.calls.filter(
-      (one) => one.type !== "fail" && one.start < end && offsetOf(one) <= listed,
-    );
-    return this.all("commit").some(
-      (commit) =>
-        commit.end < start &&
-        offsetOf(commit) > listed &&
-        lowering.every((one) => one.end < commit.start),
+    const below = this.placed.filter((one) => one.key === key && one.offset <= listed);
+    const floor = Math.max(-1, ...below.map(({ offset }) => offset));
+    const isGroupPoll = (call: Call) => polls(call) && this.isMember(call);
+    return this.all("commit").some((commit) => {
+      if (!(commit.end < start && commitIn(commit, key) > listed)) return false;
+      const between = this.calls.filter((one) => one.start < end && one.end > commit.start);
+      const rivals = between.filter(({ type }) => type !== "fail");
+      if (listed >= 0 && rivals.some((one) => one.f === "txn" && isGroupPoll(one))) return false;
+      const mayRise = between
+        .filter(isGroupPoll)
+        .some(
+          (call) =>
+            call.type === "info" ||
+            this.receipts.some(
+              (one) => one.call === call && one.key === key && one.offset === floor,
+            ),
+        );
+      return !rivals
+        .map((one) => commitIn(one, key))
+        .some((offset) => offset <= listed && (mayRise || offset >= floor));
+    });
+  }
+
+  isBeyondEnd({ key = "", output, end }: Call): boolean {
+    const bounds = this.all("offsets", key).findLast(({ start }) => start > end);
+    const { first, last } = fieldsOf(bounds?.output);
+    const known = [
+      numberOf(last),
+      ...[...this.placed, ...this.moves]
+        .filter((one) => one.key === key)
+        .map(({ offset }) => offset),
+      ...this.calls.filter(({ type }) => type !== "fail").map((one) => commitIn(one, key)),
+    ];
+    return (
+      numberOf(first) <= numberOf(last) && !known.some((offset) => offset >= numberOf(output, -1))
     );
   }
 

@@ -66,7 +66,9 @@ function check({ placeOf, model, checkOptions }: System, ops: readonly Op[], f?:
   try {
     // A copy, because checkers cache what they derive from an array.
     const result = checkers[model]?.check([...ops], checkOptions, budget);
-    if (f === undefined ? result?.verdict === "valid" : result?.verdict !== "invalid") return;
+    // The group polls only in the final reads, so a correct system is `vacuous` here.
+    const isComplete = result?.verdict !== "unknown" && Number(result?.stats?.["polled"]) > 0;
+    if (result?.verdict !== "invalid" && (f !== undefined || isComplete)) return;
     problem = result?.summary;
   } catch (error) {
     problem = messageOf(error);

@@ -11,11 +11,14 @@ const keysPerConsumerMax = 3;
 
 /**
  * The `partitioned-log` model. An operation that cannot run yet is replaced by the one that it needs: a commit by a poll, and a
- * poll by `assign` or `subscribe`.
+ * poll by `assign` or `subscribe`. A member that must stay polls instead of leaving.
  */
 export function createLog({ rng, uniqueValue, drawKey, functions }: Draws): ModelGenerator {
   const consumers = new LogConsumers();
   const openers = ["assign", "subscribe"].filter((f) => functions.includes(f));
+  const canPoll = functions.includes("poll");
+  /** The current process of each thread. */
+  const processes = new Map<number, number>();
 
   function keysFrom(first: string, count: number, operation: OperationSpec): string[] {
     return [first, ...Array.from({ length: count - 1 }, () => drawKey(operation))];
@@ -25,9 +28,13 @@ export function createLog({ rng, uniqueValue, drawKey, functions }: Draws): Mode
     const keys = [...new Set(keysFrom(key, rng.int(1, keysPerConsumerMax), operation))];
     const asked = openers.includes(operation.f) ? [operation.f] : openers;
     const f = asked.length === 0 ? "assign" : rng.pick(asked);
-    if (f === "subscribe") return { f, value: { keys, group: rng.pick(groups) } };
+    // Otherwise slow joins would soon occupy every client.
+    const hasRoom =
+      [...processes.values()].filter((one) => consumers.mustStay(one)).length < processes.size / 2;
+    if (f === "subscribe" && (hasRoom || !openers.includes("assign")))
+      return { f, value: { keys, group: rng.pick(groups) } };
     // Most consumers follow the end, where a failover may take back what they have seen.
-    return { f, value: { keys, seek: rng.chance(1, 4) ? "beginning" : "end" } };
+    return { f: "assign", value: { keys, seek: rng.chance(1, 4) ? "beginning" : "end" } };
   }
 
   function transaction(operation: OperationSpec, first: string): Invocation {
@@ -40,14 +47,20 @@ export function createLog({ rng, uniqueValue, drawKey, functions }: Draws): Mode
   }
 
   return {
-    build(operation, key, { process }) {
+    build(operation, key, { process, thread }) {
+      processes.set(thread, process);
       const { f, shape } = operation;
       if (f === "send") return { f, key, value: uniqueValue() };
       if (f === "offsets") return { f, key };
       if (f === "committed") return { f, key, value: { group: rng.pick(groups) } };
+      if ((f === "crash" || openers.includes(f)) && consumers.mustStay(process))
+        return { f: "poll" };
       if (f === "crash") return { f };
       const lacksConsumer = !consumers.has(process) && shape !== "write";
       if (lacksConsumer || openers.includes(f)) return open(operation, key);
+      // The abort of a transaction with a poll would end the subscription.
+      if (f === "txn" && shape !== "read" && consumers.isJoining(process) && canPoll)
+        return transaction({ ...operation, shape: "write" }, key);
       if (f === "txn") return transaction(operation, key);
       return (f === "commit" && consumers.commitOf(process)) || { f: "poll" };
     },
