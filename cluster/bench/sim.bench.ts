@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { messageOf } from "porcupine-ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import { projectRoot } from "../interfaces/project.ts";
@@ -8,16 +9,21 @@ import type { SimSummary } from "../run/execute/sim-summary.ts";
 import { createPlan } from "../simulator/sim-plan.ts";
 import { runSeed } from "../simulator/sweep/run-seed.ts";
 import { summarize } from "../simulator/sweep/summary.ts";
+import { programSpeed } from "./program-speed.ts";
 
 // Measures a sweep of the default workload on one core, with Raft's invariants checked at every record, and whether its
 // clusters make progress. Arguments: runs to measure (default 100), and runs of the memory test (default 300). Reports CPU
-// time as well as wall time, because the machine may have other work.
+// time as well as wall time, because the machine may have other work. With 0 runs, it measures only users' programs.
 
 const [runs = 100, memoryRuns = 300] = process.argv.slice(2).map(Number);
 const warmUpRuns = 30;
 const registries = await loadRegistries();
 const file = join(projectRoot, "workloads", "sim-default.yaml");
 const workload = loadWorkload({ file, text: readFileSync(file, "utf8"), registries });
+
+// These come first, so that the peak memory is theirs.
+await measurePrograms();
+if (runs === 0) process.exit();
 
 const sweep = await measure(workload, runs);
 const { summary } = sweep;
@@ -41,6 +47,21 @@ const checkedASecond = Math.round(full.summary.opsChecked / full.wallSeconds);
 print("full load: checked operations per second", checkedASecond, "at least 20000");
 
 await measureMemory();
+
+async function measurePrograms(): Promise<void> {
+  const javascript = join(projectRoot, "cluster/cli/templates/broadcast.mjs");
+  const go = join(projectRoot, "cluster/bench/go-broadcast");
+  const what = "broadcast, virtual seconds per CPU second";
+  print(`JavaScript ${what}`, await programSpeed(javascript, 5, 30), "at least 200");
+  try {
+    print(`Go ${what}`, await programSpeed(go, 5, 10), "at least 25");
+    await programSpeed(go, 25, 1);
+    const megabytes = Math.round(process.resourceUsage().maxRSS / 1024);
+    print("peak memory with 25 Go nodes, MB", megabytes, "at most 1024");
+  } catch (error) {
+    print("Go was not measured", messageOf(error));
+  }
+}
 
 async function measureMemory(): Promise<void> {
   const plan = createPlan({ workload, bug: null }, registries);

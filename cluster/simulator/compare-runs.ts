@@ -67,9 +67,9 @@ export class Comparison {
   }
 }
 
-/** A user's program may run in real time, and a watchdog's `unknown` depends on real time too. */
+/** A user's program may run in real time, or may have been stopped because it would never end. */
 export function isRepeatable({ host }: SimPlan, checks: readonly CheckerResult[] = []): boolean {
-  return !host?.isRealTime && !checks.some(({ stats }) => stats?.["dependsOnRealTime"]);
+  return !host?.isRealTime && !checks.some(({ stats }) => stats?.["isRunaway"]);
 }
 
 /** Runs the seed again for the comparison, and keeps nothing else of that run. */

@@ -20,6 +20,8 @@ export type HostedRequest = {
   readonly seed: number;
   /** The world is created after `open`, and before any node starts. */
   readonly world: () => Pick<World, "now" | "after">;
+  readonly isInterrupted?: () => boolean;
+  readonly onProgress: ((line: string) => void) | null;
   /** Receives the lines of the message log. */
   readonly traffic: ((line: string) => void) | undefined;
 };

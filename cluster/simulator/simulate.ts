@@ -104,10 +104,10 @@ const steadyMs = 1500;
  * The same simulation gives the same history and traces, byte for byte.
  */
 export function simulate(simulation: Simulation): Simulated {
-  const { host, workload, seed, output } = simulation;
+  const { host, output } = simulation;
   if (host === undefined) return simulateIn(createWorld, simulation);
   let world: World;
-  const hosted = host.open({ workload, seed, world: () => world, traffic: output?.traffic });
+  const hosted = host.open({ ...simulation, world: () => world, traffic: output?.traffic });
   const { program, generator, pace } = hosted;
   const createPaced: typeof createWorld = (options) => {
     world = createWorld({ ...options, pace });

@@ -1,23 +1,31 @@
 import type { Capability } from "../../interfaces/control.ts";
 
 /** The entry of a schedule for each name in `--nemesis` and `survives`. Maelstrom has only the first. */
-const entries: Readonly<Record<string, (nodes: number) => object | false>> = {
+const entries: Readonly<
+  Record<string, (nodes: number, names: readonly string[]) => object | false>
+> = {
   partition: (nodes) =>
     nodes > 1 && {
       fault: "partition",
       shape: ["isolate", "halves", ...(nodes > 3 ? ["majorities-ring"] : [])],
     },
   "one-way": (nodes) => nodes > 1 && { fault: "partition", shape: "one-way" },
-  loss: (nodes) =>
-    nodes > 1 && { fault: "lossy-links", nodes: "all", loss: "5%..40%", duplicates: "0%" },
-  duplicate: (nodes) =>
-    nodes > 1 && { fault: "lossy-links", nodes: "all", loss: "0%", duplicates: "5%..40%" },
+  loss: lossyLinks,
+  duplicate: (nodes, names) => !names.includes("loss") && lossyLinks(nodes, names),
   delay: (nodes) => nodes > 1 && { fault: "slow-links", nodes: "all", delayUpTo: "10ms..2s" },
   late: (nodes) => nodes > 1 && { fault: "late-messages", withhold: "0%" },
   pause: () => ({ fault: "pause", nodes: "random" }),
   clock: () => ({ fault: "clock", nodes: "random", offset: "-10s..10s" }),
   kill: () => ({ fault: "kill", nodes: ["random", "random", "all"] }),
 };
+
+/** One entry covers both names, because a link can have only one such fault at a time. */
+function lossyLinks(nodes: number, names: readonly string[]): object | false {
+  const [loss, duplicates] = ["loss", "duplicate"].map((name) =>
+    names.includes(name) ? "5%..40%" : "0%",
+  );
+  return nodes > 1 && { fault: "lossy-links", nodes: "all", loss, duplicates };
+}
 
 export const faultNames: readonly string[] = Object.keys(entries);
 
@@ -40,7 +48,7 @@ export function scheduleOf(names: readonly string[], nodes: number, intervalMs: 
   const around = (factor: number): string =>
     `${Math.ceil((factor - 0.5) * intervalMs)}ms..${Math.ceil((factor + 0.5) * intervalMs)}ms`;
   const faults = names
-    .flatMap((name) => entries[name]?.(nodes) || [])
+    .flatMap((name) => entries[name]?.(nodes, names) || [])
     .map((entry) => ({ ...entry, every: around(2), for: around(1) }));
   return { quiet: { first: "0s", last: "0s" }, overlap: faults.length > 1, faults };
 }

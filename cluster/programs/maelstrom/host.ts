@@ -30,12 +30,11 @@ import { neighboursOf } from "./topologies.ts";
 import { finding, outcome } from "./verdict/evidence.ts";
 import { judge } from "./verdict/judge.ts";
 
-/** Programs take no virtual time, so messages must take some, or requests would never overlap. */
-const delayMinUs = 500;
 /** Maelstrom's limit, and a longer one for real processes on a busy machine. */
 const setupMs = { virtual: 10_000, real: 25_000 };
 /** A program whose messages multiply would otherwise fill the memory. */
 const messagesPerSecondMax = 300_000;
+const messagesPerProgress = 50_000;
 const lastLinesMax = 200;
 
 /** Loads a program into this thread. */
@@ -55,7 +54,15 @@ export function openHost(prepared: PreparedProgram): {
   };
 }
 
-function backgroundOf({ latency, latencyDistribution }: Config): BackgroundFaults {
+/** Several times the messages per second that flooding every link would need. Only real CPUs slow down an endless exchange. */
+function stormOf({ nodes, ratePerSecond = Infinity }: HostedRequest["workload"]): number {
+  return Math.min(messagesPerSecondMax, 30_000 + ratePerSecond * (100 + 4 * nodes * nodes));
+}
+
+function backgroundOf({ workload, latency, latencyDistribution }: Config): BackgroundFaults {
+  // Programs take no virtual time, so messages must take some, or requests would never overlap.
+  // A final poll may read ten thousand messages from a service, one by one, and has 5 s for that.
+  const delayMinUs = workload === "kafka" ? 100 : 500;
   const meanUs = parseDurationMs(latency) * 1000;
   const constantUs = Math.max(delayMinUs, meanUs);
   const delays = {
@@ -79,10 +86,12 @@ class MaelstromRun implements HostedRun {
   readonly #guests: Guests;
   readonly #nodes: readonly NodeName[];
   readonly #nowNs: () => number;
+  readonly #request: HostedRequest;
   readonly #log: TrafficLog | undefined;
   readonly #router: Router;
   readonly #data = new Map<NodeName, DataDirectory>();
   #second = { endNs: 0, messages: 0 };
+  #lines = 0;
   #stop: CheckerResult | null = null;
   #error: ClusterError | null = null;
 
@@ -93,6 +102,7 @@ class MaelstromRun implements HostedRun {
     const { network } = backgroundOf(config);
     this.#system = system;
     this.#guests = guests;
+    this.#request = request;
     this.#nodes = nodeNames(workload.nodes, config);
     this.#nowNs = () => world().now();
     this.#log = traffic && new TrafficLog(traffic, this.#nowNs);
@@ -113,6 +123,7 @@ class MaelstromRun implements HostedRun {
       checkHistory,
       messages,
       stray,
+      isInterrupted: this.#request.isInterrupted?.() === true,
       finalNs: this.generator.finalNs(),
     });
   }
@@ -194,11 +205,26 @@ class MaelstromRun implements HostedRun {
     const problem = this.#router.send(env, line);
     if (problem !== null)
       this.#violate(env.node, `printed the line \`${truncated(line, 200)}\`, which ${problem}`);
+    if (++this.#lines % messagesPerProgress === 0) {
+      const time = (this.#nowNs() / 1e9).toFixed(1);
+      this.#request.onProgress?.(
+        `[${time}s] the nodes have sent ${formatCount(this.#lines)} messages`,
+      );
+    }
     if (this.#nowNs() >= this.#second.endNs)
       this.#second = { endNs: this.#nowNs() + 1e9, messages: 0 };
-    if (++this.#second.messages <= messagesPerSecondMax) return;
-    const summary = `the nodes sent more than ${formatCount(messagesPerSecondMax)} messages in one second, so the run was stopped. Check that they do not forward messages for ever. The last one was ${truncated(line, 200)}`;
-    this.#stop ??= outcome("messages", "unknown", summary);
+    const limit = this.#system.isRealTime ? messagesPerSecondMax : stormOf(this.#request.workload);
+    if (++this.#second.messages <= limit) return;
+    const summary = `the nodes sent more than ${formatCount(limit)} messages in one second, such as ${truncated(line, 200)}. Check that they do not forward messages for ever`;
+    this.#stop ??= this.#system.isRealTime
+      ? outcome("messages", "unknown", summary)
+      : this.#needsProcesses(summary);
+  }
+
+  #needsProcesses(why: string): CheckerResult {
+    const advice = "To use real processes, set `realTime: true` in the system file.";
+    this.#error = new ClusterError("E_UNSUPPORTED", `${why}.\n${advice}`);
+    return outcome("program", "unknown", why);
   }
 
   #violate(node: NodeName, what: string): void {
@@ -213,15 +239,11 @@ class MaelstromRun implements HostedRun {
   #resultOf(node: NodeName, ending: Ending, log: string): CheckerResult {
     if (ending.kind === "unsupported") {
       const summary = `${node} used ${ending.call}, which the simulator does not support`;
-      this.#error = new ClusterError(
-        "E_UNSUPPORTED",
-        `${summary}.\nTo use real processes, set \`realTime: true\` in the system file.`,
-      );
-      return outcome("program", "unknown", summary);
+      return this.#needsProcesses(summary);
     }
     if (ending.kind === "watchdog") {
       const summary = `${node} computed for ${Math.round(ending.afterMs / 1000)} s without waiting for a message or a timer, so the run was stopped. Look for an endless loop. A program that waits in a busy loop needs --real-time`;
-      return outcome("watchdog", "unknown", summary, { dependsOnRealTime: true });
+      return outcome("watchdog", "unknown", summary, { isRunaway: true });
     }
     const code = ending.kind === "exit" ? ending.code : null;
     const exit = processExit({ node, atNs: this.#nowNs(), ending: { code, signal: null }, log });

@@ -12,6 +12,7 @@ import { type ModelName, models } from "../../../workloads/models.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import { keepChecks, keepFaults, trustChecks } from "../../checks/keep-checks.ts";
 import type { Cluster, Driver } from "../../interfaces/control.ts";
+import { hostedOf } from "../../interfaces/deployment.ts";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
@@ -76,7 +77,9 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   // Sweeps show no figures for single runs, so only a run with a folder pays for these.
   const writes = accountForWrites(evaluation.run.ops, models[request.model as ModelName]);
   const outages = longestOutages(evaluation.run);
-  const judged = { ...explainRun(evaluation, { ...circumstances, outages }), writes };
+  const explained = explainRun(evaluation, { ...circumstances, outages });
+  // The accounting follows unique strings, which the load of a user's program does not write.
+  const judged = hostedOf(request.subject) ? explained : { ...explained, writes };
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,

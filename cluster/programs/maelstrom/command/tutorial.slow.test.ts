@@ -1,4 +1,4 @@
-import { appendFileSync, cpSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t from "tap";
@@ -12,9 +12,11 @@ t.test("the tutorial finds, shrinks and fixes the lost message", async (t) => {
   for (const { language, text } of blocksOf("cluster/docs/lost-message.md")) {
     if (language === "js") appendFileSync(join(folder, "broadcast.mjs"), text);
     for (const words of (language === "sh" && text.match(/(?<=^npx whitewater ).*/gm)) || [])
-      codes.push((await call(words)).code);
+      codes.push((await call(words.replace(/^shrink .*/, "$& --budget 5m"))).code);
   }
   t.same(codes, [0, 0, 1, 1, 0, 0, 0]);
+  const { after } = JSON.parse(readFileSync(join(folder, "lost/shrink.json"), "utf8"));
+  t.has(after, { faults: 1, nodes: 2 });
 
   cpSync(join(folder, "lost"), join(folder, "moved"), { recursive: true });
   t.match(

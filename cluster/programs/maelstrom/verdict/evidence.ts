@@ -57,5 +57,5 @@ export function finding(
 
 /** Without a final read, a replica that lags cannot be told from one that lost data. */
 export function withoutFinalReads({ workload }: Config): Judgement {
-  return { results: [outcome(workload, "unknown", "no final read succeeded")] };
+  return { results: [outcome(workload, "unknown", "the final reads failed, or did not run")] };
 }

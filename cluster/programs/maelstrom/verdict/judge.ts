@@ -11,6 +11,7 @@ export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
   readonly ops: readonly Op[];
   readonly checkHistory: CheckHistory;
   readonly finalNs: number;
+  readonly isInterrupted: boolean;
   readonly messages: { readonly clients: number; readonly servers: number };
   readonly stray: string | undefined;
 };
@@ -23,7 +24,9 @@ const ways = {
 
 /** Gives Maelstrom's verdict and figures. Stricter findings are notes, unless the system file sets `strict`. */
 export function judge(run: FinishedRun): CheckerResult[] {
-  const { config, program, ops, finalNs } = run;
+  const { config, program, ops, isInterrupted } = run;
+  // An interruption may have cut the final polls short.
+  const finalNs = isInterrupted ? Number.POSITIVE_INFINITY : run.finalNs;
   const calls = callsIn(ops);
   const finals = calls.filter((call) => call.start.time >= finalNs && isOk(call));
   const check: Evidence["check"] = (checker, options = {}, checked = ops) =>
@@ -58,7 +61,10 @@ export function judge(run: FinishedRun): CheckerResult[] {
 }
 
 /** Every type of operation must succeed once, and so must the share that the system file asks for. */
-function availability(calls: readonly Call[], { config, stray }: FinishedRun): CheckerResult {
+function availability(
+  calls: readonly Call[],
+  { config, stray, isInterrupted }: FinishedRun,
+): CheckerResult {
   const ok = calls.filter(isOk);
   const okFraction = calls.length === 0 ? 1 : ok.length / calls.length;
   const percent = (share: number): string => `${Math.floor(share * 1e4 + 1e-6) / 100}%`;
@@ -68,6 +74,8 @@ function availability(calls: readonly Call[], { config, stray }: FinishedRun): C
   const { availability: required = 0 } = config;
   const example = never ?? (okFraction < required ? calls.find((call) => !isOk(call)) : undefined);
   if (example === undefined) return outcome("availability", "valid", summary, { okFraction });
+  if (isInterrupted)
+    return outcome("availability", "unknown", `${summary} before the interruption`, { okFraction });
   const { start, end } = example;
   const problem = never ? `no ${start.f} succeeded` : `${summary}, but ${percent(required)} must`;
   const hint = stray !== undefined && end.error === "timeout" ? `. ${stray}` : "";

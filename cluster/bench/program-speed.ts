@@ -1,0 +1,42 @@
+import assert from "node:assert/strict";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import { hostedOf } from "../interfaces/deployment.ts";
+import { openHost } from "../programs/maelstrom/host.ts";
+import { loadOf } from "../programs/maelstrom/workloads.ts";
+import { loadRegistries } from "../registry/registry.ts";
+import { createPlan } from "../simulator/sim-plan.ts";
+import { runSeed } from "../simulator/sweep/run-seed.ts";
+
+/** Virtual seconds per CPU second of a program under `broadcast` at 10 requests a second, with warm-up and checks. */
+export async function programSpeed(bin: string, nodes: number, runs: number): Promise<number> {
+  const builtIn = await loadRegistries();
+  const folder = await mkdtemp(join(tmpdir(), "whitewater-bench-"));
+  const file = join(folder, "system.yaml");
+  await writeFile(file, JSON.stringify({ system: "bench", bin, workload: "broadcast" }));
+  const hosted = hostedOf(builtIn.readProgram(file).subject);
+  await rm(folder, { recursive: true });
+  const prepared = await hosted?.prepare();
+  assert(prepared?.isRealTime === false, "the program runs only as real processes");
+  const { subject, host } = openHost(prepared);
+  const registries = { ...builtIn, subjects: new Map([[subject.name, subject]]) };
+  const load = loadOf("broadcast", { nodes, clients: nodes, latencyMs: 0 });
+  const value = { name: "bench", system: "bench", duration: "20s", rate: "10/s", ...load };
+  const workload = loadWorkload({ file, text: "", value, registries });
+  const plan = { ...createPlan({ workload, bug: null }, registries), host };
+  const measure = (): number => {
+    const before = process.cpuUsage();
+    let virtualNs = 0;
+    for (let seed = 1; seed <= runs; seed++) {
+      const { verdict, sentence, stats } = runSeed(plan, seed);
+      assert.equal(verdict, "valid", sentence);
+      virtualNs += stats.virtualNs;
+    }
+    const { user, system } = process.cpuUsage(before);
+    return Math.round(virtualNs / 1000 / (user + system));
+  };
+  // A JavaScript program cannot run inside a microtask.
+  return new Promise((resolve) => setImmediate(() => resolve(measure())));
+}
