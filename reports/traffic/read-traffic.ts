@@ -73,11 +73,20 @@ function chooseLines(
   const isShown = new Uint8Array(times.length);
   const groups = [anomalies[0] ?? [], anomalies.slice(1).flat()].filter(({ length }) => length > 0);
   if (times.length <= linesMax || groups.length === 0) return isShown.fill(1, 0, linesMax);
-  for (const moments of groups) {
-    const reach = Math.ceil(linesMax / groups.length / moments.length / 2);
-    for (const moment of moments) {
-      const row = firstPlace(times.length, (place) => (times[place] as number) >= moment);
-      isShown.fill(1, Math.max(0, row - reach), row + reach);
+  let count = 0;
+  for (const [position, moments] of groups.entries()) {
+    const limit = (linesMax * (position + 1)) / groups.length;
+    const rows = [...new Set(moments)].map((moment) =>
+      firstPlace(times.length, (place) => (times[place] as number) >= moment),
+    );
+    // The ranges grow together, so that overlapping ones waste none of the limit.
+    for (let reach = 0; count < limit; reach++) {
+      for (const row of rows) {
+        for (const near of [row + reach, row - reach - 1]) {
+          if (isShown[near] === 0) count += 1;
+          isShown[near] = 1;
+        }
+      }
     }
   }
   return isShown;

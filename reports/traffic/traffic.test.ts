@@ -26,7 +26,7 @@ t.test("an excerpt knows the sends and arrivals outside it", async (t) => {
     for (let count = 0; count < 50; count++) log.printed("n2", "\x1b[31mred");
     log.received(slow);
   });
-  const traffic = (await readTraffic(folder, [[102]], 4)) as Traffic;
+  const traffic = (await readTraffic(folder, [[102, 102], [102]], 4)) as Traffic;
   t.equal(traffic.total, 102);
   t.strictSame(
     traffic.messages.map(({ arrivals }) => arrivals),
@@ -40,6 +40,10 @@ t.test("an excerpt knows the sends and arrivals outside it", async (t) => {
     { kind: "printed", text: /^red$/ },
     { kind: "gap" },
   ]);
+  t.strictSame(
+    layOut(rowsOf(traffic)).arrows.map(({ end }) => end),
+    [1, null, 3],
+  );
   t.equal(await readTraffic(`${folder}/other`, []), undefined);
 });
 

@@ -26,7 +26,7 @@ export function Drawing({ rows, first, arrows, lanes, lanePx, bands, selected }:
   const isVisible = (position: number) => position >= first && position < first + rows.length;
   const isSelected = ({ row }: Arrow) => row.message === selected?.message;
   const shown = arrows.filter(
-    (one) => isVisible(one.start) || isVisible(one.end) || isSelected(one),
+    (one) => isVisible(one.start) || isVisible(one.end ?? -1) || isSelected(one),
   );
   return (
     <svg width={lanes.length * lanePx} height={height} aria-hidden="true">
@@ -51,11 +51,17 @@ export function Drawing({ rows, first, arrows, lanes, lanePx, bands, selected }:
       )}
       {shown.map((arrow) => {
         const { row, start, end } = arrow;
-        const ends = [x(row.lanes[0]), y(start), x(row.lanes[1]), y(end)] as const;
-        const isWhole = end - start <= wholeRowsMax || isSelected(arrow);
+        const ends = [x(row.lanes[0]), y(start), x(row.lanes[1]), y(end ?? -1)] as const;
+        const isWhole = end !== null && (end - start <= wholeRowsMax || isSelected(arrow));
         return (
           <g data-tone={toneOf(row)} class={isSelected(arrow) ? "chosen" : undefined}>
             <circle cx={ends[0]} cy={ends[1]} r={2.5} />
+            {!isWhole && (
+              <path
+                class="guide"
+                d={`M${ends[0]} ${ends[1]}H${ends[2]}M${ends[0]} ${ends[3]}H${ends[2]}`}
+              />
+            )}
             {row.kind === "lost" ? lostShape(...ends) : arrowShape(...ends, isWhole)}
           </g>
         );

@@ -16,8 +16,8 @@ export type Row = {
   readonly message?: Message;
 };
 
-/** `start` and `end` are positions of rows. */
-export type Arrow = { readonly row: Row; readonly start: number; readonly end: number };
+/** `start` and `end` are positions of rows. `end` is null if the message arrived outside the excerpt. */
+export type Arrow = { readonly row: Row; readonly start: number; readonly end: number | null };
 
 export type Filter = {
   readonly text: string;
@@ -134,7 +134,8 @@ export function layOut(all: readonly Row[]): { rows: Row[]; arrows: Arrow[] } {
   }
   // These messages were lost, or arrived outside the excerpt.
   for (const start of starts.values()) {
-    if (!drawn.has(start)) arrows.push({ row: rows[start] as Row, start, end: start });
+    const row = rows[start] as Row;
+    if (!drawn.has(start)) arrows.push({ row, start, end: row.kind === "lost" ? start : null });
   }
   return { rows, arrows };
 }
