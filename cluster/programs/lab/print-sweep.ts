@@ -54,8 +54,8 @@ export function printSummary(output: Output, summary: Summary): number {
 function rowOf(totals: TestTotals, { failures, seeds }: Summary): Row {
   const { test, virtualSeconds, realSeconds } = totals;
   const failed = failures.filter((one) => one.test === test).map(({ seed }) => seed);
-  const parts = [countsOf([totals], seeds)];
-  if (realSeconds > 0) parts.push(`${(virtualSeconds / realSeconds).toFixed(1)} times real time`);
+  const time = `${virtualSeconds.toFixed(1)} s simulated in ${realSeconds.toFixed(1)} s`;
+  const parts = [countsOf([totals], seeds), time];
   if (failed.length > 0) {
     parts.push(`see seed${failed.length > 1 ? "s" : ""} ${firstFew(failed, seedsShownMax)}`);
   }
