@@ -1,10 +1,12 @@
 import type { Op } from "porcupine-ts";
 import { faultRecords } from "../../../../nemesis/verdict/fault-records.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { firstFew } from "../../../../reports/wording/exercised.ts";
 import { definiteErrors, excerpt } from "../protocol.ts";
 import type { WorkloadName } from "../workloads.ts";
 import {
+  type Call,
   type Evidence,
   finding,
   isOk,
@@ -102,19 +104,24 @@ function judgeLogs({ config, ops, calls, finals, check }: Evidence): Judgement {
   // The whole history gives an explanation with the clients' real numbers.
   if (lenient.verdict === "invalid")
     return { results: [whole.verdict === "invalid" ? whole : lenient] };
-  const succeeded = (f: string) => calls.filter((call) => call.start.f === f && isOk(call));
-  const polled = new Set(
-    succeeded("poll").flatMap(({ end }) =>
-      Object.values(end.value as Record<string, unknown[][]>)
-        .flat()
-        .map(([, message]) => message),
-    ),
-  );
-  const unseen = succeeded("send").filter(({ start }) => !polled.has(start.value));
-  const [first] = unseen;
-  if (first === undefined)
-    return { results: [whole.verdict === "valid" ? whole : lenient], stricter: [whole] };
-  const { key = "", value, index: operation } = first.start;
-  const reason = `no poll received ${plural(unseen.length, "acknowledged message")}, such as ${value} at offset ${first.end.value} of key ${key}`;
-  return { results: [finding("kafka", { class: "unseen-message", reason, key, operation })] };
+  const unseen = unpolled(calls, calls, "poll");
+  if (unseen.length > 0) return { results: unseen };
+  const forgotten = unpolled(calls, finals, "final poll");
+  // Only the incomplete final polls left the checker undecided. One that threw an error has no figures.
+  const isExcused = forgotten.length > 0 && lenient.stats !== undefined;
+  const passed = outcome("kafka", "valid", "every acknowledged message was polled");
+  return { results: [isExcused ? passed : lenient], stricter: [...forgotten, whole] };
+}
+
+/** A finding, if none of the polls among `reads` received some acknowledged message. */
+function unpolled(calls: readonly Call[], reads: readonly Call[], noun: string): CheckerResult[] {
+  const polls = reads.filter((call) => call.start.f === "poll" && isOk(call));
+  const pairs = polls.flatMap(({ end }) => Object.values(end.value as object).flat());
+  const polled = new Set(pairs.map(([, message]) => message));
+  const sends = calls.filter((call) => call.start.f === "send" && isOk(call));
+  const unseen = sends.filter(({ start }) => !polled.has(start.value));
+  return unseen.slice(0, 1).map(({ start: { key = "", value, index: operation }, end }) => {
+    const reason = `no ${noun} received ${plural(unseen.length, "acknowledged message")}, such as ${value} at offset ${end.value} of key ${key}`;
+    return finding("kafka", { class: "unseen-message", reason, key, operation });
+  });
 }
