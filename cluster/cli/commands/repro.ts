@@ -229,10 +229,11 @@ async function testVersion(repro: Repro): Promise<Conclusion> {
 
 /** A seed gives the same run, unless Whitewater has changed. Then one clean seed proves little, so more are tried. */
 async function simulate(repro: Repro): Promise<Conclusion> {
-  const { failure, times = 1, signal, output } = repro;
+  const { failure, times = 1, signal, output, flags, isInGit } = repro;
+  const isCurrent = "system" in failure.workload && (flags.current === true || isInGit);
   let difference = null as string | null;
   const run = async (seed = failure.seed) => {
-    const trial = await repro.run("simulator", { seed });
+    const trial = await repro.run("simulator", { seed, isCurrent });
     difference ??= trial.difference;
     return trial;
   };
@@ -250,10 +251,13 @@ async function simulate(repro: Repro): Promise<Conclusion> {
     return { ...concluded, sentence };
   }
   const { whitewater = "unknown", commit = "unknown" } = failure.result.provenance;
-  output.warn(
-    `warning: the repeat is not exact, because ${difference}. The run is from Whitewater ${whitewater} (commit: ${commit}), and ` +
-      "an exact repeat needs that version and unedited files.",
-  );
+  // An edited program is expected to give another history.
+  if (!isCurrent) {
+    output.warn(
+      `warning: the repeat is not exact, because ${difference}. The run is from Whitewater ${whitewater} (commit: ${commit}), and ` +
+        "an exact repeat needs that version and unedited files.",
+    );
+  }
   if (tally.same > 0) return { ...concluded, sentence: "the failure recurred, but not exactly" };
   let { seed } = failure;
   const isEnough = (one: Tally) => one.same > 0 || decidedRuns(one) >= runsToGiveUp;
