@@ -49,12 +49,20 @@ export async function campaignDrivers(
   }
   // A campaign has one driver, so all of its programs must agree with the first.
   let hosted: CampaignRunOptions["driver"] | undefined;
-  for (const subject of [...names].flatMap((name) => subjects.get(name) ?? []).filter(hostedOf))
+  const used = [...names].flatMap((name) => subjects.get(name) ?? []);
+  for (const subject of used.filter(hostedOf))
     hosted = await driverOfHosted(
       subject,
       { ...flags, driver: hosted?.name ?? flags.driver },
       onNote,
     );
+  const other = used.find((one) => !hostedOf(one) && one.deployment.kind === "program");
+  // This driver would simulate a built-in system, and call that a run with processes.
+  if (hosted?.name === "process" && other !== undefined) {
+    throw new InputError(
+      `${other.name} cannot share a campaign with a program that runs as real processes. Write a campaign for each`,
+    );
+  }
   if (hosted !== undefined) return { driver: hosted, existing };
   const [first] = existing.values();
   const isSearch = all.every(({ workload }) => workload.search !== undefined);

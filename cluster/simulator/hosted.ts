@@ -4,6 +4,7 @@ import type { Generator } from "../../workloads/clients/generator.ts";
 import type { CheckSpec, Workload } from "../../workloads/workload.ts";
 import type { Pace } from "../interfaces/pace.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
+import type { Subject } from "../interfaces/subject.ts";
 import type { BackgroundFaults } from "./world/background-faults.ts";
 import type { World } from "./world/world.ts";
 
@@ -31,6 +32,7 @@ export type CheckHistory = (checks: readonly CheckSpec[], ops: readonly Op[]) =>
 export type HostedRun = {
   readonly program: NodeProgram<unknown>;
   readonly pace: Pace;
+  readonly openClient: Subject["openClient"];
   readonly generator: Generator;
   /** A finding that ends the run early, and is then its only result. */
   stoppedBy(): CheckerResult | null;

@@ -108,7 +108,8 @@ export function simulate(simulation: Simulation): Simulated {
   if (host === undefined) return simulateIn(createWorld, simulation);
   let world: World;
   const hosted = host.open({ ...simulation, world: () => world, traffic: output?.traffic });
-  const { program, generator, pace } = hosted;
+  const { program, generator, pace, openClient } = hosted;
+  const subject = { ...simulation.subject, openClient };
   const createPaced: typeof createWorld = (options) => {
     world = createWorld({ ...options, pace });
     return world;
@@ -116,7 +117,7 @@ export function simulate(simulation: Simulation): Simulated {
   const isInterrupted = () => hosted.stoppedBy() !== null || simulation.isInterrupted?.() === true;
   try {
     return {
-      ...simulateIn(createPaced, { ...simulation, program, generator, isInterrupted }),
+      ...simulateIn(createPaced, { ...simulation, subject, program, generator, isInterrupted }),
       hosted,
     };
   } finally {

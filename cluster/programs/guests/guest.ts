@@ -28,7 +28,6 @@ export type Ending =
 export type Host = {
   /** The arguments after the program's name. */
   readonly args: readonly string[];
-  readonly env: Readonly<Record<string, string>>;
   readonly clock: Clock;
   /** Seeds all randomness of this process. */
   readonly seed: number;
@@ -57,6 +56,8 @@ export type Guests = {
   readonly start: StartGuest;
   /** The world must fire its events through this: it is the watchdog, or the real clock. */
   readonly pace: Pace;
+  /** Whether real processes had to wait for Whitewater. */
+  hasLagged?(): boolean;
   /** Kills the remaining guests and removes their files. */
   close(): void;
 };

@@ -39,7 +39,25 @@ const polled: Shape = [
   ),
 ];
 
-export function openClient(workload: WorkloadName, context: ClientContext): Client {
+/** A history may have only 255 different errors, so the later ones lose their details. */
+const detailedErrorsMax = 200;
+
+/** Opens the clients of one run. */
+export function createClients(workload: WorkloadName): Subject["openClient"] {
+  const errors = new Set(Object.values(errorNames));
+  const shorten = (error = ""): string => {
+    if (errors.size < detailedErrorsMax) errors.add(error);
+    if (errors.has(error)) return error;
+    return [malformed, "error"].find((start) => error.startsWith(start)) ?? error;
+  };
+  return (_model, context) => openClient(workload, context, shorten);
+}
+
+function openClient(
+  workload: WorkloadName,
+  context: ClientContext,
+  shorten: (error?: string) => string,
+): Client {
   const { env, nodes, thread, home, process, route, timeoutMs } = context;
   const rng = createRng(context.seed);
   const positions = new Map<string, number>();
@@ -64,10 +82,10 @@ export function openClient(workload: WorkloadName, context: ClientContext): Clie
         timeoutMs,
         (outcome) => {
           if (isClosed) return;
-          const completion = completionOf(outcome, body, field);
+          const { type, value, error } = completionOf(outcome, body, field);
           const isRead = ["read", "assign"].includes(operation.f);
-          if (completion.type === "ok") resume(completion.value);
-          else done({ ...completion, ...(isRead && { type: "fail" }), node });
+          if (type === "ok") resume(value);
+          else done({ type: isRead ? "fail" : type, error: shorten(error), node });
         },
       );
     };
@@ -86,7 +104,9 @@ function completionOf(outcome: Outcome, request: Body, field?: Field): Completio
   if (response["type"] === "error") {
     const code = typeof response["code"] === "number" ? response["code"] : Number.NaN;
     const error = errorNames[code] ?? `error ${excerpt(response["code"])}`;
-    return { type: code in definiteErrors ? "fail" : "info", error };
+    // These requests are only a step of an operation with another name.
+    const step = String(request["type"]).endsWith("_offsets") ? ` in ${request["type"]}` : "";
+    return { type: code in definiteErrors ? "fail" : "info", error: error + step };
   }
   const problem = problemOf(response, `${request["type"]}_ok`, field);
   if (problem === null) return { type: "ok", value: field && response[field.name] };

@@ -21,6 +21,7 @@ import { type BackgroundFaults, calm } from "../../simulator/world/background-fa
 import { DataDirectory } from "../guests/data-directory.ts";
 import type { Ending, Guests } from "../guests/guest.ts";
 import { load } from "../guests/load.ts";
+import { createClients } from "./client.ts";
 import type { Config, PreparedSystem } from "./config.ts";
 import { createGenerator, type MaelstromGenerator } from "./generator.ts";
 import { type Body, excerpt } from "./protocol.ts";
@@ -29,6 +30,7 @@ import { subjectOf } from "./subject.ts";
 import { neighboursOf } from "./topologies.ts";
 import { finding, outcome } from "./verdict/evidence.ts";
 import { judge } from "./verdict/judge.ts";
+import { excuseLag } from "./verdict/lag.ts";
 
 /** Maelstrom's limit, and a longer one for real processes on a busy machine. */
 const setupMs = { virtual: 10_000, real: 25_000 };
@@ -81,6 +83,7 @@ function backgroundOf({ workload, latency, latencyDistribution }: Config): Backg
 class MaelstromRun implements HostedRun {
   readonly program = { rules: null, start: (env: NodeEnv) => this.#start(env) };
   readonly pace: Guests["pace"];
+  readonly openClient: HostedRun["openClient"];
   readonly generator: MaelstromGenerator;
   readonly #system: PreparedSystem;
   readonly #guests: Guests;
@@ -108,6 +111,7 @@ class MaelstromRun implements HostedRun {
     this.#log = traffic && new TrafficLog(traffic, this.#nowNs);
     this.#router = new Router({ nodes: this.#nodes, world, network, rng, log: this.#log });
     this.generator = createGenerator(config.workload, workload, rng.fork("load"), this.#nowNs);
+    this.openClient = createClients(config.workload);
     this.pace = guests.pace;
   }
 
@@ -124,6 +128,7 @@ class MaelstromRun implements HostedRun {
       messages,
       stray,
       isInterrupted: this.#request.isInterrupted?.() === true,
+      hasLagged: this.#guests.hasLagged?.() === true,
       finalNs: this.generator.finalNs(),
     });
   }
@@ -147,7 +152,6 @@ class MaelstromRun implements HostedRun {
     };
     const guest = this.#guests.start({
       args: this.#system.config.args ?? [],
-      env: {},
       // Once the run is stopped, no other node gets the chance to enter the same endless loop.
       clock: { ...clock, setTimer: (ms, run) => clock.setTimer(ms, () => this.#stop ?? run()) },
       seed: env.randomSeed(),
@@ -156,7 +160,7 @@ class MaelstromRun implements HostedRun {
       stderr,
       ended: (ending) => {
         if (ending.kind === "crash") ending.reason.split("\n").forEach(stderr);
-        this.#stop ??= this.#resultOf(node, ending, lastLines.join("\n"));
+        this.#stop ??= this.#unlessLagged(this.#resultOf(node, ending, lastLines.join("\n")));
       },
     });
     env.onSignal?.((signal) =>
@@ -185,15 +189,15 @@ class MaelstromRun implements HostedRun {
     const limitMs = this.#system.isRealTime ? setupMs.real : setupMs.virtual;
     const timer = clock.setTimer(Math.max(0, limitMs - this.#nowNs() / 1e6), () => {
       const hint = this.#router.stray ?? "End each message with a line break, and flush the output";
-      if (!isRestart)
-        this.#violate(node, `did not respond to ${type} within ${limitMs / 1000} s. ${hint}`);
+      const what = `did not respond to ${type} within ${limitMs / 1000} s. ${hint}`;
+      if (!isRestart) this.#stop ??= this.#unlessLagged(this.#violation(node, what));
     });
     this.#router.request("c0", node, request, (response) => {
       timer.cancel();
       if (response["type"] === `${type}_ok`)
         clock.setTimer(0, () => this.#setUp(env, later, isRestart));
       else
-        this.#violate(
+        this.#stop ??= this.#violation(
           node,
           `responded to ${type} with ${excerpt(response)}, and not with ${type}_ok`,
         );
@@ -204,7 +208,10 @@ class MaelstromRun implements HostedRun {
     if (this.#stop !== null) return;
     const problem = this.#router.send(env, line);
     if (problem !== null)
-      this.#violate(env.node, `printed the line \`${truncated(line, 200)}\`, which ${problem}`);
+      this.#stop = this.#violation(
+        env.node,
+        `printed the line \`${truncated(line, 200)}\`, which ${problem}`,
+      );
     if (++this.#lines % messagesPerProgress === 0) {
       const time = (this.#nowNs() / 1e9).toFixed(1);
       this.#request.onProgress?.(
@@ -227,9 +234,13 @@ class MaelstromRun implements HostedRun {
     return outcome("program", "unknown", why);
   }
 
-  #violate(node: NodeName, what: string): void {
+  #unlessLagged(result: CheckerResult): CheckerResult {
+    return this.#guests.hasLagged?.() ? excuseLag(result) : result;
+  }
+
+  #violation(node: NodeName, what: string): CheckerResult {
     const place = { time: this.#nowNs(), nodes: [node] };
-    this.#stop ??= finding("protocol", {
+    return finding("protocol", {
       ...place,
       class: "broken-protocol",
       reason: `${node} ${what}`,

@@ -5,7 +5,7 @@ import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { ProgramSubject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
-import { openClient, probeStatus } from "./client.ts";
+import { probeStatus } from "./client.ts";
 import type { Config, PreparedSystem } from "./config.ts";
 import { capabilities, scheduleOf } from "./faults.ts";
 import { loadOf, workloads } from "./workloads.ts";
@@ -26,7 +26,7 @@ export function subjectOf(config: Config, prepare: () => Promise<PreparedSystem>
     nodesDefault: config.nodes,
     nodeCounts: Array.from({ length: nodesMax }, (_, at) => at + 1),
     models: { [model]: Object.keys(weights) },
-    openClient: (_model, context) => openClient(config.workload, context),
+    openClient: () => assert.fail("only its host opens the clients of a user's program"),
     status: probeStatus,
     drawWorkload: (given, seed) => drawWorkload(config, given, seed),
     guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },

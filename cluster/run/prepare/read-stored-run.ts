@@ -65,22 +65,18 @@ export async function readStoredRun(
     const subjects = new Map([...registries.subjects, [read.name, { ...read, source }]]);
     return { ...registries, subjects, systemFiles: new Map([[recorded, read.name]]) };
   };
-  const copy = join(runDir, "system.yaml");
-  if (isProgramFile(copy)) {
-    const { subject } = registries.readProgram(isCurrent ? (own ?? missing(recorded)) : copy);
+  // This must be the file that the trust prompt has shown.
+  const archived = findArchivedSystem(runDir);
+  const current = isCurrent && isOutsideRun(original) ? (own ?? missing(recorded)) : undefined;
+  if (isProgramFile(archived.file)) {
+    const { subject } = registries.readProgram(current ?? archived.file);
     return { file, text, flags, registries: withSubject(subject) };
   }
   const { system, otherImage } =
-    isCurrent && isOutsideRun(original)
+    current !== undefined
       ? {
-          ...findArchivedSystem(runDir),
-          system: readSystem(
-            own ?? missing(recorded),
-            registries.models,
-            undefined,
-            undefined,
-            variant,
-          ),
+          ...archived,
+          system: readSystem(current, registries.models, undefined, undefined, variant),
         }
       : readArchivedSystem(runDir, registries.models, variant);
   if (isCurrent) onNote(`using the system file ${system.file}`);

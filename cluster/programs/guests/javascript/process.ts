@@ -43,7 +43,7 @@ export function createProcess({ host, turns, clock, rng }: Runtime): ProgramProc
     title: "node",
     execPath: "/usr/bin/node",
     execArgv: [],
-    env: { ...host.env },
+    env: {},
     // Programs build unique ids from it, and real processes on one machine never share it.
     pid: rng.int(2, 2 ** 31 - 1),
     ppid: 1,

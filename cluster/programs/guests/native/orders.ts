@@ -5,15 +5,17 @@ export type ThreadData = {
   readonly port: MessagePort;
   /** One shared counter of the reports that the simulation has not read. */
   readonly unread: Int32Array;
+  /** One shared counter of the times that it has read them. */
+  readonly reads: Int32Array;
   readonly command: readonly [string, ...string[]];
 };
 
-export type Start = Pick<Host, "args" | "env"> & { readonly id: number; readonly folder: number };
+export type Start = Pick<Host, "args"> & { readonly id: number; readonly folder: number };
 
 /** From the simulation to the thread that owns the processes. */
 export type Order =
   | (Start & { readonly kind: "start" })
-  | { readonly kind: "input"; readonly id: number; readonly line: string }
+  | { readonly kind: "input"; readonly id: number; readonly text: string }
   | { readonly kind: "signal"; readonly id: number; readonly signal: NodeJS.Signals }
   | { readonly kind: "close" };
 

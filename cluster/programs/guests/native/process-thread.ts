@@ -11,13 +11,15 @@ export class ProcessThread {
   readonly #file: string;
   readonly #channel = new MessageChannel();
   readonly #unread = new Int32Array(new SharedArrayBuffer(4));
+  readonly #reads = new Int32Array(new SharedArrayBuffer(4));
+  readonly #inputs = new Map<number, string>();
   readonly #worker: Worker;
 
   constructor(file: string) {
     this.#file = file;
     const port = this.#channel.port2;
     const command: ThreadData["command"] = isForNode(file) ? [process.execPath, file] : [file];
-    const workerData: ThreadData = { port, unread: this.#unread, command };
+    const workerData: ThreadData = { port, unread: this.#unread, reads: this.#reads, command };
     // The thread's sockets close the descriptors that it opens.
     const options = { workerData, transferList: [port], trackUnmanagedFds: false };
     this.#worker = startWorker("thread-main", import.meta.url, options);
@@ -29,9 +31,20 @@ export class ProcessThread {
     this.#channel.port1.postMessage(order);
   }
 
-  /** Returns the unread reports. If there are none, waits this long for one. */
-  receive(waitMs: number): Report[] {
-    Atomics.wait(this.#unread, 0, 0, waitMs);
+  /** The text is sent at the next wait. An order for each line would swamp the thread. */
+  write(id: number, text: string): void {
+    this.#inputs.set(id, (this.#inputs.get(id) ?? "") + text);
+  }
+
+  /** Returns as soon as there is an unread report. */
+  wait(ms: number): void {
+    for (const [id, text] of this.#inputs) this.send({ kind: "input", id, text });
+    this.#inputs.clear();
+    Atomics.wait(this.#unread, 0, 0, ms);
+  }
+
+  receive(): Report[] {
+    Atomics.add(this.#reads, 0, 1);
     return Array.from({ length: Atomics.exchange(this.#unread, 0, 0) }, () => {
       const report: Report = receiveMessageOnPort(this.#channel.port1)?.message;
       return report;
@@ -50,7 +63,8 @@ export class ProcessThread {
 
   #await(kind: "ready" | "closed"): void {
     for (const endMs = performance.now() + answerMs; performance.now() < endMs; ) {
-      for (const report of this.receive(100)) {
+      this.wait(100);
+      for (const report of this.receive()) {
         if (report.kind === kind) return;
         if (report.kind === "failed" && kind === "ready") throw this.failure(report.message);
       }

@@ -4,9 +4,8 @@ import type { Guest, Guests, Host } from "../guest.ts";
 import { Lines } from "../lines.ts";
 import type { ProcessReport } from "./orders.ts";
 import { ProcessThread } from "./process-thread.ts";
+import { RealClock } from "./real-clock.ts";
 
-/** Virtual time makes up for no longer delay. After a stall, it would otherwise fire timeouts that no program could meet. */
-const lagMaxNs = 50e6;
 /** A run notices Ctrl-C only after an event. */
 const heartbeatMs = 200;
 
@@ -15,21 +14,21 @@ export function openProcesses(file: string): Guests {
   const thread = new ProcessThread(file);
   const listeners = new Map<number, (report: ProcessReport) => void>();
   const folders: DataDirectory[] = [];
+  const clock = new RealClock();
   let lastId = 0;
-  let originNs = realNs();
 
   function start(host: Host): Guest {
     const id = ++lastId;
     if (!folders.includes(host.data)) folders.push(host.data);
     const folder = folders.indexOf(host.data);
-    thread.send({ kind: "start", id, folder, args: host.args, env: host.env });
+    thread.send({ kind: "start", id, folder, args: host.args });
     listeners.set(
       id,
       follow(host, () => listeners.has(id)),
     );
     const signal = (signal: NodeJS.Signals): void => thread.send({ kind: "signal", id, signal });
     return {
-      input: (line) => thread.send({ kind: "input", id, line }),
+      input: (line) => thread.write(id, `${line}\n`),
       setPaused: (isPaused) => signal(isPaused ? "SIGSTOP" : "SIGCONT"),
       kill: () => {
         if (listeners.delete(id)) signal("SIGKILL");
@@ -39,11 +38,9 @@ export function openProcesses(file: string): Guests {
 
   function pace(steps: Steps): void {
     for (;;) {
-      const reports = thread.receive((originNs + steps.dueNs() - realNs()) / 1e6);
-      originNs = Math.max(originNs, realNs() - steps.dueNs() - lagMaxNs);
-      const nowNs = realNs() - originNs;
+      const nowNs = clock.waitUntil(steps.dueNs(), (ms) => thread.wait(ms));
       steps.skipTo(nowNs);
-      for (const report of reports) {
+      for (const report of thread.receive()) {
         if (report.kind === "failed") throw thread.failure(report.message);
         if ("id" in report) listeners.get(report.id)?.(report);
       }
@@ -51,7 +48,7 @@ export function openProcesses(file: string): Guests {
     }
   }
 
-  return { start, pace, close: () => thread.close() };
+  return { start, pace, hasLagged: () => clock.hasLagged, close: () => thread.close() };
 }
 
 /** Turns the reports of a process into events of its node, so that they respect pauses and kills. */
@@ -69,8 +66,4 @@ function follow(host: Host, isAlive: () => boolean): (report: ProcessReport) => 
       lines.stdout.flush();
       if (isAlive()) host.ended(report.ending);
     });
-}
-
-function realNs(): number {
-  return performance.now() * 1e6;
 }

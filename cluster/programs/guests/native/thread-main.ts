@@ -8,9 +8,9 @@ import { workerData } from "node:worker_threads";
 import type { Ending } from "../guest.ts";
 import type { Order, Report, Start, ThreadData } from "./orders.ts";
 
-const { port, unread, command } = workerData as ThreadData;
-/** Beyond this, the pipes fill up and slow the programs down. */
-const unreadMax = 500;
+const { port, unread, reads, command } = workerData as ThreadData;
+/** With this many unread characters, a pipe fills up and slows its program down. */
+const unreadMax = 64 * 1024;
 const processes = new Map<number, { readonly pid: number; readonly stdin: Socket }>();
 
 process.on("uncaughtException", ({ message }) => report({ kind: "failed", message }));
@@ -26,7 +26,7 @@ cleaner.on("exit", () => report({ kind: "closed" }));
 
 port.on("message", (order: Order) => {
   if (order.kind === "start") start(order);
-  else if (order.kind === "input") processes.get(order.id)?.stdin.write(`${order.line}\n`);
+  else if (order.kind === "input") processes.get(order.id)?.stdin.write(order.text);
   else if (order.kind === "signal") signal(order.id, order.signal);
   else close();
 });
@@ -38,12 +38,12 @@ function report(message: Report): void {
   Atomics.notify(unread, 0);
 }
 
-function start({ id, folder, args, env }: Start): void {
+function start({ id, folder, args }: Start): void {
   const cwd = join(root, `data-${folder}`);
   mkdirSync(cwd, { recursive: true });
   const [input, output, errors] = [pipe(`in-${id}`), pipe(`out-${id}`), pipe(`err-${id}`)];
   const stdio = [input.read, output.write, errors.write];
-  const options = { cwd, env: { ...process.env, ...env }, stdio, detached: true };
+  const options = { cwd, stdio, detached: true };
   const child = spawn(command[0], [...command.slice(1), ...args], options);
   for (const descriptor of stdio) closeSync(descriptor);
   // A write fails when the program has ended, which is reported below.
@@ -78,11 +78,14 @@ function pipe(name: string): { read: number; write: number } {
 
 function forward(id: number, kind: "stdout" | "stderr", fd: number): Promise<unknown> {
   const stream = new Socket({ fd, writable: false }).setEncoding("utf8");
-  const resumeIfRead = (): unknown =>
-    Atomics.load(unread, 0) < unreadMax ? stream.resume() : setTimeout(resumeIfRead, 1);
+  let batch = { read: 0, length: 0 };
+  const isRead = (): boolean => Atomics.load(reads, 0) !== batch.read;
+  const resumeIfRead = (): unknown => (isRead() ? stream.resume() : setTimeout(resumeIfRead, 1));
   stream.on("data", (text: string) => {
+    if (isRead()) batch = { read: Atomics.load(reads, 0), length: 0 };
+    batch.length += text.length;
     report({ kind, id, text });
-    if (Atomics.load(unread, 0) < unreadMax) return;
+    if (batch.length < unreadMax) return;
     stream.pause();
     resumeIfRead();
   });

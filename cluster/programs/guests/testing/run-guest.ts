@@ -22,7 +22,6 @@ export function runGuest(guests: Guests, options: Options = {}): Promise<Observe
     guest?.kill();
     guest = guests.start({
       args,
-      env: {},
       clock,
       seed,
       data,

@@ -22,13 +22,13 @@ export function loadWasi(file: string, selfTest: typeof canResume = canResume): 
 }
 
 function startGuest(program: Program, resumes: boolean, host: Host): Guest {
-  const { args, env, seed, clock } = host;
+  const { args, seed, clock } = host;
   const stdout = new Lines((line) => stepper && host.stdout(line));
   const stderr = new Lines((line) => stepper && host.stderr(line));
   const files = new OpenFiles(host.data, program.isGo, (fd, bytes) =>
     (fd === 1 ? stdout : stderr).write(bytes),
   );
-  const launch = { ...program, args, env, seed, busyNsMax };
+  const launch = { ...program, args, env: {}, seed, busyNsMax };
   let stepper: Stepper | null = resumes
     ? new WasiProcess(launch, files)
     : startOnThread(launch, files);
@@ -61,7 +61,8 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
       timer = clock.setTimer((stop.dueNs - clock.now()) / 1e6, () => onTimer(stop.dueNs));
       return;
     }
-    stdout.flush();
+    // The rest of the line may have been cut off by Whitewater.
+    if (stop.kind !== "unsupported") stdout.flush();
     stderr.flush();
     kill();
     host.ended(stop);

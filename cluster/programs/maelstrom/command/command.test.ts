@@ -1,3 +1,5 @@
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t, { type Test } from "tap";
 import { callCliIn } from "../../../cli/testing/call-cli.ts";
@@ -32,7 +34,20 @@ t.test("names each mistake of a program", async (t) => {
   await expect(t, "unique-ids", "lin-kv no-reply-id", /in_reply_to is not the msg_id/);
   await expect(t, "unique-ids", "lin-kv refuses --availability 0.9", /but 90% must/);
   await expect(t, "kafka", "lin-kv hides-last", /no poll received/);
+  await expect(t, "kafka", "lin-kv no-commit_offsets", /not-supported in commit_offsets/);
+  await expect(t, "kafka", "lin-kv no-list_committed_offsets --strict", /no list_committed/);
+  const weak = "--consistency-models read-committed --strict";
+  await expect(t, "txn-rw-register", `lin-kv reads-null ${weak}`, /found it empty/);
   await expect(t, "lin-kv", "seq-kv", /stale read|read saw/i);
+});
+
+t.test("hundreds of different malformed responses can be checked", async (t) => {
+  const { stdout } = await test(
+    "unique-ids",
+    "memory extra-field --node-count 1 --rate 150 --seed 1",
+  );
+  t.match(stdout, 'does not allow the field "extra"');
+  t.notMatch(stdout, "too many distinct");
 });
 
 t.test("files survive a kill, and memory does not", async (t) => {
@@ -43,7 +58,7 @@ t.test("files survive a kill, and memory does not", async (t) => {
 
 t.test("a stricter finding is a note, unless --strict is set", async (t) => {
   const { verdict, checks } = JSON.parse(
-    (await test("broadcast", "lin-kv twice --seed 1 --json")).stdout,
+    (await test("broadcast", "lin-kv twice --seed 1 --json --out stored")).stdout,
   );
   t.equal(verdict, "valid");
   t.match(checks, [
@@ -54,6 +69,12 @@ t.test("a stricter finding is a note, unless --strict is set", async (t) => {
     { checker: "messages", summary: /between servers: 4\./ },
   ]);
   await expect(t, "broadcast", "lin-kv twice --strict", /./);
+});
+
+t.test("a run's folder runs only the system file that the trust prompt shows", async (t) => {
+  const contents = { systemFile: "absent.yaml", variables: {}, hidden: {}, lacks: {} };
+  writeFileSync(join(folder, "stored", "system.json"), JSON.stringify(contents));
+  t.match(await callCliIn(folder, "run", "stored"), { stdout: /^$/, stderr: "absent.yaml" });
 });
 
 t.test("a bad value names its flag", async (t) => {

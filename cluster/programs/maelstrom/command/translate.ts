@@ -49,7 +49,7 @@ export function translate(flags: TestFlags, args: readonly string[]): Translatio
     system:
       parse(bin)
         .name.toLowerCase()
-        .match(/[a-z][a-z0-9]*/g)
+        .match(/[a-z0-9]+/g)
         ?.join("-") ?? "program",
     bin,
     ...(args.length > 0 && { args }),

@@ -42,7 +42,7 @@ const handlers = {
     txn: txn.map(([f, key, value]) => {
       if (f === "append") append(state, key, value);
       if (f === "w") state[key] = value;
-      return [f, key, f === "r" ? state[key] : value];
+      return [f, key, f === "r" && mistake !== "reads-null" ? state[key] : value];
     }),
   }),
   send: (state, { key, msg }) => ({ offset: append(state, key, msg) }),
@@ -79,6 +79,8 @@ createInterface({ input: process.stdin }).on("line", async (line) => {
   const { src, dest, body } = JSON.parse(line);
   self = dest;
   if (body.in_reply_to) return waiting[body.in_reply_to - 1](body);
+  if (mistake === `no-${body.type}`)
+    return send(src, { type: "error", code: 10, in_reply_to: body.msg_id });
   const result = body.type in handlers ? await handle(body) : {};
   send(src, { type: `${body.type}_ok`, in_reply_to: body.msg_id, ...result });
 });

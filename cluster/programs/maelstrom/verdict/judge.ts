@@ -5,6 +5,7 @@ import type { CheckHistory } from "../../../simulator/hosted.ts";
 import { malformed } from "../client.ts";
 import type { PreparedSystem } from "../config.ts";
 import { type Call, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
+import { excuseLag, lagNote } from "./lag.ts";
 import { workloadChecks } from "./workload-checks.ts";
 
 export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
@@ -12,6 +13,7 @@ export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
   readonly checkHistory: CheckHistory;
   readonly finalNs: number;
   readonly isInterrupted: boolean;
+  readonly hasLagged: boolean;
   readonly messages: { readonly clients: number; readonly servers: number };
   readonly stray: string | undefined;
 };
@@ -49,9 +51,9 @@ export function judge(run: FinishedRun): CheckerResult[] {
     outcome("note", "valid", `Maelstrom accepts this, but --strict does not: ${summary}`),
   );
   const why = program.whyNative ? ` (${program.whyNative})` : "";
+  const judged = [...decisive, ...(config.strict ? others : notes)];
   return [
-    ...decisive,
-    ...(config.strict ? others : notes),
+    ...(run.hasLagged ? [...judged.map(excuseLag), outcome("note", "valid", lagNote)] : judged),
     traffic(calls.length, run.messages),
     outcome("program", "valid", ways[program.kind] + why, {
       kind: program.kind,
@@ -70,7 +72,7 @@ function availability(
   const percent = (share: number): string => `${Math.floor(share * 1e4 + 1e-6) / 100}%`;
   const summary = `${formatCount(ok.length)} of ${plural(calls.length, "operation")} succeeded (${percent(okFraction)})`;
   const served = new Set(ok.map(({ start }) => start.f));
-  const never = calls.findLast(({ start }) => !served.has(start.f));
+  const never = calls.find(({ start }) => !served.has(start.f));
   const { availability: required = 0 } = config;
   const example = never ?? (okFraction < required ? calls.find((call) => !isOk(call)) : undefined);
   if (example === undefined) return outcome("availability", "valid", summary, { okFraction });

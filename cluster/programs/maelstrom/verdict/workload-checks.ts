@@ -1,4 +1,4 @@
-import type { Op } from "porcupine-ts";
+import type { MicroOperation, Op } from "porcupine-ts";
 import { faultRecords } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
@@ -48,11 +48,13 @@ function judgeCounter({ config, calls, finals, check }: Evidence): Judgement {
   if (finals.length === 0) return withoutFinalReads(config);
   const adds = calls.filter(({ start }) => start.f === "add");
   const certain = adds.filter(isOk).reduce((sum, { start }) => sum + Number(start.value), 0);
-  const sums = new Set([certain]);
-  for (const { start } of adds.filter((add) => !isOk(add)))
-    for (const sum of [...sums]) sums.add(sum + Number(start.value));
+  const open = adds.filter((add) => !isOk(add)).map(({ start }) => Number(start.value));
+  const least = open.reduce((sum, delta) => sum + Math.min(0, delta), certain);
+  // Bit i says whether `least + i` is a possible sum. A set would take minutes for many thousands of adds.
+  const sums = open.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);
+  const isSum = (value: number) => value >= least && (sums >> BigInt(value - least)) % 2n === 1n;
   const finalReads = finals.map(({ end }) => Number(end.value));
-  const wrong = finals.find(({ end }) => !sums.has(Number(end.value)));
+  const wrong = finals.find(({ end }) => !isSum(Number(end.value)));
   if (wrong === undefined) {
     const summary = `${plural(finals.length, "final read")} returned the sum of the adds: ${firstFew([...new Set(finalReads)].map(String))}`;
     return {
@@ -60,7 +62,7 @@ function judgeCounter({ config, calls, finals, check }: Evidence): Judgement {
       stricter: [check("counter", { settledMs: 10_000 })],
     };
   }
-  const others = sums.size > 1 ? ", and the other adds cannot explain the difference" : "";
+  const others = sums > 1n ? ", and the other adds cannot explain the difference" : "";
   const reason = `the final read on ${wrong.end.node} returned ${wrong.end.value}, but the acknowledged adds sum to ${certain}${others}`;
   const anomaly = { class: "wrong-count", reason, operation: wrong.start.index };
   return { results: [finding(config.workload, anomaly, { finalReads })] };
@@ -81,12 +83,31 @@ function judgeRegisters({ ops, check }: Evidence): Judgement {
   };
 }
 
-function judgeTransactions({ config, check }: Evidence, assume: readonly string[]): Judgement {
+function judgeTransactions(
+  { config, calls, check }: Evidence,
+  assume: readonly string[],
+): Judgement {
   return {
     results: config.consistency.map((consistency) =>
       check("transactions", { consistency, assume }),
     ),
+    stricter: missedOwnWrite(calls),
   };
+}
+
+/** The weakest isolation levels allow this, and so accept a program whose reads return nothing at all. */
+function missedOwnWrite(calls: readonly Call[]): CheckerResult[] {
+  for (const { start, end } of calls.filter(isOk)) {
+    const written = new Set<unknown>();
+    for (const [f, key, value] of end.value as MicroOperation[]) {
+      if (f !== "r") written.add(key);
+      else if (written.has(key) && [value ?? []].flat().length === 0) {
+        const reason = `a transaction on ${end.node} wrote key ${key}, and then found it empty`;
+        return [finding("own-writes", { class: "internal", reason, operation: start.index })];
+      }
+    }
+  }
+  return [];
 }
 
 /** Jepsen requires only that some poll receives each message, and forgets a client's offsets when it is assigned other keys. */
@@ -110,7 +131,19 @@ function judgeLogs({ config, ops, calls, finals, check }: Evidence): Judgement {
   // Only the incomplete final polls left the checker undecided. One that threw an error has no figures.
   const isExcused = forgotten.length > 0 && lenient.stats !== undefined;
   const passed = outcome("kafka", "valid", "every acknowledged message was polled");
-  return { results: [isExcused ? passed : lenient], stricter: [...forgotten, whole] };
+  return {
+    results: [isExcused ? passed : lenient],
+    stricter: [...forgotten, whole, ...neverListed(calls, finals)],
+  };
+}
+
+/** The final assignments send no request, so for Maelstrom this type of operation has always succeeded. */
+function neverListed(calls: readonly Call[], finals: readonly Call[]): CheckerResult[] {
+  const assigns = calls.filter((call) => call.start.f === "assign" && !finals.includes(call));
+  const [first] = assigns;
+  if (first === undefined || assigns.some(isOk)) return [];
+  const reason = `no list_committed_offsets succeeded. The first ended with ${first.end.error}`;
+  return [finding("kafka", { class: "unavailable", reason, operation: first.start.index })];
 }
 
 /** A finding, if none of the polls among `reads` received some acknowledged message. */
@@ -120,8 +153,12 @@ function unpolled(calls: readonly Call[], reads: readonly Call[], noun: string):
   const polled = new Set(pairs.map(([, message]) => message));
   const sends = calls.filter((call) => call.start.f === "send" && isOk(call));
   const unseen = sends.filter(({ start }) => !polled.has(start.value));
+  const failed = calls.filter((call) => call.start.f === "poll" && !isOk(call));
+  const hint = failed[0]
+    ? `. ${plural(failed.length, "poll")} failed, the first with ${failed[0].end.error}`
+    : "";
   return unseen.slice(0, 1).map(({ start: { key = "", value, index: operation }, end }) => {
-    const reason = `no ${noun} received ${plural(unseen.length, "acknowledged message")}, such as ${value} at offset ${end.value} of key ${key}`;
+    const reason = `no ${noun} received ${plural(unseen.length, "acknowledged message")}, such as ${value} at offset ${end.value} of key ${key}${hint}`;
     return finding("kafka", { class: "unseen-message", reason, key, operation });
   });
 }
