@@ -122,7 +122,7 @@ function problemOf(response: Body, type: string, field?: Field): string | null {
   }
   const allowed = ["type", "msg_id", "in_reply_to", field?.name];
   const other = Object.keys(response).find((name) => !allowed.includes(name));
-  return other === undefined ? null : `Maelstrom does not allow the field ${excerpt(other)}`;
+  return other === undefined ? null : `the protocol does not allow the field ${excerpt(other)}`;
 }
 
 function* scriptOf(workload: WorkloadName, { f, ...operation }: Invocation): Script {

@@ -1,4 +1,5 @@
 import type { Op } from "porcupine-ts";
+import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { TrafficLog } from "../../../reports/traffic/traffic-log.ts";
 import { formatCount, truncated } from "../../../reports/wording/describe.ts";
@@ -32,8 +33,8 @@ import { finding, outcome } from "./verdict/evidence.ts";
 import { judge } from "./verdict/judge.ts";
 import { excuseLag } from "./verdict/lag.ts";
 
-/** Maelstrom's limit, and a longer one for real processes on a busy machine. */
-const setupMs = { virtual: 10_000, real: 25_000 };
+/** Maelstrom's limit, and longer ones for real processes on a busy machine and for a restart among other faults. */
+const setupSeconds = { virtual: 10, real: 25, restart: 50 };
 /** A program whose messages multiply would otherwise fill the memory. */
 const messagesPerSecondMax = 300_000;
 const messagesPerProgress = 50_000;
@@ -139,7 +140,10 @@ class MaelstromRun implements HostedRun {
   }
 
   #start(env: NodeEnv): void {
-    if (this.#stop !== null) return;
+    if (this.#stop !== null) {
+      this.#admit(env);
+      return;
+    }
     const { node, clock } = env;
     const isRestart = this.#data.has(node);
     const data = this.#data.get(node) ?? new DataDirectory();
@@ -174,34 +178,57 @@ class MaelstromRun implements HostedRun {
     this.#setUp(env, requests, isRestart);
   }
 
-  /** Sends the requests in turn, and then admits clients. A restart has no time limit, because faults may delay it. */
-  #setUp(env: NodeEnv, [request, ...later]: readonly Body[], isRestart: boolean): void {
+  /** Sends the requests in turn, and then admits clients. */
+  #setUp(env: NodeEnv, pending: Body[], isRestart: boolean): void {
     const { node, clock } = env;
-    if (request === undefined) {
-      env.server.serve(({ path, body }, respond) => {
-        if (body === undefined) respond({ status: 200, body: clock.wallMs() });
-        else
-          this.#router.request(path, node, body as Body, (body) => respond({ status: 200, body }));
+    const sendNext = (): void => {
+      const [request] = pending;
+      if (request === undefined) {
+        this.#admit(env);
+        return;
+      }
+      const { type } = request;
+      this.#router.request("c0", node, request, (response) => {
+        if (response["type"] === `${type}_ok`) {
+          pending.shift();
+          clock.setTimer(0, sendNext);
+        } else {
+          const what = `responded to ${type} with ${excerpt(response)}, and not with ${type}_ok`;
+          this.#stop ??= this.#violation(node, what);
+        }
       });
-      return;
-    }
-    const { type } = request;
-    const limitMs = this.#system.isRealTime ? setupMs.real : setupMs.virtual;
-    const timer = clock.setTimer(Math.max(0, limitMs - this.#nowNs() / 1e6), () => {
-      const hint = this.#router.stray ?? "End each message with a line break, and flush the output";
-      const what = `did not respond to ${type} within ${limitMs / 1000} s. ${hint}`;
-      if (!isRestart) this.#stop ??= this.#unlessLagged(this.#violation(node, what));
+    };
+    const firstLimit = this.#system.isRealTime ? setupSeconds.real : setupSeconds.virtual;
+    const limit = isRestart ? setupSeconds.restart : firstLimit;
+    // Counting single seconds leaves out the time in which the node is paused.
+    const watch = (seconds: number): void => {
+      if (pending[0] === undefined) return;
+      if (seconds === limit) {
+        const what = `did not respond to ${pending[0]["type"]} within ${limit} s`;
+        this.#stop ??= this.#unlessLagged(this.#silence(node, what, isRestart));
+      }
+      if (this.#stop === null) clock.setTimer(1000, () => watch(seconds + 1));
+      else if (isRestart) this.#admit(env);
+    };
+    watch(0);
+    sendNext();
+  }
+
+  /** A stopped run needs this too, or the nemesis would wait for the node and then blame the environment. */
+  #admit({ node, clock, server }: NodeEnv): void {
+    server.serve(({ path, body }, respond) => {
+      if (body === undefined) respond({ status: 200, body: clock.wallMs() });
+      else this.#router.request(path, node, body as Body, (body) => respond({ status: 200, body }));
     });
-    this.#router.request("c0", node, request, (response) => {
-      timer.cancel();
-      if (response["type"] === `${type}_ok`)
-        clock.setTimer(0, () => this.#setUp(env, later, isRestart));
-      else
-        this.#stop ??= this.#violation(
-          node,
-          `responded to ${type} with ${excerpt(response)}, and not with ${type}_ok`,
-        );
-    });
+  }
+
+  #silence(node: NodeName, what: string, isRestart: boolean): CheckerResult {
+    const hint = this.#router.stray ?? "End each message with a line break, and flush the output";
+    if (!isRestart) return this.#violation(node, `${what}. ${hint}`);
+    if (faultKinds(this.#request.workload.nemesis).every((kind) => kind === "kill"))
+      return this.#violation(node, `${what} of its restart`);
+    const doubt = "Another fault may have delayed it, so test with kills alone";
+    return outcome("protocol", "unknown", `${node} ${what} of its restart. ${doubt}`);
   }
 
   #onOutput(env: NodeEnv, line: string): void {

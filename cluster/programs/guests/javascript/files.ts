@@ -30,6 +30,9 @@ export function createFs(runtime: Runtime, stdin: Readable): object {
     const count = { read: "bytesRead", write: "bytesWritten" }[name];
     const later = (...args: unknown[]): void => {
       const done = typeof args.at(-1) === "function" ? (args.pop() as Callback) : undefined;
+      // Node.js opens and empties the file first, so a kill or a read can find it empty.
+      if (name === "writeFile" && (optionsOf(args[2] as never).flag ?? "w") === "w")
+        timers.setImmediate(() => attempt(() => call(args[0], "")));
       timers.setTimeout(() => {
         const outcome = attempt(() => call(...args));
         if (turns.isAlive) done?.(...outcome, ...(count ? [args[1]] : []));

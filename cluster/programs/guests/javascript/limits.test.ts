@@ -97,3 +97,10 @@ t.test("what the bundler cannot translate does not count as a crash", async (t) 
   const sloppy = await compile("with (console) log('real')");
   t.strictSame((await runGuest(sloppy())).stdout, ["real"]);
 });
+
+t.test("an asynchronous writeFile empties the file before it writes", async (t) => {
+  const open =
+    await compile(`const fs = require("fs"), show = () => console.log(fs.readFileSync("a", "utf8"));
+    fs.writeFileSync("a", "old"); fs.writeFile("a", "new", show); setImmediate(show);`);
+  t.strictSame((await runGuest(open())).stdout, ["", "new"]);
+});

@@ -54,6 +54,15 @@ t.test("files survive a kill, and memory does not", async (t) => {
   const kills = "--node-count 1 --nemesis kill --nemesis-interval 0.5";
   await expect(t, "g-set", `file ${kills}`, null);
   await expect(t, "g-set", `memory ${kills}`, /lacks/);
+  await expect(t, "g-set", `file hangs-at-restart ${kills}`, /init within 50 s of its restart/);
+  const { code, stderr } = await test("g-set", `file exits-at-restart ${kills} --seed 1`);
+  t.equal(code, 1);
+  t.notMatch(stderr, "environment failure");
+});
+
+t.test("final polls that run out of time prove no loss", async (t) => {
+  const flags = "--node-count 1 --key-count 1 --max-writes-per-key 1000 --rate 100 --seeds 1..1";
+  t.match(await test("kafka", `memory polls-one ${flags}`), { code: 2, stdout: "still advancing" });
 });
 
 t.test("a stricter finding is a note, unless --strict is set", async (t) => {

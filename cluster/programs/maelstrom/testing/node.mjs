@@ -47,8 +47,11 @@ const handlers = {
   }),
   send: (state, { key, msg }) => ({ offset: append(state, key, msg) }),
   poll(state, { offsets }) {
-    const end = mistake === "hides-last" ? -1 : undefined;
-    const from = ([key, offset]) => [key, [...(state[key] ?? []).entries()].slice(offset, end)];
+    const end = (offset) => ({ "hides-last": -1, "polls-one": offset + 1 })[mistake];
+    const from = ([key, offset]) => [
+      key,
+      [...(state[key] ?? []).entries()].slice(offset, end(offset)),
+    ];
     return { msgs: Object.fromEntries(Object.entries(offsets).map(from)) };
   },
   list_committed_offsets: () => ({ offsets: {} }),
@@ -79,6 +82,10 @@ createInterface({ input: process.stdin }).on("line", async (line) => {
   const { src, dest, body } = JSON.parse(line);
   self = dest;
   if (body.in_reply_to) return waiting[body.in_reply_to - 1](body);
+  if (body.type === "init" && existsSync("state")) {
+    if (mistake === "hangs-at-restart") return;
+    if (mistake === "exits-at-restart") process.exit(3);
+  }
   if (mistake === `no-${body.type}`)
     return send(src, { type: "error", code: 10, in_reply_to: body.msg_id });
   const result = body.type in handlers ? await handle(body) : {};

@@ -47,9 +47,8 @@ export function judge(run: FinishedRun): CheckerResult[] {
     ...wrongShapes(calls),
     ...(decisive.some(isInvalid) ? [] : stricter.filter(isInvalid).slice(0, 1)),
   ];
-  const notes = others.map(({ summary }) =>
-    outcome("note", "valid", `Maelstrom accepts this, but --strict does not: ${summary}`),
-  );
+  const lead = decisive.some(isInvalid) ? "" : "Maelstrom accepts this, but --strict does not: ";
+  const notes = others.map(({ summary }) => outcome("note", "valid", lead + summary));
   const why = program.whyNative ? ` (${program.whyNative})` : "";
   const judged = [...decisive, ...(config.strict ? others : notes)];
   return [

@@ -126,6 +126,10 @@ function judgeLogs({ config, ops, calls, finals, check }: Evidence): Judgement {
   if (lenient.verdict === "invalid")
     return { results: [whole.verdict === "invalid" ? whole : lenient] };
   const unseen = unpolled(calls, calls, "poll");
+  if (unseen[0] !== undefined && wereCutShort(calls, finals)) {
+    const summary = `${unseen[0].summary}, but the final polls were still advancing when their time ended. Return more messages in each poll`;
+    return { results: [outcome("kafka", "unknown", summary)] };
+  }
   if (unseen.length > 0) return { results: unseen };
   const forgotten = unpolled(calls, finals, "final poll");
   // Only the incomplete final polls left the checker undecided. One that threw an error has no figures.
@@ -146,13 +150,27 @@ function neverListed(calls: readonly Call[], finals: readonly Call[]): CheckerRe
   return [finding("kafka", { class: "unavailable", reason, operation: first.start.index })];
 }
 
-/** A finding, if none of the polls among `reads` received some acknowledged message. */
-function unpolled(calls: readonly Call[], reads: readonly Call[], noun: string): CheckerResult[] {
+/** Whether the very last poll still made progress on every key that has an unseen message. */
+function wereCutShort(calls: readonly Call[], finals: readonly Call[]): boolean {
+  const last = finals.findLast(({ start }) => start.f === "poll");
+  if (last === undefined || !calls.slice(calls.indexOf(last)).every(isOk)) return false;
+  const polled = last.end.value as Record<string, [number][]>;
+  return unseenSends(calls, calls).every(({ start: { key = "" }, end }) =>
+    polled[key]?.every(([offset]) => offset < Number(end.value)),
+  );
+}
+
+function unseenSends(calls: readonly Call[], reads: readonly Call[]): Call[] {
   const polls = reads.filter((call) => call.start.f === "poll" && isOk(call));
   const pairs = polls.flatMap(({ end }) => Object.values(end.value as object).flat());
   const polled = new Set(pairs.map(([, message]) => message));
   const sends = calls.filter((call) => call.start.f === "send" && isOk(call));
-  const unseen = sends.filter(({ start }) => !polled.has(start.value));
+  return sends.filter(({ start }) => !polled.has(start.value));
+}
+
+/** A finding, if none of the polls among `reads` received some acknowledged message. */
+function unpolled(calls: readonly Call[], reads: readonly Call[], noun: string): CheckerResult[] {
+  const unseen = unseenSends(calls, reads);
   const failed = calls.filter((call) => call.start.f === "poll" && !isOk(call));
   const hint = failed[0]
     ? `. ${plural(failed.length, "poll")} failed, the first with ${failed[0].end.error}`
