@@ -1,9 +1,8 @@
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
 import { mkdir, readFile, realpath, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { ClusterError, InputError } from "../../interfaces/errors.ts";
-import { sha256 } from "../../systems/archive/archived-system.ts";
 import type { Prepared } from "./guest.ts";
 import { bundle, NeedsNode, typeScript } from "./javascript/bundle.ts";
 import { assertExecutable, isForNode } from "./native/executable.ts";
@@ -61,7 +60,7 @@ async function locate(bin: string): Promise<string> {
 }
 
 async function describe(kind: Prepared["kind"], file: string): Promise<Prepared> {
-  return { kind, file, hash: sha256(await readFile(file)) };
+  return { kind, file, hash: hashOf(await readFile(file)) };
 }
 
 async function store(
@@ -69,11 +68,15 @@ async function store(
   content: string | Buffer,
   extension = ".cjs",
 ): Promise<string> {
-  const file = join(cacheDir, `${sha256(content).slice(0, 16)}${extension}`);
+  const file = join(cacheDir, `${hashOf(content).slice(0, 16)}${extension}`);
   // Another process may be reading or writing the same bundle.
   const part = `${file}.${randomUUID()}`;
   await mkdir(cacheDir, { recursive: true });
   await writeFile(part, content, { mode: 0o755 });
   await rename(part, file);
   return realpath(file);
+}
+
+function hashOf(content: string | Buffer): string {
+  return createHash("sha256").update(content).digest("hex");
 }

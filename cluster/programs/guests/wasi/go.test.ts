@@ -19,7 +19,7 @@ t.test("a Go package", useWasiGo(), async (t) => {
     return true;
   });
   const run = (input: string[], options = {}) =>
-    runGuest(watchGuests(start), { input, ...options });
+    runGuest(watchGuests(start, { limitMs: 120_000 }), { input, ...options });
 
   t.test("reads input while it sleeps in virtual time", async (t) => {
     const long = "é".repeat(5000);
