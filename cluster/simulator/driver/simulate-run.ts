@@ -36,8 +36,10 @@ export function simulateRun(plan: SimPlan, order: SimRequest): DriverResult {
   const { seed, isInterrupted } = order;
   const comparison = new Comparison(seed);
   const { result, lines } = checkedRun(plan, order, comparison.next());
+  // A user's program can be slow, and only its failures need a replay.
+  const hasProgramPassed = plan.host && result.checks?.every(({ verdict }) => verdict === "valid");
   // Verify determinism, because a run that cannot be reproduced exactly is useless.
-  if (!isInterrupted() && isRepeatable(plan, result.checks)) {
+  if (!isInterrupted() && !hasProgramPassed && isRepeatable(plan, result.checks)) {
     order.onProgress("verifying determinism");
     const again = repeat(plan, seed, comparison, isInterrupted);
     // Comparing runs proves nothing unless both ran to the end.
