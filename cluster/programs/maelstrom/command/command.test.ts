@@ -41,6 +41,12 @@ t.test("names each mistake of a program", async (t) => {
   await expect(t, "lin-kv", "seq-kv", /stale read|read saw/i);
 });
 
+t.test("0 for a missing register is only a note", async (t) => {
+  const run = await test("txn-rw-register", "memory reads-zero --node-count 1 --seed 2");
+  t.match(run.stdout, "Return null for a missing key");
+  t.equal(run.code, 0);
+});
+
 t.test("hundreds of different malformed responses can be checked", async (t) => {
   const { stdout } = await test(
     "unique-ids",

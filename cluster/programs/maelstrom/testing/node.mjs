@@ -42,6 +42,7 @@ const handlers = {
     txn: txn.map(([f, key, value]) => {
       if (f === "append") append(state, key, value);
       if (f === "w") state[key] = value;
+      if (mistake === "reads-zero") return [f, key, state[key] ?? 0];
       return [f, key, f === "r" && mistake !== "reads-null" ? state[key] : value];
     }),
   }),

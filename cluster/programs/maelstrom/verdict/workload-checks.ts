@@ -25,7 +25,7 @@ export const workloadChecks: Readonly<Record<WorkloadName, (evidence: Evidence) 
   "pn-counter": judgeCounter,
   "lin-kv": judgeRegisters,
   "txn-list-append": (evidence) => judgeTransactions(evidence, []),
-  "txn-rw-register": (evidence) => judgeTransactions(evidence, ["wfr-keys"]),
+  "txn-rw-register": judgeRegisterTransactions,
   kafka: judgeLogs,
 };
 
@@ -84,15 +84,36 @@ function judgeRegisters({ ops, check }: Evidence): Judgement {
 }
 
 function judgeTransactions(
-  { config, calls, check }: Evidence,
+  { config, calls, ops, check }: Evidence,
   assume: readonly string[],
 ): Judgement {
   return {
     results: config.consistency.map((consistency) =>
-      check("transactions", { consistency, assume }),
+      check("transactions", { consistency, assume }, ops),
     ),
     stricter: missedOwnWrite(calls),
   };
+}
+
+/** A map in Go returns 0 for a missing key. No client writes 0, and Maelstrom accepts reads of values that nobody wrote. */
+function judgeRegisterTransactions(evidence: Evidence): Judgement {
+  const isZero = ([f, , value]: MicroOperation): boolean => f === "r" && value === 0;
+  const stepsOf = ({ type, value }: Op) => (type === "ok" ? (value as MicroOperation[]) : []);
+  const ops = evidence.ops.map((op) =>
+    stepsOf(op).some(isZero)
+      ? { ...op, value: stepsOf(op).map((step) => (isZero(step) ? ["r", step[1], null] : step)) }
+      : op,
+  );
+  const { results, stricter = [] } = judgeTransactions({ ...evidence, ops }, ["wfr-keys"]);
+  const first = evidence.calls.find(({ end }) => stepsOf(end).some(isZero));
+  if (first === undefined) return { results, stricter };
+  const reason = `a transaction on ${first.end.node} read 0, which nobody wrote. Return null for a missing key`;
+  const zero = finding("missing-keys", {
+    class: "broken-protocol",
+    reason,
+    operation: first.start.index,
+  });
+  return { results, stricter: [...stricter, zero] };
 }
 
 /** The weakest isolation levels allow this, and so accept a program whose reads return nothing at all. */
