@@ -8,18 +8,16 @@ export function judgeTest(test: string, { ending, output, virtualSeconds }: Test
   const time = `${virtualSeconds.toFixed(1)} s of virtual time`;
   const unknown = (sentence: string): Judgement => ({ verdict: "unknown", sentence });
   if (ending.kind === "unsupported") {
-    return unknown(`needs ${ending.call}, which the simulator lacks. Run it with go test`);
+    return unknown(
+      `used ${ending.call}, which the simulator does not support. Run it with go test`,
+    );
   }
   if (ending.kind === "watchdog") {
     return unknown(
       `was stopped after ${ending.afterMs / 1000} s of real time and ${time}. It is CPU-bound or has an endless loop. Raise --test-timeout, or run it with go test`,
     );
   }
-  // Go reports a program's own faults as panics, so a trap is not one.
   if (ending.kind === "crash") return unknown(`ended with a ${ending.reason}`);
-  if (/^fatal error: (runtime: )?out of memory/m.test(output)) {
-    return unknown("needs more than WebAssembly's 4 GB of memory. Run it with go test");
-  }
   if (ending.code !== 0) return { verdict: "invalid", sentence: `failed after ${time}` };
   if (output.includes(`--- PASS: ${test} `)) return { verdict: "valid", sentence: "passed" };
   return { verdict: "vacuous", sentence: "was skipped, or exited without a result" };

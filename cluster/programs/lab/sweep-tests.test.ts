@@ -11,7 +11,7 @@ t.test("a failure must repeat, and a test that cannot run is tried once", async 
     TestPasses: () => ({ output: "--- PASS: TestPasses (1.00s)" }),
     TestFails: () => failed,
     TestDiffers: () => ({ ...failed, hash: String(calls++) }),
-    TestIsHuge: () => ({ ...failed, output: "fatal error: out of memory" }),
+    TestIsHuge: () => ({ ending: { kind: "unsupported", call: "over 4 GB of memory" } }),
     TestIsSlow: () => ({ ending: { kind: "watchdog", afterMs: 1000 } }),
     TestExits: () => ({}),
   };

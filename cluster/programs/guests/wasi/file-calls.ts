@@ -94,7 +94,7 @@ function descriptorCalls(memory: Memory, files: OpenFiles): Calls {
       memory.bytes(out, length).write(preopened[fd - 3] ?? "");
     },
     fd_readdir(fd, buffer, length, first, out) {
-      const entries = files.list(fd).map(({ name, inode, type }, index) => {
+      const entries = files.list(fd, Number(first) === 0).map(({ name, inode, type }, index) => {
         const header = Uint32Array.of(index + 1, 0, inode, 0, Buffer.byteLength(name), type);
         return Buffer.concat([Buffer.from(header.buffer), Buffer.from(name)]);
       });
@@ -108,8 +108,11 @@ function pathCalls(memory: Memory, files: OpenFiles): Calls {
   const path = (fd: number, at: number, length: number): string =>
     files.resolve(fd, memory.bytes(at, length).toString());
   return {
-    path_open: (fd, _lookup, at, length, how, _rights, _inherited, flags, out) =>
-      memory.set32(out, files.open(path(fd, at, length), how, flags)),
+    path_open: (fd, _lookup, at, length, how, rights, _inherited, flags, out) =>
+      memory.set32(
+        out,
+        files.open(path(fd, at, length), how, flags, Number(BigInt(rights) & 0xffn)),
+      ),
     path_filestat_get: (fd, _lookup, at, length, out) =>
       memory.setFields(out, statusFields(files.status(path(fd, at, length)))),
     path_create_directory: (fd, at, length) => files.makeFolder(path(fd, at, length)),

@@ -1,6 +1,6 @@
 /**
- * What Whitewater knows about the inside of a running Go program. Go keeps its stacks in linear memory, and a function finds
- * its return address, its arguments and its results above the stack pointer.
+ * Access to the internals of Go's runtime. Go keeps its stacks in linear memory. A function's return address, arguments and
+ * results are above the stack pointer.
  */
 
 import type { Rng } from "../../../interfaces/rng.ts";
@@ -10,9 +10,9 @@ import { refuse } from "./stop.ts";
 
 type Process = { readonly memory: Memory; readonly clock: ProcessClock };
 
-/** Code of ours that runs at the start of some Go functions, or instead of them. */
+/** A callback that runs at the start of some Go functions, or instead of them. */
 type Hook = {
-  /** The names that Go's linker gives them. */
+  /** The functions' names in the binary's name section. */
   readonly functions: readonly string[];
   readonly replaces?: boolean;
   readonly run?: (go: GoRuntime) => void;
@@ -20,7 +20,7 @@ type Hook = {
 
 export const hooks: readonly Hook[] = [
   {
-    // These must have small frames. With a large one, Go's stack check overflows during a request for preemption.
+    // These must have small frames. With a large one, Go's stack check overflows during a preemption request.
     functions: [
       "sync.__Mutex_.Lock",
       "sync.__RWMutex_.RLock",
@@ -34,16 +34,17 @@ export const hooks: readonly Hook[] = [
   { functions: ["os_signal.loop", "os_signal.signalWaitUntilIdle"], replaces: true },
   // Go would give every node the same process id.
   { functions: ["syscall.Getpid"], replaces: true, run: (go) => go.returnProcessId() },
-  // Go fakes or fails these without asking WASI, which would look like the program's fault.
+  // Go stubs these out without a WASI call, so their failure would look like a bug in the program.
   { functions: ["net.socket", "syscall.Socket"], run: () => refuse("a network socket") },
   {
     functions: ["os_exec.__Cmd_.Start", "syscall.StartProcess"],
     run: () => refuse("a child process"),
   },
   { functions: ["os.Pipe"], run: () => refuse("os.Pipe") },
+  { functions: ["runtime.throw"], run: (go) => go.refuseIfOutOfMemory() },
 ];
 
-/** The packages with functions that the compiler would inline, so that their hooks would not run. */
+/** These packages are compiled without inlining, because an inlined call would skip its hook. */
 export const hookedPackages: readonly string[] = ["sync", "syscall", "os"];
 
 /** A new import would renumber all functions, so a hook calls `proc_exit` with this code plus its index. */
@@ -81,7 +82,7 @@ export class GoRuntime {
     return hook !== undefined;
   }
 
-  /** Continues after an exception left `poll_oneoff`. Go's dispatch loop needs only the stack in memory for that. */
+  /** Resumes the program after `poll_oneoff` threw. Go's dispatch loop needs only the stack in linear memory. */
   returnFromPoll(): void {
     // The error number follows the return address and four arguments.
     this.#process.memory.set32(this.#stackPointer.value + 40, 0);
@@ -98,6 +99,14 @@ export class GoRuntime {
     // Timers send on channels from the scheduler's own stack.
     const isScheduler = memory.get32(at + goroutine.systemStackGuard) !== 0xffff_ffff;
     if (!isScheduler) memory.set64(at + goroutine.stackGuard, preemptionRequest);
+  }
+
+  /** Reads the message of a fatal runtime error. A real process could have allocated more. */
+  refuseIfOutOfMemory(): void {
+    const { memory } = this.#process;
+    const at = this.#stackPointer.value;
+    const message = memory.bytes(memory.get32(at + 8), memory.get32(at + 16));
+    if (/out of memory|cannot allocate/.test(message.toString())) refuse("over 4 GB of memory");
   }
 
   returnProcessId(): void {

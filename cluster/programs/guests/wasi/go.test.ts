@@ -55,12 +55,20 @@ t.test("a Go package", useWasiGo(), async (t) => {
     t.same((await run(["files"], { data })).stderr, ["false xx 0-2+4 2 state"]);
   });
 
+  t.test("opens files and lists folders as on Linux", async (t) => {
+    t.same((await run(["modes"])).stderr, ["true true true"]);
+    t.same((await run(["drain"])).stderr, ["0"]);
+  });
+
   t.test("ends at an unsupported call, even if it ignores errors", async (t) => {
     const calls = {
       socket: "a network socket",
       child: "a child process",
       outside: "the file /home/config",
       link: "WASI's path_symlink",
+      zone: "the file /usr/share/zoneinfo/Asia/Tokyo",
+      memory: "over 4 GB of memory",
+      trap: "code that traps (memory access out of bounds)",
       poll: "a loop that never sleeps or blocks",
     };
     for (const [probe, call] of Object.entries(calls)) {

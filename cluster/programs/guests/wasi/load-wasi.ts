@@ -8,7 +8,7 @@ import { OpenFiles } from "./open-files.ts";
 import { type Stepper, startOnThread } from "./thread-process.ts";
 import { type Program, WasiProcess } from "./wasi-process.ts";
 
-/** A program that polls in a loop never gives the simulator a turn. That is only a limit of ours, so it is refused. */
+/** A busy loop never yields to the simulator. It works in a real process, so it counts as unsupported after this long. */
 const busyNsMax = 2e9;
 
 /** Compiles a WASI program. It behaves the same whether it is resumed or runs on threads. */
@@ -33,7 +33,7 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     ? new WasiProcess(launch, files)
     : startOnThread(launch, files);
   let wantsInput = true;
-  // The caller must have the guest before it runs, or it could not kill one that loops from the start.
+  // Start from a timer, so that the caller can already kill the guest if it hangs at startup.
   let timer: Timer | null = clock.setTimer(0, () => onTimer(0));
 
   function kill(): void {
@@ -56,12 +56,12 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     if (stop === undefined || stepper === null) return;
     if (stop.kind === "waiting") {
       wantsInput = stop.wantsInput;
-      // Programs sleep forever by asking for centuries.
+      // A timeout this long means that the program sleeps forever.
       if (stop.dueNs > Number.MAX_SAFE_INTEGER) return;
       timer = clock.setTimer((stop.dueNs - clock.now()) / 1e6, () => onTimer(stop.dueNs));
       return;
     }
-    // The rest of the line may have been cut off by Whitewater.
+    // An unsupported call may have interrupted a line, which would look like invalid JSON.
     if (stop.kind !== "unsupported") stdout.flush();
     stderr.flush();
     kill();

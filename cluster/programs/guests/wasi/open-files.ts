@@ -3,14 +3,23 @@ import { type DataDirectory, DataFile, dataPath, FileError } from "../data-direc
 import { refuse } from "./stop.ts";
 
 type Print = (fd: number, bytes: Uint8Array) => void;
-/** Folders and the standard streams have no `file`. */
-type Open = { readonly path: string; readonly file?: DataFile; position: number; flags: number };
+type Open = {
+  readonly path: string;
+  /** Folders and the standard streams have no `file`. */
+  readonly file?: DataFile;
+  readonly rights?: number;
+  position: number;
+  flags: number;
+  entries?: readonly Entry[];
+};
+type Entry = Status & { readonly name: string };
 export type Status = { readonly type: number; readonly size: number; readonly inode: number };
 
 /** The folders that a program finds open, from descriptor 3 on. */
 export const preopened: readonly string[] = ["/", dataPath, "/tmp"];
-const types = { pipe: 0, folder: 3, file: 4 };
+const types = { other: 0, folder: 3, file: 4 };
 const openFlags = { create: 1, folder: 2, exclusive: 4, truncate: 8 };
+const rightFlags = { read: 2, write: 64 };
 const appendFlag = 1;
 
 /**
@@ -49,9 +58,9 @@ export class OpenFiles {
     return preopened.includes(top) || path === "/dev/null" ? path : refuse(`the file ${path}`);
   }
 
-  open(path: string, how: number, flags: number): number {
+  open(path: string, how: number, flags: number, rights: number): number {
     const has = (flag: keyof typeof openFlags): boolean => (how & openFlags[flag]) !== 0;
-    const open = { path, position: 0, flags };
+    const open = { path, position: 0, flags, rights };
     if (path === "/dev/null") return this.#add({ ...open, file: new DataFile() });
     if (!has("create") && this.#data.get(path) instanceof Map) return this.#add(open);
     if (has("folder")) throw new FileError("ENOTDIR", path);
@@ -81,7 +90,7 @@ export class OpenFiles {
       return line.subarray(0, length);
     }
     const open = this.describe(fd);
-    const bytes = fileOf(open).read(at ?? open.position, length);
+    const bytes = fileOf(open, "read").read(at ?? open.position, length);
     if (at === undefined) open.position += bytes.length;
     return bytes;
   }
@@ -90,7 +99,7 @@ export class OpenFiles {
     const open = this.describe(fd);
     if (fd === 1 || fd === 2) this.#print(fd, bytes);
     else if (open.path !== "/dev/null") {
-      const file = fileOf(open);
+      const file = fileOf(open, "write");
       const start = at ?? (open.flags & appendFlag ? file.size : open.position);
       file.write(start, bytes);
       if (at === undefined) open.position = start + bytes.length;
@@ -106,12 +115,12 @@ export class OpenFiles {
   }
 
   resize(fd: number, size: number): void {
-    fileOf(this.describe(fd)).resize(size);
+    fileOf(this.describe(fd), "write").resize(size);
   }
 
   status(of: number | string): Status {
     const { path, file } = typeof of === "number" ? this.describe(of) : { path: of };
-    if (path === "") return { type: types.pipe, size: 0, inode: 0 };
+    if (path === "" || path === "/dev/null") return { type: types.other, size: 0, inode: 0 };
     const entry = file ?? this.#data.get(path);
     const inode = this.#inodes.get(entry) ?? ++this.#lastInode;
     this.#inodes.set(entry, inode);
@@ -119,9 +128,12 @@ export class OpenFiles {
     return { type: types.file, size: entry.size, inode };
   }
 
-  list(fd: number): (Status & { readonly name: string })[] {
-    const { path } = this.describe(fd);
-    return this.#data.list(path).map((name) => ({ name, ...this.status(`${path}/${name}`) }));
+  /** A listing stays the same until it restarts, so a program that removes entries as it reads them skips none. */
+  list(fd: number, restarts: boolean): readonly Entry[] {
+    const open = this.describe(fd);
+    const entryOf = (name: string): Entry => ({ name, ...this.status(`${open.path}/${name}`) });
+    if (restarts || !open.entries) open.entries = this.#data.list(open.path).map(entryOf);
+    return open.entries;
   }
 
   makeFolder(path: string): void {
@@ -142,7 +154,8 @@ export class OpenFiles {
   }
 }
 
-function fileOf({ file, path }: Open): DataFile {
+function fileOf({ file, path, rights = 0 }: Open, access: keyof typeof rightFlags): DataFile {
   if (file === undefined) throw new FileError(path === "" ? "EBADF" : "EISDIR", path);
+  if ((rights & rightFlags[access]) === 0) throw new FileError("EBADF", path);
   return file;
 }

@@ -114,7 +114,8 @@ class Reader {
   }
 
   number(): number {
-    const byte = this.#bytes.readUInt8(this.#at++);
+    const byte = this.#bytes[this.#at++];
+    if (byte === undefined) throw new Error("a section is truncated");
     return byte < 0x80 ? byte : byte - 0x80 + 0x80 * this.number();
   }
 

@@ -9,7 +9,7 @@ export type Waiting = {
 
 export type Stop = Waiting | Ending;
 
-/** A system call throws this to leave the program. It is no `Error`, because collecting a stack would slow every wait. */
+/** A system call throws this to leave the program. It is not an `Error`, because collecting a stack would slow every wait. */
 export class Stopped {
   readonly stop: Stop;
 
@@ -23,13 +23,15 @@ export function refuse(call: string): never {
 }
 
 /** Runs a program's code, and returns why it stopped. */
-export function untilStop(run: () => void): Stop {
+export function untilStop(isGo: boolean, run: () => void): Stop {
   try {
     run();
     return { kind: "exit", code: 0 };
   } catch (thrown) {
     if (thrown instanceof Stopped) return thrown.stop;
     if (thrown instanceof WebAssembly.RuntimeError) {
+      // Go reports a program's bugs as panics. A trap points to `unsafe`, Go's WebAssembly port or the hooks.
+      if (isGo) return { kind: "unsupported", call: `code that traps (${thrown.message})` };
       return { kind: "crash", reason: `WebAssembly trap: ${thrown.message}` };
     }
     if (!(thrown instanceof RangeError)) throw thrown;

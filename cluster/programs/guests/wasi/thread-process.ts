@@ -32,7 +32,7 @@ export function startOnThread(launch: Launch, files: OpenFiles): Stepper {
   return {
     step: (time) => {
       send(end, { value: time });
-      return untilStop(serve);
+      return untilStop(launch.isGo, serve);
     },
     close: () => void worker.terminate(),
   };

@@ -28,6 +28,8 @@ export type Block = (waiting: Waiting) => Time;
 
 export const wasiModule = "wasi_snapshot_preview1";
 const nonblockingFlag = 4;
+/** With `ZONEINFO`, loading a time zone in Go is an unsupported file access. Otherwise it would just fail. */
+const paths = { PWD: dataPath, HOME: dataPath, TMPDIR: "/tmp", ZONEINFO: "/usr/share/zoneinfo" };
 
 /** An instance of a WASI program, with virtual time and seeded randomness. */
 export class WasiProcess {
@@ -56,7 +58,7 @@ export class WasiProcess {
   /** Starts or resumes the program. */
   step(time: Time): Stop {
     this.clock.wake(time);
-    return untilStop(() => {
+    return untilStop(this.#go !== undefined, () => {
       if (this.#suspended === undefined) return (this.#exports["_start"] as () => void)();
       this.#suspended.report();
       this.#go?.returnFromPoll();
@@ -65,8 +67,7 @@ export class WasiProcess {
 
   #calls({ args, env }: Launch, rng: Rng): Calls {
     const { memory, clock } = this;
-    const variables = Object.entries({ ...env, PWD: dataPath, HOME: dataPath, TMPDIR: "/tmp" });
-    const environ = variables.map((pair) => pair.join("="));
+    const environ = Object.entries({ ...env, ...paths }).map((pair) => pair.join("="));
     return {
       ...fileCalls(memory, this.files, () => this.#awaitInput()),
       ...listCalls(memory, "args", ["program", ...args]),

@@ -31,6 +31,7 @@ function echoModule(from: string): Buffer {
 const folder = t.testdir({
   "echo.wasm": echoModule("wasi_snapshot_preview1"),
   "browser.wasm": echoModule("gojs"),
+  "names.wasm": Buffer.from([...echoModule("wasi_snapshot_preview1"), 0, 6, ...name("name"), 1]),
   "text.wasm": "hello",
   "main.go": "package main",
 });
@@ -47,6 +48,7 @@ t.test("a module in another language blocks on its own thread", async (t) => {
 t.test("says why a program cannot run", async (t) => {
   await t.rejects(prepare(join(folder, "browser.wasm"), folder), /imports gojs.fd_read.*wasip1/);
   await t.rejects(prepare(join(folder, "text.wasm"), folder), /not a program for WASI/);
+  await t.rejects(prepare(join(folder, "names.wasm"), folder), /names.wasm.*is truncated/);
   process.env["PATH"] = folder;
   await t.rejects(prepare(folder, folder), { code: "E_GO", message: /Go was not found/ });
 });

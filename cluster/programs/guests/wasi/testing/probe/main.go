@@ -5,9 +5,11 @@ import (
 	"bufio"
 	"os"
 	"os/signal"
+	"strconv"
 	"sync"
 	"syscall"
 	"time"
+	"unsafe"
 )
 
 var probes = map[string]func(){
@@ -26,6 +28,11 @@ var probes = map[string]func(){
 	"child":    func() { os.StartProcess("child", nil, &os.ProcAttr{}) },
 	"outside":  func() { os.ReadFile("/home/config") },
 	"link":     func() { os.Symlink("a", "b") },
+	"modes":    modes,
+	"drain":    drain,
+	"zone":     func() { time.LoadLocation("Asia/Tokyo") },
+	"memory":   func() { println(make([]byte, 4095<<20)) },
+	"trap":     func() { println(*(*byte)(unsafe.Add(nil, 1<<30))) },
 	"panic":    func() { panic("on purpose") },
 	"poll": func() {
 		var never chan int
@@ -83,6 +90,29 @@ func files() {
 	logged, _ := os.ReadFile("/data/a/b/log")
 	state, _ := os.ReadFile("a/state")
 	println(os.IsNotExist(err), string(logged), string(state), len(entries), entries[1].Name())
+}
+
+func modes() {
+	reader, _ := os.OpenFile("log", os.O_CREATE|os.O_APPEND, 0o644)
+	_, writeErr := reader.WriteString("x")
+	os.WriteFile("log", []byte("x"), 0o644)
+	writer, _ := os.OpenFile("log", os.O_WRONLY, 0)
+	_, readErr := writer.Read(make([]byte, 1))
+	_, nullErr := os.Stat(os.DevNull)
+	println(writeErr != nil, readErr != nil, nullErr == nil)
+}
+
+// Removes files while it lists them. Their names do not fit into one buffer.
+func drain() {
+	for i := 0; i < 400; i++ {
+		os.WriteFile(strconv.Itoa(i), nil, 0o644)
+	}
+	folder, _ := os.Open(".")
+	for names, err := folder.Readdirnames(1); err == nil; names, err = folder.Readdirnames(1) {
+		os.Remove(names[0])
+	}
+	left, _ := os.ReadDir(".")
+	println(len(left))
 }
 
 func main() {
