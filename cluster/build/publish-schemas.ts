@@ -6,7 +6,7 @@ import { workloadSchema } from "../../workloads/reader/workload-schema.ts";
 import { formatSchema } from "../../workloads/yaml/aliases.ts";
 import { generatePages } from "../cli/reference/pages.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { loadRegistries } from "../registry/registry.ts";
+import { loadRegistries, programSchema } from "../registry/registry.ts";
 import { systemSchema } from "../systems/system-schema.ts";
 
 // `npm run schemas`: writes the JSON Schemas for editors and the generated parts of the reference pages.
@@ -17,6 +17,7 @@ const schemas = {
   "workloads/campaigns/campaign.schema.json": campaignSchema(registries),
   // No key is required, because a file can inherit any key. `validate` reports missing keys.
   "workloads/systems/system.schema.json": systemSchema(registries.models.keys(), "part"),
+  "workloads/systems/program.schema.json": programSchema,
   "reports/result.schema.json": generateResultSchema(),
 };
 for (const [file, schema] of Object.entries(schemas)) {

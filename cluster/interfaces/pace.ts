@@ -1,12 +1,12 @@
-/** A stretch of a simulation, taken one event at a time. */
+/** A part of a simulation that runs one event at a time. */
 export type Steps = {
   /** The virtual time of the next step. */
   dueNs(): number;
-  /** Lets virtual time pass without an event. It moves neither backwards nor beyond the next step. */
+  /** Advances virtual time to `ns` without running an event, but never beyond the next step. */
   skipTo(ns: number): void;
-  /** Fires the next event. Returns false when the stretch is over. */
+  /** Runs the next event. Returns false when this part has ended. */
   next(): boolean;
 };
 
-/** Takes all the steps, and decides when. It lets the error of an event pass, and is then called again. */
+/** Runs all the steps and controls their timing. If an event throws, the error propagates, and the simulator calls this again. */
 export type Pace = (steps: Steps) => void;

@@ -38,6 +38,7 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Duplicate write",
     meaning: "One operation took effect more than once.",
   },
+  "duplicate-id": { title: "Duplicate ID", meaning: "Two requests received the same ID." },
   phantom: {
     title: "Phantom read",
     meaning: "A read returned a value that no client had written by then.",

@@ -5,12 +5,13 @@ import type { Traffic } from "./traffic.ts";
 import { TrafficLog, trafficFile } from "./traffic-log.ts";
 
 /** The time of a line is its position. The last line is torn. */
-function record(t: Test, write: (log: TrafficLog) => void): string {
+function record(t: Test, write: (log: TrafficLog) => void, sizeMax?: number): string {
   const lines: string[] = [];
   write(
     new TrafficLog(
       (line) => lines.push(line),
       () => lines.length,
+      sizeMax,
     ),
   );
   return t.testdir({ [trafficFile]: `${lines.join("\n")}\n{"time":9999,"received":12` });
@@ -45,6 +46,17 @@ t.test("an excerpt knows the sends and arrivals outside it", async (t) => {
     [1, null, 3],
   );
   t.equal(await readTraffic(`${folder}/other`, []), undefined);
+});
+
+t.test("a full log says so, and shows no delivered message as lost", async (t) => {
+  const write = (log: TrafficLog): void => {
+    const ids = [1, 2, 3].map(() => log.sent("n1", "n2", {}));
+    t.strictSame(ids, [1, 2, 3]);
+    log.printed("n1", "late");
+    for (const id of ids) log.received(id);
+  };
+  const { events } = (await readTraffic(record(t, write, 1), [])) as Traffic;
+  t.match(events, [{ kind: "sent" }, { text: "is full" }, { kind: "received" }]);
 });
 
 t.test("only an overtaken or duplicated message gets a row for its arrival", async (t) => {

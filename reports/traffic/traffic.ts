@@ -19,7 +19,7 @@ export type TrafficEvent = { readonly at: number } & (
 
 /** The part of a run's traffic that its report includes. */
 export type Traffic = {
-  /** The number of messages in the whole run. */
+  /** The number of messages that the run recorded. */
   readonly total: number;
   readonly messages: readonly Message[];
   readonly events: readonly TrafficEvent[];

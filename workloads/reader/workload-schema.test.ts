@@ -3,6 +3,7 @@ import { basename, join } from "node:path";
 import { Ajv } from "ajv";
 import t from "tap";
 import { projectRoot } from "../../cluster/interfaces/project.ts";
+import { programSchema } from "../../cluster/registry/registry.ts";
 import { systemSchema } from "../../cluster/systems/system-schema.ts";
 import { load, registries } from "../testing/small-workload.ts";
 import { formatSchema } from "../yaml/aliases.ts";
@@ -24,6 +25,7 @@ t.test(
     const published = {
       "workload.schema.json": workloadSchema(registries),
       "campaigns/campaign.schema.json": campaignSchema(registries),
+      "systems/program.schema.json": programSchema,
       "systems/system.schema.json": systemSchema(registries.models.keys(), "part"),
     };
     for (const [file, schema] of Object.entries(published)) {

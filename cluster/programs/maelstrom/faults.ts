@@ -29,6 +29,10 @@ function lossyLinks(nodes: number, names: readonly string[]): object | false {
 
 export const faultNames: readonly string[] = Object.keys(entries);
 
+export function needsMoreNodes(name: string, nodes: number): boolean {
+  return entries[name]?.(nodes, [name]) === false;
+}
+
 /** A program's files are not on the simulator's disk, so no disk fault can reach them. */
 export const capabilities: readonly Capability[] = [
   "kill",

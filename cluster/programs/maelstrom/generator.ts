@@ -37,13 +37,15 @@ class Draws {
     return this.#nextValue++;
   }
 
-  /** Only writes count toward a key's rotation, as for `--max-writes-per-key`. */
-  key(isWrite: boolean, at: number = this.slot()): string {
+  key(at: number = this.slot()): string {
+    return String(this.#slots[at]?.key);
+  }
+
+  /** As in Maelstrom, each key's values count from 1. Larger ones can exceed the Go library's limit of 64 KB for a message. */
+  write(at: number = this.slot()): { key: string; value: number } {
     const slot = this.#slots[at] as { key: number; writes: number };
-    if (isWrite && slot.writes === this.#writesMax)
-      Object.assign(slot, { key: this.#nextKey++, writes: 0 });
-    if (isWrite) slot.writes += 1;
-    return String(slot.key);
+    if (slot.writes === this.#writesMax) Object.assign(slot, { key: this.#nextKey++, writes: 0 });
+    return { key: this.key(at), value: ++slot.writes };
   }
 }
 
@@ -116,8 +118,10 @@ function registers(draws: Draws): Load {
   const latest = new Map<string | undefined, number>();
   return {
     build: ({ f }) => {
-      const key = draws.key(f !== "read");
-      if (f === "read") return { f, key };
+      if (f === "read") return { f, key: draws.key() };
+      const { key, value } = draws.write();
+      // Only a write rotates a key, so nothing else would read the new key while it is missing.
+      if (value === 1 && draws.rng.chance(1, 2)) return { f: "read", key };
       const to = draws.value();
       const known = latest.get(key);
       // A cas cannot succeed before the first write.
@@ -143,12 +147,11 @@ function transactions(write: "append" | "w", draws: Draws): Load {
   return {
     build: (operation, caller) => {
       const steps = onSlots.build(operation, drawKey(), caller).value as MicroOperation[];
-      // Values start at 1, because Go programs often read a missing key as 0.
-      const value = steps.map(([f, slot]) => [
-        f,
-        draws.key(f === write, Number(slot)),
-        f === write ? draws.value() + 1 : null,
-      ]);
+      const value = steps.map(([f, slot]) => {
+        if (f !== write) return [f, draws.key(Number(slot)), null];
+        const { key, value } = draws.write(Number(slot));
+        return [f, key, value];
+      });
       return { f: "txn", value };
     },
   };
@@ -163,10 +166,10 @@ function logs(draws: Draws, nowNs: () => number): Load {
   let deadlineNs: number | undefined;
   return {
     build: ({ f }, { process }) => {
-      if (f === "send") return { f, key: draws.key(true), value: draws.value() };
+      if (f === "send") return { f, ...draws.write() };
       if (f === "poll" && assigned.has(process)) return { f };
       assigned.add(process);
-      return { f: "assign", value: { keys: [...new Set([draws.key(false), draws.key(false)])] } };
+      return { f: "assign", value: { keys: [...new Set([draws.key(), draws.key()])] } };
     },
     observe: ({ process }, { f, key = "" }, { type, value }) => {
       if (type !== "ok") unread.delete(process);
@@ -179,7 +182,8 @@ function logs(draws: Draws, nowNs: () => number): Load {
     },
     finalTurn: ({ process }) => {
       deadlineNs ??= nowNs() + pollingNs;
-      if (nowNs() >= deadlineNs || unread.get(process)?.size === 0) return undefined;
+      if (ends.size === 0 || nowNs() >= deadlineNs || unread.get(process)?.size === 0)
+        return undefined;
       if (unread.has(process)) return { f: "poll" };
       unread.set(process, new Set(ends.keys()));
       return { f: "assign", value: { keys: [...ends.keys()], seek: "beginning" } };

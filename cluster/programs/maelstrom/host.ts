@@ -216,6 +216,7 @@ class MaelstromRun implements HostedRun {
 
   /** A stopped run needs this too, or the nemesis would wait for the node and then blame the environment. */
   #admit({ node, clock, server }: NodeEnv): void {
+    this.#router.release(node);
     server.serve(({ path, body }, respond) => {
       if (body === undefined) respond({ status: 200, body: clock.wallMs() });
       else this.#router.request(path, node, body as Body, (body) => respond({ status: 200, body }));
@@ -267,11 +268,7 @@ class MaelstromRun implements HostedRun {
 
   #violation(node: NodeName, what: string): CheckerResult {
     const place = { time: this.#nowNs(), nodes: [node] };
-    return finding("protocol", {
-      ...place,
-      class: "broken-protocol",
-      reason: `${node} ${what}`,
-    });
+    return finding("protocol", { ...place, class: "broken-protocol", reason: `${node} ${what}` });
   }
 
   #resultOf(node: NodeName, ending: Ending, log: string): CheckerResult {

@@ -19,6 +19,10 @@ type RouterOptions = Pick<HostedRequest, "world"> & {
 
 /** Without any delay, two nodes could forward a request to each other for ever while time stands still. */
 const forwardNs = 500_000;
+/** A node may need a message from another one before it can respond to `init`. */
+const holdMs = 5000;
+
+type Inbox = { readonly env: NodeEnv; held: Frame[] | null; deliver(frame: Frame): void };
 
 /** Carries the messages of one run. Only those between two nodes use the simulator's links, and meet their faults. */
 export class Router {
@@ -28,7 +32,7 @@ export class Router {
   stray: string | undefined;
   readonly #options: RouterOptions;
   readonly #services: ReadonlyMap<string, Service>;
-  readonly #inboxes = new Map<NodeName, { env: NodeEnv; deliver(frame: Frame): void }>();
+  readonly #inboxes = new Map<NodeName, Inbox>();
   /** For each client: what to do with the response to each `msg_id`, which counts from 1. */
   readonly #clients = new Map<string, (((response: Body) => void) | null)[]>();
 
@@ -37,14 +41,30 @@ export class Router {
     this.#services = createServices(options.rng);
   }
 
-  /** Call this for each incarnation of a node. */
+  /**
+   * Call this for each incarnation of a node. Messages from other nodes wait for `release`. Otherwise a process that starts
+   * slowly reads them together with `init`, and may handle them first.
+   */
   connect(env: NodeEnv, input: (line: string) => void): void {
     const deliver = ({ id, line }: Frame): void => {
       this.#options.log?.received(id);
       input(line);
     };
-    this.#inboxes.set(env.node, { env, deliver });
-    env.network.onFrame((_from, frame) => deliver(frame as Frame));
+    const inbox: Inbox = { env, held: [], deliver };
+    this.#inboxes.set(env.node, inbox);
+    env.network.onFrame((_from, frame) => {
+      if (inbox.held === null) deliver(frame as Frame);
+      else if (inbox.held.push(frame as Frame) === 1) this.release(env.node, holdMs);
+    });
+  }
+
+  release(node: NodeName, afterMs = 0): void {
+    const inbox = this.#inboxes.get(node);
+    if (!inbox?.held) return;
+    inbox.env.clock.setTimer(afterMs, () => {
+      inbox.held?.forEach(inbox.deliver);
+      inbox.held = null;
+    });
   }
 
   /** Delivers a client's request at once. Any node may respond to it. */
@@ -68,7 +88,11 @@ export class Router {
     // In Maelstrom, a request that is forwarded under the client's name has no latency and crosses partitions.
     else if (this.#clients.has(src)) this.#toNode(dest, frame, forwardNs);
     else if (dest === env.node) this.#toNode(dest, frame, this.#latencyNs());
-    else env.network.send(dest, frame);
+    else {
+      // The sender may wait for a response.
+      this.release(env.node);
+      env.network.send(dest, frame);
+    }
     return null;
   }
 

@@ -6,7 +6,7 @@ import { formatMoment, formatTook } from "../../wording/describe.ts";
 import { Drawing, rowPx, toneOf } from "./diagram-drawing.tsx";
 import { layOut, type Row } from "./diagram-rows.ts";
 
-/** The box shows 22 rows. The others let the keyboard and fast scrolling go on. */
+/** Only 22 rows are visible. The others are drawn in advance for keyboard navigation and fast scrolling. */
 const drawnRows = 48;
 const spareRows = 12;
 
@@ -14,7 +14,7 @@ type Props = {
   readonly rows: readonly Row[];
   readonly lanes: readonly string[];
   readonly bands: readonly FaultBand[];
-  /** A new object scrolls to its time. */
+  /** The diagram scrolls to this time whenever the object changes. */
   readonly target: { readonly at: number };
   readonly lane: string | null;
   readonly selected: Row | null;

@@ -94,7 +94,7 @@ function useTraffic(): { all: readonly Row[]; note: string } {
         const note =
           messages.length === total
             ? plural(total, "message")
-            : `${formatCount(messages.length)} of ${formatCount(total)}; traffic.jsonl has them all`;
+            : `${formatCount(messages.length)} of ${formatCount(total)} in traffic.jsonl`;
         setLoaded({ all: rowsOf(traffic), note });
       })
       .catch(() => setLoaded({ all: [], note: "cannot be loaded; see traffic.jsonl" }));

@@ -33,12 +33,27 @@ t.test("names each mistake of a program", async (t) => {
   await expect(t, "unique-ids", "lin-kv extra-field", /does not allow the field "extra"/);
   await expect(t, "unique-ids", "lin-kv no-reply-id", /in_reply_to is not the msg_id/);
   await expect(t, "unique-ids", "lin-kv refuses --availability 0.9", /but 90% must/);
+  await expect(t, "unique-ids", "memory", /returned the ID \d{19}, which/);
+  await expect(t, "kafka", "lin-kv no-reply-id --node-count 1", /no assign succeeded/);
   await expect(t, "kafka", "lin-kv hides-last", /no poll received/);
   await expect(t, "kafka", "lin-kv no-commit_offsets", /not-supported in commit_offsets/);
   await expect(t, "kafka", "lin-kv no-list_committed_offsets --strict", /no list_committed/);
   const weak = "--consistency-models read-committed --strict";
   await expect(t, "txn-rw-register", `lin-kv reads-null ${weak}`, /found it empty/);
   await expect(t, "lin-kv", "seq-kv", /stale read|read saw/i);
+});
+
+t.test("a starting node gets messages from other nodes only when it needs them", async (t) => {
+  const program = fileURLToPath(new URL("../testing/slow-start.mjs", import.meta.url));
+  for (const step of ["sleeps", "asks", "listens"]) {
+    const flags = `-w echo --node-count 2 --time-limit 1 --seeds 1..1 ${step}`.split(" ");
+    t.match(await callCliIn(folder, "maelstrom", "test", "--bin", program, ...flags), { code: 0 });
+  }
+});
+
+t.test("warns that a single node cannot be partitioned", async (t) => {
+  const run = await test("echo", "lin-kv --node-count 1 --nemesis partition --seeds 1..1");
+  t.match(run, { code: 0, stderr: "partition has no effect" });
 });
 
 t.test("0 for a missing register is only a note", async (t) => {

@@ -5,7 +5,7 @@ import { addOutputFlags, createOutput } from "../../../cli/terminal/output.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { typedCommand } from "../../../run/planning/repeat-command.ts";
 import { distributions } from "../config.ts";
-import { faultNames } from "../faults.ts";
+import { faultNames, needsMoreNodes } from "../faults.ts";
 import { topologyNames } from "../topologies.ts";
 import { workloads } from "../workloads.ts";
 import { type Flags, runTest, writeFiles } from "./run-test.ts";
@@ -67,6 +67,9 @@ Example:
         );
       if (!flags.bin) throw new InputError("--bin is required: name the program to test");
       const files = translate(flags, args);
+      const { survives, nodes } = files.system;
+      for (const name of survives.filter((name) => needsMoreNodes(name, nodes)))
+        createOutput(flags).warn(`warning: --nemesis ${name} has no effect on a single node`);
       if (action === "test") process.exitCode = await runTest(files, flags);
       else await init(files, flags);
     });

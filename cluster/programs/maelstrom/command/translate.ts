@@ -30,7 +30,7 @@ export type TestFlags = Record<WithDefault, string> &
   Partial<Record<Optional, string> & Record<"strict" | "realTime", boolean>>;
 
 export type Translation = {
-  readonly system: Partial<Config> & Pick<Config, "bin" | "workload">;
+  readonly system: Partial<Config> & Pick<Config, "bin" | "workload" | "nodes" | "survives">;
   readonly workload: object;
 };
 

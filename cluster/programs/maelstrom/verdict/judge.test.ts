@@ -4,19 +4,22 @@ import type { WorkloadName } from "../workloads.ts";
 import { outcome } from "./evidence.ts";
 import { type FinishedRun, judge } from "./judge.ts";
 
-type Call = readonly [f: string, value: unknown, type?: Op["type"]];
+type Call = readonly [f: string, value: unknown, type?: Op["type"], key?: string];
 
-/** The verdict of the workload's own check. The last call is a final read, and Whitewater's checkers all fail. */
+/** The verdict of the workload's own check. The last call is a final read, and of Whitewater's checkers only `linearizable` fails. */
 function verdictOf(workload: WorkloadName, calls: readonly Call[], hasLagged = false) {
-  const ops = calls.flatMap(([f, value, type = "ok"], time): Op[] => [
-    { index: 2 * time, time, process: time, type: "invoke", f, value },
-    { index: 2 * time + 1, time, process: time, type, f, value },
+  const ops = calls.flatMap(([f, value, type = "ok", key = "0"], time): Op[] => [
+    { index: 2 * time, time, process: time, type: "invoke", f, key, value },
+    { index: 2 * time + 1, time, process: time, type, f, key, value },
   ]);
   return judge({
     config: { workload } as FinishedRun["config"],
     program: { kind: "native", file: "", hash: "" },
     ops,
-    checkHistory: (checks) => checks.map(({ checker }) => outcome(checker, "invalid", "")),
+    checkHistory: (checks) =>
+      checks.map(({ checker }) =>
+        outcome(checker, checker === "linearizable" ? "invalid" : "valid", ""),
+      ),
     finalNs: calls.length - 1,
     isInterrupted: false,
     hasLagged,
@@ -45,4 +48,32 @@ t.test("a counter may include any subset of the unacknowledged adds", async (t) 
     (sum) => verdictOf("pn-counter", [...adds, ["read", sum]]) === "valid",
   );
   t.strictSame(accepted, [1, 3, 5, 7]);
+});
+
+t.test("a set may lose an unacknowledged value only until it is read", async (t) => {
+  const [add, has, lacks]: [Call, Call, Call] = [
+    ["add", 1, "info"],
+    ["read", [1]],
+    ["read", []],
+  ];
+  t.equal(verdictOf("g-set", [add, lacks, has]), "valid");
+  t.equal(verdictOf("g-set", [add, has, lacks]), "invalid");
+  t.equal(verdictOf("g-set", [add, lacks]), "vacuous");
+});
+
+t.test("failed final reads are no evidence", async (t) => {
+  for (const workload of ["g-set", "g-counter"] as const)
+    t.equal(
+      verdictOf(workload, [
+        ["add", 1],
+        ["read", null, "fail"],
+      ]),
+      "unknown",
+    );
+});
+
+t.test("a polled message does not stand for an equal one on another key", async (t) => {
+  const poll: Call = ["poll", { a: [[1, 1]] }];
+  t.equal(verdictOf("kafka", [["send", 1, "ok", "a"], poll]), "valid");
+  t.equal(verdictOf("kafka", [["send", 1, "ok", "b"], poll]), "invalid");
 });

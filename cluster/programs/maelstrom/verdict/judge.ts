@@ -33,13 +33,8 @@ export function judge(run: FinishedRun): CheckerResult[] {
   const finals = calls.filter((call) => call.start.time >= finalNs && isOk(call));
   const check: Evidence["check"] = (checker, options = {}, checked = ops) =>
     run.checkHistory([{ checker, options }], checked)[0] as CheckerResult;
-  const { results, stricter = [] } = workloadChecks[config.workload]({
-    config,
-    ops,
-    calls,
-    finals,
-    check,
-  });
+  const evidence = { config, ops, calls, finals, check };
+  const { results, stricter = [] } = workloadChecks[config.workload](evidence);
   const decisive = [...results, availability(calls, run)];
   const isInvalid = ({ verdict }: CheckerResult): boolean => verdict === "invalid";
   // After a finding, the stricter checks would only repeat it.

@@ -18,7 +18,7 @@ import { judgeSet } from "./sets.ts";
 
 export const workloadChecks: Readonly<Record<WorkloadName, (evidence: Evidence) => Judgement>> = {
   echo: judgeEcho,
-  "unique-ids": ({ check }) => ({ results: [check("unique-ids")] }),
+  "unique-ids": judgeIds,
   broadcast: judgeSet,
   "g-set": judgeSet,
   "g-counter": judgeCounter,
@@ -41,6 +41,18 @@ function judgeEcho({ calls, ops }: Evidence): Judgement {
   return {
     results: [finding("echo", { class: "broken-protocol", reason, operation: start.index })],
   };
+}
+
+/** Baselines of other systems know the checker's finding as a duplicate write, so it is renamed only here. */
+function judgeIds({ calls, check }: Evidence): Judgement {
+  const result = check("unique-ids");
+  const anomalies = result.anomalies.map((anomaly) => {
+    if (anomaly.kind !== "duplicate") return anomaly;
+    const end = calls.find(({ start }) => start.index === anomaly.operation)?.end;
+    const reason = `${end?.node} returned the ID ${excerpt(end?.value)}, which was already in use`;
+    return { ...anomaly, class: "duplicate-id", reason };
+  });
+  return { results: [{ ...result, anomalies }] };
 }
 
 /** Only final reads count. Maelstrom lets any unacknowledged add take effect, even after a definite error. */
@@ -108,12 +120,8 @@ function judgeRegisterTransactions(evidence: Evidence): Judgement {
   const first = evidence.calls.find(({ end }) => stepsOf(end).some(isZero));
   if (first === undefined) return { results, stricter };
   const reason = `a transaction on ${first.end.node} read 0, which nobody wrote. Return null for a missing key`;
-  const zero = finding("missing-keys", {
-    class: "broken-protocol",
-    reason,
-    operation: first.start.index,
-  });
-  return { results, stricter: [...stricter, zero] };
+  const anomaly = { class: "broken-protocol", reason, operation: first.start.index };
+  return { results, stricter: [...stricter, finding("missing-keys", anomaly)] };
 }
 
 /** The weakest isolation levels allow this, and so accept a program whose reads return nothing at all. */
@@ -183,10 +191,10 @@ function wereCutShort(calls: readonly Call[], finals: readonly Call[]): boolean 
 
 function unseenSends(calls: readonly Call[], reads: readonly Call[]): Call[] {
   const polls = reads.filter((call) => call.start.f === "poll" && isOk(call));
-  const pairs = polls.flatMap(({ end }) => Object.values(end.value as object).flat());
-  const polled = new Set(pairs.map(([, message]) => message));
+  const logs = polls.flatMap(({ end }) => Object.entries(end.value as Record<string, unknown[][]>));
+  const polled = new Set(logs.flatMap(([key, pairs]) => pairs.map((pair) => `${key} ${pair[1]}`)));
   const sends = calls.filter((call) => call.start.f === "send" && isOk(call));
-  return sends.filter(({ start }) => !polled.has(start.value));
+  return sends.filter(({ start }) => !polled.has(`${start.key} ${start.value}`));
 }
 
 /** A finding, if none of the polls among `reads` received some acknowledged message. */
