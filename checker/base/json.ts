@@ -3,6 +3,7 @@
  * matter, and an absent value (`undefined`) is `null`.
  */
 export function canonicalJson(value: unknown): string {
+  if (Number.isFinite(value)) return String(value);
   if (value === null || typeof value !== "object") return JSON.stringify(value ?? null);
   if (Array.isArray(value)) return `[${value.map(canonicalJson).join(",")}]`;
   let fields = "";

@@ -1,16 +1,17 @@
 import { existsSync, readdirSync } from "node:fs";
-import { checkLinearizable } from "../checkers/order/linearizable.ts";
+import type { Operations } from "../history/operations.ts";
 import { operationsOf } from "../history/operations-of.ts";
+import type * as Api from "../index.ts";
 import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
 import { createRandom } from "../testing/random.ts";
-import { modelOf, recorded, type Subject, stopwatch } from "./measure.ts";
+import { recorded, stopwatch } from "./measure.ts";
 
-/** Many short histories, to compare the time of the verdict with the time of its explanation. */
+/** Many short `cas-register` histories, to compare the time of the verdict with the time of its explanation. */
 export type Corpus = {
   readonly name: string;
   /** Empty if the folder has no such histories. */
-  load(folder: string): Omit<Subject, "expected">[];
+  load(folder: string): Operations[];
 };
 
 /** Times are CPU times for the whole corpus (user and system, all threads). */
@@ -29,19 +30,19 @@ export const corpora: readonly Corpus[] = [
     load: (folder) =>
       (existsSync(folder) ? readdirSync(folder) : [])
         .filter((file) => /^etcd.*\.log$/.test(file))
-        .map((file) => recorded(folder, file)),
+        .map((file) => recorded(folder, file).operations),
   },
 ];
 
 /** Like Jepsen's etcd histories: five clients, five values, many timeouts, and several wrong results. */
-function generated(): Omit<Subject, "expected">[] {
+function generated(): Operations[] {
   const random = createRandom(7);
   const shape = { model: "cas-register", operations: 80, clients: 5, keys: 1, lost: 0.15 };
   const values = ["a", "b", "c", "d", "e"];
   return Array.from({ length: 100 }, () => {
     let ops = generateHistory({ ...shape, rotateAfter: Infinity, maybe: 0, values }, random);
     for (let changes = 0; changes < 4; changes++) ops = corrupt(ops, random);
-    return { model: modelOf(shape.model), operations: operationsOf(ops) };
+    return operationsOf(ops);
   });
 }
 
@@ -51,13 +52,13 @@ const timedPasses = 15;
 const budget = { stepsMax: 1e8, configurationsMax: 4e6, shouldStop: () => false };
 
 /** Checks a corpus repeatedly in this process, which must be fresh. Returns null if the corpus is empty. */
-export function timeCorpus(corpus: Corpus, folder: string, explain: boolean): Timed | null {
-  const subjects = corpus.load(folder);
-  if (subjects.length === 0) return null;
+export function timeCorpus(all: Operations[], explain: boolean, api: typeof Api): Timed | null {
+  const model = api.models["cas-register"];
+  if (model === undefined || all.length === 0) return null;
   const pass = () => {
     const stop = stopwatch();
-    const results = subjects.map(({ model, operations }) =>
-      checkLinearizable(model, operations, budget, { explain }),
+    const results = all.map((operations) =>
+      api.checkLinearizable(model, operations, budget, { explain }),
     );
     return { results, ms: stop().coldCpuMs };
   };
@@ -68,6 +69,10 @@ export function timeCorpus(corpus: Corpus, folder: string, explain: boolean): Ti
     invalid: results.filter(({ verdict }) => verdict === "invalid").length,
     largestCore: Math.max(...results.map(({ anomalies }) => anomalies[0]?.core?.length ?? 0)),
     coldMs,
-    warmMs: times.slice(warmUpPasses).sort((a, b) => a - b)[timedPasses >> 1] ?? Number.NaN,
+    warmMs: median(times.slice(warmUpPasses)),
   };
+}
+
+export function median(times: readonly number[]): number {
+  return times.toSorted((a, b) => a - b)[times.length >> 1] ?? Number.NaN;
 }

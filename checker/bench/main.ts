@@ -1,26 +1,28 @@
 import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { cpus, tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs, promisify } from "node:util";
 import { build } from "esbuild";
 import { messageOf } from "../base/errors.ts";
-import { corpora, type Timed } from "./explanation.ts";
+import { type Corpus, corpora, type Timed } from "./explanation.ts";
 import type { Measured } from "./measure.ts";
 import { type Row, rows } from "./rows.ts";
-import { type CorpusLine, goalsMissed, type Line, renderCorpora, renderTable } from "./table.ts";
+import { goalsMissed, type Line, renderCorpus, renderTable } from "./table.ts";
 
 /**
  * `npm run bench:checker`: checks the speed and memory goals, measuring each row in a separate process.
  *
  * Exits with code 1 if a goal is missed.
  */
-const usage = `usage: bench:checker [--data DIR] [--row TEXT]
-  --data   folder of recorded histories (default ../shared/data/histories)
-  --row    only rows whose name contains this`;
+const usage = `usage: bench:checker [--data DIR] [--row TEXT] [--baseline DIR]
+  --data       folder of recorded histories (default ../shared/data/histories)
+  --row        only rows whose name contains this
+  --baseline   a built checkout to measure beside this one in the explanation rows`;
 
 const rowTimeoutMs = 300_000;
+const corpusRounds = 3;
 const here = fileURLToPath(new URL(".", import.meta.url));
 
 async function main(): Promise<void> {
@@ -28,6 +30,7 @@ async function main(): Promise<void> {
     options: {
       data: { type: "string", default: join(here, "../../../shared/data/histories") },
       row: { type: "string", default: "" },
+      baseline: { type: "string" },
       help: { type: "boolean", default: false },
     },
   });
@@ -35,9 +38,15 @@ async function main(): Promise<void> {
     console.log(usage);
     return;
   }
+  const baseline = values.baseline && resolve(values.baseline, "checker/dist/index.js");
+  if (baseline && !existsSync(baseline)) {
+    throw new Error(`--baseline: ${baseline} does not exist. Run npm ci in that checkout.`);
+  }
   const folder = mkdtempSync(join(tmpdir(), "bench-checker-"));
   try {
-    const program = await bundle(folder);
+    const program = await bundle(join(here, "one-row.ts"), join(folder, "one-row.mjs"));
+    await bundle(join(here, "../index.ts"), join(folder, "own.mjs"));
+    if (baseline) await bundle(baseline, join(folder, "baseline.mjs"));
     const lines: Line[] = [];
     for (const row of rows.filter(({ name }) => name.includes(values.row))) {
       process.stderr.write(`${row.name}\n`);
@@ -47,18 +56,18 @@ async function main(): Promise<void> {
     const today = new Date().toISOString().slice(0, 10);
     console.log(`${today}, Node ${process.version}, ${cpus().length} x ${cpu?.model}`);
     if (lines.length > 0) print(lines);
-    await printCorpora(program, values.data, values.row);
+    for (const corpus of corpora.filter(({ name }) => name.includes(values.row))) {
+      console.log(await compare(corpus, program, values.data, Boolean(baseline)));
+    }
   } finally {
     rmSync(folder, { recursive: true });
   }
 }
 
-/** Bundles the child processes' program into one file, so that a cold start does not include compilation. */
-async function bundle(folder: string): Promise<string> {
-  const outfile = join(folder, "one-row.mjs");
+/** Bundles a module for the child processes into one file, so that a cold start does not include compilation. */
+async function bundle(entry: string, outfile: string): Promise<string> {
   const common = { bundle: true, platform: "node", format: "esm", target: "node20" } as const;
-  const entryPoints = [join(here, "one-row.ts")];
-  await build({ ...common, entryPoints, outfile, logLevel: "warning" });
+  await build({ ...common, entryPoints: [entry], outfile, logLevel: "warning" });
   return outfile;
 }
 
@@ -112,25 +121,24 @@ function print(lines: readonly Line[]): void {
   process.exitCode = missed.length > 0 || failed ? 1 : 0;
 }
 
-/** Prints what `checkLinearizable` takes for the verdict alone, and with the explanation. */
-async function printCorpora(program: string, data: string, text: string): Promise<void> {
-  const lines: CorpusLine[] = [];
-  for (const [place, { name }] of corpora.entries()) {
-    if (!name.includes(text)) continue;
-    process.stderr.write(`${name}\n`);
-    const timed = async (task: string): Promise<Timed | null> =>
-      JSON.parse(await run(program, task, String(place), data));
-    const bare = await timed("verdict");
-    const explained = await timed("explain");
-    if (bare === null || explained === null)
-      console.log(`skipped: ${name}: no etcd*.log in ${data}`);
-    else lines.push({ name, bare, explained });
+/** Times `checkLinearizable` in several ways. They alternate, so that a change in the machine's load affects all of them. */
+async function compare(corpus: Corpus, program: string, data: string, hasBaseline: boolean) {
+  process.stderr.write(`${corpus.name}\n`);
+  const place = String(corpora.indexOf(corpus));
+  const ways = [
+    { way: "explained", task: "explain", library: "./own.mjs" },
+    { way: "verdict only", task: "verdict", library: "./own.mjs" },
+    ...(hasBaseline ? [{ way: "baseline", task: "explain", library: "./baseline.mjs" }] : []),
+  ].map((way) => ({ ...way, rounds: [] as Timed[] }));
+  for (let round = 0; round < corpusRounds; round++) {
+    for (const { task, library, rounds } of ways) {
+      const timed: Timed | null = JSON.parse(await run(program, task, place, data, library));
+      if (timed === null) return `skipped: ${corpus.name}: no etcd*.log in ${data}`;
+      rounds.push(timed);
+    }
   }
-  if (lines.length === 0) return;
-  console.log(
-    "\nCPU time for all histories of a row; warm: the median pass; cold: the first pass\n",
-  );
-  console.log(renderCorpora(lines));
+  const legend = `CPU time for all histories, as medians of ${corpusRounds} processes; cold: the first pass`;
+  return `\n${legend}\n\n${renderCorpus(corpus.name, ways)}`;
 }
 
 await main();

@@ -127,7 +127,7 @@ export function recorded(folder: string, file: string): Subject {
   return { model, operations, expected: expectedOf(file) };
 }
 
-export function modelOf(name: string): Model {
+function modelOf(name: string): Model {
   const model = models[name];
   if (model === undefined) throw new RangeError(`no model ${name}`);
   return model;

@@ -8,9 +8,10 @@ import { type Row, rows } from "./rows.ts";
 
 // Runs one row or corpus, given by its index in the list, in a fresh process. Prints the results as JSON.
 
-const [task, place = "0", path = ""] = process.argv.slice(2);
+const [task, place = "0", path = "", library = ""] = process.argv.slice(2);
 if (task === "verdict" || task === "explain") {
-  process.stdout.write(JSON.stringify(timeCorpus(entryOf(corpora), path, task === "explain")));
+  const timed = timeCorpus(entryOf(corpora).load(path), task === "explain", await import(library));
+  process.stdout.write(JSON.stringify(timed));
 } else if (task === "write") writeFile(entryOf(rows), path);
 else {
   const row = entryOf(rows);

@@ -1,4 +1,4 @@
-import type { Timed } from "./explanation.ts";
+import { median, type Timed } from "./explanation.ts";
 import type { Measured } from "./measure.ts";
 import type { Goal, Row } from "./rows.ts";
 
@@ -7,23 +7,22 @@ export type Line = { readonly row: Row; readonly result: Measured | string };
 
 const columns = ["row", "engine", "verdict", "warm", "cold", "cold, CPU", "memory", "goal", "met"];
 
-/** The times of one corpus, without and with the explanation. */
-export type CorpusLine = { readonly name: string; readonly bare: Timed; readonly explained: Timed };
-
 export function renderTable(lines: readonly Line[]): string {
   return markdown(columns, lines.map(cellsOf));
 }
 
-export function renderCorpora(lines: readonly CorpusLine[]): string {
-  const times = ["verdict, warm", "explained, warm", "verdict, cold", "explained, cold"];
-  return markdown(
-    ["row", "histories", "invalid", "largest core", ...times],
-    lines.map(({ name, bare, explained }) => [
-      name,
-      ...[explained.histories, explained.invalid, explained.largestCore].map(String),
-      ...[bare.warmMs, explained.warmMs, bare.coldMs, explained.coldMs].map(time),
-    ]),
-  );
+/** Each way to check a corpus has one result for each round. The ratios compare a way with the first. */
+export function renderCorpus(name: string, ways: { way: string; rounds: Timed[] }[]): string {
+  const body = ways.map(({ way, rounds }) => {
+    const counts = [rounds[0]?.histories, rounds[0]?.invalid, rounds[0]?.largestCore];
+    const times = (["warmMs", "coldMs"] as const).flatMap((field) => {
+      const msOf = (results: Timed[] = []): number => median(results.map((one) => one[field]));
+      return [time(msOf(rounds)), (msOf(rounds) / msOf(ways[0]?.rounds)).toFixed(2)];
+    });
+    return [way, ...counts.map(String), ...times];
+  });
+  const head = [name, "histories", "invalid", "largest core", "warm", "ratio", "cold", "ratio"];
+  return markdown(head, body);
 }
 
 /** A table with padded columns. */

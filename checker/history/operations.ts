@@ -93,8 +93,9 @@ export function operationAt(operations: Operations, row: number): Operation {
     call: operations.call[row] ?? 0,
     return: at === never ? Infinity : at,
   };
-  const key = operations.keys[operations.key[row] ?? -1];
-  if (key !== undefined) operation.key = key;
+  // Reading an array at -1 is many times slower than this test.
+  const key = operations.key[row] ?? -1;
+  if (key !== -1) operation.key = operations.keys[key] ?? "";
   if (operation.outcome === "ok" || operations.output.form[row] !== forms.none) {
     operation.output = valueAt(operations.values, operations.output, row);
   }

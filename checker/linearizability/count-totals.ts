@@ -29,7 +29,7 @@ export function countTotals(
   const keys = { count: 1, isExact: true };
   const lostWrites = { count: 0, keys: 0, isExact: true };
   let earlier: Refuted | null = null;
-  let earliest = isFinal(refutingRow(operations, refuted)) ? never : -1;
+  let earliest = from.length > 2 && isFinal(refutingRow(operations, refuted)) ? never : -1;
   let rowsLeft = rowsMax;
   for (let part = 0; part + 1 < from.length; part++) {
     const own = rows.subarray(from[part], from[part + 1]);
@@ -42,7 +42,7 @@ export function countTotals(
     }
     const verdict = isRefuted ? refuted : decideKey(own);
     if (verdict === "valid") continue;
-    if (verdict !== "unknown") {
+    if (verdict !== "unknown" && earliest !== -1) {
       const row = refutingRow(operations, verdict);
       const at = operations.return[row] ?? never;
       if (at < earliest && !isFinal(row)) [earlier, earliest] = [verdict, at];

@@ -66,7 +66,7 @@ class Deciding {
   run(): Decision {
     const ended = this.#goFast() ?? this.#search();
     if (ended !== null) return ended;
-    return { ...this.#common(), verdict: "valid", witnesses: () => this.#witnesses() };
+    return { verdict: "valid", witnesses: () => this.#witnesses(), ...this.#common() };
   }
 
   #search(): Refuted | Undecided | null {
@@ -191,7 +191,7 @@ class Deciding {
   }
 
   #refuted(rows: Int32Array, engine: string, core: Int32Array | null, passed: number): Refuted {
-    return { ...this.#common(), engine, verdict: "invalid", rows, core, passed };
+    return { verdict: "invalid", rows, core, passed, ...this.#common(), engine };
   }
 
   /** If `search` is null, not even the first operation was examined. */
@@ -256,5 +256,5 @@ function partsOf(model: Model, operations: Operations): Parts {
 
 /** The operations of the rows as objects. */
 export function toList(operations: Operations, rows: Int32Array): readonly Operation[] {
-  return Array.from(rows, (row) => operationAt(operations, row));
+  return [...rows].map((row) => operationAt(operations, row));
 }

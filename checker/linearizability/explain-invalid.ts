@@ -25,6 +25,7 @@ export type Refuted = {
 const shownMax = 32;
 const statesShownMax = 3;
 
+const anyAllowed = "an outcome that some order of the surrounding operations allows";
 const stopped = "the check reached a limit";
 const notSmaller = "the check reached a limit before it could prove that the core is minimal";
 
@@ -43,10 +44,8 @@ export function explainInvalid(
   // The model's explanation cannot be interrupted, so check first.
   if (core === null || budget.shouldStop()) return cutOff(model, operations, rows, core);
   const relaxed = core.relaxed();
-  const all = toList(
-    relaxed,
-    Int32Array.from({ length: relaxed.count }, (_, row) => row),
-  );
+  const all: Operation[] = [];
+  for (let row = 0; row < relaxed.count; row++) all.push(operationAt(relaxed, row));
   // Use the same objects, because models compare operations with the culprit by identity.
   const indexes = new Set(Array.from(core.rows, (row) => operations.index[row]));
   const kept = all.filter(({ index }) => indexes.has(index)).sort((a, b) => a.return - b.return);
@@ -55,7 +54,7 @@ export function explainInvalid(
   const explanation: Explanation = model.explain?.(all, culprit) ?? {
     kind: "unordered",
     related: [],
-    expected: "an outcome that some order of the surrounding operations allows",
+    expected: anyAllowed,
     observed: model.describeOperation(culprit),
   };
   const { kind, observed } = explanation;
@@ -68,6 +67,7 @@ export function explainInvalid(
   const isAsked = !isStopped && (isShown || core.isMinimal);
   const words = isAsked ? model.reason?.(kept, all) : undefined;
   const reason = words ?? reasonByOrders(model, kept, orders, core.isMinimal);
+  const limit = isStopped ? stopped : core.isMinimal ? null : notSmaller;
   const named = [...explanation.related, ...(isShown ? kept : [])];
   const related = new Set(named.map(({ index }) => index).filter((one) => one !== culprit.index));
   const anomaly: Anomaly = {
@@ -77,11 +77,7 @@ export function explainInvalid(
     related: [...related].sort((a, b) => a - b),
     expected,
     observed,
-    reason: isStopped
-      ? cutShortText(reason, stopped)
-      : core.isMinimal
-        ? reason
-        : cutShortText(reason, notSmaller),
+    reason: limit === null ? reason : cutShortText(reason, limit),
     ...(isShown
       ? {
           core: describeCore(model, operations, core, culprit, expected),
@@ -108,19 +104,15 @@ function cutOff(
   const list = toList(operations, core.rows).toSorted((a, b) => a.return - b.return);
   const culprit = list.at(-1);
   if (culprit === undefined) throw new Error("an invalid partition must have a completed op");
-  const expected = "an outcome that some order of the surrounding operations allows";
-  const { index } = culprit;
+  const related = list.slice(0, -1).map(({ index }) => index);
   return {
     ...bare,
-    operation: index,
-    related: list
-      .map((one) => one.index)
-      .filter((one) => one !== index)
-      .sort((a, b) => a - b),
-    expected,
+    operation: culprit.index,
+    related: related.sort((a, b) => a - b),
+    expected: anyAllowed,
     observed: model.describeOperation(culprit),
     reason: cutShortText(reasonByOrders(model, list, null, core.isMinimal), stopped),
-    core: describeCore(model, operations, core, culprit, expected),
+    core: describeCore(model, operations, core, culprit, anyAllowed),
     isMinimal: core.isMinimal,
   };
 }
@@ -136,14 +128,14 @@ function describeCore(
     const operation = operationAt(operations, row);
     const { return: end, ...rest } = operation;
     const isCulprit = operation.index === culprit.index;
-    return {
-      ...rest,
+    // A spread followed by more fields is several times slower.
+    return Object.assign(rest, {
       return: Number.isFinite(end) ? end : null,
       callTime: numberOrNull(operations.callTime[row]),
       returnTime: numberOrNull(operations.returnTime[row]),
       expected: isCulprit ? expected : (statesAt(model, core, row) ?? expected),
       observed: model.describeOperation(operation),
-    };
+    });
   });
 }
 

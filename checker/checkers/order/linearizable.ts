@@ -84,18 +84,16 @@ export function checkLinearizable(
   const stats = { model: model.name, operations: count, partitions, engine, steps };
   if (decision.verdict === "invalid") {
     const bare = unexplained(operations, decision.rows);
-    const certain = { verdict: "invalid", anomalies: [bare], accounting, stats } as const;
-    const unexplainedResult = { ...certain, summary: summaryOf(bare) };
-    budget.onInvalid?.(unexplainedResult);
-    if (!explain) return unexplainedResult;
+    const certain = invalid(bare, { accounting, stats });
+    budget.onInvalid?.(certain);
+    if (!explain) return certain;
     const first = explainInvalid(model, operations, decision, budget);
     const evidence = { refuted: decision, isFinal: settledReads(operations, 0) };
     const { totals, earlier } = countTotals(model, operations, evidence, budget);
     const better = earlier && explainInvalid(model, operations, earlier, budget);
     // An explanation that was cut short is worse than a late one.
     const anomaly = better === null || budget.shouldStop() ? first : better;
-    const summary = summaryOf(anomaly);
-    return { ...certain, summary, anomalies: [anomaly], stats: { ...stats, totals } };
+    return invalid(anomaly, { accounting, stats: { ...stats, totals } });
   }
   if (decision.verdict === "unknown") {
     const progress = progressOf(model, operations, decision);
@@ -106,6 +104,10 @@ export function checkLinearizable(
   }
   const summary = linearizableSummary(count, partitions);
   return { verdict: "valid", summary, anomalies: [], accounting, stats };
+}
+
+function invalid(anomaly: Anomaly, counts: Pick<CheckResult, "accounting" | "stats">): CheckResult {
+  return { verdict: "invalid", anomalies: [anomaly], ...counts, summary: summaryOf(anomaly) };
 }
 
 function summaryOf({ key, operation, observed, reason = "" }: Anomaly): string {

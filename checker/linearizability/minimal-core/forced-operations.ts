@@ -8,35 +8,36 @@ export class Timeline {
   readonly #model: Model;
   /** `states[i]` holds from `times[i]` to `times[i + 1]`; the first from the beginning. */
   readonly #states: unknown[];
-  readonly #times: number[];
-  readonly #stepOf = new Map<number, number>();
+  readonly #times = [-Infinity];
+  readonly #stepOf: (number | undefined)[] = [];
 
   constructor(model: Model, relaxation: Relaxation, order: Iterable<number>) {
     this.#model = model;
-    this.#states = [model.init()];
-    this.#times = [-Infinity];
+    let state = model.init();
+    let time = -Infinity;
+    this.#states = [state];
     for (const place of order) {
       const operation = relaxation.at(place);
-      const state = this.#states.at(-1);
       // An operation that was relaxed in this order is legal either as recorded or as one that did nothing.
-      let next = model.step(state, operation);
-      if (next === undefined) next = model.step(state, relaxed(operation));
-      this.#stepOf.set(place, this.#states.length);
-      this.#states.push(next);
-      this.#times.push(Math.max(this.#times.at(-1) ?? 0, operation.call));
+      const next = model.step(state, operation);
+      state = next === undefined ? model.step(state, relaxed(operation)) : next;
+      time = Math.max(time, operation.call);
+      this.#states.push(state);
+      this.#times.push(time);
+      this.#stepOf[place] = this.#times.length - 1;
     }
   }
 
   /** Whether the operation can have its recorded outcome in this order without moving any other operation. */
   fulfils(operation: Operation, place: number, isObserver: boolean): boolean {
-    if (isObserver) return this.between(operation).some((state) => this.#allows(state, operation));
-    const step = this.#stepOf.get(place);
+    const allows = (state: unknown): boolean => this.#model.step(state, operation) !== undefined;
+    if (isObserver) return this.between(operation).some(allows);
+    const step = this.#stepOf[place];
     if (step === undefined) {
       return operation.outcome === "maybe" && this.#model.maybeIsEvaluated !== true;
     }
     if ((this.#times[step] ?? Infinity) > operation.return) return false;
-    const before = this.#states[step - 1];
-    const next = this.#model.step(before, operation);
+    const next = this.#model.step(this.#states[step - 1], operation);
     if (next === undefined) return false;
     const after = this.#states[step];
     return next === after || this.#model.key(next) === this.#model.key(after);
@@ -48,10 +49,6 @@ export class Timeline {
     let last = low;
     while ((this.#times[last + 1] ?? Infinity) <= end) last++;
     return this.#states.slice(low, last + 1);
-  }
-
-  #allows(state: unknown, operation: Operation): boolean {
-    return this.#model.step(state, operation) !== undefined;
   }
 }
 

@@ -3,7 +3,7 @@ import type { Model } from "../../contracts/model.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
 import { stopSignal } from "../search/machines/machine.ts";
 import { Timeline } from "./forced-operations.ts";
-import { firmerCore } from "./prefer-acknowledged.ts";
+import { firmerCore, isMinimalCore } from "./prefer-acknowledged.ts";
 import { Probe } from "./probe.ts";
 import { lastReturn, returnOf, shrinkCore } from "./shrink-core.ts";
 import { smallerCore } from "./smaller-core.ts";
@@ -45,12 +45,12 @@ const firmerCostMax = 500_000;
  * `hint` holds rows that contain a core, from a fast path. If it is null, bisection finds the first return that leaves no
  * order (every prefix of a valid history is valid). Junker's QuickXplain (2004), which applies because relaxation is monotone,
  * then shrinks the set, preferring operations near that return. Next, smaller cores are sought among the operations that had
- * returned by then, or among all operations if the core is too large to read. Acknowledged operations replace rejected and
- * `maybe` ones where possible. `passed` is the number of returns that certainly leave an order.
+ * returned by then. Acknowledged operations replace rejected and `maybe` ones where possible. `passed` is the number of returns
+ * that certainly leave an order.
  *
  * A core too large to read is replaced by a readable one that assumes that the other operations were timely. Otherwise, if a
- * few values are written repeatedly, any of those writes could take effect late and restore an old value. If stopped, returns
- * the smallest core found so far, or null.
+ * few values are written repeatedly, any of those writes could take effect late and restore an old value. The last resort, and
+ * by far the slowest step, is to search among all operations. If stopped, returns the smallest core found so far, or null.
  */
 export function minimalCore(
   model: Model,
@@ -63,14 +63,13 @@ export function minimalCore(
   const find = (areOthersTimely: boolean): Core | null =>
     unlessStopped(() => {
       const probe = new Probe(model, operations, rows, budget, minimalCostMax, areOthersTimely);
-      return finish(probe, firstWithoutOrder(probe, withOutcome(probe), passed));
+      const all = withOutcome(probe);
+      return finish(probe, firstWithoutOrder(probe, all, passed), all, findTimely);
     });
+  const findTimely = (): Core | null => (budget.shouldStop() ? null : find(true));
   const hinted =
-    hint === null ? null : unlessStopped(() => coreOfHint(model, operations, rows, hint, budget));
-  const core = hinted ?? find(false);
-  if (core === null || core.rows.length <= readableMax || budget.shouldStop()) return core;
-  const timely = find(true);
-  return timely?.isMinimal === true && timely.rows.length <= readableMax ? timely : core;
+    hint && unlessStopped(() => coreOfHint(model, operations, rows, hint, budget, findTimely));
+  return hinted ?? find(false);
 }
 
 /** Returns null if the search was stopped. */
@@ -90,26 +89,27 @@ function coreOfHint(
   rows: Int32Array,
   hint: Int32Array,
   budget: Budget,
+  findTimely: () => Core | null,
 ): Core | null {
   const end = hint.reduce((last, row) => Math.max(last, operations.return[row] ?? 0), 0);
   const before = rows.filter((row) => (operations.call[row] ?? 0) < end);
   const probe = new Probe(model, operations, before, budget, minimalCostMax);
   // An operation that returned later may have seen a write that is not among these rows.
-  const all = withOutcome(probe).filter(
-    (place) => (operations.return[before[place] ?? 0] ?? 0) <= end,
-  );
+  const all = withOutcome(probe).filter((place) => returnOf(probe, place) <= end);
   const places = all.filter((place) => hint.includes(before[place] ?? -1));
-  return probe.ask(places).isInvalid ? finish(probe, places, all) : null;
+  return probe.ask(places).isInvalid ? finish(probe, places, all, findTimely) : null;
 }
 
 /** `all`: the places that a core may be made of. */
-function finish(probe: Probe, start: readonly number[], all = withOutcome(probe)): Core {
+function finish(probe: Probe, start: number[], all: number[], findTimely: () => Core | null): Core {
   let core = shrinkCore(probe, start);
   const end = lastReturn(probe, core);
   const universe = all.filter((place) => returnOf(probe, place) <= end);
   const limit = probe.cost + (core.length > readableMax ? smallestCostMax : smallerCostMax);
   core = smallerCore(probe, universe, core, () => probe.isSpent || probe.cost > limit) ?? core;
   if (core.length > readableMax) {
+    const timely = probe.relaxation.areOthersTimely ? null : findTimely();
+    if (timely?.isMinimal === true && timely.rows.length <= readableMax) return timely;
     const end = probe.cost + widerCostMax;
     core = smallerCore(probe, all, core, () => probe.isSpent || probe.cost > end) ?? core;
   }
@@ -118,9 +118,8 @@ function finish(probe: Probe, start: readonly number[], all = withOutcome(probe)
 
 /** The places of the operations that relaxing would change, sorted by return. */
 function withOutcome(probe: Probe): number[] {
-  const { outcome, count } = probe.relaxation.operations;
-  const places = Array.from({ length: count }, (_, place) => place);
-  return places
+  const { outcome } = probe.relaxation.operations;
+  return [...outcome.keys()]
     .filter((place) => outcome[place] !== outcomes.open)
     .sort((a, b) => returnOf(probe, a) - returnOf(probe, b));
 }
@@ -142,19 +141,15 @@ function firstWithoutOrder(probe: Probe, all: readonly number[], passed: number)
 function describe(probe: Probe, core: readonly number[]): Core {
   const { relaxation, model } = probe;
   const { rows } = relaxation;
-  const without = (place: number): readonly number[] => core.filter((other) => other !== place);
-  const isMinimal =
-    probe.ask(core).isInvalid && core.every((place) => probe.ask(without(place)).order !== null);
   const statesAt = (row: number): readonly unknown[] => {
     const place = core.find((one) => rows[one] === row);
-    const { order } = place === undefined ? { order: null } : probe.ask(without(place));
-    if (place === undefined || order === null) return [];
-    const operation = relaxation.at(place);
-    return new Timeline(model, relaxation, order()).between(operation);
+    if (place === undefined) return [];
+    const { order } = probe.ask(core.filter((other) => other !== place));
+    return order ? new Timeline(model, relaxation, order()).between(relaxation.at(place)) : [];
   };
   return {
     rows: Int32Array.from(core, (place) => rows[place] ?? 0),
-    isMinimal,
+    isMinimal: isMinimalCore(probe, core),
     areOthersTimely: relaxation.areOthersTimely,
     relaxed: () => relaxation.keep(core),
     statesAt,

@@ -66,7 +66,7 @@ function without(
   return found.length <= core.length && isMinimalCore(probe, found) ? found : [...core];
 }
 
-function isMinimalCore(probe: Probe, core: readonly number[]): boolean {
+export function isMinimalCore(probe: Probe, core: readonly number[]): boolean {
   const spares = (place: number): boolean =>
     probe.ask(core.filter((other) => other !== place)).order !== null;
   return probe.ask(core).isInvalid && core.every(spares);

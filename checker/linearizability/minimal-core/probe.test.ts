@@ -1,11 +1,14 @@
 import t from "tap";
 import type { Budget } from "../../contracts/checker.ts";
+import { outcomes } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
+import { model as casRegister } from "../../models/cas-register.ts";
 import { models } from "../../models.ts";
 import { corrupt } from "../../testing/corrupt.ts";
 import { generateHistory } from "../../testing/histories.ts";
 import { createRandom } from "../../testing/random.ts";
 import { decide } from "../decide.ts";
+import { verifyWitness } from "../verify-witness.ts";
 import { Probe } from "./probe.ts";
 import { relax } from "./relax.ts";
 
@@ -43,3 +46,29 @@ for (const [name, model] of Object.entries(models)) {
     t.same([...verdicts].sort(), ["invalid", "valid"]);
   });
 }
+
+t.test("a register with few values: each order replays, and each refutation holds", async (t) => {
+  const random = createRandom(12);
+  const shape = { model: "cas-register", operations: 40, clients: 4, keys: 1, lost: 0.15 };
+  const values = ["a", "b", "c", "d", "e"];
+  const found = new Set<string>();
+  for (let round = 0; round < 60; round++) {
+    const valid = generateHistory({ ...shape, rotateAfter: Infinity, maybe: 0, values }, random);
+    const operations = operationsOf(corrupt(corrupt(valid, random), random));
+    const rows = Int32Array.from({ length: operations.count }, (_, row) => row);
+    const probe = new Probe(casRegister, operations, rows, unbounded, Infinity);
+    const completed = [...rows].filter((row) => operations.outcome[row] !== outcomes.open);
+    for (const share of [0.3, 0.5, 0.7, 0.8, 0.9, 1]) {
+      const kept = completed.filter(() => random.chance(share));
+      const relaxed = relax(casRegister, operations, rows, kept);
+      const { order } = probe.ask(kept);
+      if (order === null) {
+        found.add(`no order: ${decide(casRegister, relaxed, unbounded).verdict}`);
+        continue;
+      }
+      const rowOf = (place: number): number => relaxed.index.indexOf(operations.index[place] ?? -1);
+      found.add(`flaw: ${verifyWitness(casRegister, relaxed, [Int32Array.from(order(), rowOf)])}`);
+    }
+  }
+  t.same([...found].sort(), ["flaw: null", "no order: invalid"]);
+});

@@ -1,18 +1,19 @@
 import type { Budget } from "../../contracts/checker.ts";
 import type { FastPath } from "../../contracts/fast-path.ts";
 import type { Model } from "../../contracts/model.ts";
-import type { Operations } from "../../history/operations.ts";
+import { type Operations, outcomes } from "../../history/operations.ts";
+import { registerRules } from "../../models/shared/register-rules.ts";
 import { replay } from "../replay.ts";
 import { WingGongSearch } from "../search/wing-gong-search.ts";
 import { placeOf, Relaxation } from "./relax.ts";
+import { SupplySearch } from "./supply-search.ts";
 
 /** The step limit of one probe. A probe that exceeds it is abandoned and proves nothing. */
 const probeStepsMax = 20_000;
 /** How many of the latest sets without an order are compared with a new set. */
 const refutedMax = 256;
-/** After the fast path has declined this many probes in a row, short histories go to the search first. */
-const declinedMax = 8;
-const shortMax = 128;
+/** The limits of `SupplySearch`, which is recursive and has a bit for each value. */
+const supplyMax = { operations: 256, values: 16 };
 
 /** The result of probing a set of kept places. */
 export type Probed = {
@@ -40,9 +41,8 @@ export class Probe {
   /** The probed sets that have no order, as bits. */
   readonly #refuted: (readonly number[])[] = [];
   readonly #costMax: number;
-  readonly #decideFast: ReturnType<FastPath["prepare"]> | undefined;
-  /** How many probes in a row the fast path has left undecided. */
-  #declined = 0;
+  #decideFast: ReturnType<FastPath["prepare"]> | undefined;
+  #supply: SupplySearch | null;
   #search: WingGongSearch | null = null;
 
   constructor(
@@ -54,13 +54,14 @@ export class Probe {
     areOthersTimely = false,
   ) {
     this.model = model;
-    this.relaxation = new Relaxation(model, operations, rows, {
-      shouldStop: budget.shouldStop,
-      areOthersTimely,
-    });
+    this.relaxation = new Relaxation(model, operations, rows, areOthersTimely, budget.shouldStop);
     this.#budget = budget;
     this.#costMax = costMax;
-    this.#decideFast = model.fastPath?.prepare(this.relaxation.variants);
+    const own = this.relaxation.operations;
+    const isSmall = own.count <= supplyMax.operations && own.values.count <= supplyMax.values;
+    const isSuited = model.rules === registerRules && isSmall && !areOthersTimely;
+    const ruleOf = isSuited ? registerRules.prepare(own) : null;
+    this.#supply = ruleOf && new SupplySearch(own, ruleOf);
   }
 
   /** Whether the budget is used up, so that every further probe returns "not proven". */
@@ -71,21 +72,18 @@ export class Probe {
   ask(kept: readonly number[]): Probed {
     const bits = bitsOf(kept);
     const name = nameOf(bits);
-    let probed = this.#known.get(name);
-    if (probed === undefined) {
-      if (this.isSpent) return unproven;
-      if (this.#holdsRefuted(bits)) {
-        this.cost += kept.length + 1;
-        return refuted;
-      }
-      const rows = this.relaxation.choose(kept);
-      this.cost += rows.length + 1;
-      probed = this.#decide(rows);
-      this.#known.set(name, probed);
-      if (probed.isInvalid) this.#refuted.push(bits);
-      const isSmallest = kept.length < (this.smallest?.length ?? Infinity);
-      if (probed.isInvalid && isSmallest) this.smallest = kept;
+    const known = this.#known.get(name);
+    if (known !== undefined) return known;
+    if (this.isSpent) return unproven;
+    if (this.#holdsRefuted(bits)) {
+      this.cost += kept.length + 1;
+      return refuted;
     }
+    const probed = this.#bySupply(kept) ?? this.#decide(this.relaxation.choose(kept));
+    this.#known.set(name, probed);
+    if (!probed.isInvalid) return probed;
+    this.#refuted.push(bits);
+    if (kept.length < (this.smallest?.length ?? Infinity)) this.smallest = kept;
     return probed;
   }
 
@@ -98,22 +96,32 @@ export class Probe {
     return false;
   }
 
-  #decide(rows: Int32Array): Probed {
-    if (rows.length === 0) return this.#ordered(() => []);
-    if (this.#declined < declinedMax || rows.length > shortMax) {
-      return this.#byFastPath(rows) ?? this.#byReplay(rows) ?? this.#bySearch(rows);
+  #bySupply(kept: readonly number[]): Probed | null {
+    const { outcome } = this.relaxation.operations;
+    if (!this.#supply || kept.some((place) => (outcome[place] ?? 0) >= outcomes.maybe)) return null;
+    const stepsMax = Math.min(probeStepsMax, this.#budget.stepsMax);
+    const order = this.#supply.order(kept, stepsMax);
+    // The other engines cope better with a history that exhausts this one, and keep their whole budget.
+    if (this.#supply.stepsLeft < 0) {
+      this.#supply = null;
+      return null;
     }
-    const probed = this.#byReplay(rows) ?? this.#bySearch(rows);
-    return probed === unproven ? (this.#byFastPath(rows) ?? unproven) : probed;
+    this.cost += kept.length + 1 + stepsMax - this.#supply.stepsLeft;
+    return order === null ? refuted : { isInvalid: false, order: () => order };
+  }
+
+  #decide(rows: Int32Array): Probed {
+    this.cost += rows.length + 1;
+    if (rows.length === 0) return this.#ordered(() => []);
+    return this.#byFastPath(rows) ?? this.#byReplay(rows) ?? this.#bySearch(rows);
   }
 
   #byFastPath(rows: Int32Array): Probed | null {
-    if (this.#decideFast === undefined || rows.length < (this.model.fastPath?.rowsMin ?? 0)) {
-      return null;
-    }
+    const { fastPath } = this.model;
+    if (fastPath === undefined || rows.length < (fastPath.rowsMin ?? 0)) return null;
+    this.#decideFast ??= fastPath.prepare(this.relaxation.variants);
     // A witness is computed later, from the rows.
     const decision = this.#decideFast(rows.slice());
-    this.#declined = decision === null ? this.#declined + 1 : 0;
     if (decision === null) return null;
     if (decision.verdict === "invalid") return refuted;
     return this.#ordered(() => [...decision.witness()]);

@@ -9,7 +9,7 @@ import {
   type ValueColumn,
 } from "../../history/operations.ts";
 import type { Values } from "../../history/values.ts";
-import { stopSignal } from "../search/machines/machine.ts";
+import { noStop, stopSignal } from "../search/machines/machine.ts";
 
 /**
  * The history of one partition with `kept` unchanged and everything else relaxed. Every other observer is dropped, and every
@@ -32,18 +32,12 @@ export function relax(
     if (place === undefined) throw new RangeError(`row ${row} is not in this partition`);
     return place;
   });
-  const relaxation = new Relaxation(model, operations, rows, { areOthersTimely });
+  const relaxation = new Relaxation(model, operations, rows, areOthersTimely);
   return { ...operations, ...relaxation.keep(keptPlaces) };
 }
 
 /** Rows processed between two polls of `shouldStop`. */
 const rowsUnasked = 4096;
-
-export type RelaxationOptions = {
-  readonly shouldStop?: () => boolean;
-  /** See `relax`; default false. */
-  readonly areOthersTimely?: boolean;
-};
 
 /** The operations of one partition, to be relaxed again and again. A place is a position in `rows`. */
 export class Relaxation {
@@ -54,7 +48,7 @@ export class Relaxation {
    * Every operation twice: as recorded in row `2 * place`, and relaxed in the next row. Each relaxed history is a choice among
    * these rows, so an engine is prepared once for all of them, and no column is copied.
    */
-  readonly variants: Operations;
+  #variants: Operations | undefined;
   readonly isObserver: Uint8Array;
   readonly areOthersTimely: boolean;
   readonly #objects: (Operation | undefined)[];
@@ -66,7 +60,8 @@ export class Relaxation {
     model: Model,
     operations: Operations,
     rows: Int32Array,
-    { shouldStop = () => false, areOthersTimely = false }: RelaxationOptions = {},
+    areOthersTimely: boolean,
+    shouldStop: () => boolean = noStop,
   ) {
     this.rows = rows;
     this.areOthersTimely = areOthersTimely;
@@ -76,10 +71,14 @@ export class Relaxation {
       if (place % rowsUnasked === rowsUnasked - 1 && shouldStop()) throw stopSignal;
       this.isObserver[place] = model.isObserver(operationAt(this.operations, place)) ? 1 : 0;
     }
-    this.variants = variantsOf(this.operations, areOthersTimely);
     this.#objects = new Array(rows.length);
     this.#isKept = new Uint8Array(rows.length);
     this.#chosen = new Int32Array(rows.length);
+  }
+
+  get variants(): Operations {
+    this.#variants ??= this.#copy(new Int32Array(2 * this.rows.length).map((_, row) => row));
+    return this.#variants;
   }
 
   /** The recorded operation at a place, as an object. */
@@ -107,32 +106,32 @@ export class Relaxation {
 
   /** The relaxed history as columns of its own. */
   keep(kept: readonly number[]): Operations {
-    return pick(this.variants, this.choose(kept));
+    return this.#copy(this.choose(kept));
+  }
+
+  #copy(variants: Int32Array): Operations {
+    const copy = pick(this.operations, variants.map(placeOf));
+    for (let row = 0; row < copy.count; row++) {
+      if ((variants[row] ?? 0) % 2 === 0) continue;
+      // The operation keeps its result. A missing result means null if it was acknowledged, and unknown otherwise.
+      const hasNone = copy.output.form[row] === forms.none;
+      if (hasNone && copy.outcome[row] === outcomes.ok) copy.output.form[row] = forms.plain;
+      copy.error[row] = 0;
+      if (this.areOthersTimely) {
+        if (copy.return[row] !== never) copy.outcome[row] = outcomes.maybe;
+        continue;
+      }
+      copy.outcome[row] = outcomes.open;
+      copy.return[row] = never;
+      copy.returnTime[row] = NaN;
+    }
+    return copy;
   }
 }
 
 /** The place of a row of `Relaxation.variants`. */
 export function placeOf(variant: number): number {
   return variant >> 1;
-}
-
-function variantsOf(operations: Operations, areOthersTimely: boolean): Operations {
-  const places = new Int32Array(2 * operations.count).map((_, row) => placeOf(row));
-  const variants = pick(operations, places);
-  for (let row = 1; row < variants.count; row += 2) {
-    // The operation keeps its result. A missing result means null if it was acknowledged, and unknown otherwise.
-    const hasNone = variants.output.form[row] === forms.none;
-    if (hasNone && variants.outcome[row] === outcomes.ok) variants.output.form[row] = forms.plain;
-    variants.error[row] = 0;
-    if (areOthersTimely) {
-      if (variants.return[row] !== never) variants.outcome[row] = outcomes.maybe;
-      continue;
-    }
-    variants.outcome[row] = outcomes.open;
-    variants.return[row] = never;
-    variants.returnTime[row] = NaN;
-  }
-  return variants;
 }
 
 /** Copies only these rows and renumbers their values and their key, so that later work depends only on the number of rows. */

@@ -14,8 +14,7 @@ export function shrinkCore(probe: Probe, start: readonly number[]): number[] {
   const end = lastReturn(probe, start);
   const byDistance = [...start].sort((a, b) => returnOf(probe, b) - returnOf(probe, a));
   const found = explain(probe, [], false, byDistance).sort((a, b) => a - b);
-  const isFound = found.length > 0 && probe.ask(found).isInvalid;
-  if (isFound && lastReturn(probe, found) <= end) return found;
+  if (found.length > 0 && probe.ask(found).isInvalid) return found;
   // Shrinking was cut short. Use the smallest set known to have no order, up to the same return.
   const least = probe.smallest;
   const isLess = least !== null && least.length < start.length && lastReturn(probe, least) <= end;

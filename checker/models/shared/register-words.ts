@@ -5,8 +5,8 @@ import type { Operation } from "../../history/operation.ts";
 export const words: RegisterWords = { describe: describeOperation, valueSet, valueSeen };
 
 export function casInput(input: unknown): { readonly from: unknown; readonly to: unknown } {
-  const [from = null, to = null] = Array.isArray(input) ? input : [];
-  return { from, to };
+  const pair = Array.isArray(input) ? input : [];
+  return { from: pair[0] ?? null, to: pair[1] ?? null };
 }
 
 function valueSet({ f, outcome, input }: Operation): unknown {

@@ -322,7 +322,7 @@ function isAmong(list: ChoiceList, start: number, end: number, id: number): bool
   return false;
 }
 
-type RuleOf = NonNullable<ReturnType<RuleForm["prepare"]>>;
+export type RuleOf = NonNullable<ReturnType<RuleForm["prepare"]>>;
 
 /** A cache per history, because preparing scans every row and a history may have thousands of partitions. */
 const prepared = new WeakMap<Operations, Map<RuleForm, RuleOf | null>>();
