@@ -44,7 +44,9 @@ export async function buildGo(
   const folder = await mkdtemp(join(tmpdir(), "whitewater-go-"));
   try {
     const file = join(folder, "program");
-    const { args, env } = targets[target];
+    const { args } = targets[target];
+    // After Ctrl-C, Go does not remove its temporary files.
+    const env = { ...targets[target].env, GOTMPDIR: folder };
     const { stderr } = await go([...args, "-buildvcs=false", "-o", file, what], cwd, env);
     if (!existsSync(file)) {
       const lines = stderr.split("\n").filter((line) => !line.startsWith("# "));
@@ -57,7 +59,7 @@ export async function buildGo(
     if (binary.toString("latin1", 0, 7) !== "!<arch>") return binary;
     throw new InputError(`${source} is a library. Pass the folder that contains package main`);
   } finally {
-    await rm(folder, { recursive: true, force: true });
+    await rm(folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
