@@ -42,7 +42,10 @@ export function compactedRecord({
 
 /** Replays a whole file. */
 export function recoverWal(records: readonly Json[]): Recovery {
-  const changes = (records as unknown as readonly (readonly WalChange[])[]).flat();
+  // The simulator recovers hundreds of times in a run, and `flat` is several times slower.
+  const changes: WalChange[] = [];
+  for (const record of records as unknown as readonly (readonly WalChange[])[])
+    for (const change of record) changes.push(change);
   const base = (changes[0]?.first ?? 1) - 1;
   let hardState: HardState = { currentTerm: 0, votedFor: null };
   const entries: Entry[] = [];

@@ -111,13 +111,14 @@ export class Injector {
     const own = world?.direct ?? baseline?.requests ?? simulated?.open(replayed);
     const fault = world === undefined ? given.fault : provenByState(given.fault, world.state);
     const run: FaultRun = new FaultRun({
+      // A leading spread would give each object its own hidden class.
+      untilNs,
       ...given,
       ...this.#proofOptions(given.id, { ...given, fault }, own),
       direct: world !== undefined,
       before: baseline?.before,
       unreserved,
       restartMs,
-      untilNs,
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
       emit: (f, value) =>

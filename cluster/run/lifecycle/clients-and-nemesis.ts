@@ -200,7 +200,7 @@ function clientOpener(
   return (process, thread, timeoutMs, { group: { route }, home }) => {
     const serving = roster?.serving(nodes);
     const place = { env: envOf(process), nodes, serving, process, thread, home, route, timeoutMs };
-    const client = openObserved(open, model, { ...place, seed: `${seed}/client/${process}` });
+    const client = openObserved(open, model, { seed: `${seed}/client/${process}`, ...place });
     return withSizedValues(client, workload.operations, model);
   };
 }

@@ -1,3 +1,4 @@
+import { extended } from "../../interfaces/callbacks.ts";
 import type { Json, NodeName, Outcome, Request, Requester } from "../../interfaces/node-env.ts";
 import type {
   Attempt,
@@ -18,12 +19,15 @@ const locks: ReadonlySet<string> = new Set(["mutex", "fenced-lock"]);
  */
 export function openObserved(open: OpenClient, model: string, context: ClientContext): Client {
   const wire = new Wire(context.env, locks.has(model));
-  const client = open(model, { ...context, env: { ...context.env, requester: wire } });
+  const client = open(
+    model,
+    extended(context, { env: extended(context.env, { requester: wire }) }),
+  );
   let done: (completion: Completion) => void = () => undefined;
 
   function onCompletion(completion: Completion): void {
     const copies = wire.copies();
-    done(copies === null ? completion : { ...completion, wire: copies });
+    done(copies === null ? completion : extended(completion, { wire: copies }));
   }
 
   return {
@@ -111,13 +115,10 @@ class Wire implements Requester {
     const [first, second] = sent;
     if (first === undefined) return null;
     if (!this.#isLock && (second === undefined || !sent.every(isCopyOf(first)))) return null;
-    return sent.map(({ to, request, outcome, sentNs, backNs }) => ({
-      to,
-      sent: sentNs - this.#begunNs,
-      back: backNs - this.#begunNs,
-      ...answerOf(outcome),
-      ...(this.#isLock ? { request } : {}),
-    }));
+    return sent.map(({ to, request, outcome, sentNs, backNs }) => {
+      const attempt = attemptOf(to, sentNs - this.#begunNs, backNs - this.#begunNs, outcome);
+      return this.#isLock ? Object.assign(attempt, { request }) : attempt;
+    });
   }
 }
 
@@ -125,15 +126,18 @@ function isCopyOf({ request: { method, path } }: Sent): (sent: Sent) => boolean 
   return ({ request }) => request.method === method && request.path === path;
 }
 
-type Answer = { readonly status: number; error?: string; value?: string; version?: number };
+type Answer = Pick<Attempt, "to" | "sent" | "back"> & {
+  readonly status: number;
+  error?: string;
+  value?: string;
+  version?: number;
+};
 
-function answerOf(
-  outcome: Outcome,
-): Answer | { readonly lost: string } | { readonly notSent: string } {
-  if (outcome.kind === "lost") return { lost: outcome.error };
-  if (outcome.kind === "not-sent") return { notSent: outcome.error };
+function attemptOf(to: NodeName, sent: number, back: number, outcome: Outcome): Attempt {
+  if (outcome.kind === "lost") return { to, sent, back, lost: outcome.error };
+  if (outcome.kind === "not-sent") return { to, sent, back, notSent: outcome.error };
   const { error, value, version } = fieldsOf(outcome.body);
-  const answer: Answer = { status: outcome.status };
+  const answer: Answer = { to, sent, back, status: outcome.status };
   if (typeof error === "string") answer.error = error;
   if (typeof value === "string") answer.value = value;
   if (typeof version === "number") answer.version = version;

@@ -38,6 +38,7 @@ export type EventSource = RunEvents & {
 
 type Kind = Trigger["kind"] | "leader";
 type Watcher = (event: RunEvent) => void;
+type Sampler = (node: NodeName, kind: string) => void;
 type Select = (events: readonly RunEvent[]) => readonly RunEvent[];
 
 const pollMs = { real: 100, simulated: 10 } as const;
@@ -56,7 +57,9 @@ class Events implements EventSource {
   readonly #everyMs: number;
   readonly #watchers = new Map<Kind, Set<Watcher>>();
   /** Protocol events are so frequent that they are sampled before they are collected. */
-  readonly #samplers = new Set<(node: NodeName, kind: string) => void>();
+  readonly #samplers = new Map<Sampler, readonly string[] | null | undefined>();
+  /** Caches the samplers that watch each kind. */
+  readonly #samplersOfKind = new Map<string, readonly Sampler[]>();
   /** The restarts that no `ready` event has followed yet. */
   readonly #restarts = new Map<NodeName, { isProbed: boolean }>();
   #roles: { stop(): void } | null = null;
@@ -72,7 +75,7 @@ class Events implements EventSource {
       onFailure: options.onFailure,
       ...(options.triggers.some(({ kind }) => kind === "event") && {
         onEvent: (node, kind) => {
-          for (const sample of this.#samplers) sample(node, kind);
+          for (const sample of this.#samplersOf(kind)) sample(node, kind);
         },
       }),
     });
@@ -89,9 +92,11 @@ class Events implements EventSource {
     const sample = (node: NodeName, kind: string): void => {
       if (fires(kind)) watcher({ node, kind, atNs: clock.now() });
     };
-    this.#samplers.add(sample);
+    this.#samplers.set(sample, trigger.events);
+    this.#samplersOfKind.clear();
     return () => {
       this.#samplers.delete(sample);
+      this.#samplersOfKind.clear();
       cancel();
     };
   };
@@ -114,6 +119,16 @@ class Events implements EventSource {
     this.#watchers.clear();
     this.#roles?.stop();
   };
+
+  #samplersOf(kind: string): readonly Sampler[] {
+    let samplers = this.#samplersOfKind.get(kind);
+    if (samplers === undefined) {
+      const watches = (one: Sampler): boolean => this.#samplers.get(one)?.includes(kind) ?? true;
+      samplers = [...this.#samplers.keys()].filter(watches);
+      this.#samplersOfKind.set(kind, samplers);
+    }
+    return samplers;
+  }
 
   #isWatched(kind: Kind): boolean {
     return (this.#watchers.get(kind)?.size ?? 0) > 0;
