@@ -4,7 +4,6 @@ import { faultKinds } from "../../nemesis/plan/fault-kinds.ts";
 import { faultRecords } from "../../nemesis/verdict/fault-records.ts";
 import type { Burst } from "../../reports/campaign/event-coverage.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
-import { checkOption } from "../../workloads/check-option.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
 import { operationsMax } from "../../workloads/workload.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
@@ -23,7 +22,7 @@ import {
   createClientsAndNemesis,
   type RunContext,
 } from "../run/lifecycle/clients-and-nemesis.ts";
-import { demandLiveness, healsMajority } from "../run/lifecycle/demand-liveness.ts";
+import { demandLiveness, healsMajority, livenessTerms } from "../run/lifecycle/demand-liveness.ts";
 import { runPhases } from "../run/lifecycle/run-phases.ts";
 import { topologyOf } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
@@ -326,7 +325,7 @@ function demandOfCore(
     env,
     interpreter,
     record: recorder.record,
-    withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
+    ...livenessTerms(workload),
     ...(isDisturbed(plan) && { steadyMs }),
     isOver: of.isOver,
   };

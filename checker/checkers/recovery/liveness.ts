@@ -13,6 +13,7 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
  * not happen: `writtenMs` until a mutation was acknowledged, `caughtUpMs` until there was a leader and every live node had
  * applied its commits, and `tookMs` until the line was written. `missing` describes what was still awaited, and `others`
  * describes how the nodes outside the core were kept away. `heal` is `majority` if they were away from the end of the load.
+ * With `idle`, `idleMs` is the time until the core had caught up without any request.
  * `deposed` describes how `leader`, which the whole core heard from in `term`, lost its leadership; an isolated node must not
  * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a bound was missed while the
  * machine stalled.
@@ -34,6 +35,11 @@ export const checker: Checker = {
       description:
         "Which nodes are reconnected when the load ends. With `majority`, the other nodes cannot help the core to recover. Only the simulator supports `majority`. Default: `all`.",
     },
+    idle: {
+      type: "boolean",
+      description:
+        "Whether the nodes must also have a leader and catch up before the write, while no client sends requests. Default: `false`.",
+    },
   },
   required: [],
   needsLiveness: true,
@@ -47,13 +53,17 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   if (line === undefined) {
     return { verdict: "unknown", summary: "the run ended before the final heal", anomalies: [] };
   }
-  const { core, writtenMs, caughtUpMs, deposed, heal } = fieldsOf(line.value);
+  const { core, writtenMs, caughtUpMs, deposed, heal, idleMs } = fieldsOf(line.value);
   const nodes = Array.isArray(core) ? core.join(", ") : "the cluster";
   const isMet = isWithin(writtenMs, withinMs) && isWithin(caughtUpMs, withinMs);
   const stats = { withinMs, writtenMs, caughtUpMs };
   if (isMet && typeof deposed !== "string") {
     if (options["heal"] === "majority" && heal !== "majority") {
       const summary = "`heal: majority` is set, but this run reconnected all nodes";
+      return { verdict: "unknown", summary, anomalies: [], stats };
+    }
+    if (options["idle"] === true && idleMs === undefined) {
+      const summary = "`idle` is set, but this run wrote before the nodes had to catch up";
       return { verdict: "unknown", summary, anomalies: [], stats };
     }
     const summary = `${heal === "majority" ? `${nodes} alone ` : ""}caught up in ${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
@@ -92,7 +102,7 @@ function deposition(line: Op, nodes: string): Finding {
 
 /** Reports either an outage that began before the heal, or what was missing after the heal. */
 function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Finding {
-  const { writtenMs, caughtUpMs, tookMs, missing, others } = fieldsOf(line.value);
+  const { writtenMs, caughtUpMs, tookMs, missing, others, idleMs } = fieldsOf(line.value);
   const since = line.time - (typeof tookMs === "number" ? tookMs : withinMs) * 1e6;
   const expected = `a leader, an acknowledged write and every live node caught up within ${formatLimit(withinMs)}${othersOf(line, " while ")}`;
   const away = typeof others === "string" ? { away: others } : {};
@@ -103,7 +113,7 @@ function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Find
     ({ process, type, time }) =>
       process !== "nemesis" && type === "invoke" && time > startNs && time < since,
   );
-  if (typeof writtenMs !== "number" && hadRequests) {
+  if (typeof writtenMs !== "number" && idleMs !== null && hadRequests) {
     const related = [last, next].flatMap((operation) => operation?.index ?? []);
     const summary = `${text}, although ${healed}`;
     const detail = { kind: "silence", ...away } as const;
@@ -111,7 +121,7 @@ function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Find
   }
   const observed =
     typeof missing === "string"
-      ? missing
+      ? `${missing}${idleMs === null ? " while no client sent requests" : ""}`
       : `catching up took ${formatMs(Math.ceil(Number(caughtUpMs) - withinMs))} too long`;
   const summary = `${formatLimit(withinMs)} after ${healed}, ${observed}`;
   const detail = { kind: "late", ...away } as const;

@@ -1,3 +1,4 @@
+import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import type { NodeStatus } from "../../interfaces/subject.ts";
@@ -8,7 +9,7 @@ import { demandLiveness } from "./demand-liveness.ts";
 const core = ["n1", "n2", "n3"];
 
 /** A node's status at a given time in milliseconds. */
-type Says = (node: string, ms: number) => Partial<NodeStatus>;
+type Says = (node: string, ms: number, isWritten?: boolean) => Partial<NodeStatus>;
 
 /** The liveness record of a core that acknowledges a write at once. Other operations take `othersMs`. */
 function demand(
@@ -17,11 +18,13 @@ function demand(
   othersMs = 0,
   topology = oneGroup(core),
   isDivided = false,
+  idle = false,
 ): unknown {
   const schedule = createSchedule();
   const wallMs = (): number => schedule.now() / 1e6;
   const setTimer = (delayMs: number, run: () => void) => schedule.after(delayMs * 1e6, run);
   const env = { clock: { now: schedule.now, wallMs, setTimer } } as Partial<ClientEnv> as ClientEnv;
+  let isWritten = false;
   let recorded: unknown = null;
   let doneMs: number | null = null;
   demandLiveness(
@@ -29,16 +32,23 @@ function demand(
       core,
       topology,
       isDivided,
+      idle,
       subject: {
         status: (_env, node, _withinMs, done) => {
           const base = { role: "follower", term: 3, leader: "n1", wallMs: 0 } as const;
-          const status = { ...base, commitIndex: 9, lastApplied: 9, ...says(node, wallMs()) };
+          const status = {
+            ...base,
+            commitIndex: 9,
+            lastApplied: 9,
+            ...says(node, wallMs(), isWritten),
+          };
           done({ kind: "answers", status });
         },
       },
       env,
       interpreter: {
         runUntilWritten: (onWritten, onEnd) => {
+          isWritten = true;
           onWritten();
           setTimer(othersMs, onEnd);
         },
@@ -139,4 +149,26 @@ t.test("a role of followers needs no leader of its own, but each shard does", as
     divided((node) => ({ shards: { a: { leader: node === "n1" }, b: { leader: false } } })),
     { missing: "shard b had no leader" },
   );
+});
+
+t.test("with `idle`, a node that needs a write to catch up is reported", async (t) => {
+  const needsWrite: Says = (node, _, isWritten) =>
+    node === "n1" ? leads : { lastApplied: isWritten ? 9 : 7 };
+  const slow: Says = (node, ms) => (node === "n1" ? leads : { lastApplied: ms < 200 ? 7 : 9 });
+  const judge = (says: Says, idle: boolean, options = { idle }) => {
+    const value = demand(says, undefined, 0, undefined, false, idle);
+    const line = { index: 0, time: 6e9, process: "nemesis", type: "info", f: "liveness", value };
+    return checkers["liveness"]?.check([line as Op], options, {
+      stepsMax: 1,
+      configurationsMax: 1,
+      shouldStop: () => false,
+    });
+  };
+  t.match(judge(needsWrite, false), { verdict: /^valid/ });
+  t.match(judge(needsWrite, true), {
+    verdict: "invalid",
+    summary: /applied 7 of 9 committed entries while no client sent requests/,
+  });
+  t.match(judge(slow, true), { verdict: /^valid/, stats: { writtenMs: 200 } });
+  t.match(judge(slow, false, { idle: true }), { verdict: "unknown" });
 });

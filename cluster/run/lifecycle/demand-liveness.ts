@@ -1,3 +1,4 @@
+import { checkOption } from "../../../workloads/check-option.ts";
 import type { Interpreter } from "../../../workloads/clients/interpreter.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Workload } from "../../../workloads/workload.ts";
@@ -11,6 +12,14 @@ const pollMs = 50;
 /** Whether the workload's `liveness` check reconnects only a majority when the load ends. */
 export function healsMajority({ check }: Pick<Workload, "check">): boolean {
   return check.some((one) => one.checker === "liveness" && one.options["heal"] === "majority");
+}
+
+/** The options of the workload's `liveness` check that every driver supports. */
+export function livenessTerms(workload: Workload): Pick<LivenessOptions, "withinMs" | "idle"> {
+  return {
+    withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
+    idle: workload.check.some((one) => one.checker === "liveness" && one.options["idle"] === true),
+  };
 }
 
 export type LivenessOptions = {
@@ -28,6 +37,8 @@ export type LivenessOptions = {
   readonly interpreter: Pick<Interpreter, "runUntilWritten" | "stop">;
   readonly record: (line: JournalLine) => void;
   readonly withinMs: number;
+  /** Whether the core must also catch up before the first request. */
+  readonly idle?: boolean;
   /** How long the leader must then stay leader while connected to the whole core. Not checked if absent. */
   readonly steadyMs?: number;
   /** Whether the run is ending early. Missing progress is then not a violation. */
@@ -43,20 +54,18 @@ export type LivenessOptions = {
  * core.
  */
 export function demandLiveness(options: LivenessOptions, done: () => void): void {
-  const { core, others = null, heal, env, interpreter, record, withinMs, isOver } = options;
+  const { core, others = null, heal, idle, env, interpreter, record, withinMs, isOver } = options;
   const { clock } = env;
   const startNs = clock.now();
+  const sinceStartMs = (): number => (clock.now() - startNs) / 1e6;
   let writtenMs: number | null = null;
-  /** `done` waits for two things: the outcome, and the operations that were started. */
-  let pending = 2;
+  let idleMs: number | null = null;
+  /** `done` waits for the outcome, and for any operations that were started. */
+  let pending = 1;
 
   function endOne(): void {
     pending -= 1;
     if (pending === 0) done();
-  }
-
-  function sinceStartMs(): number {
-    return (clock.now() - startNs) / 1e6;
   }
 
   function finish(
@@ -65,19 +74,17 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
     lost?: Deposition | null,
   ): void {
     const value = { core, others, writtenMs, caughtUpMs, tookMs: sinceStartMs(), missing };
-    if (!isOver())
-      record(nemesisLine("liveness", { ...value, ...(heal && { heal }), deposed: null, ...lost }));
+    const modes = { ...(heal && { heal }), ...(idle && { idleMs }) };
+    if (!isOver()) record(nemesisLine("liveness", { ...value, ...modes, deposed: null, ...lost }));
     endOne();
   }
 
-  /** An acknowledged write is committed, so the leader's current commit index includes it. */
-  function pollUntilCaughtUp(): void {
+  function whenCaughtUp(next: (afterMs: number, statuses: Statuses) => void): void {
     probeAll({ nodes: core, subject: options.subject, env }, (probes) => {
-      const statuses = statusesOf(core, probes);
       const missing = whatIsMissing(options, probes);
-      if (missing === null) checkSteady(sinceStartMs(), statuses);
+      if (missing === null && !isOver()) next(sinceStartMs(), statusesOf(core, probes));
       else if (isOver() || sinceStartMs() > withinMs) finish(null, missing);
-      else clock.setTimer(pollMs, pollUntilCaughtUp);
+      else clock.setTimer(pollMs, () => whenCaughtUp(next));
     });
   }
 
@@ -96,19 +103,27 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
     );
   }
 
-  const deadline = clock.setTimer(withinMs, interpreter.stop);
-  interpreter.runUntilWritten(
-    () => {
-      writtenMs = sinceStartMs();
-      // Start now, because a client that waits for a lock may wait beyond the core's time limit.
-      pollUntilCaughtUp();
-    },
-    () => {
-      deadline.cancel();
-      if (writtenMs === null) finish(null, "no write had been acknowledged");
-      endOne();
-    },
-  );
+  function write(afterMs: number): void {
+    idleMs = afterMs;
+    pending += 1;
+    const deadline = clock.setTimer(Math.max(0, withinMs - afterMs), interpreter.stop);
+    interpreter.runUntilWritten(
+      () => {
+        writtenMs = sinceStartMs();
+        // Start now, because a client that waits for a lock may wait beyond the core's time limit.
+        // An acknowledged write is committed, so the leader's commit index includes it.
+        whenCaughtUp(checkSteady);
+      },
+      () => {
+        deadline.cancel();
+        if (writtenMs === null) finish(null, "no write had been acknowledged");
+        endOne();
+      },
+    );
+  }
+
+  if (idle) whenCaughtUp(write);
+  else write(0);
 }
 
 /** A node that did not respond has no entry. */

@@ -6,7 +6,6 @@ import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
 import { withShards } from "../../../nemesis/verdict/quorums.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
-import { checkOption } from "../../../workloads/check-option.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
@@ -26,7 +25,7 @@ import {
   createClientsAndNemesis,
   withTimestamps,
 } from "./clients-and-nemesis.ts";
-import { demandLiveness } from "./demand-liveness.ts";
+import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
 import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
@@ -286,10 +285,10 @@ function demandOfIntactNodes(
   const seats = nemesis.roster?.electorates(leadership.seats()) ?? leadership.seats();
   const excused = tolerates(withShards(topology, seats), damaged) ? damaged : [];
   const core = membersOf(topology).filter((node) => !excused.includes(node));
-  const withinMs = checkOption(workload, "liveness", "withinMs", 10_000);
+  const terms = livenessTerms(workload);
   const { record } = recorder;
   const cluster = { core, topology, isDivided: leadership.isDivided };
-  demandLiveness({ ...cluster, subject, env, interpreter, record, isOver, withinMs }, done);
+  demandLiveness({ ...cluster, ...terms, subject, env, interpreter, record, isOver }, done);
 }
 
 function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {
