@@ -7,14 +7,13 @@
 // With --catalogue, it measures the bugs of `whitewater list bugs` instead, such as --only M14,M51.
 // Results are appended to --out, by commit. The same command resumes them, also with a higher --runs. Uses one core.
 import { execFileSync } from "node:child_process";
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { appendFileSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadSubjects } from "../../registry/subjects.ts";
-import { openSearch, type SoughtBug } from "./planted-copy.ts";
+import { openSearch, type SoughtBug, seedsPerSearch } from "./planted-copy.ts";
 import { unseenBugs } from "./unseen-bugs.ts";
 
 /** The totals of one search so far. A later line in the file replaces an earlier line. */
@@ -25,7 +24,6 @@ type Progress = Record<"commit" | "id" | "subject", string> &
     errorSeed?: number;
   };
 
-const seedsPerSearch = 1_000_000;
 const { values: flags } = parseArgs({
   options: {
     runs: { type: "string", default: "1000" },
@@ -55,10 +53,7 @@ const git = (...args: string[]): string =>
 // Uncommitted changes cannot be identified later, so their results are never resumed.
 const changes = git("status", "--porcelain") === "" ? "" : `+${Date.now()}`;
 const commit = git("rev-parse", "--short=12", "HEAD") + changes;
-const copy = mkdtempSync(join(tmpdir(), "whitewater-search-"));
-process.on("exit", () => rmSync(copy, { recursive: true, force: true }));
-for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
-const search = await openSearch(checkout, copy);
+const search = await openSearch(checkout);
 const stored = readFileSync(flags.out, { encoding: "utf8", flag: "a+" })
   .split("\n")
   .flatMap((line): Progress[] => (line === "" ? [] : [JSON.parse(line)]));

@@ -1,6 +1,15 @@
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { transformSync } from "esbuild";
 import type { FullRegistries } from "../../registry/registry.ts";
@@ -19,16 +28,21 @@ export type Search = (
   onResult: (result: SeedResult, cpuSeconds: number) => void,
 ) => Promise<void>;
 
+export const seedsPerSearch = 1_000_000;
+
 /** Checkouts without the executor run their seeds through this module. */
 const formerSweep = "dist/cluster/simulator/sweep/simulate-in-workers.js";
 
-/** Copies a checkout's build into `copy`, and returns the search of that checkout's `scorecard`. */
-export async function openSearch(checkout: string, copy: string): Promise<Search> {
+/** Copies a checkout's build into a temporary folder, and returns the search of that checkout's `scorecard`. */
+export async function openSearch(checkout: string): Promise<Search> {
+  const copy = mkdtempSync(join(tmpdir(), "whitewater-search-"));
+  process.on("exit", () => rmSync(copy, { recursive: true, force: true }));
+  for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => process.exit(130));
   execFileSync(process.execPath, [join(checkout, "cluster/build/build.mjs"), "--if-stale"]);
   for (const name of ["package.json", "dist", "cluster", "workloads", "nemesis"]) {
     cpSync(join(checkout, name), join(copy, name), { recursive: true });
   }
-  symlinkSync(join(checkout, "node_modules"), join(copy, "node_modules"));
+  symlinkSync(resolve(checkout, "node_modules"), join(copy, "node_modules"));
   const load = (file: string) => import(pathToFileURL(join(copy, file)).href);
   const { bundleThreads } = await load("cluster/build/bundle-threads.mjs");
   const { loadRegistries } = await load("dist/cluster/registry/registry.js");
