@@ -1,3 +1,4 @@
+import { isReadOnly } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace, Timing } from "../../cluster/interfaces/search-space.ts";
 import type { Mapping } from "../yaml/yaml-source.ts";
@@ -5,9 +6,12 @@ import type { Setting } from "./draw-schedule.ts";
 
 /** What clients can do with a model, and how the result is checked. A search varies the weights and the rate. */
 type Load = {
-  readonly operations: readonly (Mapping & { readonly weight: number })[];
+  readonly operations: readonly (Mapping & { readonly f: string; readonly weight: number })[];
   readonly check: readonly Mapping[];
+  /** Most are low. A low rate leaves a bad state alone for longer, and the same faults cost less CPU time. */
   readonly rates: readonly number[];
+  /** The load that fits a write and a read of one key into the rest of a lease, if the leases are that short. */
+  readonly leases?: { readonly rate: number; readonly keys: number };
   readonly keys: readonly number[];
   readonly rotateAfterOps: number;
   /** The time that the checks need after the faults. */
@@ -17,7 +21,12 @@ type Load = {
 const weighted = (weights: Readonly<Record<string, number>>) =>
   Object.entries(weights).map(([f, weight]) => ({ f, weight }));
 const linearizable = (model: string): Mapping => ({ checker: "linearizable", model });
-const store = { rates: [60, 120, 240], keys: [1, 2, 4, 8], rotateAfterOps: 100 };
+const store = {
+  rates: [15, 20, 30, 30, 30, 30, 60, 120],
+  leases: { rate: 120, keys: 1 },
+  keys: [1, 2, 4, 8],
+  rotateAfterOps: 100,
+};
 const transactions: Load = {
   operations: [
     { f: "txn", weight: 4, length: "1..4" },
@@ -25,7 +34,7 @@ const transactions: Load = {
     { f: "txn", weight: 1, length: 2, shape: "read-then-write" },
   ],
   check: [{ checker: "transactions" }],
-  rates: [30, 60],
+  rates: [15, 30, 60],
   keys: [6, 12, 24],
   rotateAfterOps: 60,
 };
@@ -51,7 +60,7 @@ const loads: Readonly<Record<string, Load>> = {
   mutex: {
     operations: weighted({ acquire: 1, release: 1 }),
     check: [linearizable("mutex")],
-    rates: [40, 80],
+    rates: [20, 20, 40, 80],
     keys: [3, 8],
     rotateAfterOps: 10,
   },
@@ -59,7 +68,7 @@ const loads: Readonly<Record<string, Load>> = {
   "fenced-lock": {
     operations: weighted({ acquire: 3, write: 1, release: 1, read: 1 }),
     check: [linearizable("fenced-lock")],
-    rates: [30, 60],
+    rates: [15, 30, 30, 60],
     keys: [2, 5],
     rotateAfterOps: 60,
   },
@@ -79,7 +88,7 @@ const loads: Readonly<Record<string, Load>> = {
       ...weighted({ "move-session": 4, "drop-session": 1 }),
     ],
     check: [{ checker: "znodes", fresh: "after-sync", expiresWithin: "7s" }],
-    rates: [60, 120],
+    rates: [20, 60, 120, 120],
     keys: [2, 5],
     rotateAfterOps: 600,
   },
@@ -89,7 +98,7 @@ const loads: Readonly<Record<string, Load>> = {
       ...weighted({ create: 1, delete: 1, stat: 1 }),
     ],
     check: [{ checker: "records" }],
-    rates: [30, 60],
+    rates: [15, 30, 30, 60],
     keys: [1, 3, 5],
     rotateAfterOps: 150,
     settle: "5s",
@@ -99,8 +108,17 @@ const loads: Readonly<Record<string, Load>> = {
 /** Locks are built on conditional puts, so their runs test less of a store and get fewer turns. */
 const lockModels = ["mutex", "fenced-lock"];
 
-export function drawModel(models: readonly string[], rng: Rng): string {
+export function drawModel(models: readonly string[], testsLeases: boolean, rng: Rng): string {
+  // Unlike a conditional put, every append makes an old lease holder stale.
+  if (testsLeases && models.includes("append-list")) return "append-list";
   return rng.pick(models.flatMap((one) => (lockModels.includes(one) ? [one] : [one, one, one])));
+}
+
+/** The operations of the model that change nothing. */
+export function readsOf(model: string): Mapping[] {
+  return (loads[model]?.operations ?? []).filter(
+    ({ f, shape }) => shape === "read" || isReadOnly({ f }),
+  );
 }
 
 type Limits = Pick<SearchSpace & Timing & Setting, "clientsMax" | "rateMax" | "testsLeases">;
@@ -118,7 +136,9 @@ export function drawLoad(
   const route = testsLeases
     ? "pinned"
     : rng.pick(["pinned", "pinned", "follow", "leader", "random"]);
-  const rate = testsLeases ? Math.max(...rates) : rng.pick(rates);
+  // A client remembers the old holder of a key that it rarely uses.
+  const { leases = { rate: rng.pick(rates.slice(-2)), keys: 8 } } = load;
+  const rate = testsLeases ? leases.rate : rng.pick(rates);
   return {
     model,
     clients: Math.min(clientsMax, testsLeases ? 20 : rng.pick([3, 5, 10, 10, 20])),
@@ -126,7 +146,7 @@ export function drawLoad(
     route,
     rate: `${Math.min(rateMax, rate)}/s`,
     keys: {
-      count: rng.pick(keys),
+      count: testsLeases ? leases.keys : rng.pick(keys),
       choose: rng.pick(["uniform", "zipf"]),
       ...(rotateAfterOps > 0 && { rotateAfterOps }),
     },

@@ -6,7 +6,7 @@ import type { Mapping } from "../yaml/yaml-source.ts";
 /** What a schedule has to fit. */
 export type Setting = Pick<
   SearchSpace & Timing,
-  "faults" | "progress" | "failoverMs" | "slowDiskMsMax"
+  "faults" | "progress" | "failoverMs" | "recoveryMs" | "slowDiskMsMax"
 > & {
   readonly nodes: number;
   readonly voters: number;
@@ -20,7 +20,7 @@ export type Setting = Pick<
   readonly orders: readonly string[];
 };
 
-type Entry = Mapping & { readonly fault: string };
+export type Entry = Mapping & { readonly fault: string };
 
 /** Injected once, because the node never comes back. */
 const corruption: Entry = {
@@ -30,6 +30,7 @@ const corruption: Entry = {
   for: "600ms..900ms",
 };
 
+export const ms = (value: number): string => `${Math.max(1, Math.round(value))}ms`;
 const range = (fromMs: number, toMs: number): string =>
   `${Math.round(fromMs)}ms..${Math.round(toMs)}ms`;
 
@@ -63,7 +64,7 @@ export function drawSchedule(
       withTimes(entry, (count + reactions.length) * (voters > 2 ? 1 : 2), setting, rng),
     ),
     ...reactions,
-    ...(setting.testsLeases ? [outlastLease(setting, reactions.length)] : []),
+    ...(setting.testsLeases ? [outlastLease(setting, reactions.length, rng)] : []),
     ...(losesNode ? [corruption] : []),
     ...drawConditions(setting, losesWrites, rng.fork("late")).filter(isTolerated),
   ];
@@ -76,13 +77,15 @@ export function drawSchedule(
 }
 
 /** Cuts a node off for long enough that its leases expire and go to other nodes. It leaves the `others` time to happen. */
-function outlastLease({ failoverMs }: Setting, others: number): Entry {
+function outlastLease({ failoverMs }: Setting, others: number, rng: Rng): Entry {
   const forMs = failoverMs * (others > 0 ? 2.5 : 5);
   const everyMs = forMs * (others > 0 ? 3 : 1.2);
   const shape = others > 0 ? "isolate-leader" : ["isolate", "halves"];
   return {
-    fault: "partition",
-    shape,
+    // A clog also delivers what the node sent while it held its leases.
+    ...(others === 0 && rng.chance(1, 2)
+      ? { fault: "clog", nodes: "minority" }
+      : { fault: "partition", shape }),
     every: range(everyMs, everyMs * 1.3),
     for: range(forMs * 0.7, forMs),
   };
@@ -108,9 +111,10 @@ function drawConditions(setting: Setting, losesWrites: boolean, rng: Rng): Entry
   const { voters, durationMs, failoverMs, testsLeases } = setting;
   const messages = {
     fault: "late-messages",
-    interval: rng.pick(["100ms", "300ms", "1s"]),
+    interval: testsLeases ? "100ms" : rng.pick(["100ms", "300ms", "1s"]),
     onChange: rng.pick(["10%", "30%", "100%"]),
-    withhold: rng.pick(["0%", "5%", "30%", "30%"]),
+    // Withheld votes would delay the next holder until the old lease has expired.
+    withhold: testsLeases ? "0%" : rng.pick(["0%", "5%", "30%", "30%"]),
   };
   const requests = {
     fault: "late-requests",
@@ -123,26 +127,32 @@ function drawConditions(setting: Setting, losesWrites: boolean, rng: Rng): Entry
     nodes: voters > 1 ? rng.pick(["leader", "follower", "all"]) : "n1",
     slowBy: range(5, setting.slowDiskMsMax ?? Math.min(60, failoverMs / 10)),
   };
+  const losses = { fault: "lossy-links", nodes: "all", loss: "10%..25%", duplicates: "5%" };
   const clock = {
     fault: "clock",
     nodes: "all",
     offset: "-90s..90s",
-    strobe: range(failoverMs / 2, failoverMs * 3),
+    // A slow clock stretches every lease, while a jump must fall into one.
+    ...(testsLeases && rng.chance(1, 2)
+      ? { rate: "0.1..0.3" }
+      : { strobe: range(failoverMs / 2, failoverMs * 3) }),
   };
   return [
-    ...(voters > 1 && rng.chance(1, 2) ? [messages] : []),
+    ...(voters > 1 && rng.chance(testsLeases ? 5 : 3, 6) ? [messages] : []),
     ...(rng.chance(losesWrites ? 2 : 1, 4) ? [disk] : []),
     ...(rng.chance(testsLeases ? 4 : 1, 6) ? [clock] : []),
     ...(rng.chance(1, 3) ? [requests] : []),
+    ...(voters > 2 && !testsLeases && rng.chance(1, 3) ? [losses] : []),
   ].map((entry) => ({ ...entry, for: `${durationMs}ms` }));
 }
 
 /** The entries that can take effect in this cluster, without their times. Those that find more bugs are listed twice. */
-function timedFaults(setting: Setting): Entry[] {
+export function timedFaults(setting: Setting): Entry[] {
   const { nodes, voters, failoverMs, snapshotsOften, steps, orders } = setting;
   const leader = voters === 1 ? "n1" : "leader";
   const some = [leader, leader, "random", ...(voters > 2 ? ["minority"] : [])];
   const many = [...some, "majority", "all"];
+  const diskErrors = { fault: "disk", nodes: [leader, leader, "random"], chance: "50%" };
   const local: Entry[] = [
     { fault: "kill", nodes: some },
     { fault: "kill", nodes: many },
@@ -154,16 +164,13 @@ function timedFaults(setting: Setting): Entry[] {
       ? [{ fault: "crash-point", point: ["before-replace", "after-replace"] }]
       : []),
     { fault: "disk", nodes: some, kind: "slow", slowBy: range(5, failoverMs / 4) },
-    {
-      fault: "disk",
-      nodes: [leader, leader, "random"],
-      kind: ["full", "write-errors", "read-errors"],
-      chance: "50%",
-    },
+    { ...diskErrors, kind: ["full", "write-errors"] },
+    { ...diskErrors, kind: "read-errors" },
     { fault: "lose-messages", requests: "10%..30%", replies: "10%..30%" },
     { fault: "clock", nodes: many, offset: "-90s..90s", rate: "0.5..2" },
   ];
-  if (nodes === 1) return local;
+  // A single voter sends no messages.
+  if (voters === 1) return local;
   const shapes = [
     "isolate",
     "halves",
@@ -185,7 +192,6 @@ function timedFaults(setting: Setting): Entry[] {
     // A command may destroy data, so it always targets the same node.
     ...orders.map((order) => ({ fault: "order", order, nodes: "n2" })),
   ];
-  if (voters === 1) return [...local, ...linked];
   const replicated: Entry[] = [
     { fault: "crash-point", nodes: "leader", point: ["before-send", "after-send"] },
     { fault: "clog", nodes: some },

@@ -1,10 +1,5 @@
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { Mapping } from "../yaml/yaml-source.ts";
-import type { Setting } from "./draw-schedule.ts";
-
-type Entry = Mapping & { readonly fault: string };
-
-const ms = (value: number): string => `${Math.max(1, Math.round(value))}ms`;
+import { type Entry, ms, type Setting } from "./draw-schedule.ts";
 
 /** Chooses a few faults that follow protocol events. `kinds` are the subject's kinds of event. */
 export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rng): Entry[] {
@@ -12,7 +7,7 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
   if (kinds.length === 0) return [];
   const tolerated = reactions(setting).filter(({ fault }) => faults.includes(fault));
   const isPossible = ({ fault, on }: Link): boolean => faults.includes(fault) && kinds.includes(on);
-  if (setting.testsLeases) return leaseTriggers(setting, kinds, isPossible);
+  if (setting.testsLeases) return leaseTriggers(setting, kinds, isPossible, rng);
   const possible = chains(setting).filter((links) => links.every(isPossible));
   // Two chains often share their first link.
   const chain = [
@@ -52,7 +47,7 @@ type Link = Entry & {
 function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: number): Entry {
   return {
     ...entry,
-    when: { event: on, oncePer: ms(oncePer * failoverMs) },
+    when: { event: on, oncePer: `${Math.round(oncePer * failoverMs)}ms` },
     after: `0ms..${Math.round(within * failoverMs)}ms`,
     for: lasts.map((part) => ms(part * failoverMs)).join(".."),
   };
@@ -60,17 +55,21 @@ function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: num
 
 const soon = { oncePer: 0.2, within: 0.05, lasts: [0, 0.1] } as const;
 const handOver: Link = { ...soon, fault: "transfer", to: "follower", on: "commit", oncePer: 1 };
+const cutOffLeader: Link = {
+  fault: "partition",
+  shape: "isolate-leader",
+  on: "candidate",
+  oncePer: 0,
+  within: 0,
+  lasts: [0.5, 1],
+};
 /** A leader does not learn that it has been replaced. */
-const unaware: readonly Link[] = [
-  handOver,
-  {
-    fault: "partition",
-    shape: "isolate-leader",
-    on: "candidate",
-    oncePer: 0,
-    within: 0,
-    lasts: [0.5, 1],
-  },
+const unaware = [handOver, cutOffLeader];
+/** A handover is lost, so that `late-messages` can deliver it after the leader has given up on it. */
+const lostHandOver: readonly Link[] = [
+  { ...handOver, to: "n2", oncePer: 0, every: "1200ms" },
+  { ...cutOffLeader, shape: "isolate", nodes: "n2", on: "send timeoutNow", lasts: [0.8, 1] },
+  cutOffLeader,
 ];
 
 /** Adds delayed messages to that chain, because a lease also depends on when its holder's messages arrive. */
@@ -78,8 +77,11 @@ function leaseTriggers(
   { failoverMs }: Setting,
   kinds: readonly string[],
   isPossible: (link: Link) => boolean,
+  rng: Rng,
 ): Entry[] {
   if (!unaware.every(isPossible)) return [];
+  if (lostHandOver.every(isPossible) && rng.chance(2, 3))
+    return lostHandOver.map((link) => entryOf(link, failoverMs));
   const event = kinds.filter((kind) => kind.startsWith("send "));
   const delay = {
     fault: "clog",
@@ -123,7 +125,7 @@ function chains({ nodes, voters }: Setting): (readonly Link[])[] {
     // When it restarts, it can reach only some of the nodes that know about its election.
     [
       depose,
-      failAtOnce,
+      { ...failAtOnce, within: 0.7 },
       { ...soon, fault: "partition", shape: "isolate", on: "start", lasts: [1, 2] },
     ],
     [

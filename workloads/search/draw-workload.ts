@@ -9,8 +9,9 @@ import type { SearchSpace } from "../../cluster/interfaces/search-space.ts";
 import type { RegisteredSubject } from "../reader/registries.ts";
 import { durationIn } from "../yaml/units.ts";
 import { type Mapping, mappingIn } from "../yaml/yaml-source.ts";
-import { drawLoad, drawModel } from "./draw-load.ts";
-import { drawSchedule } from "./draw-schedule.ts";
+import { drawLoad, drawModel, readsOf } from "./draw-load.ts";
+import { drawRests } from "./draw-rests.ts";
+import { drawSchedule, type Setting } from "./draw-schedule.ts";
 import { drawTriggers } from "./draw-triggers.ts";
 
 type Searchable = RegisteredSubject & { readonly search: SearchSpace };
@@ -19,9 +20,12 @@ type Searchable = RegisteredSubject & { readonly search: SearchSpace };
 type Fixed = { readonly given: Mapping; readonly hasOwnSchedule: boolean };
 
 /** One seed in this many runs a hand-written workload, whose longer runs find bugs that need no special setting. */
-const genericOneIn = 12;
+const genericOneIn = 30;
+const restingOneIn = 5;
 /** The keys that a hand-written workload can take from the user without contradicting itself. */
 const keysOfAnyWorkload = ["name", "summary", "system", "nemesis", "duration", "randomStreams"];
+/** The phases of a resting run would override these keys, or its limits depend on them. */
+const keysOfRests = ["duration", "rate", "operations", "timeout", "clientsMax"];
 const attemptsMax = 10_000;
 const randomStreams = "separate";
 
@@ -48,12 +52,15 @@ export function drawWorkload(
   const chosen = drawOptions(subject, nodes, given, rng.fork("options"));
   if (chosen === null) return null;
   const { options, timing } = chosen;
-  const { failoverMs, recoveryMs, hasLeases = false } = timing;
+  const { failoverMs, hasLeases = false } = timing;
+  const voters = Number(options["initialVoters"] ?? 0) || nodes;
+  // Three voters suit leases best, because most clients then use the old or the new holder.
+  const leasesOneIn = voters === 3 ? 2 : nodeCounts.includes(3) ? 8 : 3;
+  const testsLeases = hasLeases && voters > 2 && rng.fork("leases").chance(1, leasesOneIn);
   const supported = Object.keys(models);
   const model =
-    supported.find((one) => one === given["model"]) ?? drawModel(supported, rng.fork("model"));
-  const voters = Number(options["initialVoters"] ?? 0) || nodes;
-  const testsLeases = hasLeases && voters > 2 && rng.fork("leases").chance(1, 3);
+    supported.find((one) => one === given["model"]) ??
+    drawModel(supported, testsLeases, rng.fork("model"));
   const load = drawLoad(model, { ...search, ...timing, testsLeases }, rng.fork("load"));
   const drawnMs = Math.max(rng.pick([8000, 12_000]), failoverMs * 12);
   const durationMs = durationIn(given["duration"]) ?? (hasOwnSchedule ? 30_000 : drawnMs);
@@ -63,34 +70,47 @@ export function drawWorkload(
   // A membership change must leave a majority of all nodes as voters.
   const faults = search.faults.filter((fault) => fault !== "membership" || voters - 1 > nodes / 2);
   const setting = { ...search, ...timing, ...cluster, faults, durationMs };
-  const { events = [] } = subject;
+  const reads = readsOf(model);
+  const isLoadOpen = !hasOwnSchedule && !keysOfRests.some((key) => key in given);
+  // The few reads of a rest could all go to nodes that are not members, which never learn of a leader.
+  const mayRest = isLoadOpen && reads.length > 0 && !testsLeases && voters === nodes;
+  const { check, ...course } =
+    mayRest && rng.fork("resting").chance(1, restingOneIn)
+      ? drawRests(setting, reads, rng.fork("rests"))
+      : drawConstantFaults(setting, subject.events ?? [], rng);
+  return {
+    nodes,
+    randomStreams,
+    after: { settle: `${timing.settleMs ?? failoverMs * 2}ms` },
+    ...load,
+    timeout: `${rng.pick([300, 600, 900, 900, Math.max(900, failoverMs * 2)])}ms`,
+    ...course,
+    check: [...load.check, ...check, { checker: "stats", okAtLeast: 10 }],
+    ...given,
+    options: { ...options, ...mappingIn(given["options"]) },
+  };
+}
+
+/** Chooses faults that continue for the whole load, and the checks of progress that fit them. */
+function drawConstantFaults(setting: Setting, events: readonly string[], rng: Rng) {
+  const { testsLeases, progress, voters, durationMs, failoverMs, recoveryMs } = setting;
   const hasTriggers = events.length > 1 && (testsLeases || rng.fork("kind").chance(3, 4));
   const triggered = hasTriggers ? drawTriggers(setting, events, rng.fork("triggers")) : [];
   const nemesis = drawSchedule(setting, triggered, rng.fork("schedule"));
   // The only replica that a majority has may be the one that a command has corrupted.
   const hasCommands = nemesis.faults.some(({ fault }) => fault === "order");
   const healsMajority =
-    !hasCommands && search.progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
-  const within = `${recoveryMs}ms`;
+    !hasCommands && progress === "majority" && voters > 2 && rng.fork("heal").chance(1, 3);
   // Faults that follow events can depose every new leader, so the limit must outlast them.
   const outageMs = Math.max(recoveryMs, hasTriggers ? durationMs + failoverMs * 5 : 0);
-  return {
-    nodes,
-    randomStreams,
-    after: { settle: `${timing.settleMs ?? failoverMs * 2}ms` },
-    ...load,
-    duration: `${durationMs}ms`,
-    timeout: `${rng.pick([300, 600, 900, 900, Math.max(900, failoverMs * 2)])}ms`,
-    nemesis,
-    check: [
-      ...load.check,
-      { checker: "recovery", within: `${outageMs}ms` },
-      { checker: "liveness", within, ...(healsMajority && { heal: "majority" }) },
-      { checker: "stats", okAtLeast: 10 },
-    ],
-    ...given,
-    options: { ...options, ...mappingIn(given["options"]) },
+  const liveness = {
+    checker: "liveness",
+    within: `${recoveryMs}ms`,
+    ...(healsMajority && { heal: "majority" }),
+    ...(rng.fork("idle").chance(1, 2) && { idle: true }),
   };
+  const check = [{ checker: "recovery", within: `${outageMs}ms` }, liveness];
+  return { duration: `${durationMs}ms`, nemesis, check };
 }
 
 /** Chooses each option independently, until they fit each other and the user's options. */

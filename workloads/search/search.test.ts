@@ -82,3 +82,26 @@ t.test("mistakes in a search are reported at their key", async (t) => {
     t.match(problemsOf(searchOf("raft-kv", keys))[0], problem);
   t.equal(load(`${small}search: false`).search, undefined);
 });
+
+t.test("some seeds let the cluster rest, unless the user has fixed the load", async (t) => {
+  const resting = (keys: string) => {
+    const search = load(searchOf("raft-kv", `model: append-list\n${keys}`));
+    return seeds(20)
+      .map((seed) => workloadOfSeed(search, seed, registries))
+      .find(({ phases }) => phases !== undefined);
+  };
+  const workload = resting("");
+  if (workload?.phases === undefined) return void t.fail("one of 20 seeds rests");
+  t.match(workload.phases, [{ name: "writes-1" }, { name: "silence-1" }, { name: "reads-1" }]);
+  t.same(
+    workload.phases[2]?.operations?.map(({ f }) => f),
+    ["read"],
+  );
+  t.same(
+    workload.check.flatMap(({ options }) => options["phase"] ?? options["idle"] ?? []),
+    ["reads-1", "reads-2", true],
+  );
+  t.same(load(formatWorkload(workload, registries)), workload);
+  t.equal(resting("duration: 5s"), undefined);
+  t.equal(resting("rate: 50/s"), undefined);
+});

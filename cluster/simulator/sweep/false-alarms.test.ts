@@ -1,13 +1,14 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { loadWorkload, workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
+import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { createPlan } from "../sim-plan.ts";
 import { runSeed } from "./run-seed.ts";
 
-// Seeds of the searches that need a particular correction in a system or in its declared limits.
+// Runs that need a particular correction in a system or in its declared limits. They are files, because a search may choose
+// another workload for the same seed.
 const seeds = [
   ["znodes", 200_046, "a session expires although clients keep the leader's log full"],
   ["raft-kv", 210_589, "a follower catches up through batches of one entry and small chunks"],
@@ -21,10 +22,9 @@ const registries = await loadRegistries();
 
 for (const [subject, seed, name] of seeds) {
   t.test(`${subject}: ${name}`, async (t) => {
-    const file = join(projectRoot, "workloads", `search-${subject}.yaml`);
+    const file = join(projectRoot, `cluster/simulator/sweep/testdata/${subject}-${seed}.yaml`);
     const text = readFileSync(file, "utf8");
-    const search = loadWorkload({ file, text, registries, isSimulated: true });
-    const workload = workloadOfSeed(search, seed, registries);
+    const workload = loadWorkload({ file, text, registries, isSimulated: true });
     const outcome = runSeed(createPlan({ workload, bug: null }, registries), seed);
     t.equal(outcome.verdict, "valid", outcome.sentence);
   });

@@ -29,7 +29,8 @@ export const subject: ProgramSubject = defineSubject(import.meta.url, {
     options: { snapshotEntriesMax: snapshotSizes },
     faults: outages,
     progress: "majority",
-    timing: () => defaultTiming,
+    // A session is a lease.
+    timing: () => ({ ...defaultTiming, hasLeases: true }),
   },
   openClient: (_model, context) => new SessionClient(context),
 });
