@@ -74,9 +74,12 @@ export async function build() {
     // The launcher loads this file at every start, so load the bundler only for a build.
     const { bundleThreads } = await import("./bundle-threads.mjs");
     const { bundleCommand } = await import("./bundle-command.mjs");
-    await Promise.all([bundleThreads(dist), bundleCommand(dist, join(root, "checker", "dist"))]);
-    const { packPages } = await import(pathToFileURL(join(dist, "reports/html/bundle-page.js")));
-    await packPages();
+    const pages = pathToFileURL(join(dist, "reports/html/bundle-page.js"));
+    await Promise.all([
+      bundleThreads(dist),
+      bundleCommand(dist, join(root, "checker", "dist")),
+      import(pages).then(({ packPages }) => packPages()),
+    ]);
     const built = join(dist, ".built");
     writeFileSync(built, names);
     // Use the start time, so that files edited during the build count as newer.
@@ -122,8 +125,9 @@ function compile(project, outDir) {
     "bin",
     "tsc",
   );
-  // The compiler must not use the loaders of a test runner or the user's shell.
-  const env = { ...process.env, NODE_OPTIONS: "" };
+  // The compiler must not use the loaders of a test runner or the user's shell. It is a short-lived Go program, so it can
+  // collect its garbage less often.
+  const env = { GOGC: "400", ...process.env, NODE_OPTIONS: "" };
   const args = [tsc, "-p", join(root, project), "--outDir", outDir, "--noCheck"];
   const result = spawnSync(process.execPath, args, { encoding: "utf8", env });
   if (result.status !== 0) throw new Error(`${project}\n${result.stdout}${result.stderr}`);
