@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -62,7 +62,7 @@ export async function assembleBase(
     const lists = Object.entries(recipe.sources);
     for (const [name, text] of lists) await writeFile(join(folder, name), text);
     const files = lists.map(([name]) => join(folder, name));
-    await runMmdebstrap([recipe.suite, archive, ...files], signal);
+    await runMmdebstrap([...optionsFor(recipe), recipe.suite, archive, ...files], signal);
     const [repo, tag] = recipe.tag.split(":");
     await untilFinished(engine, await engine.importImage(createReadStream(archive), { repo, tag }));
     if ((await findImage(engine, recipe.tag)) === null)
@@ -83,11 +83,22 @@ export async function assembleBase(
   }
 }
 
+function optionsFor({ suite }: BaseRecipe): string[] {
+  // Without this hook, Debian 12 installs all of Perl only to move /bin into /usr.
+  const hook = "/usr/share/mmdebstrap/hooks/merged-usr";
+  return [
+    "--variant=minbase",
+    `--include=${packages.join(",")}`,
+    // An unfinished image is discarded, so dpkg need not sync each file. The public base has this setting too.
+    "--dpkgopt=force-unsafe-io",
+    ...(suite === "bookworm" && existsSync(hook) ? [`--hook-dir=${hook}`] : []),
+  ];
+}
+
 /** On abort, all its processes are interrupted at once, as a terminal would do, so that it cleans up after itself. */
 async function runMmdebstrap(args: readonly string[], signal: AbortSignal): Promise<void> {
-  const options = ["--variant=minbase", `--include=${packages.join(",")}`];
   const { execa } = await import("execa");
-  const child = execa("mmdebstrap", [...options, ...args], { detached: true, stdin: "ignore" });
+  const child = execa("mmdebstrap", args, { detached: true, stdin: "ignore" });
   const interrupt = (): void => {
     if (child.pid !== undefined) process.kill(-child.pid, "SIGINT");
   };
