@@ -102,10 +102,10 @@ export function joinMessages(
 }
 
 function parseLine(text: string): Line | null {
-  const { mono, kind, peer, id, ...fields } = parseJsonLine<Partial<Line>>(text) ?? {};
+  const line = parseJsonLine<Partial<Line>>(text);
+  const { mono, kind, peer, id } = line ?? {};
   const isWhole = typeof mono === "number" && typeof peer === "string" && typeof id === "string";
-  if (!isWhole || (kind !== "send" && kind !== "recv")) return null;
-  return { mono, kind, peer, id, ...fields };
+  return isWhole && (kind === "send" || kind === "recv") ? (line as Line) : null;
 }
 
 function rowsOf(nodes: ReadonlyMap<string, NodeLines>, windows: readonly TimeWindow[]): Row[] {

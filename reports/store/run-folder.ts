@@ -4,6 +4,7 @@ import { dirname, join, resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { hasCode, ReportError } from "../errors.ts";
 import { anomalyKeys } from "../explanation/anomaly-sentence.ts";
+import { type Focus, focuses } from "../explanation/anomaly-view.ts";
 import { classified } from "../explanation/classify.ts";
 import { historyGap, missingTraces } from "../explanation/missing-evidence.ts";
 import { sentenceOf } from "../explanation/run-sentence.ts";
@@ -88,6 +89,16 @@ export async function writeResult(runDir: string, result: RunResult): Promise<vo
   await writeWhole(join(runDir, "result.json"), `${JSON.stringify(result, null, 2)}\n`);
 }
 
+/** The terminal shows what the report has just explained, so it need not read the run again. */
+const explained = new WeakMap<RunResult["checks"], readonly Focus[]>();
+
+/** Explains the anomalies of a finished run. */
+export async function readFocuses(runDir: string, result: RunResult): Promise<readonly Focus[]> {
+  return (
+    explained.get(result.checks) ?? focuses(result.checks, factsOf(await readRun(runDir, result)))
+  );
+}
+
 /**
  * Writes `report.html` and the exports from the folder's files, and returns the page's path. A summary from an older version
  * is regenerated, in `result.json` too, so that all files agree. Pass `result` for a run that has just ended, and `target`
@@ -106,6 +117,7 @@ export async function writeReport(
     ...viewModel(files),
     ...(diagnosis && { diagnosis: { ...diagnosis, ...target } }),
   };
+  explained.set(files.result.checks, view.focuses);
   const traffic = await readTraffic(runDir, view.focuses.map(momentsOf));
   await writeWhole(page, await renderReport({ ...files, traffic }, view));
   await writeRunExports(runDir, files.result, view);

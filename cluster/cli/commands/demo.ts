@@ -10,6 +10,7 @@ import { planRun } from "../../run/planning/plan-run.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
+import { threads } from "../../simulator/driver/driver.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
@@ -43,6 +44,7 @@ Example:
 }
 
 async function demoCommand(options: DemoFlags): Promise<number> {
+  threads.startEarly();
   const output = createOutput(options);
   const registries = await loadRegistries();
   const named = await readNamed(workloadName, "workloads");

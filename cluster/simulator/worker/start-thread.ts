@@ -58,6 +58,7 @@ export function startThread(isForLongRun: boolean): Thread {
   });
   worker.on("error", (error) => fail(threadError(error)));
   worker.on("exit", (code) => fail(new Error(`a simulator thread exited with code ${code}`)));
+  worker.unref();
   return {
     run: (task, job, onEvent) =>
       new Promise((resolve, reject) => {

@@ -32,6 +32,15 @@ t.test("threads start on demand, and are reused until `closeIdle`", async (t) =>
   t.same(threads, { started: 3, closed: 2 });
 });
 
+t.test("the next run gets the thread that was started early", async (t) => {
+  const { pool, threads, run } = fakePool();
+  pool.startEarly();
+  pool.startEarly();
+  t.equal(threads.started, 1);
+  await run(1);
+  t.same(threads, { started: 1, closed: 0 });
+});
+
 t.test("a thread is not reused after an error or a long run", async (t) => {
   const { threads, run } = fakePool();
   await t.rejects(run(0), /broken/);

@@ -26,6 +26,11 @@ export class ThreadPool {
     this.#start = start;
   }
 
+  /** Lets a thread load its code while the caller prepares a short run. */
+  startEarly(): void {
+    if (this.#idle.length === 0) this.#keepIdle(this.#start(false), false);
+  }
+
   /** Ends the idle threads, so that the next job loads the code again. */
   async closeIdle(): Promise<void> {
     while (this.#idle.length > 0) await this.#takeIdle()?.thread.close();
