@@ -207,7 +207,10 @@ export type RunResult = {
   readonly bug: string | null;
   /** ISO 8601. */
   readonly startedAt: string;
+  /** On a real cluster, it includes building the images and starting the nodes. */
   readonly durationMs: Duration;
+  /** From the start of the load to the end of the final reads. Absent in older files, in the simulator, and if no load ran. */
+  readonly loadMs?: Duration;
   /** When the warm-up of an application ended. The times in its workload and its schedule count from then. */
   readonly warmUpMs?: Duration;
   /** The command that reproduces the run. */

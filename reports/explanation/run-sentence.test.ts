@@ -12,6 +12,10 @@ t.test("a stale read names client, node, key, values, times and fault", async (t
   );
 });
 
+t.test("a pass gives the time of the load, without building and booting", async (t) => {
+  t.match(sentenceFor({ ...pieces, verdict: "valid", loadMs: 25_000 }), /operations over 25 s/);
+});
+
 t.test("the old leader is identified if a script knows the leaders before and after", async (t) => {
   const sleep = {
     ...isolated,

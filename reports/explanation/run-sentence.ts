@@ -64,6 +64,7 @@ type ResultPieces = Pick<
   Partial<
     Pick<
       RunResult,
+      | "loadMs"
       | "arrivals"
       | "droppedArrivals"
       | "unpromisedFaults"
@@ -119,7 +120,7 @@ function summaryOf(pieces: ResultPieces, facts: () => RunFacts): string {
 
 function validSentence(pieces: ResultPieces): string {
   const { ok, fail, info } = pieces.operations;
-  const seconds = `${(pieces.durationMs / 1000).toFixed(0)} s`;
+  const seconds = `${((pieces.loadMs ?? pieces.durationMs) / 1000).toFixed(0)} s`;
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
   const total = `${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`;
   const forgetting = firstForgetting(pieces);

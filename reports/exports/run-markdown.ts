@@ -116,7 +116,7 @@ function verdict(result: RunResult): Block[] {
     `${withVariantName(result.subject, result.variant)}${planted}`,
     `${plural(result.nodes.length, "node")} on ${result.driver}`,
     `seed ${result.seed}`,
-    `${formatCount(ok + fail + info)} operations in ${(result.durationMs / 1000).toFixed(1)} s`,
+    `${formatCount(ok + fail + info)} operations in ${((result.loadMs ?? result.durationMs) / 1000).toFixed(1)} s`,
     result.startedAt,
   ];
   return [

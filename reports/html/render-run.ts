@@ -50,7 +50,7 @@ function header(result: RunResult, { evidence }: ViewModel): string {
     `system ${withVariantName(result.subject, result.variant)}${result.bug === null ? "" : ` with planted bug ${result.bug}`}`,
     `${plural(result.nodes.length, "node")}, ${result.driver}`,
     `seed ${result.seed}`,
-    `${formatCount(ok + fail + info)} operations in ${(result.durationMs / 1000).toFixed(1)} s`,
+    `${formatCount(ok + fail + info)} operations in ${((result.loadMs ?? result.durationMs) / 1000).toFixed(1)} s`,
     result.startedAt.replace("T", " ").replace(/\.\d+Z$/, " UTC"),
   ];
   const gap = evidence.history;

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { readHistory } from "porcupine-ts/node";
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
-import { type Focus, focuses } from "../../../reports/explanation/anomaly-view.ts";
+import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
 import { lastWords } from "../../../reports/explanation/nodes/last-output.ts";
 import {
   aboutLoggedError,
@@ -13,9 +13,8 @@ import { outcomes } from "../../../reports/operations/operation.ts";
 import { readTable } from "../../../reports/operations/read-table.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
-import { readRun, writtenPage } from "../../../reports/store/run-folder.ts";
+import { readFocuses, writtenPage } from "../../../reports/store/run-folder.ts";
 import { shownHistory } from "../../../reports/store/shown-history.ts";
-import { factsOf } from "../../../reports/view-model.ts";
 import { checkName } from "../../../reports/wording/check-name.ts";
 import {
   asSentence,
@@ -89,7 +88,7 @@ export async function announceRun(
 
 async function firstAnomaly(runDir: string, result: RunResult): Promise<Focus | undefined> {
   if (result.verdict !== "invalid") return undefined;
-  return focuses(result.checks, factsOf(await readRun(runDir, result)))[0];
+  return (await readFocuses(runDir, result))[0];
 }
 
 /** The summary of a transaction check stays, because it lists the isolation levels that still hold. */
@@ -199,7 +198,7 @@ async function expectedRejections(
 
 function describeOperations(result: RunResult, rejections: string): string {
   const { ok, fail, info } = result.operations;
-  const total = `${formatCount(ok + fail + info)} in ${Math.round(result.durationMs / 1000)} s`;
+  const total = `${formatCount(ok + fail + info)} in ${Math.round((result.loadMs ?? result.durationMs) / 1000)} s`;
   const dropped =
     result.droppedArrivals > 0
       ? `. ${formatCount(result.droppedArrivals)} more were not sent, because all clients were busy.`

@@ -75,6 +75,7 @@ t.test(
 
     t.match(result.environment, [/n1 was killed by the host/]);
     t.not(result.verdict, "invalid");
+    t.ok(result.loadMs && result.loadMs < result.durationMs, "the load's time excludes the boot");
   },
 );
 

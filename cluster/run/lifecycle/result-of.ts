@@ -25,7 +25,7 @@ type Plan = Pick<
 /** Builds `result.json`: what ran, in which environment, and with which verdict. Every run ends here, so this masks the secrets. */
 export async function resultOf(
   plan: Plan,
-  of: Pick<RunResult, "nodes" | "durationMs" | "interrupted" | "provenance"> & {
+  of: Pick<RunResult, "nodes" | "durationMs" | "loadMs" | "interrupted" | "provenance"> & {
     readonly judged: Judged;
     readonly startedAt: Date;
     /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
@@ -60,6 +60,7 @@ export async function resultOf(
     bug: plan.bug?.id ?? null,
     startedAt: of.startedAt.toISOString(),
     durationMs: of.durationMs,
+    ...(of.loadMs !== undefined && { loadMs: of.loadMs }),
     repeat: plan.repeat,
     skippedFaults: plan.skippedFaults,
     interrupted: of.interrupted,

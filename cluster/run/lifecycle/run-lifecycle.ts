@@ -71,9 +71,13 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   if (broken.length > 0 && evaluation.verdict !== "invalid")
     throw withSavedLogs(new InputError([...broken, ...environment].join("\n")), runDir);
   const traces = await tracesForAnomaly(runDir, evaluation.checks);
-  const { clockErrorNs = 0 } = driverResult;
+  const { clockErrorNs = 0, loadAtMs, collectedNs = 0 } = driverResult;
+  const times = {
+    durationMs,
+    ...(loadAtMs !== undefined && { loadMs: Math.round(collectedNs / 1e6) }),
+  };
   const { notJudged = [] } = request;
-  const circumstances = { durationMs, environment, clockErrorNs, notJudged, ...traces };
+  const circumstances = { ...times, environment, clockErrorNs, notJudged, ...traces };
   // Sweeps show no figures for single runs, so only a run with a folder pays for these.
   const writes = accountForWrites(evaluation.run.ops, models[request.model as ModelName]);
   const outages = longestOutages(evaluation.run);
@@ -83,8 +87,8 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   const result = await resultOf(request, {
     judged,
     nodes: load.nodes,
-    startedAt: new Date(driverResult.loadAtMs ?? startedAt),
-    durationMs,
+    startedAt: new Date(loadAtMs ?? startedAt),
+    ...times,
     interrupted: request.drainSignal.aborted,
     clockErrorNs,
     provenance: { ...driverResult.provenance, ...load.machine },

@@ -38,6 +38,7 @@ import { describeWhichCameFirst } from "./which-came-first.ts";
 
 type Circumstances = {
   readonly durationMs: number;
+  readonly loadMs?: number;
   /** Environment problems, such as a failed cleanup. */
   readonly environment?: readonly string[];
   readonly outages?: readonly LongestOutage[];
@@ -109,13 +110,20 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       ...(options.environment ?? []),
     ],
   };
-  const { durationMs, outages, traces = {}, lives = {}, clockErrorNs = 0 } = options;
+  const {
+    durationMs,
+    loadMs = durationMs,
+    outages,
+    traces = {},
+    lives = {},
+    clockErrorNs = 0,
+  } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
   const result = {
     ...pieces,
     exercised: { ...exercised, ...leftOut(run, unpromisedFaults), ...(outages && { outages }) },
   };
-  return { ...result, sentence: sentenceFor({ ...result, ...facts, roles, zones }) };
+  return { ...result, sentence: sentenceFor({ ...result, ...facts, loadMs, roles, zones }) };
 }
 
 /** What the run did not test, and why. */
