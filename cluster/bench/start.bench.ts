@@ -33,10 +33,8 @@ if (values.baseline)
 else compareWithNode();
 
 async function compareWith(baseline: string, rows: readonly string[]): Promise<void> {
-  const sides = [resolve(baseline), projectRoot].map((folder) => ({
-    folder,
-    times: [] as Record<string, number>[],
-  }));
+  const folders = [resolve(baseline), projectRoot];
+  const sides = folders.map((folder) => ({ folder, times: [] as Record<string, number>[] }));
   // Ctrl-C also reaches the running step. This process stays to clean up.
   const interrupt = new AbortController();
   process.on("SIGINT", () => interrupt.abort());
@@ -47,12 +45,8 @@ async function compareWith(baseline: string, rows: readonly string[]): Promise<v
     }
   }
   for (const row of rows) {
-    const [before = 0, now = 0] = sides.map(
-      ({ times }) => median(times.flatMap((ms) => ms[row] ?? [])) / 1000,
-    );
-    console.log(
-      `${row}: median ${now.toFixed(1)} s, ${(now / before).toFixed(2)} of the baseline's ${before.toFixed(1)} s`,
-    );
+    const [before = 0, now = 0] = sides.map(({ times }) => median(times.map((ms) => ms[row] ?? 0)));
+    console.log(`${row}: median ${now} ms, ${(now / before).toFixed(2)} of ${before} ms`);
   }
 }
 

@@ -39,10 +39,8 @@ function placePlugin(dist, outdir) {
     setup({ onLoad }) {
       onLoad({ filter: /[\\/]dist[\\/].*\.js$/ }, ({ path }) => {
         if (!path.startsWith(dist + sep)) return undefined;
-        const text = readFileSync(path, "utf8");
-        if (!text.includes("import.meta.url")) return undefined;
         const url = `new URL(${JSON.stringify(specifierOf(path, outdir))}, import.meta.url).href`;
-        return { contents: text.replaceAll("import.meta.url", url) };
+        return { contents: readFileSync(path, "utf8").replaceAll("import.meta.url", url) };
       });
     },
   };

@@ -78,6 +78,8 @@ export type Simulator = Omit<Driver, "onThisMachine" | "unavailable" | "getImage
   drive(request: RunRequest): Promise<DriverResult>;
   /** Writes no files, and also takes a search. Rejects with `E_INTERRUPTED` soon after a signal is aborted. */
   simulate(run: SimRun, options: SimOptions): Promise<SimSummary>;
+  /** Starts the thread for the next run. */
+  startEarly?(): void;
 };
 
 export type Signals = Pick<RunRequest, "drainSignal" | "abortSignal">;

@@ -49,9 +49,8 @@ export async function readInside(
 /** Reads the run-wide parts of each node's trace. Empty if the nodes left no traces. */
 export async function readTraces(folder: string): Promise<TraceExcerpts["traces"]> {
   // No chart is drawn from these. With an infinite end, the scan parses no lines just to sample them.
-  return readEach(join(folder, "trace"), ".jsonl", (file) =>
-    scanned(file, new TraceScan([], Infinity)),
-  );
+  const read = (file: string) => scanned(file, new TraceScan([], Infinity));
+  return readEach(join(folder, "trace"), ".jsonl", read);
 }
 
 const nemesisMark = Buffer.from('"nemesis"');

@@ -94,9 +94,8 @@ const explained = new WeakMap<RunResult["checks"], readonly Focus[]>();
 
 /** Explains the anomalies of a finished run. */
 export async function readFocuses(runDir: string, result: RunResult): Promise<readonly Focus[]> {
-  return (
-    explained.get(result.checks) ?? focuses(result.checks, factsOf(await readRun(runDir, result)))
-  );
+  const known = explained.get(result.checks);
+  return known ?? focuses(result.checks, factsOf(await readRun(runDir, result)));
 }
 
 /**

@@ -10,7 +10,6 @@ import { planRun } from "../../run/planning/plan-run.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
-import { threads } from "../../simulator/driver/driver.ts";
 import { chooseDriver } from "../choose-driver.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
@@ -44,12 +43,12 @@ Example:
 }
 
 async function demoCommand(options: DemoFlags): Promise<number> {
-  threads.startEarly();
   const output = createOutput(options);
+  const driver = await chooseDriver("sim", {}, output.note);
+  if ("startEarly" in driver) driver.startEarly();
   const registries = await loadRegistries();
   const named = await readNamed(workloadName, "workloads");
   const workload = loadWorkload({ ...named, registries });
-  const driver = await chooseDriver("sim", {}, output.note);
   const plan = planRun({ workload, source: workloadName, flags, registries, driver, seed });
   const runDir = await createRunDir({ run: `demo-${timestamp(new Date())}` });
   const bug = findBug(plan.subject, flags.bug);

@@ -72,10 +72,7 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
     throw withSavedLogs(new InputError([...broken, ...environment].join("\n")), runDir);
   const traces = await tracesForAnomaly(runDir, evaluation.checks);
   const { clockErrorNs = 0, loadAtMs, collectedNs = 0 } = driverResult;
-  const times = {
-    durationMs,
-    ...(loadAtMs !== undefined && { loadMs: Math.round(collectedNs / 1e6) }),
-  };
+  const times = { durationMs, ...(loadAtMs && { loadMs: Math.round(collectedNs / 1e6) }) };
   const { notJudged = [] } = request;
   const circumstances = { ...times, environment, clockErrorNs, notJudged, ...traces };
   // Sweeps show no figures for single runs, so only a run with a folder pays for these.

@@ -110,19 +110,13 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       ...(options.environment ?? []),
     ],
   };
-  const {
-    durationMs,
-    loadMs = durationMs,
-    outages,
-    traces = {},
-    lives = {},
-    clockErrorNs = 0,
-  } = options;
+  const { durationMs, outages, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
   const result = {
     ...pieces,
     exercised: { ...exercised, ...leftOut(run, unpromisedFaults), ...(outages && { outages }) },
   };
+  const loadMs = options.loadMs ?? durationMs;
   return { ...result, sentence: sentenceFor({ ...result, ...facts, loadMs, roles, zones }) };
 }
 

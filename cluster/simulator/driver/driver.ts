@@ -17,6 +17,7 @@ export function simDriver(): Simulator {
     supports: ({ kind }) => kind === "program",
     capabilities,
     drive,
+    startEarly: () => threads.startEarly(),
     simulate: (run, options) => threads.run(run, { kind: "memory", seed: run.seed, ...options }),
   };
 }

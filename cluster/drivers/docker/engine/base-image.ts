@@ -8,6 +8,8 @@ import { engineError } from "./engine-error.ts";
 import { findImage, untilFinished } from "./image-store.ts";
 
 const packages = ["nodejs", "iproute2", "iptables", "libfaketime", "procps"];
+/** Without this hook, Debian 12 installs all of Perl only to move /bin into /usr. */
+const mergeUsr = "/usr/share/mmdebstrap/hooks/merged-usr";
 
 /** How to assemble a base image from the packages of a distribution. */
 export type BaseRecipe = {
@@ -62,7 +64,9 @@ export async function assembleBase(
     const lists = Object.entries(recipe.sources);
     for (const [name, text] of lists) await writeFile(join(folder, name), text);
     const files = lists.map(([name]) => join(folder, name));
-    await runMmdebstrap([...optionsFor(recipe), recipe.suite, archive, ...files], signal);
+    const hook =
+      recipe.suite === "bookworm" && existsSync(mergeUsr) ? ["--hook-dir", mergeUsr] : [];
+    await runMmdebstrap([...hook, recipe.suite, archive, ...files], signal);
     const [repo, tag] = recipe.tag.split(":");
     await untilFinished(engine, await engine.importImage(createReadStream(archive), { repo, tag }));
     if ((await findImage(engine, recipe.tag)) === null)
@@ -83,22 +87,13 @@ export async function assembleBase(
   }
 }
 
-function optionsFor({ suite }: BaseRecipe): string[] {
-  // Without this hook, Debian 12 installs all of Perl only to move /bin into /usr.
-  const hook = "/usr/share/mmdebstrap/hooks/merged-usr";
-  return [
-    "--variant=minbase",
-    `--include=${packages.join(",")}`,
-    // An unfinished image is discarded, so dpkg need not sync each file. The public base has this setting too.
-    "--dpkgopt=force-unsafe-io",
-    ...(suite === "bookworm" && existsSync(hook) ? [`--hook-dir=${hook}`] : []),
-  ];
-}
-
 /** On abort, all its processes are interrupted at once, as a terminal would do, so that it cleans up after itself. */
 async function runMmdebstrap(args: readonly string[], signal: AbortSignal): Promise<void> {
+  const options = ["--variant=minbase", `--include=${packages.join(",")}`];
+  // An unfinished image is discarded, so dpkg need not sync each file.
+  options.push("--dpkgopt=force-unsafe-io");
   const { execa } = await import("execa");
-  const child = execa("mmdebstrap", args, { detached: true, stdin: "ignore" });
+  const child = execa("mmdebstrap", [...options, ...args], { detached: true, stdin: "ignore" });
   const interrupt = (): void => {
     if (child.pid !== undefined) process.kill(-child.pid, "SIGINT");
   };
