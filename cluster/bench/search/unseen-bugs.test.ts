@@ -10,7 +10,7 @@ t.test("the text of each unseen bug occurs exactly once in its file", async (t) 
     const file = join(projectRoot, bug.file);
     return !existsSync(file) || withBug(readFileSync(file, "utf8"), bug) === null;
   });
-  t.equal(new Set(unseenBugs.map(({ id }) => id)).size, 30);
+  t.equal(new Set(unseenBugs.map(({ id }) => id)).size, 20);
   t.equal(outdated.map(({ id }) => id).join(", "), "");
 });
 
