@@ -66,7 +66,7 @@ export function explainInvalid(
   const isShown = kept.length <= shownMax;
   const isAsked = !isStopped && (isShown || core.isMinimal);
   const words = isAsked ? model.reason?.(kept, all) : undefined;
-  const reason = words ?? reasonByOrders(model, kept, orders, core.isMinimal);
+  const reason = words ?? reasonByOrders(model, kept, orders, core);
   const limit = isStopped ? stopped : core.isMinimal ? null : notSmaller;
   const named = [...explanation.related, ...(isShown ? kept : [])];
   const related = new Set(named.map(({ index }) => index).filter((one) => one !== culprit.index));
@@ -111,7 +111,7 @@ function cutOff(
     related: related.sort((a, b) => a - b),
     expected: anyAllowed,
     observed: model.describeOperation(culprit),
-    reason: cutShortText(reasonByOrders(model, list, null, core.isMinimal), stopped),
+    reason: cutShortText(reasonByOrders(model, list, null, core), stopped),
     core: describeCore(model, operations, core, culprit, anyAllowed),
     isMinimal: core.isMinimal,
   };

@@ -3,7 +3,9 @@ import { checker } from "../checkers/order/linearizable.ts";
 import { outcomes } from "../history/operations.ts";
 import { operationsOf } from "../history/operations-of.ts";
 import { decide, toList } from "../linearizability/decide.ts";
+import { reasonByOrders } from "../linearizability/minimal-core/core-reason.ts";
 import { relax } from "../linearizability/minimal-core/relax.ts";
+import { model as register } from "../models/register.ts";
 import { models } from "../models.ts";
 import { corrupt } from "../testing/corrupt.ts";
 import { generateHistory } from "../testing/histories.ts";
@@ -13,7 +15,7 @@ import { ofCollections } from "../testing/reasons/collections.ts";
 import { ofLists } from "../testing/reasons/lists.ts";
 import { ofLocks } from "../testing/reasons/locks.ts";
 import { ofStores } from "../testing/reasons/stores.ts";
-import { script, unlimited } from "../testing/script.ts";
+import { done, failed, lost, script, unlimited } from "../testing/script.ts";
 
 const cases = [ofStores, ofLists, ofLocks, ofCollections].flatMap(Object.entries<Case>);
 
@@ -26,6 +28,31 @@ t.test("mutex: a double grant names the first process as the holder", async (t) 
   );
   const { anomalies } = checker.check(ops, { model: "mutex" }, unlimited);
   t.match(anomalies, [{ operation: 1, related: [0], expected: /client 0: acquire/ }]);
+});
+
+t.test(
+  "register: the reasons for a timely core respect the other operations' returns",
+  async (t) => {
+    const write = (value: string) => done(0, "write", value);
+    const round = [...write("a"), ...write("b"), ...done(0, "read", undefined, "a")];
+    const operations = operationsOf(script(...lost(1, "write", "a"), ...round, ...round));
+    const rows = Int32Array.from({ length: operations.count }, (_, row) => row);
+    const kept = [2, 3, 5, 6];
+    const all = toList(relax(register, operations, rows, kept, true), rows);
+    const core = all.filter((_, row) => kept.includes(row));
+    t.match(
+      register.reason?.(core, all),
+      /"a" must have been set 2 times, but only one .* at those times/,
+    );
+    const traits = { isMinimal: true, areOthersTimely: true };
+    t.match(reasonByOrders(register, core, null, traits), /between its call and its return/);
+  },
+);
+
+t.test("register: a cas that finds no key needs no earlier write", async (t) => {
+  const ops = script(...failed(0, "cas", [null, 1], "ErrNoKey"), ...done(0, "write", 2));
+  const all = toList(operationsOf(ops), Int32Array.of(0, 1));
+  t.equal(register.reason?.(all, all), undefined);
 });
 
 for (const [name, { model, kind, core, ops, reason }] of cases) {
@@ -62,7 +89,13 @@ for (const [name, model] of Object.entries(models)) {
           (row) => operations.outcome[row] !== outcomes.open && random.chance(0.4),
         );
         if (kept.length < 2 || kept.length > 6) continue;
-        const relaxed = relax(model, operations, rows, kept);
+        const relaxed = relax(
+          model,
+          operations,
+          rows,
+          kept,
+          name.endsWith("register") && turn % 2 === 0,
+        );
         if (decide(model, relaxed, unlimited).verdict !== "valid") continue;
         const all = toList(
           relaxed,

@@ -2,7 +2,7 @@ import { canonicalJson, isSameJson } from "../base/json.ts";
 import { times } from "../base/plural.ts";
 import type { Operation } from "../history/operation.ts";
 import type { OperationList, Reason } from "./reason.ts";
-import type { Values } from "./supply-orders.ts";
+import { casFrom, type Values } from "./supply-orders.ts";
 import { reasonOfSupply } from "./value-counting.ts";
 import { at, isBefore, isDone, orderOf, pairsInTime, whom } from "./wording.ts";
 
@@ -41,20 +41,41 @@ function reasonOfCount(core: OperationList, relaxed: OperationList, words: Value
     const values = isDone(one)
       ? [words.valueSeen(one), words.valueSet(one)]
       : [words.valueSeen(one)];
-    return values.filter((value) => value !== undefined);
+    return values.filter((value) => value !== undefined).map((value) => ({ value, by: one }));
   });
-  const comings = shown.filter((value, i) => !isSameJson(value, i === 0 ? null : shown[i - 1]));
-  for (const value of comings) {
-    const needed = comings.filter((other) => isSameJson(other, value)).length;
-    const setters = relaxed.filter((one) => sets(one, value, words)).length;
-    if (needed <= setters) continue;
+  const changes = shown
+    .map(({ value, by }, i) => ({ value, by, previous: shown[i - 1] }))
+    .filter(({ value, previous }) => !isSameJson(value, previous?.value ?? null));
+  const isTimely = areOthersTimely(core, relaxed);
+  for (const { value } of changes) {
+    const needed = changes.filter((other) => isSameJson(other.value, value));
+    const canChange = (one: Operation): boolean =>
+      casFrom(one, words) !== canonicalJson(value) &&
+      needed.some(
+        ({ by, previous }) => !isBefore(by, one) && !(previous && isBefore(one, previous.by)),
+      );
+    const setters = relaxed.filter(
+      (one) => sets(one, value, words) && (!isTimely || canChange(one)),
+    );
+    if (needed.length <= setters.length) continue;
     const indexes = inTurn.map(({ index }) => index).join(", ");
+    const when = isTimely ? "could change the value at those times" : "had been called by then";
     return (
-      `the consecutive operations at indexes ${indexes} show ${shown.map(json).join(", ")}, so ` +
-      `${json(value)} must have been set ${times(needed)}, but ${settersCalled(setters)} had been called by then`
+      `the consecutive operations at indexes ${indexes} show ${shown.map((one) => json(one.value)).join(", ")}, so ` +
+      `${json(value)} must have been set ${times(needed.length)}, but ${settersCalled(setters.length)} ${when}`
     );
   }
   return undefined;
+}
+
+/** Operations outside the core have a return only if they are assumed to be timely. */
+function areOthersTimely(core: OperationList, relaxed: OperationList): boolean {
+  return outside(core, relaxed).some((other) => Number.isFinite(other.return));
+}
+
+function outside(core: OperationList, relaxed: OperationList): OperationList {
+  const indexes = new Set(core.map(({ index }) => index));
+  return relaxed.filter(({ index }) => !indexes.has(index));
 }
 
 function settersCalled(count: number): string {
@@ -64,10 +85,8 @@ function settersCalled(count: number): string {
 
 /** An operation saw a value other than the current one, although no other setter was in flight. */
 function reasonOfCertainty(core: OperationList, relaxed: OperationList, words: Values): Reason {
-  // Operations outside the core can have ended before the read only if they are assumed to be timely.
-  const indexes = new Set(core.map(({ index }) => index));
-  const others = relaxed.filter(({ index }) => !indexes.has(index));
-  if (!others.some((other) => Number.isFinite(other.return))) return undefined;
+  if (!areOthersTimely(core, relaxed)) return undefined;
+  const others = outside(core, relaxed);
   for (const [newer, reader] of pairsInTime(core)) {
     const seen = words.valueSeen(reader);
     const set = isDone(newer) ? words.valueSet(newer) : undefined;

@@ -82,7 +82,8 @@ export class SupplyOrders {
 
   /** All ways to reach a point at which the operation is possible. */
   #prepare(operation: Operation, point: Point, end: number): Point[] {
-    const seen = this.#words.valueSeen(operation);
+    const foundNoKey = operation.f === "cas" && operation.error === "ErrNoKey";
+    const seen = foundNoKey ? null : this.#words.valueSeen(operation);
     if (seen !== undefined) return this.#reach(canonicalJson(seen), point, end);
     const avoided = operation.outcome === "refused" ? casFrom(operation, this.#words) : null;
     if (avoided !== point.value) return [point];
@@ -127,7 +128,7 @@ export class SupplyOrders {
 }
 
 /** The value that a cas of any outcome compares with; null for other operations. */
-function casFrom(operation: Operation, { valueSeen }: Values): string | null {
+export function casFrom(operation: Operation, { valueSeen }: Values): string | null {
   if (operation.f !== "cas") return null;
   const from = valueSeen({ ...operation, outcome: "ok" });
   return from === undefined ? null : canonicalJson(from);

@@ -57,6 +57,7 @@ t.test("a full log says so, and shows no delivered message as lost", async (t) =
   };
   const { events } = (await readTraffic(record(t, write, 1), [])) as Traffic;
   t.match(events, [{ kind: "sent" }, { text: "is full" }, { kind: "received" }]);
+  t.equal(events.length, 3);
 });
 
 t.test("only an overtaken or duplicated message gets a row for its arrival", async (t) => {

@@ -2,6 +2,9 @@ import type { CoreOrders, DeadEnd } from "../../contracts/anomaly.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Operation } from "../../history/operation.ts";
 import { theOperations } from "../../reasons/wording.ts";
+import type { Core } from "./minimal-core.ts";
+
+type Traits = Pick<Core, "isMinimal" | "areOthersTimely">;
 
 const listedMax = 2;
 const deadEndsMax = 3;
@@ -14,29 +17,29 @@ export function reasonByOrders(
   model: Model,
   core: readonly Operation[],
   orders: CoreOrders | null,
-  isMinimal: boolean,
+  traits: Traits,
 ): string {
   const isPlain = ({ kind, states, moreStates }: DeadEnd): boolean =>
     kind === "twice" || states.length + moreStates === 1;
   const ends = orders?.deadEnds ?? [];
   if (ends.length === 0 || ends.length > deadEndsMax || !ends.every(isPlain)) {
-    return withoutOrder(model, core, isMinimal);
+    return withoutOrder(model, core, traits);
   }
   const clauses = ends.map((end) => describe(model, core, end));
   if (clauses.length === 1) return clauses[0] ?? "";
   return `every order fails at one of these: ${clauses.join("; or ")}`;
 }
 
-function withoutOrder(model: Model, core: readonly Operation[], isMinimal: boolean): string {
-  const whateverElse =
-    "even if every other operation takes effect at any time after its call, or never";
+function withoutOrder(model: Model, core: readonly Operation[], traits: Traits): string {
+  const when = traits.areOthersTimely ? "between its call and its return" : "after its call";
+  const whateverElse = `even if every other operation takes effect at any time ${when}, or never`;
   const [only] = core;
   if (core.length === 1 && only !== undefined) {
     return `${name(only)} (${model.describeOperation(only)}) is not possible, ${whateverElse}`;
   }
   const list = core.map((one) => `${name(one)} (${model.describeOperation(one)})`);
   const which = core.length <= listedMax ? list.join(" and ") : theOperations(core);
-  const smaller = isMinimal ? " (removing any one of them allows an order)" : "";
+  const smaller = traits.isMinimal ? " (removing any one of them allows an order)" : "";
   return `no order of ${which} respects real time${smaller}, ${whateverElse}`;
 }
 

@@ -52,10 +52,7 @@ export class Router {
     };
     const inbox: Inbox = { env, held: [], deliver };
     this.#inboxes.set(env.node, inbox);
-    env.network.onFrame((_from, frame) => {
-      if (inbox.held === null) deliver(frame as Frame);
-      else if (inbox.held.push(frame as Frame) === 1) this.release(env.node, holdMs);
-    });
+    env.network.onFrame((_from, frame) => this.#fromPeer(inbox, frame as Frame));
   }
 
   release(node: NodeName, afterMs = 0): void {
@@ -86,7 +83,7 @@ export class Router {
     if (this.#clients.has(dest)) this.#toClient(message, frame);
     else if (this.#services.has(dest)) this.#toService(message, frame);
     // In Maelstrom, a request that is forwarded under the client's name has no latency and crosses partitions.
-    else if (this.#clients.has(src)) this.#toNode(dest, frame, forwardNs);
+    else if (this.#clients.has(src)) this.#forward(dest, frame);
     else if (dest === env.node) this.#toNode(dest, frame, this.#latencyNs());
     else {
       // The sender may wait for a response.
@@ -114,6 +111,16 @@ export class Router {
     const line = "id" in message ? text : `{"id":${count},${text.trimStart().slice(1)}`;
     // A frame's size must not depend on whether the run has a log, and the log counts in the same way.
     return { id: this.#options.log?.sent(src, dest, body) ?? count, type: body["type"], line };
+  }
+
+  #fromPeer(inbox: Inbox, frame: Frame): void {
+    if (inbox.held === null) inbox.deliver(frame);
+    else if (inbox.held.push(frame) === 1) this.release(inbox.env.node, holdMs);
+  }
+
+  #forward(node: NodeName, frame: Frame): void {
+    const inbox = this.#inboxes.get(node);
+    inbox?.env.clock.setTimer(forwardNs / 1e6, () => this.#fromPeer(inbox, frame));
   }
 
   /** The node's own timer waits during a pause, and never fires after a kill. */

@@ -8,7 +8,8 @@ const input = createInterface({ input: process.stdin });
 let self = null;
 let isGreeted = false;
 
-const send = (dest, body) => process.stdout.write(`${JSON.stringify({ src: self, dest, body })}\n`);
+const send = (dest, body, src = self) =>
+  process.stdout.write(`${JSON.stringify({ src, dest, body })}\n`);
 
 input.on("line", async (line) => {
   const { src, dest, body } = JSON.parse(line);
@@ -17,6 +18,8 @@ input.on("line", async (line) => {
   if (body.type === "init") {
     if (dest === "n1" && step === "sleeps") await setTimeout(100);
     self = dest;
+    if (dest === "n0" && step === "sleeps")
+      await setTimeout(10).then(() => send("n1", { type: "forwarded" }, src));
     if (dest === "n0" || step === "asks") send(dest === "n0" ? "n1" : "n0", { type: "hello" });
     if (dest === "n1" && step === "listens") await once(input, "line");
     if (step === "asks") await setTimeout(100).then(() => isGreeted || process.exit(1));
