@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { createReadStream, existsSync } from "node:fs";
+import { createReadStream } from "node:fs";
 import { mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -8,8 +8,6 @@ import { engineError } from "./engine-error.ts";
 import { findImage, untilFinished } from "./image-store.ts";
 
 const packages = ["nodejs", "iproute2", "iptables", "libfaketime", "procps"];
-/** Without this hook, Debian 12 installs all of Perl only to move /bin into /usr. */
-const mergeUsr = "/usr/share/mmdebstrap/hooks/merged-usr";
 
 /** How to assemble a base image from the packages of a distribution. */
 export type BaseRecipe = {
@@ -64,9 +62,7 @@ export async function assembleBase(
     const lists = Object.entries(recipe.sources);
     for (const [name, text] of lists) await writeFile(join(folder, name), text);
     const files = lists.map(([name]) => join(folder, name));
-    const hook =
-      recipe.suite === "bookworm" && existsSync(mergeUsr) ? ["--hook-dir", mergeUsr] : [];
-    await runMmdebstrap([...hook, recipe.suite, archive, ...files], signal);
+    await runMmdebstrap([recipe.suite, archive, ...files], signal);
     const [repo, tag] = recipe.tag.split(":");
     await untilFinished(engine, await engine.importImage(createReadStream(archive), { repo, tag }));
     if ((await findImage(engine, recipe.tag)) === null)
