@@ -13,7 +13,8 @@ import { formatTime, silenceAt } from "../../history/unavailability.ts";
  * not happen: `writtenMs` until a mutation was acknowledged, `caughtUpMs` until there was a leader and every live node had
  * applied its commits, and `tookMs` until the line was written. `missing` describes what was still awaited, and `others`
  * describes how the nodes outside the core were kept away. `heal` is `majority` if they were away from the end of the load.
- * With `idle`, `idleMs` is the time until the core had caught up without any request.
+ * With `idle`, `idleMs` is the time until the core had caught up without any request. `compared` is false if the nodes
+ * report no log positions.
  * `deposed` describes how `leader`, which the whole core heard from in `term`, lost its leadership; an isolated node must not
  * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a bound was missed while the
  * machine stalled.
@@ -38,7 +39,7 @@ export const checker: Checker = {
     idle: {
       type: "boolean",
       description:
-        "Whether the nodes must also have a leader and catch up before the write, while no client sends requests. Default: `false`.",
+        "Whether the nodes must also have a leader and catch up before the write, while no client sends requests. The nodes of a system file report no log positions, so they need only respond and have a leader. Default: `false`.",
     },
   },
   required: [],
@@ -53,7 +54,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   if (line === undefined) {
     return { verdict: "unknown", summary: "the run ended before the final heal", anomalies: [] };
   }
-  const { core, writtenMs, caughtUpMs, deposed, heal, idleMs } = fieldsOf(line.value);
+  const { core, writtenMs, caughtUpMs, deposed, heal, idleMs, compared } = fieldsOf(line.value);
   const nodes = Array.isArray(core) ? core.join(", ") : "the cluster";
   const isMet = isWithin(writtenMs, withinMs) && isWithin(caughtUpMs, withinMs);
   const stats = { withinMs, writtenMs, caughtUpMs };
@@ -66,7 +67,11 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
       const summary = "`idle` is set, but this run wrote before the nodes had to catch up";
       return { verdict: "unknown", summary, anomalies: [], stats };
     }
-    const summary = `${heal === "majority" ? `${nodes} alone ` : ""}caught up in ${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
+    const time = `${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
+    const summary =
+      compared === false
+        ? `accepted a write in ${time}; the replicas were not compared`
+        : `${heal === "majority" ? `${nodes} alone ` : ""}caught up in ${time}`;
     return { verdict: "valid", summary, anomalies: [], stats };
   }
   const { summary, ...seen } = isMet

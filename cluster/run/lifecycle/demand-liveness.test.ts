@@ -169,6 +169,8 @@ t.test("with `idle`, a node that needs a write to catch up is reported", async (
     verdict: "invalid",
     summary: /applied 7 of 9 committed entries while no client sent requests/,
   });
+  const unnumbered = (node: string) => ({ ...n1Leads(node, 0), lastApplied: undefined as never });
+  t.match(judge(unnumbered, true), { summary: /^accepted a write .* not compared/ });
   t.match(judge(slow, true), { verdict: /^valid/, stats: { writtenMs: 200 } });
   t.match(judge(slow, false, { idle: true }), { verdict: "unknown" });
 });

@@ -71,11 +71,11 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   function finish(
     caughtUpMs: number | null,
     missing: string | null,
-    lost?: Deposition | null,
+    more?: Deposition | { readonly compared: false } | null,
   ): void {
     const value = { core, others, writtenMs, caughtUpMs, tookMs: sinceStartMs(), missing };
     const modes = { ...(heal && { heal }), ...(idle && { idleMs }) };
-    if (!isOver()) record(nemesisLine("liveness", { ...value, ...modes, deposed: null, ...lost }));
+    if (!isOver()) record(nemesisLine("liveness", { ...value, ...modes, deposed: null, ...more }));
     endOne();
   }
 
@@ -91,7 +91,7 @@ export function demandLiveness(options: LivenessOptions, done: () => void): void
   function checkSteady(caughtUpMs: number, before: Statuses): void {
     const { steadyMs } = options;
     if (steadyMs === undefined) {
-      finish(caughtUpMs, null);
+      finish(caughtUpMs, null, areComparable(options, before) ? null : { compared: false });
       return;
     }
     clock.setTimer(steadyMs, () =>
@@ -142,6 +142,12 @@ function statusesOf(nodes: readonly NodeName[], probes: readonly StatusProbe[]):
       probes[at]?.kind === "answers" ? [[node, probes[at].status]] : [],
     ),
   );
+}
+
+/** The nodes of a system file report no log positions. */
+function areComparable({ core, isDivided }: LivenessOptions, statuses: Statuses): boolean {
+  const hasPositions = [...statuses.values()].some(({ lastApplied }) => lastApplied !== undefined);
+  return core.length === 1 || (hasPositions && !isDivided);
 }
 
 /** Terms and log positions are comparable only within a group, so `find` gets the core of each group in turn. */

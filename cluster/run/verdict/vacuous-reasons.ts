@@ -256,7 +256,7 @@ export function noOperations(
       return reason(
         `no-operations:${record.fault}`,
         `no operation was invoked during ${record.id}, which lasted ${formatMoment(to - from, 1)}. ` +
-          "Add `clients` or set a shorter `timeout`, so that a client is free to send requests",
+          "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s",
       );
     });
 }

@@ -11,6 +11,8 @@ const invariantTexts = {
 } as const;
 /** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
+/** A master that places this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
+const busyChunksMin = 10;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
 type Acted = { readonly node: NodeName; readonly version: number; readonly time: number };
@@ -96,18 +98,20 @@ export class ChunkWatch implements ProtocolWatch {
   judge(ops: readonly Op[]): CheckResult {
     const [first, last] = [this.#rounds[0], this.#rounds[roundsMax - 1]];
     const isDue = first !== undefined && last !== undefined && first.time > healedAt(ops);
+    const isChanged = (holders: ReadonlyMap<NodeName, Held>): boolean =>
+      [...holders.values()].some(({ time }) => time > (first?.time ?? 0));
+    const isBusy = [...this.#holders.values()].filter(isChanged).length >= busyChunksMin;
     const breaches = [...this.#breaches];
     for (const [id, holders] of isDue ? this.#holders : []) {
       const held = [...holders.values()];
       const isKnown = last?.chunks.includes(id) === true;
       // Skip chunks that changed recently, because their repair may still be in progress.
-      if (isKnown !== first?.chunks.includes(id) || held.some(({ time }) => time > first.time))
-        continue;
+      if (isKnown !== first?.chunks.includes(id) || isChanged(holders)) continue;
       // The file may have been deleted after the last round.
       if (isKnown && (this.#droppedAt.get(id) ?? 0) > last.time) continue;
       const newest = Math.max(...held.map(({ version }) => version));
       const sound = held.filter(({ version, isSound }) => isSound && version === newest).length;
-      if (isKnown ? sound >= replicaCount : held.length === 0) continue;
+      if (isKnown ? isBusy || sound >= replicaCount : held.length === 0) continue;
       breaches.push({
         time: last?.time ?? 0,
         nodes: [...holders.keys()],
@@ -118,8 +122,9 @@ export class ChunkWatch implements ProtocolWatch {
           : `chunk ${id} of a deleted file was still stored`,
       });
     }
+    const repair = isBusy ? "re-replication was still in progress" : "replicas were restored";
     const restored = isDue
-      ? "replicas were restored and garbage was collected"
+      ? `${repair} and garbage was collected`
       : "the run ended too soon after its faults to check re-replication and garbage collection";
     return resultOfWatch(
       invariantTexts,

@@ -8,9 +8,18 @@ type Call = readonly [f: string, value: unknown, type?: Op["type"], key?: string
 
 /** The verdict of the workload's own check. The last call is a final read, and of Whitewater's checkers only `linearizable` fails. */
 function verdictOf(workload: WorkloadName, calls: readonly Call[], hasLagged = false) {
+  return resultsOf(workload, calls, hasLagged, calls.length - 1)[0]?.verdict;
+}
+
+function resultsOf(
+  workload: WorkloadName,
+  calls: readonly Call[],
+  hasLagged: boolean,
+  finalNs: number,
+) {
   const ops = calls.flatMap(([f, value, type = "ok", key = "0"], time): Op[] => [
     { index: 2 * time, time, process: time, type: "invoke", f, key, value },
-    { index: 2 * time + 1, time, process: time, type, f, key, value },
+    { index: 2 * time + 1, time, process: time, type, f, key, value, node: `n${time}` },
   ]);
   return judge({
     config: { workload } as FinishedRun["config"],
@@ -20,12 +29,12 @@ function verdictOf(workload: WorkloadName, calls: readonly Call[], hasLagged = f
       checks.map(({ checker }) =>
         outcome(checker, checker === "linearizable" ? "invalid" : "valid", ""),
       ),
-    finalNs: calls.length - 1,
+    finalNs,
     isInterrupted: false,
     hasLagged,
     messages: { clients: 0, servers: 0 },
     stray: undefined,
-  })[0]?.verdict;
+  });
 }
 
 t.test("Whitewater's lag excuses a late value, and no violation of safety", async (t) => {
@@ -76,4 +85,13 @@ t.test("a polled message does not stand for an equal one on another key", async 
   const poll: Call = ["poll", { a: [[1, 1]] }];
   t.equal(verdictOf("kafka", [["send", 1, "ok", "a"], poll]), "valid");
   t.equal(verdictOf("kafka", [["send", 1, "ok", "b"], poll]), "invalid");
+});
+
+t.test("a node that fails its final read gets a note", async (t) => {
+  const noteAfter = (read: Call) =>
+    resultsOf("g-set", [["add", 1], ["read", [1]], read], false, 1).find(
+      ({ checker }) => checker === "note",
+    )?.summary;
+  t.match(noteAfter(["read", null, "fail"]), /final read on n2 .* not checked/);
+  t.equal(noteAfter(["read", [1]]), undefined);
 });

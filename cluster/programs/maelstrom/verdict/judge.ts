@@ -36,11 +36,12 @@ export function judge(run: FinishedRun): CheckerResult[] {
   const evidence = { config, ops, calls, finals, check };
   const { results, stricter = [] } = workloadChecks[config.workload](evidence);
   const decisive = [...results, availability(calls, run)];
+  const unread = unreadNodes(calls.filter(({ start }) => start.time >= finalNs));
   const isInvalid = ({ verdict }: CheckerResult): boolean => verdict === "invalid";
   // After a finding, the stricter checks would only repeat it.
   const others = [
     ...wrongShapes(calls),
-    ...(decisive.some(isInvalid) ? [] : stricter.filter(isInvalid).slice(0, 1)),
+    ...(decisive.some(isInvalid) ? [] : [...stricter, ...unread].filter(isInvalid).slice(0, 1)),
   ];
   const lead = decisive.some(isInvalid) ? "" : "Maelstrom accepts this, but --strict does not: ";
   const notes = others.map(({ summary }) => outcome("note", "valid", lead + summary));
@@ -81,6 +82,18 @@ function availability(
     { class: "unavailable", reason, operation: start.index },
     { okFraction },
   );
+}
+
+/** One final read satisfies Maelstrom, although it says nothing about the other nodes. */
+function unreadNodes(finals: readonly Call[]): CheckerResult[] {
+  const reads = finals.filter(({ start }) => start.f === "read");
+  const answered = new Set(reads.filter(isOk).map(({ end }) => end.node));
+  return reads
+    .filter(({ end }) => !answered.has(end.node))
+    .map(({ start, end }) => {
+      const reason = `the final read on ${end.node} ended with ${end.error}, so its data was not checked`;
+      return finding("final-reads", { class: "unavailable", reason, operation: start.index });
+    });
 }
 
 /** Maelstrom treats such a response as an unknown outcome. */
