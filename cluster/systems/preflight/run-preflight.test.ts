@@ -201,3 +201,17 @@ t.test("a list that a template creates equals the expected list", async (t) => {
   // The first read is right, and only the read after an append is wrong.
   await t.rejects(check(t, operations, etagStore(), begin), /returned \[\], expected \[[^\]]/);
 });
+
+t.test("a write that takes effect without an acknowledgement is not a wrong mapping", async (t) => {
+  const losing = (count: number): Answer => {
+    const store = etagStore();
+    let lost = 0;
+    return (request, response, body) => {
+      const writeHead = (status: number, headers?: Record<string, string>) =>
+        response.writeHead(status === 204 && ++lost <= count ? 500 : status, headers);
+      store(request, { writeHead } as typeof response, body);
+    };
+  };
+  t.ok((await check(t, etagOperations, losing(1))).includes("get first-a2 n2 ok"));
+  await t.rejects(check(t, etagOperations, losing(Infinity)), /a3-1.* was rejected/);
+});

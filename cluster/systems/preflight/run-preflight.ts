@@ -17,6 +17,8 @@ import { tryConsumers } from "./try-consumers.ts";
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
 const showsWithinMs = scaled(5_000);
 const pauseMs = 200;
+/** Some followers answer every write with an unknown outcome, so a mismatch that keeps recurring is real. */
+const excusesMax = 2;
 
 /** The limit of one operation. It is longer than under load, because the system or a client may still be warming up. */
 export function operationLimitMs({ client, timeouts }: System): number {
@@ -35,14 +37,23 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
   const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
   let hasTimeouts = false;
+  let isInDoubt = false;
+  let excuses = 0;
   const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);
     hasTimeouts ||= answered.isTimeout === true;
+    isInDoubt ||= answered.completion.type === "info" && !isReadOnly(invocation);
     return answered;
   };
   for (let round = 1; ; round += 1) {
     signal.throwIfAborted();
-    const reason = await runScript({ ...options, ask }, round);
+    isInDoubt = false;
+    const reason = await runScript({ ...options, ask }, round).catch((error: unknown) => {
+      // A write with an unknown outcome goes to the next node too, so it may have run twice. The next round has new keys.
+      const isExcused = isInDoubt && performance.now() <= untilMs && ++excuses <= excusesMax;
+      if (error instanceof InputError && isExcused) return "a write had an unknown outcome";
+      throw error;
+    });
     if (reason === null) return;
     unserved.set(reason, (unserved.get(reason) ?? 0) + 1);
     if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
