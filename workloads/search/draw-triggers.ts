@@ -33,6 +33,8 @@ export function drawTriggers(setting: Setting, kinds: readonly string[], rng: Rn
       for: `1ms..${ms(forMs)}`,
     };
   });
+  const hasTransfers = voters > 2 && setting.snapshotsOften && isPossible(breakTransfer);
+  if (hasTransfers && rng.chance(1, 2)) chain.push(breakTransfer);
   return [...chain.map((link) => entryOf(link, failoverMs)), ...sampled];
 }
 
@@ -55,6 +57,14 @@ function entryOf({ on, oncePer, within, lasts, ...entry }: Link, failoverMs: num
 
 const soon = { oncePer: 0.2, within: 0.05, lasts: [0, 0.1] } as const;
 const handOver: Link = { ...soon, fault: "transfer", to: "follower", on: "commit", oncePer: 1 };
+/** A follower restarts between two chunks of a snapshot. At low rates, a transfer is too short to be hit by chance. */
+const breakTransfer: Link = {
+  ...soon,
+  fault: "kill",
+  nodes: "event-node",
+  on: "send installSnapshotReply",
+  oncePer: 0.5,
+};
 const cutOffLeader: Link = {
   fault: "partition",
   shape: "isolate-leader",

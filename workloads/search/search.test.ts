@@ -105,3 +105,9 @@ t.test("some seeds let the cluster rest, unless the user has fixed the load", as
   t.equal(resting("duration: 5s"), undefined);
   t.equal(resting("rate: 50/s"), undefined);
 });
+
+t.test("some seeds restart a follower while it receives a snapshot", async (t) => {
+  const search = load(searchOf("raft-kv", "nodes: 5\noptions: { snapshotEntriesMax: 2 }"));
+  const schedules = seeds(20).map((seed) => workloadOfSeed(search, seed, registries).nemesis);
+  t.match(JSON.stringify(schedules), '["send installSnapshotReply"]');
+});
