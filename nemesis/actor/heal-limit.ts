@@ -10,7 +10,7 @@ const damagedRestartMs = 5000;
 
 /** The time limit of a heal, or of its verification. `restartMs` is the `timeouts.restart` of a system file. */
 export function healLimitMs(
-  { down, damaged, joined }: Effect,
+  { down, damaged, joined, paused }: Effect,
   {
     isVerifying,
     restartMs,
@@ -18,6 +18,9 @@ export function healLimitMs(
   { timeoutScale = 1 }: Clock,
 ): number {
   if (damaged !== undefined && isVerifying) return damagedRestartMs * timeoutScale;
+  // A primary that was replaced during its pause may restart itself as a replica.
+  if (paused !== undefined && isVerifying)
+    return Math.max(restartMs ?? 0, outliveMs * timeoutScale);
   if (down === undefined && (joined === undefined || isVerifying)) return outliveMs * timeoutScale;
   return restartMs ?? restartDefaultMs * timeoutScale;
 }

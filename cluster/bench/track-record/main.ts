@@ -57,7 +57,9 @@ async function runAll({ bugs, runs, isDurability }: Asked): Promise<number> {
 async function execute(workload: string, seed: number): Promise<RunEnd> {
   const args = ["run", workload, "--driver", "docker", "--seed", String(seed), "--quiet"];
   const { code, stdout, stderr } = await runCli(...args);
-  const line = (stdout.trim() || stderr.trim()).split("\n").at(-1) ?? "";
+  // After an environment failure, the verdict on stdout does not say what went wrong.
+  const verdict = code === exitCodes.environment ? "" : stdout.trim();
+  const line = (verdict || stderr.trim()).split("\n").at(-1) ?? "";
   console.log(`${workload}, seed ${seed}: ${line}`);
   return { code: code ?? exitCodes.interrupted, line };
 }

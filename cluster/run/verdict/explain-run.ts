@@ -29,7 +29,7 @@ import { commandErrors } from "./application/check-commands.ts";
 import { warmUpIn } from "./application/check-phases.ts";
 import { testsDurability, unsyncedLostIn } from "./durability.ts";
 import type { Evaluation } from "./evaluate-run.ts";
-import { damagedNodes } from "./failed-restarts.ts";
+import { damagedNodes, silentIn } from "./failed-restarts.ts";
 import type { Judged } from "./judged.ts";
 import { overloadOf } from "./overload.ts";
 import { uncheckedResults } from "./unchecked.ts";
@@ -160,8 +160,14 @@ function outlivedHeal({ records, exits }: Load, checks: readonly CheckerResult[]
   const ended = new Set([...exits.map(({ node }) => node), ...[notRestarted].flat()]);
   const isExplained = ({ targets, healedAt }: FaultRecord): boolean =>
     targets.some((node) => ended.has(node) || damagedNodes(records, healedAt ?? -1).has(node));
+  // A broken system may have hung before the fault. Without a violation, a hung node must still fail the run.
+  const isBroken = checks.some(({ verdict }) => verdict === "invalid");
+  const hungBefore = ({ looks }: FaultRecord): boolean => {
+    const [before, after] = [silentIn(looks.before), silentIn(looks.after)];
+    return isBroken && after.length > 0 && after.every((node) => before.includes(node));
+  };
   return records
-    .filter((record) => record.healed === false && !isExplained(record))
+    .filter((record) => record.healed === false && !isExplained(record) && !hungBefore(record))
     .map((record) => `${record.id} was still in effect after it was healed: ${record.evidence}`);
 }
 

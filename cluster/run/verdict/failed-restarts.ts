@@ -56,8 +56,9 @@ export function failedRestarts({
 }
 
 export function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
-  const answers = Object.entries(look?.["answers"] ?? {});
-  return answers.filter(([, answer]) => answer !== "answers").map(([node]) => node);
+  // The probe of a kill or a pause consists of the answers alone.
+  const answers = Object.entries(look?.["answers"] ?? look ?? {});
+  return answers.flatMap(([node, kind]) => (kind === "silent" || kind === "refused" ? node : []));
 }
 
 /** Whether the exit is one of the node's failed attempts to start. */
