@@ -19,7 +19,7 @@ import { goalsMissed, type Line, renderCorpus, renderTable } from "./table.ts";
 const usage = `usage: bench:checker [--data DIR] [--row TEXT] [--baseline DIR]
   --data       folder of recorded histories (default ../shared/data/histories)
   --row        only rows whose name contains this
-  --baseline   a built checkout to measure beside this one in the explanation rows`;
+  --baseline   a built checkout to compare with this one in the explanation rows`;
 
 const rowTimeoutMs = 300_000;
 const corpusRounds = 3;
