@@ -11,7 +11,7 @@ const invariantTexts = {
 } as const;
 /** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
-/** A master that places this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
+/** A master that copies this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
 const busyChunksMin = 10;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
@@ -26,6 +26,8 @@ export class ChunkWatch implements ProtocolWatch {
   readonly #holders = new Map<number, Map<NodeName, Held>>();
   /** When a replica of each chunk was last dropped. */
   readonly #droppedAt = new Map<number, number>();
+  /** When a node last received a chunk that it lacked, or whose replica was corrupt or had missed a version. */
+  readonly #copiedAt = new Map<number, number>();
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
@@ -39,7 +41,7 @@ export class ChunkWatch implements ProtocolWatch {
     };
     if (kind === "asked") this.#askedAt.set(node, time);
     else if (kind === "primary") this.#onPrimary(id, { node, version, time });
-    else if (kind === "chunk") this.#holdersOf(id).set(node, { version, isSound: true, time });
+    else if (kind === "chunk") this.#onChunk(id, { node, version, time });
     else if (kind === "dropped") {
       this.#holdersOf(id).delete(node);
       this.#droppedAt.set(id, time);
@@ -59,6 +61,12 @@ export class ChunkWatch implements ProtocolWatch {
     const holders = this.#holders.get(id) ?? new Map();
     this.#holders.set(id, holders);
     return holders;
+  }
+
+  #onChunk(id: number, { node, version, time }: Acted): void {
+    const held = this.#holdersOf(id).get(node);
+    if (!held?.isSound || held.version < version - 1) this.#copiedAt.set(id, time);
+    this.#holdersOf(id).set(node, { version, isSound: true, time });
   }
 
   #onStart(
@@ -100,7 +108,8 @@ export class ChunkWatch implements ProtocolWatch {
     const isDue = first !== undefined && last !== undefined && first.time > healedAt(ops);
     const isChanged = (holders: ReadonlyMap<NodeName, Held>): boolean =>
       [...holders.values()].some(({ time }) => time > (first?.time ?? 0));
-    const isBusy = [...this.#holders.values()].filter(isChanged).length >= busyChunksMin;
+    const copied = first?.chunks.filter((id) => (this.#copiedAt.get(id) ?? 0) > first.time) ?? [];
+    const isBusy = copied.length >= busyChunksMin;
     const breaches = [...this.#breaches];
     for (const [id, holders] of isDue ? this.#holders : []) {
       const held = [...holders.values()];
@@ -122,7 +131,9 @@ export class ChunkWatch implements ProtocolWatch {
           : `chunk ${id} of a deleted file was still stored`,
       });
     }
-    const repair = isBusy ? "re-replication was still in progress" : "replicas were restored";
+    const repair = isBusy
+      ? "re-replication was not checked (it was still in progress)"
+      : "replicas were restored";
     const restored = isDue
       ? `${repair} and garbage was collected`
       : "the run ended too soon after its faults to check re-replication and garbage collection";
