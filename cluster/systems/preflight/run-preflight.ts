@@ -19,6 +19,7 @@ const showsWithinMs = scaled(5_000);
 const pauseMs = 200;
 /** Some followers answer every write with an unknown outcome, so a mismatch that keeps recurring is real. */
 const excusesMax = 2;
+const excused = "a write had an unknown outcome";
 
 /** The limit of one operation. It is longer than under load, because the system or a client may still be warming up. */
 export function operationLimitMs({ client, timeouts }: System): number {
@@ -50,11 +51,11 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     isInDoubt = false;
     const reason = await runScript({ ...options, ask }, round).catch((error: unknown) => {
       // A write with an unknown outcome goes to the next node too, so it may have run twice. The next round has new keys.
-      const isExcused = isInDoubt && performance.now() <= untilMs && ++excuses <= excusesMax;
-      if (error instanceof InputError && isExcused) return "a write had an unknown outcome";
+      if (error instanceof InputError && isInDoubt && ++excuses <= excusesMax) return excused;
       throw error;
     });
     if (reason === null) return;
+    if (reason === excused) continue;
     unserved.set(reason, (unserved.get(reason) ?? 0) + 1);
     if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
