@@ -4,7 +4,7 @@ export type Timeouts = {
   readonly startMs: number;
   /** For each `setup` command. */
   readonly setupMs: number;
-  /** From the restart of a killed node until it is ready again. */
+  /** From the restart of a killed node until it is ready again. A resumed node may restart itself, so it has this time too. */
   readonly restartMs: number;
   /** How long the default schedule holds a fault while it waits for a failover. */
   readonly failoverMs: number;

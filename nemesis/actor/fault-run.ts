@@ -326,9 +326,10 @@ export class FaultRun {
     const isUnseen = this.isHealedByStep && !this.#wasProbed && judged.leavesTrace !== true;
     const effective = isUnseen || this.#wasInVain(judged) ? null : judged.effective;
     const { restartMs } = this.#options;
-    const isLate = !isOver && this.instance.effect.down !== undefined && restartMs !== undefined;
+    const { down, paused } = this.instance.effect;
+    const isLate = !isOver && (down ?? paused) !== undefined && restartMs !== undefined;
     const late = isLate
-      ? `; not ready within timeouts.restart (${restartMs / 1000}s) after the restart`
+      ? `; not ready within timeouts.restart (${restartMs / 1000}s) after the ${down ? "restart" : "pause"}`
       : "";
     const evidence = (isUnseen ? "healed before its probe finished" : judged.evidence()) + late;
     const failure = this.#injectError;

@@ -70,7 +70,7 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     const time = `${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
     const summary =
       compared === false
-        ? `accepted a write in ${time}; the replicas were not compared`
+        ? `accepted a write and responded in ${time}; the replicas were not compared`
         : `${heal === "majority" ? `${nodes} alone ` : ""}caught up in ${time}`;
     return { verdict: "valid", summary, anomalies: [], stats };
   }

@@ -94,4 +94,8 @@ t.test("a node that fails its final read gets a note", async (t) => {
     )?.summary;
   t.match(noteAfter(["read", null, "fail"]), /final read on n2 .* not checked/);
   t.equal(noteAfter(["read", [1]]), undefined);
+
+  const failed: Call = ["read", null, "fail"];
+  const results = resultsOf("g-set", [["add", 1], ["read", [1]], failed, failed], false, 2);
+  t.match(results.find(({ checker }) => checker === "note")?.summary, /^the final read on n2, n3 /);
 });

@@ -41,9 +41,10 @@ export function judge(run: FinishedRun): CheckerResult[] {
   // After a finding, the stricter checks would only repeat it.
   const others = [
     ...wrongShapes(calls),
-    ...(decisive.some(isInvalid) ? [] : [...stricter, ...unread].filter(isInvalid).slice(0, 1)),
+    ...(decisive.some(isInvalid) ? [] : [...stricter.filter(isInvalid).slice(0, 1), ...unread]),
   ];
-  const lead = decisive.some(isInvalid) ? "" : "Maelstrom accepts this, but --strict does not: ";
+  const isAccepted = decisive.every(({ verdict }) => verdict === "valid");
+  const lead = isAccepted ? "Maelstrom accepts this, but --strict does not: " : "";
   const notes = others.map(({ summary }) => outcome("note", "valid", lead + summary));
   const why = program.whyNative ? ` (${program.whyNative})` : "";
   const judged = [...decisive, ...(config.strict ? others : notes)];
@@ -88,12 +89,12 @@ function availability(
 function unreadNodes(finals: readonly Call[]): CheckerResult[] {
   const reads = finals.filter(({ start }) => start.f === "read");
   const answered = new Set(reads.filter(isOk).map(({ end }) => end.node));
-  return reads
-    .filter(({ end }) => !answered.has(end.node))
-    .map(({ start, end }) => {
-      const reason = `the final read on ${end.node} ended with ${end.error}, so its data was not checked`;
-      return finding("final-reads", { class: "unavailable", reason, operation: start.index });
-    });
+  const failed = reads.filter(({ end }) => !answered.has(end.node));
+  const [first] = failed;
+  if (first === undefined) return [];
+  const nodes = [...new Set(failed.map(({ end }) => end.node))].join(", ");
+  const reason = `the final read on ${nodes} did not succeed (${first.end.error}), so the data there was not checked`;
+  return [finding("final-reads", { class: "unavailable", reason, operation: first.start.index })];
 }
 
 /** Maelstrom treats such a response as an unknown outcome. */
