@@ -82,6 +82,7 @@ t.test(
 );
 
 t.test("output that Docker has rotated away is marked as clipped", docker, async (t) => {
-  const { log } = await trySystem(writeSystem(t, "", "seq 300000"));
+  // Docker buffers over 1 MB of output before it stores it, so the rest must be enough for a rotation.
+  const { log } = await trySystem(writeSystem(t, "", "seq -f %030g 300000"));
   t.match(log.slice(0, 200), /^\[whitewater\] This log is clipped: Docker may have dropped/);
 });
