@@ -107,3 +107,21 @@ t.test("if the serving node is not recorded, a kill of all nodes is named", asyn
   t.match(of(["n1", "n2"], ["n1", "n2"]), /; all nodes had been killed at 9\.2 s/);
   t.notMatch(of(["n1", "n2"], ["n2"]), /killed/);
 });
+
+t.test("long lists are not compared pair by pair", async (t) => {
+  const list = Array.from({ length: 200 }, (_, at) => `v${at}`);
+  const { stringify } = JSON;
+  let calls = 0;
+  JSON.stringify = (value) => {
+    calls += 1;
+    return stringify(value);
+  };
+  const sentence = told([
+    [1, "n2", "read", list],
+    [40, "n2", "read", list.slice(0, -1)],
+  ]);
+  JSON.stringify = stringify;
+
+  t.match(sentence, named);
+  t.ok(calls < 20 * list.length, `${calls} values were serialized`);
+});

@@ -25,9 +25,9 @@ export function lostAtKill(
   const own = onKey.filter(
     (other) => other.node === node && other.outcome === "ok" && (other.return ?? call) < call,
   );
-  const lastNs = Math.max(
-    ...own.filter((other) => knewMore(other, culprit, onKey)).map((other) => other.return ?? 0),
-  );
+  const lastNs = own
+    .filter(knewMoreThan(culprit, onKey))
+    .reduce((last, other) => Math.max(last, other.return ?? 0), Number.NEGATIVE_INFINITY);
   if (lastNs === Number.NEGATIVE_INFINITY) return null;
   for (const band of bands) {
     const effects = (node === null ? nodes : [node]).map((asked) =>
@@ -65,23 +65,25 @@ export function killClause({ band, effect }: NearFault, { culprit }: AnomalyAnal
   return `${who} had been killed at ${killed} and restarted at ${started} with an older state of the key`;
 }
 
-/** Whether the response to `earlier` shows newer state than the response to `later`. */
-function knewMore(
-  earlier: PairedOperation,
+/** Returns a test of whether a response shows newer state than the response to `later`. It runs for every operation on the key. */
+function knewMoreThan(
   later: PairedOperation,
   onKey: readonly PairedOperation[],
-): boolean {
+): (earlier: PairedOperation) => boolean {
   const version = isRead(later) ? versionKnown(later) : versionKnown(later) - 1;
-  if (version >= 0) return versionKnown(earlier) > version;
-  if (!isRead(later)) return false;
+  if (version >= 0) return (earlier) => versionKnown(earlier) > version;
+  if (!isRead(later)) return () => false;
   const { output } = later;
-  if (Array.isArray(output)) return elementsOf(earlier).some((one) => !hasElement(output, one));
-  const value = stateOf(earlier);
-  if (output === null || output === "") return value !== null && value !== "";
+  if (Array.isArray(output)) {
+    const known = new Set(output.map((one) => JSON.stringify(one)));
+    return (earlier) => elementsOf(earlier).some((one) => !known.has(JSON.stringify(one)));
+  }
+  const isEmpty = (value: unknown): boolean => value === null || value === "";
+  if (isEmpty(output)) return (earlier) => !isEmpty(stateOf(earlier));
   // The state is older if its write ended before the other state was seen.
   const writer = onKey.find((write) => !isRead(write) && isSame(stateOf(write), output));
-  const isOver = writer?.outcome === "ok" && (writer.return ?? Infinity) <= earlier.call;
-  return isOver && !isSame(value, output);
+  const writtenNs = writer?.outcome === "ok" ? (writer.return ?? Infinity) : Infinity;
+  return (earlier) => writtenNs <= earlier.call && !isSame(stateOf(earlier), output);
 }
 
 /** The key's state after the operation. */
@@ -93,8 +95,4 @@ function elementsOf(operation: PairedOperation): readonly unknown[] {
   const { input, output } = operation;
   if (!isRead(operation)) return [input];
   return Array.isArray(output) ? output : [];
-}
-
-function hasElement(list: readonly unknown[], element: unknown): boolean {
-  return list.some((one) => isSame(one, element));
 }

@@ -59,7 +59,7 @@ function rolledBack(onKey: readonly PairedOperation[], { from, to }: FaultBand):
     (write) => write.outcome === "ok" && write.call > writtenNs && write.call < from,
   );
   // If one of them is read later, the first read was only stale.
-  const isSeen = (write: PairedOperation): boolean =>
-    reads.some(({ output }) => isSame(output, valueWritten(write)));
+  const seen = new Set(reads.map(({ output }) => JSON.stringify(output)));
+  const isSeen = (write: PairedOperation): boolean => seen.has(JSON.stringify(valueWritten(write)));
   return newer.some(isSeen) ? [] : newer.filter((write) => endOf(write) < first.call);
 }
