@@ -1,6 +1,7 @@
-# stale-primary.yaml with a crash instead of the clean shutdown. The successor keeps the lock, so the old primary steps down.
+# stale-primary.yaml with a crash instead of the pause. A control cannot keep the pause, because the successor's lock can also
+# disappear by itself when the old primary's node resumes.
 name: patroni-stale-primary-control
-summary: a deposed primary steps down while its successor holds the leader lock
+summary: a primary that crashed does not take over again, although nobody holds the leader lock
 system: ../system.yaml
 clients: 10
 clientsMax: 10
@@ -13,9 +14,9 @@ phases:
   - { name: recovery, until: { writes: 100 }, duration: 2m }
 nemesis:
   script:
-    - { until: { writes: 50 }, fault: pause, nodes: leader }
+    - { until: { writes: 50 }, fault: kill, nodes: leader, id: crash }
     - { until: { log: promoted self to leader } }
-    - { until: { writes: 3 }, fault: kill, nodes: event-node }
-    - { heal: pause }
-    - { until: { log: "[Dd]emot(ed|ing) self" }, heal: kill }
+    - { until: { writes: 3 }, fault: kill, signal: SIGTERM, nodes: event-node, id: shutdown }
+    - { heal: crash }
+    - { until: { log: not the healthiest node }, heal: shutdown }
 check: [{ checker: linearizable, model: append-list }, { checker: stats, okAtLeast: 10 }]
