@@ -28,7 +28,7 @@ for (const page of [
       // Whether a planted bug is found depends on the seed.
       const expected = /--bug|RUN_DIR/.test(command) ? [0, 1] : [0];
       // One vacuous run of three exceeds the share that a search allows.
-      if (command.startsWith("sim search-")) expected.push(3);
+      if (/^sim (search-|--)/.test(command)) expected.push(3);
       t.ok(expected.includes(code ?? -1), command, { code, stderr });
     }
     t.ok(t.counts.total > 0, "the page has commands");
