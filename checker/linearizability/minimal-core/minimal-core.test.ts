@@ -1,4 +1,5 @@
 import t from "tap";
+import { checkLinearizable } from "../../checkers/order/linearizable.ts";
 import type { Budget } from "../../contracts/checker.ts";
 import type { Model } from "../../contracts/model.ts";
 import type { Op } from "../../history/history.ts";
@@ -296,4 +297,27 @@ t.test("a slow read of a later write is not mistaken for the contradiction", asy
   const hint = rows.filter((row) => operations.process[row] === 0).slice(0, -1);
   const core = minimalCore(models["versioned-kv"] as Model, operations, rows, hint, 0, unbounded);
   t.same(core?.rows, hint.slice(1));
+});
+
+t.test("rejected puts do not hide a replica that keeps returning an old version", async (t) => {
+  const model = models["versioned-kv"] as Model;
+  const range = (length: number) => Array.from({ length }, (_, at) => at);
+  const operations = operationsOf(
+    script(
+      // The fast path's hint follows the rejections back through every version.
+      ...range(200).flatMap((version) => [
+        ...done(0, "put", { value: `v${version + 1}`, version }),
+        ...failed(1, "put", { value: "x", version }, "ErrVersion"),
+        ...(version < 20 ? [] : done(2, "get", undefined, { value: "v20", version: 20 })),
+      ]),
+    ),
+  );
+  const [anomaly] = checkLinearizable(model, operations, unbounded).anomalies;
+
+  t.equal(anomaly?.kind, "stale-read");
+  t.equal(anomaly?.areOthersTimely, undefined);
+  t.same(
+    anomaly?.core?.map(({ f, outcome }) => `${f} ${outcome}`),
+    ["put ok", "get ok"],
+  );
 });

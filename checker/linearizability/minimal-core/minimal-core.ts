@@ -48,9 +48,10 @@ const firmerCostMax = 500_000;
  * returned by then. Acknowledged operations replace rejected and `maybe` ones where possible. `passed` is the number of returns
  * that certainly leave an order.
  *
- * A core too large to read is replaced by a readable one that assumes that the other operations were timely. Otherwise, if a
- * few values are written repeatedly, any of those writes could take effect late and restore an old value. The last resort, and
- * by far the slowest step, is to search among all operations. If stopped, returns the smallest core found so far, or null.
+ * If a core is too large to read, three steps look for a readable one. The first ignores the hint, which may be a long way
+ * around a plain conflict. The second assumes that the other operations were timely, because a late write of a repeated value
+ * could restore that value. The last, and by far the slowest, searches among all operations. If stopped, returns the smallest
+ * core found so far, or null.
  */
 export function minimalCore(
   model: Model,
@@ -64,11 +65,14 @@ export function minimalCore(
     unlessStopped(() => {
       const probe = new Probe(model, operations, rows, budget, minimalCostMax, areOthersTimely);
       const all = withOutcome(probe);
+      // A timely operation is relaxed to `maybe`. A model that evaluates those would hide part of the conflict in them.
+      const isLast = areOthersTimely || model.maybeIsEvaluated === true;
+      const findTimely = (): Core | null => (isLast || budget.shouldStop() ? null : find(true));
       return finish(probe, firstWithoutOrder(probe, all, passed), all, findTimely);
     });
-  const findTimely = (): Core | null => (budget.shouldStop() ? null : find(true));
+  const findFirst = (): Core | null => (budget.shouldStop() ? null : find(false));
   const hinted =
-    hint && unlessStopped(() => coreOfHint(model, operations, rows, hint, budget, findTimely));
+    hint && unlessStopped(() => coreOfHint(model, operations, rows, hint, budget, findFirst));
   return hinted ?? find(false);
 }
 
@@ -89,7 +93,7 @@ function coreOfHint(
   rows: Int32Array,
   hint: Int32Array,
   budget: Budget,
-  findTimely: () => Core | null,
+  findOther: () => Core | null,
 ): Core | null {
   const end = hint.reduce((last, row) => Math.max(last, operations.return[row] ?? 0), 0);
   const before = rows.filter((row) => (operations.call[row] ?? 0) < end);
@@ -97,19 +101,19 @@ function coreOfHint(
   // An operation that returned later may have seen a write that is not among these rows.
   const all = withOutcome(probe).filter((place) => returnOf(probe, place) <= end);
   const places = all.filter((place) => hint.includes(before[place] ?? -1));
-  return probe.ask(places).isInvalid ? finish(probe, places, all, findTimely) : null;
+  return probe.ask(places).isInvalid ? finish(probe, places, all, findOther) : null;
 }
 
 /** `all`: the places that a core may be made of. */
-function finish(probe: Probe, start: number[], all: number[], findTimely: () => Core | null): Core {
+function finish(probe: Probe, start: number[], all: number[], findOther: () => Core | null): Core {
   let core = shrinkCore(probe, start);
   const end = lastReturn(probe, core);
   const universe = all.filter((place) => returnOf(probe, place) <= end);
   const limit = probe.cost + (core.length > readableMax ? smallestCostMax : smallerCostMax);
   core = smallerCore(probe, universe, core, () => probe.isSpent || probe.cost > limit) ?? core;
   if (core.length > readableMax) {
-    const timely = probe.relaxation.areOthersTimely ? null : findTimely();
-    if (timely?.isMinimal === true && timely.rows.length <= readableMax) return timely;
+    const other = findOther();
+    if (other?.isMinimal === true && other.rows.length <= readableMax) return other;
     const end = probe.cost + widerCostMax;
     core = smallerCore(probe, all, core, () => probe.isSpent || probe.cost > end) ?? core;
   }
