@@ -8,7 +8,7 @@ import { hasStateProof } from "../probes/state-probe.ts";
 import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
-import { healLimitMs } from "./heal-limit.ts";
+import { healLimitMs, missedLimit } from "./heal-limit.ts";
 import { atMoment, type Routine, resultOf } from "./interpreter.ts";
 
 /** The interval between probes, and between all other retries. */
@@ -50,6 +50,8 @@ export type FaultRunOptions = ProofOptions & {
   readonly untilNs: number;
   /** The `timeouts.restart` of a system file; absent for a built-in subject. */
   readonly restartMs?: number | undefined;
+  /** The healed instances whose nodes do not respond yet. */
+  readonly restarting: () => readonly Instance[];
   /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
   readonly isGivenUp: () => boolean;
   readonly whyOutside?: () => string | undefined;
@@ -325,12 +327,8 @@ export class FaultRun {
     const judged = this.#proof.judge();
     const isUnseen = this.isHealedByStep && !this.#wasProbed && judged.leavesTrace !== true;
     const effective = isUnseen || this.#wasInVain(judged) ? null : judged.effective;
-    const { restartMs } = this.#options;
-    const { down, paused } = this.instance.effect;
-    const isLate = !isOver && (down ?? paused) !== undefined && restartMs !== undefined;
-    const late = isLate
-      ? `; not ready within timeouts.restart (${restartMs / 1000}s) after the ${down ? "restart" : "pause"}`
-      : "";
+    const { restartMs, context } = this.#options;
+    const late = isOver ? "" : missedLimit(this.instance.effect, restartMs, context.clock);
     const evidence = (isUnseen ? "healed before its probe finished" : judged.evidence()) + late;
     const failure = this.#injectError;
     this.isStuck = !isOver;
@@ -364,11 +362,13 @@ export class FaultRun {
     return context.clock.now() + healLimitMs(this.instance.effect, step, context.clock) * 1e6;
   }
 
-  /** Restarts the time limit while other faults may leave no leader, no node to run a command in, or no way to catch up. */
+  /** Restarts the time limit while other faults may leave no leader, no node to probe or run a command in, or no way to catch up. */
   #extended(deadlineNs: number): number {
-    const { fault, others } = this.#options;
+    const { fault, others, restarting } = this.#options;
+    const { down } = this.instance.effect;
     const isBlocked =
-      (this.instance.effect.down && others().some(({ effect }) => suspendsService(effect))) ||
+      (down && others().some(({ effect }) => suspendsService(effect))) ||
+      (!down && isHidden(this.instance, restarting())) ||
       (fault.needs === "orders" && others().some(disturbs)) ||
       (fault.needs === "exec" && isHidden(this.instance, others()));
     return isBlocked ? this.#deadlineNs() : deadlineNs;

@@ -24,3 +24,13 @@ export function healLimitMs(
   if (down === undefined && (joined === undefined || isVerifying)) return outliveMs * timeoutScale;
   return restartMs ?? restartDefaultMs * timeoutScale;
 }
+
+/** The clause that names the key to raise after a heal timed out. Empty if no key sets that limit. */
+export function missedLimit(effect: Effect, restartMs: number | undefined, clock: Clock): string {
+  if (restartMs === undefined) return "";
+  if (effect.down)
+    return `; not ready within timeouts.restart (${restartMs / 1000}s) after the restart`;
+  if (!effect.paused) return "";
+  const limitMs = healLimitMs(effect, { isVerifying: true, restartMs }, clock);
+  return `; no response within ${limitMs / 1000}s after the pause (a longer timeouts.restart raises this limit)`;
+}

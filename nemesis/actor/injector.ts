@@ -119,6 +119,7 @@ export class Injector {
       before: baseline?.before,
       unreserved,
       restartMs,
+      restarting: () => this.active.restarting().map(({ instance }) => instance),
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
       emit: (f, value) =>

@@ -194,8 +194,18 @@ t.test("the nemesis waits for a system that restarts slowly after a kill", async
     },
   };
   const spec = { faults: [entry("kill", { nodes: "leader" }, [60_000, 3000])] };
-  const [record] = beginRun(spec, { known: new Map([["kill", slow]]) }).finish();
-  t.match(record, { effective: true, healed: true });
+  const known = new Map([...faults, ["kill", slow]]);
+  t.match(beginRun(spec, { known }).finish(), [{ effective: true, healed: true }]);
+
+  const script = scriptFrom([
+    ["clock", 2000, 6000, { skewed: [{ node: "n1", setting: { offsetMs: 9000, rate: 1 } }] }],
+    ["kill", 5000, 9000, { down: ["n1"] }],
+  ]);
+  t.match(
+    beginRun({ script }, { known }).finish(),
+    [{ healed: true }, { healed: true }],
+    "another fault of that node waits too",
+  );
 });
 
 t.test("the nemesis does not wait to heal unreachable nodes", async (t) => {
