@@ -18,9 +18,9 @@ t.test("a replica that is dropped after the last round may belong to a deleted f
   t.equal(verdictOf(5), "invalid");
 });
 
-t.test("only a backlog of copies excuses a missing replica", async (t) => {
-  /** Chunk 0 keeps two replicas. During the rounds, `node` stores version 2 of `count` chunks, starting at `fromId`. */
-  const verdictAfter = (count: number, node: string, fromId = 1) => {
+t.test("only a backlog of repairs excuses a missing replica", async (t) => {
+  /** Chunk 0 keeps two replicas. At time `at`, `node` stores version 2 of `count` chunks, starting at `fromId`. */
+  const verdictAfter = (count: number, node: string, fromId = 1, at = 29) => {
     const watch = new ChunkWatch();
     const chunks = Array.from({ length: count + 1 }, (_, id) => id);
     for (const id of chunks)
@@ -28,12 +28,13 @@ t.test("only a backlog of copies excuses a missing replica", async (t) => {
         watch.observe(holder, { kind: "chunk", id, version: 1 }, 1);
     for (let time = 10; time < 30; time++) watch.observe("n1", { kind: "round", chunks }, time);
     for (let id = fromId; id < fromId + count; id++)
-      watch.observe(node, { kind: "chunk", id, version: 2 }, 29);
+      watch.observe(node, { kind: "chunk", id, version: 2 }, at);
     return watch.judge([]).verdict;
   };
 
   t.equal(verdictAfter(10, "n3"), "valid");
   t.equal(verdictAfter(9, "n3"), "invalid");
-  t.equal(verdictAfter(10, "n1"), "invalid", "new leases");
+  t.equal(verdictAfter(10, "n1"), "valid", "a repair may keep the same nodes");
+  t.equal(verdictAfter(10, "n3", 1, 11), "invalid", "the master stopped long ago");
   t.equal(verdictAfter(10, "n3", 100), "invalid", "new chunks");
 });

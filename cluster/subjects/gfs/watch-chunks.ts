@@ -11,7 +11,7 @@ const invariantTexts = {
 } as const;
 /** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
-/** A master that copies this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
+/** A master that repairs this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
 const busyChunksMin = 10;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
@@ -26,8 +26,8 @@ export class ChunkWatch implements ProtocolWatch {
   readonly #holders = new Map<number, Map<NodeName, Held>>();
   /** When a replica of each chunk was last dropped. */
   readonly #droppedAt = new Map<number, number>();
-  /** When a node last received a chunk that it lacked, or whose replica was corrupt or had missed a version. */
-  readonly #copiedAt = new Map<number, number>();
+  /** When any node first and last stored a new version of each chunk. Only a repair changes the version of a stored chunk. */
+  readonly #storedAt = new Map<number, { readonly first: number; readonly last: number }>();
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
@@ -64,8 +64,7 @@ export class ChunkWatch implements ProtocolWatch {
   }
 
   #onChunk(id: number, { node, version, time }: Acted): void {
-    const held = this.#holdersOf(id).get(node);
-    if (!held?.isSound || held.version < version - 1) this.#copiedAt.set(id, time);
+    this.#storedAt.set(id, { first: this.#storedAt.get(id)?.first ?? time, last: time });
     this.#holdersOf(id).set(node, { version, isSound: true, time });
   }
 
@@ -103,13 +102,22 @@ export class ChunkWatch implements ProtocolWatch {
     }
   }
 
+  /** Whether the master repaired many chunks during the recent rounds, and had not stopped by the middle one. */
+  #hasBacklog(): boolean {
+    const start = this.#rounds[0]?.time ?? 0;
+    const middle = this.#rounds[roundsMax / 2]?.time ?? 0;
+    const repaired = [...this.#storedAt.values()].filter(
+      ({ first, last }) => first <= start && last > start,
+    );
+    return repaired.length >= busyChunksMin && repaired.some(({ last }) => last > middle);
+  }
+
   judge(ops: readonly Op[]): CheckResult {
     const [first, last] = [this.#rounds[0], this.#rounds[roundsMax - 1]];
     const isDue = first !== undefined && last !== undefined && first.time > healedAt(ops);
     const isChanged = (holders: ReadonlyMap<NodeName, Held>): boolean =>
       [...holders.values()].some(({ time }) => time > (first?.time ?? 0));
-    const copied = first?.chunks.filter((id) => (this.#copiedAt.get(id) ?? 0) > first.time) ?? [];
-    const isBusy = copied.length >= busyChunksMin;
+    const isBusy = this.#hasBacklog();
     const breaches = [...this.#breaches];
     for (const [id, holders] of isDue ? this.#holders : []) {
       const held = [...holders.values()];
