@@ -213,5 +213,7 @@ t.test("a write that takes effect without an acknowledgement is not a wrong mapp
     };
   };
   t.ok((await check(t, etagOperations, losing(1))).includes("get first-a2 n2 ok"));
+  const late = `${head}timeouts: { start: 1ms }\n`;
+  await t.resolves(check(t, etagOperations, losing(1), late), "even after the time to start");
   await t.rejects(check(t, etagOperations, losing(Infinity)), /a3-1.* was rejected/);
 });

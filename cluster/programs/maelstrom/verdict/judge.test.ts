@@ -97,5 +97,8 @@ t.test("a node that fails its final read gets a note", async (t) => {
 
   const failed: Call = ["read", null, "fail"];
   const results = resultsOf("g-set", [["add", 1], ["read", [1]], failed, failed], false, 2);
-  t.match(results.find(({ checker }) => checker === "note")?.summary, /^the final read on n2, n3 /);
+  t.match(
+    results.find(({ checker }) => checker === "note")?.summary,
+    /^the final read on n2 .*, n3 /,
+  );
 });

@@ -92,8 +92,8 @@ function unreadNodes(finals: readonly Call[]): CheckerResult[] {
   const failed = reads.filter(({ end }) => !answered.has(end.node));
   const [first] = failed;
   if (first === undefined) return [];
-  const nodes = [...new Set(failed.map(({ end }) => end.node))].join(", ");
-  const reason = `the final read on ${nodes} did not succeed (${first.end.error}), so the data there was not checked`;
+  const nodes = [...new Set(failed.map(({ end }) => `${end.node} (${end.error})`))].join(", ");
+  const reason = `the final read on ${nodes} did not succeed, so the data there was not checked`;
   return [finding("final-reads", { class: "unavailable", reason, operation: first.start.index })];
 }
 
