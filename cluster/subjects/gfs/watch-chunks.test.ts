@@ -38,3 +38,15 @@ t.test("only a backlog of repairs excuses a missing replica", async (t) => {
   t.equal(verdictAfter(10, "n3", 1, 11), "invalid", "the master stopped long ago");
   t.equal(verdictAfter(10, "n3", 100), "invalid", "new chunks");
 });
+
+t.test("a repair may wait behind chunks that the master has yet to place", async (t) => {
+  const watch = new ChunkWatch();
+  const chunks = Array.from({ length: 21 }, (_, id) => id);
+  watch.observe("n1", { kind: "chunk", id: 0, version: 1 }, 1);
+  for (const id of chunks.slice(1)) {
+    watch.observe("n1", { kind: "round", chunks }, 10 * id);
+    watch.observe("n1", { kind: "chunk", id, version: 1 }, 10 * id + 1);
+  }
+
+  t.match(watch.judge([]), { verdict: /^valid/, summary: /re-replication was not checked/ });
+});

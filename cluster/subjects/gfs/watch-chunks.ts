@@ -11,7 +11,7 @@ const invariantTexts = {
 } as const;
 /** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
-/** A master that repairs this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
+/** A master that moves this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
 const busyChunksMin = 10;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
@@ -26,8 +26,8 @@ export class ChunkWatch implements ProtocolWatch {
   readonly #holders = new Map<number, Map<NodeName, Held>>();
   /** When a replica of each chunk was last dropped. */
   readonly #droppedAt = new Map<number, number>();
-  /** When any node first and last stored a new version of each chunk. Only a repair changes the version of a stored chunk. */
-  readonly #storedAt = new Map<number, { readonly first: number; readonly last: number }>();
+  /** When any node last stored a new version of each chunk, because the master placed or repaired it. */
+  readonly #storedAt = new Map<number, number>();
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
@@ -64,7 +64,7 @@ export class ChunkWatch implements ProtocolWatch {
   }
 
   #onChunk(id: number, { node, version, time }: Acted): void {
-    this.#storedAt.set(id, { first: this.#storedAt.get(id)?.first ?? time, last: time });
+    this.#storedAt.set(id, time);
     this.#holdersOf(id).set(node, { version, isSound: true, time });
   }
 
@@ -102,14 +102,14 @@ export class ChunkWatch implements ProtocolWatch {
     }
   }
 
-  /** Whether the master repaired many chunks during the recent rounds, and had not stopped by the middle one. */
+  /** Whether the master moved many chunks that it knew in the first round, and had not stopped by the middle one. */
   #hasBacklog(): boolean {
-    const start = this.#rounds[0]?.time ?? 0;
-    const middle = this.#rounds[roundsMax / 2]?.time ?? 0;
-    const repaired = [...this.#storedAt.values()].filter(
-      ({ first, last }) => first <= start && last > start,
-    );
-    return repaired.length >= busyChunksMin && repaired.some(({ last }) => last > middle);
+    const [first, middle] = [this.#rounds[0], this.#rounds[roundsMax / 2]];
+    if (first === undefined || middle === undefined) return false;
+    const moves = first.chunks
+      .map((id) => this.#storedAt.get(id) ?? 0)
+      .filter((time) => time > first.time);
+    return moves.length >= busyChunksMin && moves.some((time) => time > middle.time);
   }
 
   judge(ops: readonly Op[]): CheckResult {
@@ -141,7 +141,7 @@ export class ChunkWatch implements ProtocolWatch {
     }
     const repair = isBusy
       ? "re-replication was not checked (it was still in progress)"
-      : "replicas were restored";
+      : "replicas were restored (chunks that changed in the last 4 s were not checked)";
     const restored = isDue
       ? `${repair} and garbage was collected`
       : "the run ended too soon after its faults to check re-replication and garbage collection";
