@@ -114,3 +114,18 @@ for (const [name, model] of Object.entries(models)) {
     t.ok(asked > 50, `${asked} sets with an order`);
   });
 }
+
+t.test("a wrong rejection is not blamed on a value that is written later", async (t) => {
+  const ops = script(
+    ...lost(1, "write", 1),
+    ...done(0, "write", 2),
+    ...failed(0, "cas", [2, 3], "ErrVersion"),
+    [0, "invoke", "cas", [2, 4]],
+    ...lost(2, "cas", [50, 51]),
+    [0, "ok", "cas"],
+  );
+  const [anomaly] = checker.check(ops, { model: "cas-register" }, unlimited).anomalies;
+
+  t.match(anomaly?.reason, /2 must be set/);
+  t.notMatch(anomaly?.reason, /51/);
+});

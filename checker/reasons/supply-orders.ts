@@ -87,7 +87,9 @@ export class SupplyOrders {
     if (seen !== undefined) return this.#reach(canonicalJson(seen), point, end);
     const avoided = operation.outcome === "refused" ? casFrom(operation, this.#words) : null;
     if (avoided !== point.value) return [point];
-    const others = [...new Set(this.#setters.map(({ value }) => value))];
+    // A value whose setters were all called later is no alternative, and must not be reported as lacking.
+    const inTime = this.#setters.filter(({ calls }) => calls.some((call) => call < end));
+    const others = [...new Set(inTime.map(({ value }) => value))];
     const known = this.#lacks.length;
     const ways = others
       .filter((value) => value !== avoided)

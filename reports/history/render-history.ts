@@ -87,14 +87,19 @@ export async function renderHistory(checked: CheckedHistory): Promise<HistoryRep
   return { html, sentence, undrawn };
 }
 
-/** The result in which each stale read that the report calls a lost write has that kind. */
-export function withLostWrites(checked: CheckedHistory): CheckedHistory["result"] {
+/** The result in which each anomaly of these `kinds` that the report calls a lost write or a stale read has that kind. */
+export function withReportedKinds(
+  checked: CheckedHistory,
+  kinds: readonly string[],
+): CheckedHistory["result"] {
   const { result, checker } = checked;
   const facts = { lookup: lookupOf(operationsOf(checked).table), bands: [], traces: {} };
   const anomalies = result.anomalies.map((one): typeof one => {
-    if (one.kind !== "stale-read") return one;
+    if (!kinds.includes(one.kind)) return one;
     const found = withLoss(explainAnomaly({ ...result, checker }, one, facts.lookup), facts);
-    return found.class === "lost-write" ? { ...one, kind: "lost-write" } : one;
+    return found.class === "lost-write" || found.class === "stale-read"
+      ? { ...one, kind: found.class }
+      : one;
   });
   return { ...result, anomalies };
 }

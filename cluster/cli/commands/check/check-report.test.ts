@@ -1,8 +1,11 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { formatOp } from "porcupine-ts";
 import t from "tap";
 import { checkedHistory, staleRead } from "../../../../reports/testing/checked-history.ts";
+import { sequentialHistory } from "../../../run/testing/sequential-history.ts";
 import { createOutput } from "../../terminal/output.ts";
+import { callCli } from "../../testing/call-cli.ts";
 import { CheckReports } from "./check-report.ts";
 
 const checked = checkedHistory(staleRead(), "linearizable", { model: "register" });
@@ -53,3 +56,22 @@ t.test("a failed write is an error that hides no anomaly and destroys no history
   t.throws(() => reportsTo("a.html", ["./a.html"]), /would overwrite the history/);
   t.throws(() => reportsTo("--json", ["a.edn"]), /takes a file name/);
 });
+
+for (const [title, last] of [
+  ["Stale read", [1]],
+  ["Lost write", []],
+] as const) {
+  t.test(`the terminal and the report agree on "${title}" in a set`, async (t) => {
+    const ops = sequentialHistory([
+      ["add", 1],
+      ["read", null, []],
+      ["read", null, [...last]],
+    ]);
+    const folder = t.testdir({ "h.jsonl": `${ops.map(formatOp).join("\n")}\n` });
+    const [file, report] = [join(folder, "h.jsonl"), join(folder, "h.html")];
+    const { stdout } = await callCli("check", file, "--model", "set", "--report", report);
+
+    t.match(stdout, `\n  ${title}`);
+    t.match(readFileSync(report, "utf8"), `<title>invalid: ${title}`);
+  });
+}
