@@ -368,7 +368,8 @@ export class FaultRun {
     const { down } = this.instance.effect;
     const isBlocked =
       (down && others().some(({ effect }) => suspendsService(effect))) ||
-      (!down && isHidden(this.instance, restarting())) ||
+      // A restart waits for active faults, so an active fault must not wait for it.
+      (!down && this.phase === "verifying" && isHidden(this.instance, restarting())) ||
       (fault.needs === "orders" && others().some(disturbs)) ||
       (fault.needs === "exec" && isHidden(this.instance, others()));
     return isBlocked ? this.#deadlineNs() : deadlineNs;

@@ -208,6 +208,22 @@ t.test("the nemesis waits for a system that restarts slowly after a kill", async
   );
 });
 
+t.test("a failing heal and a failed restart do not wait for each other", async (t) => {
+  const script = scriptFrom([
+    ["partition", 2000, 10_000, isolated],
+    ["kill", 5000, 9000, { down: ["n1"] }],
+  ]);
+  const known = new Map(faults);
+  known.set("kill", {
+    ...(faults.get("kill") as Fault),
+    heal: (_context, _instance, done) => done(null),
+  });
+  const run = beginRun({ script }, { known, durationMs: 200_000 });
+  run.cluster.failing = (call) => (call.startsWith("join") ? new Error("n1 is down") : null);
+
+  t.match(run.finish(), [{ healed: false }, { healed: false }]);
+});
+
 t.test("the nemesis does not wait to heal unreachable nodes", async (t) => {
   const run = beginRun({ faults: everything }, { durationMs: 60_000 });
   run.cluster.clock.run(30_000);
