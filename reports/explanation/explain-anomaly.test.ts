@@ -347,3 +347,10 @@ t.test("every class has a name and a meaning", async (t) => {
     t.match(meaning, /^[A-Z].*\.$/);
   }
 });
+
+t.test("the elements of a set have no positions", async (t) => {
+  const adds = ["a", "b"].map((input, at) => op(at, 1, { f: "add", input }));
+  const finding = explain([...adds, read(2, 1, ["a"]), read(3, 1, ["b"])]);
+
+  t.equal(finding.class, "unordered");
+});

@@ -93,7 +93,8 @@ export function withReportedKinds(
   kinds: readonly string[],
 ): CheckedHistory["result"] {
   const { result, checker } = checked;
-  const facts = { lookup: lookupOf(operationsOf(checked).table), bands: [], traces: {} };
+  const lookup = { ...lookupOf(operationsOf(checked).table), hasInitial: checked.initial != null };
+  const facts = { lookup, bands: [], traces: {} };
   const anomalies = result.anomalies.map((one): typeof one => {
     if (!kinds.includes(one.kind)) return one;
     const found = withLoss(explainAnomaly({ ...result, checker }, one, facts.lookup), facts);

@@ -48,9 +48,9 @@ const firmerCostMax = 500_000;
  * returned by then. Acknowledged operations replace rejected and `maybe` ones where possible. `passed` is the number of returns
  * that certainly leave an order.
  *
- * If a core is too large to read, three steps look for a readable one. The first ignores the hint, which may be a long way
- * around a plain conflict. The second assumes that the other operations were timely, because a late write of a repeated value
- * could restore that value. The last, and by far the slowest, searches among all operations. If stopped, returns the smallest
+ * If a core is too large to read, a second search starts without the hint, which may be a long way around a plain conflict. If
+ * the model allows, it assumes that the other operations were timely, because a late write of a repeated value could restore
+ * that value. The last resort, and by far the slowest step, is to search among all operations. If stopped, returns the smallest
  * core found so far, or null.
  */
 export function minimalCore(
@@ -61,18 +61,18 @@ export function minimalCore(
   passed: number,
   budget: Budget,
 ): Core | null {
+  // A timely operation is relaxed to `maybe`. A model that evaluates those would hide part of the conflict in them.
+  const canBeTimely = model.maybeIsEvaluated !== true;
   const find = (areOthersTimely: boolean): Core | null =>
     unlessStopped(() => {
       const probe = new Probe(model, operations, rows, budget, minimalCostMax, areOthersTimely);
       const all = withOutcome(probe);
-      // A timely operation is relaxed to `maybe`. A model that evaluates those would hide part of the conflict in them.
-      const isLast = areOthersTimely || model.maybeIsEvaluated === true;
-      const findTimely = (): Core | null => (isLast || budget.shouldStop() ? null : find(true));
-      return finish(probe, firstWithoutOrder(probe, all, passed), all, findTimely);
+      const findOther = areOthersTimely || !canBeTimely ? () => null : findAgain;
+      return finish(probe, firstWithoutOrder(probe, all, passed), all, findOther);
     });
-  const findFirst = (): Core | null => (budget.shouldStop() ? null : find(false));
+  const findAgain = (): Core | null => (budget.shouldStop() ? null : find(canBeTimely));
   const hinted =
-    hint && unlessStopped(() => coreOfHint(model, operations, rows, hint, budget, findFirst));
+    hint && unlessStopped(() => coreOfHint(model, operations, rows, hint, budget, findAgain));
   return hinted ?? find(false);
 }
 

@@ -141,11 +141,17 @@ function lost(culprit: PairedOperation, source: PairedOperation, element: string
 
 function lacking(operation: PairedOperation, list: readonly string[]): string | null {
   const known = adds.has(operation.f) ? [text(operation.input)] : (listOf(operation) ?? []);
-  return known.find((element) => !list.includes(element)) ?? null;
+  const present = new Set(list);
+  return known.find((element) => !present.has(element)) ?? null;
 }
 
 /** Finds two reads with different elements at the same position. */
-function otherOrder({ culprit, others }: Case, list: readonly string[]): Explanation | null {
+function otherOrder(
+  { culprit, others, lookup }: Case,
+  list: readonly string[],
+): Explanation | null {
+  const isSet = lookup.onKey(culprit.key ?? noKey).some(({ f }) => f === "add");
+  if (isSet) return null;
   for (const rival of others) {
     const known = listOf(rival);
     if (known === null) continue;
