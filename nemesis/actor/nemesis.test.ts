@@ -210,16 +210,20 @@ t.test("the nemesis waits for a system that restarts slowly after a kill", async
 
 t.test("a failing heal and a failed restart do not wait for each other", async (t) => {
   const script = scriptFrom([
-    ["partition", 2000, 10_000, isolated],
+    ["partition", 2000, 10_000, { ...isolated, impaired: ["n1"] }],
     ["kill", 5000, 9000, { down: ["n1"] }],
   ]);
   const known = new Map(faults);
-  known.set("kill", {
-    ...(faults.get("kill") as Fault),
-    heal: (_context, _instance, done) => done(null),
-  });
+  for (const [name, error] of [
+    ["kill", null],
+    ["partition", new Error("n1 is down")],
+  ] as const)
+    known.set(name, {
+      ...(faults.get(name) as Fault),
+      effectOf: ({ effect }) => effect,
+      heal: (_context, _instance, done) => done(error),
+    });
   const run = beginRun({ script }, { known, durationMs: 200_000 });
-  run.cluster.failing = (call) => (call.startsWith("join") ? new Error("n1 is down") : null);
 
   t.match(run.finish(), [{ healed: false }, { healed: false }]);
 });
