@@ -50,3 +50,24 @@ t.test("a repair may wait behind chunks that the master has yet to place", async
 
   t.match(watch.judge([]), { verdict: /^valid/, summary: /re-replication was not checked/ });
 });
+
+t.test("the system is not blamed if bit flips leave it no replica to copy", async (t) => {
+  /** The replicas of chunk 1 get a bit flip at these seconds, and are never repaired. */
+  const resultAfter = (seconds: number[], chunks = [1]) => {
+    const watch = new ChunkWatch();
+    for (const node of ["n0", "n1", "n2"])
+      watch.observe(node, { kind: "chunk", id: 1, version: 1 }, 1);
+    if (chunks.includes(2)) watch.observe("n1", { kind: "chunk", id: 2, version: 1 }, 1);
+    for (const [at, second] of seconds.entries())
+      watch.observe(`n${at}`, { kind: "flipped", id: 1 }, second * 1e9);
+    for (let round = 0; round < 20; round++)
+      watch.observe("n1", { kind: "round", chunks }, 20e9 + round);
+    return watch.judge([]);
+  };
+
+  t.match(resultAfter([1, 1, 2]), { verdict: "unknown", summary: /every replica of chunk 1/ });
+  t.equal(resultAfter([1, 1]).verdict, "invalid", "one replica was left");
+  t.equal(resultAfter([1, 6, 6]).verdict, "invalid", "there was time for a repair");
+  t.match(resultAfter([1, 1, 2], [1, 2]), { verdict: "invalid", summary: /chunk 2/ });
+  t.match(resultAfter([1, 1, 2], []), { verdict: "invalid", summary: /deleted file/ });
+});

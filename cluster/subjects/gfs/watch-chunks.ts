@@ -13,6 +13,8 @@ const invariantTexts = {
 const roundsMax = 20;
 /** A master that moves this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
 const busyChunksMin = 10;
+/** The time that the system has to replace a corrupt replica before the last intact one is corrupted. */
+const repairNs = 4e9;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
 type Acted = { readonly node: NodeName; readonly version: number; readonly time: number };
@@ -31,6 +33,8 @@ export class ChunkWatch implements ProtocolWatch {
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
+  /** The chunks whose replicas were all corrupted by bit flips, too quickly for a repair. */
+  readonly #destroyed = new Set<number>();
   #flips = 0;
 
   observe(node: NodeName, record: TraceRecord, time: number): void {
@@ -46,14 +50,8 @@ export class ChunkWatch implements ProtocolWatch {
       this.#holdersOf(id).delete(node);
       this.#droppedAt.set(id, time);
     } else if (kind === "holds") this.#onStart(node, chunks, time);
-    else if (kind === "flipped") {
-      this.#flips += 1;
-      this.#holdersOf(id).set(node, {
-        version: this.#holdersOf(id).get(node)?.version ?? 0,
-        isSound: false,
-        time,
-      });
-    } else if (kind === "round" && this.#rounds.push({ time, chunks }) > roundsMax)
+    else if (kind === "flipped") this.#onFlip(id, node, time);
+    else if (kind === "round" && this.#rounds.push({ time, chunks }) > roundsMax)
       this.#rounds.shift();
   }
 
@@ -66,6 +64,14 @@ export class ChunkWatch implements ProtocolWatch {
   #onChunk(id: number, { node, version, time }: Acted): void {
     this.#storedAt.set(id, time);
     this.#holdersOf(id).set(node, { version, isSound: true, time });
+  }
+
+  #onFlip(id: number, node: NodeName, time: number): void {
+    this.#flips += 1;
+    const holders = this.#holdersOf(id);
+    holders.set(node, { version: holders.get(node)?.version ?? 0, isSound: false, time });
+    const recent = currentOf(holders).filter((one) => !one.isSound && time - one.time < repairNs);
+    if (recent.length >= replicaCount) this.#destroyed.add(id);
   }
 
   #onStart(
@@ -119,16 +125,19 @@ export class ChunkWatch implements ProtocolWatch {
       [...holders.values()].some(({ time }) => time > (first?.time ?? 0));
     const isBusy = this.#hasBacklog();
     const breaches = [...this.#breaches];
+    let lost: number | undefined;
     for (const [id, holders] of isDue ? this.#holders : []) {
-      const held = [...holders.values()];
       const isKnown = last?.chunks.includes(id) === true;
       // Skip chunks that changed recently, because their repair may still be in progress.
       if (isKnown !== first?.chunks.includes(id) || isChanged(holders)) continue;
       // The file may have been deleted after the last round.
       if (isKnown && (this.#droppedAt.get(id) ?? 0) > last.time) continue;
-      const newest = Math.max(...held.map(({ version }) => version));
-      const sound = held.filter(({ version, isSound }) => isSound && version === newest).length;
-      if (isKnown ? isBusy || sound >= replicaCount : held.length === 0) continue;
+      const sound = currentOf(holders).filter(({ isSound }) => isSound).length;
+      if (isKnown && sound === 0 && this.#destroyed.has(id)) {
+        lost ??= id;
+        continue;
+      }
+      if (isKnown ? isBusy || sound >= replicaCount : holders.size === 0) continue;
       breaches.push({
         time: last?.time ?? 0,
         nodes: [...holders.keys()],
@@ -138,6 +147,10 @@ export class ChunkWatch implements ProtocolWatch {
           ? `chunk ${id} still had only ${sound} of ${replicaCount} intact replicas`
           : `chunk ${id} of a deleted file was still stored`,
       });
+    }
+    if (breaches.length === 0 && lost !== undefined) {
+      const summary = `bit flips corrupted every replica of chunk ${lost}, so no repair was possible; flip bits on fewer nodes, or less often`;
+      return { verdict: "unknown", summary, anomalies: [] };
     }
     const repair = isBusy
       ? "re-replication was not checked (it was still in progress)"
@@ -151,6 +164,13 @@ export class ChunkWatch implements ProtocolWatch {
       `${this.#primaries.size} chunks each had one primary at a time; bit flips: ${this.#flips}; ${restored}`,
     );
   }
+}
+
+/** The replicas that have the chunk's newest version. */
+function currentOf(holders: ReadonlyMap<NodeName, Held>): Held[] {
+  const held = [...holders.values()];
+  const newest = Math.max(...held.map(({ version }) => version));
+  return held.filter(({ version }) => version === newest);
 }
 
 function storyOfChunk(id: number, holders: ReadonlyMap<NodeName, Held>) {
