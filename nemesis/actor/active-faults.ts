@@ -66,6 +66,10 @@ export class ActiveFaults {
     );
   }
 
+  failing(): Instance[] {
+    return [...this.#runs].filter((run) => run.isFailing).map(({ instance }) => instance);
+  }
+
   /** The other instances that are injected and not yet healed. */
   othersThan(id: string): Instance[] {
     const others = [...this.#runs].filter((other) => other.id !== id && other.phase === "active");

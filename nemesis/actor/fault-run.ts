@@ -1,14 +1,13 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
-import { suspendsService } from "../effect.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
 import { type Cause, triggered } from "../plan/triggers.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { hasStateProof } from "../probes/state-probe.ts";
-import { disturbs, isHidden, withoutGone } from "../probes/visible-part.ts";
+import { isHidden, withoutGone } from "../probes/visible-part.ts";
 import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
-import { healLimitMs, missedLimit } from "./heal-limit.ts";
+import { healLimitMs, isHealBlocked, missedLimit, type OtherHeals } from "./heal-limit.ts";
 import { atMoment, type Routine, resultOf } from "./interpreter.ts";
 
 /** The interval between probes, and between all other retries. */
@@ -34,31 +33,30 @@ export type Timing =
   /** When a script calls `step`. */
   | { readonly kind: "step" };
 
-export type FaultRunOptions = ProofOptions & {
-  readonly id: string;
-  readonly timing: Timing;
-  /** The leader when the targets were chosen, if it should be recorded. */
-  readonly leader?: NodeName | null | undefined;
-  readonly cause?: Cause | undefined;
-  /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
-  readonly before?: Observation | undefined;
-  /** Whether the baseline is taken at the injection itself, as only the simulator can. */
-  readonly direct?: boolean;
-  /** Whether other faults ignore this one until it is injected. */
-  readonly unreserved?: boolean;
-  /** When the heal begins. If infinite, only `end` or `step` starts it. */
-  readonly untilNs: number;
-  /** The `timeouts.restart` of a system file; absent for a built-in subject. */
-  readonly restartMs?: number | undefined;
-  /** The healed instances whose nodes do not respond yet. */
-  readonly restarting: () => readonly Instance[];
-  /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
-  readonly isGivenUp: () => boolean;
-  readonly whyOutside?: () => string | undefined;
-  readonly emit: (f: NemesisFunction, value: Observation) => void;
-  /** Called after every change of `phase`. */
-  readonly onPhase: () => void;
-};
+export type FaultRunOptions = ProofOptions &
+  OtherHeals & {
+    readonly id: string;
+    readonly timing: Timing;
+    /** The leader when the targets were chosen, if it should be recorded. */
+    readonly leader?: NodeName | null | undefined;
+    readonly cause?: Cause | undefined;
+    /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
+    readonly before?: Observation | undefined;
+    /** Whether the baseline is taken at the injection itself, as only the simulator can. */
+    readonly direct?: boolean;
+    /** Whether other faults ignore this one until it is injected. */
+    readonly unreserved?: boolean;
+    /** When the heal begins. If infinite, only `end` or `step` starts it. */
+    readonly untilNs: number;
+    /** The `timeouts.restart` of a system file; absent for a built-in subject. */
+    readonly restartMs?: number | undefined;
+    /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
+    readonly isGivenUp: () => boolean;
+    readonly whyOutside?: () => string | undefined;
+    readonly emit: (f: NemesisFunction, value: Observation) => void;
+    /** Called after every change of `phase`. */
+    readonly onPhase: () => void;
+  };
 
 /** The life cycle of one fault instance: probe, inject, heal and verify. */
 export class FaultRun {
@@ -75,6 +73,8 @@ export class FaultRun {
   isInjected = false;
   /** Whether the effect has outlived its heal. */
   isStuck = false;
+  /** Whether the last attempt to heal it returned an error. */
+  isFailing = false;
   /** Whether a step of a script has healed it. */
   isHealedByStep = false;
   readonly #options: FaultRunOptions;
@@ -273,7 +273,8 @@ export class FaultRun {
   #tryHeal(deadlineNs: number): void {
     const { context, emit, fault, instance } = this.#options;
     fault.heal(context, instance, (error) => {
-      if (error !== null && !this.#isPast(deadlineNs)) {
+      this.isFailing = error !== null;
+      if (this.isFailing && !this.#isPast(deadlineNs)) {
         this.#again(() => this.#tryHeal(this.#extended(deadlineNs)));
         return;
       }
@@ -362,16 +363,9 @@ export class FaultRun {
     return context.clock.now() + healLimitMs(this.instance.effect, step, context.clock) * 1e6;
   }
 
-  /** Restarts the time limit while other faults may leave no leader, no node to probe or run a command in, or no way to catch up. */
+  /** Restarts the time limit while other faults block the heal. */
   #extended(deadlineNs: number): number {
-    const { fault, others, restarting } = this.#options;
-    const { down } = this.instance.effect;
-    const isBlocked =
-      (down && others().some(({ effect }) => suspendsService(effect))) ||
-      // A restart waits for active faults, so an active fault must not wait for it.
-      (!down && this.phase === "verifying" && isHidden(this.instance, restarting())) ||
-      (fault.needs === "orders" && others().some(disturbs)) ||
-      (fault.needs === "exec" && isHidden(this.instance, others()));
+    const isBlocked = isHealBlocked(this.#options, this.phase === "verifying");
     return isBlocked ? this.#deadlineNs() : deadlineNs;
   }
 

@@ -1,5 +1,7 @@
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
-import type { Effect } from "../effect.ts";
+import { type Effect, suspendsService } from "../effect.ts";
+import type { Fault, Instance } from "../fault.ts";
+import { disturbs, isHidden } from "../probes/visible-part.ts";
 
 /** How long an effect may take to go away after its heal. */
 const outliveMs = 20_000;
@@ -33,4 +35,34 @@ export function missedLimit(effect: Effect, restartMs: number | undefined, clock
   if (!effect.paused) return "";
   const limitMs = healLimitMs(effect, { isVerifying: true, restartMs }, clock);
   return `; no response within ${limitMs / 1000}s after the pause (a longer timeouts.restart raises this limit)`;
+}
+
+export type OtherHeals = {
+  /** The healed instances whose nodes do not respond yet. */
+  readonly restarting: () => readonly Instance[];
+  /** The instances whose last attempt to heal returned an error. */
+  readonly failing: () => readonly Instance[];
+};
+
+type Heal = OtherHeals & {
+  readonly fault: Fault;
+  readonly instance: Instance;
+  readonly others: () => readonly Instance[];
+};
+
+/** Whether other faults may leave no leader, no node to probe or run a command in, or no way to catch up. */
+export function isHealBlocked(heal: Heal, isVerifying: boolean): boolean {
+  const { fault, instance, others, restarting, failing } = heal;
+  const { down, paused } = instance.effect;
+  // Heals that wait for each other never end. So only restarts are waited for, and only by faults that cannot block them.
+  const awaitsRestarts = !down && (isVerifying || !paused);
+  const awaited = others().filter(
+    (other) => !failing().includes(other) || (awaitsRestarts && other.effect.down),
+  );
+  return (
+    (down && awaited.some(({ effect }) => suspendsService(effect))) ||
+    (awaitsRestarts && isHidden(instance, restarting())) ||
+    (fault.needs === "orders" && awaited.some(disturbs)) ||
+    (fault.needs === "exec" && isHidden(instance, awaited))
+  );
 }

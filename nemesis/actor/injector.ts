@@ -120,6 +120,7 @@ export class Injector {
       unreserved,
       restartMs,
       restarting: () => this.active.restarting().map(({ instance }) => instance),
+      failing: () => this.active.failing(),
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
       emit: (f, value) =>

@@ -208,24 +208,40 @@ t.test("the nemesis waits for a system that restarts slowly after a kill", async
   );
 });
 
-t.test("a failing heal and a failed restart do not wait for each other", async (t) => {
-  const script = scriptFrom([
-    ["partition", 2000, 10_000, { ...isolated, impaired: ["n1"] }],
-    ["kill", 5000, 9000, { down: ["n1"] }],
-  ]);
-  const known = new Map(faults);
-  for (const [name, error] of [
-    ["kill", null],
-    ["partition", new Error("n1 is down")],
-  ] as const)
-    known.set(name, {
-      ...(faults.get(name) as Fault),
-      effectOf: ({ effect }) => effect,
-      heal: (_context, _instance, done) => done(error),
+t.test("a failing heal waits for a restart, but two heals never wait for each other", async (t) => {
+  /** Kills n1 during another fault, whose heal fails until n1 is back. */
+  const healed = (restart: "slow" | "never" | "fails", effect: object) => {
+    const [kill, other] = [faults.get("kill") as Fault, faults.get("partition") as Fault];
+    let isBack = false;
+    const known = new Map(faults);
+    known.set("kill", {
+      ...kill,
+      heal(context, instance, done) {
+        if (restart === "slow")
+          context.clock.setTimer(40_000, () => kill.heal(context, instance, () => (isBack = true)));
+        done(restart === "fails" ? new Error("cannot start") : null);
+      },
     });
-  const run = beginRun({ script }, { known, durationMs: 200_000 });
+    known.set("partition", {
+      ...other,
+      needs: "exec",
+      effectOf: ({ effect }) => effect,
+      heal: (context, instance, done) =>
+        isBack ? other.heal(context, instance, done) : done(new Error("n1 is down")),
+      healAgain: (_context, _instance, done) => done(null),
+    });
+    const script = scriptFrom([
+      ["partition", 2000, 10_000, { ...isolated, ...effect }],
+      ["kill", 5000, 9000, { down: ["n1"] }],
+    ]);
+    const records = beginRun({ script }, { known, durationMs: 300_000 }).finish();
+    return records.map((record) => record.healed);
+  };
 
-  t.match(run.finish(), [{ healed: false }, { healed: false }]);
+  t.same(healed("slow", { impaired: ["n1"] }), [true, true]);
+  for (const restart of ["never", "fails"] as const)
+    for (const mark of ["impaired", "paused", "down"])
+      t.same(healed(restart, { [mark]: ["n1"] }), [false, false], `${restart}, ${mark}`);
 });
 
 t.test("the nemesis does not wait to heal unreachable nodes", async (t) => {
