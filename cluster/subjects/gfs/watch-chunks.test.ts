@@ -52,22 +52,26 @@ t.test("a repair may wait behind chunks that the master has yet to place", async
 });
 
 t.test("the system is not blamed if bit flips leave it no replica to copy", async (t) => {
-  /** The replicas of chunk 1 get a bit flip at these seconds, and are never repaired. */
-  const resultAfter = (seconds: number[], chunks = [1]) => {
+  /** The replicas of chunk 1 get a bit flip in these rounds, and are never repaired. */
+  const resultAfter = (flips: number[], chunks = [1]) => {
     const watch = new ChunkWatch();
     for (const node of ["n0", "n1", "n2"])
       watch.observe(node, { kind: "chunk", id: 1, version: 1 }, 1);
     if (chunks.includes(2)) watch.observe("n1", { kind: "chunk", id: 2, version: 1 }, 1);
-    for (const [at, second] of seconds.entries())
-      watch.observe(`n${at}`, { kind: "flipped", id: 1 }, second * 1e9);
-    for (let round = 0; round < 20; round++)
-      watch.observe("n1", { kind: "round", chunks }, 20e9 + round);
+    for (let round = 0; round < 60; round++) {
+      // Other faults can delay a round for any time.
+      const time = round * 10e9;
+      watch.observe("n1", { kind: "round", chunks }, time);
+      if (round === 30) watch.observe("n0", { kind: "holds", chunks: [[1, 1, false]] }, time);
+      for (const [at, due] of flips.entries())
+        if (due === round) watch.observe(`n${at}`, { kind: "flipped", id: 1 }, time);
+    }
     return watch.judge([]);
   };
 
   t.match(resultAfter([1, 1, 2]), { verdict: "unknown", summary: /every replica of chunk 1/ });
   t.equal(resultAfter([1, 1]).verdict, "invalid", "one replica was left");
-  t.equal(resultAfter([1, 6, 6]).verdict, "invalid", "there was time for a repair");
+  t.equal(resultAfter([1, 30, 30]).verdict, "invalid", "there was time for a repair");
   t.match(resultAfter([1, 1, 2], [1, 2]), { verdict: "invalid", summary: /chunk 2/ });
   t.match(resultAfter([1, 1, 2], []), { verdict: "invalid", summary: /deleted file/ });
 });

@@ -13,8 +13,6 @@ const invariantTexts = {
 const roundsMax = 20;
 /** A master that moves this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
 const busyChunksMin = 10;
-/** The time that the system has to replace a corrupt replica before the last intact one is corrupted. */
-const repairNs = 4e9;
 
 type Held = { readonly version: number; readonly isSound: boolean; readonly time: number };
 type Acted = { readonly node: NodeName; readonly version: number; readonly time: number };
@@ -33,8 +31,9 @@ export class ChunkWatch implements ProtocolWatch {
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
-  /** The chunks whose replicas were all corrupted by bit flips, too quickly for a repair. */
-  readonly #destroyed = new Set<number>();
+  /** For each chunk, the rounds of its last bit flips, one for each replica. */
+  readonly #flipRounds = new Map<number, number[]>();
+  #roundCount = 0;
   #flips = 0;
 
   observe(node: NodeName, record: TraceRecord, time: number): void {
@@ -51,8 +50,10 @@ export class ChunkWatch implements ProtocolWatch {
       this.#droppedAt.set(id, time);
     } else if (kind === "holds") this.#onStart(node, chunks, time);
     else if (kind === "flipped") this.#onFlip(id, node, time);
-    else if (kind === "round" && this.#rounds.push({ time, chunks }) > roundsMax)
-      this.#rounds.shift();
+    else if (kind === "round") {
+      this.#roundCount += 1;
+      if (this.#rounds.push({ time, chunks }) > roundsMax) this.#rounds.shift();
+    }
   }
 
   #holdersOf(id: number): Map<NodeName, Held> {
@@ -70,8 +71,14 @@ export class ChunkWatch implements ProtocolWatch {
     this.#flips += 1;
     const holders = this.#holdersOf(id);
     holders.set(node, { version: holders.get(node)?.version ?? 0, isSound: false, time });
-    const recent = currentOf(holders).filter((one) => !one.isSound && time - one.time < repairNs);
-    if (recent.length >= replicaCount) this.#destroyed.add(id);
+    const rounds = [...(this.#flipRounds.get(id) ?? []), this.#roundCount];
+    this.#flipRounds.set(id, rounds.slice(-replicaCount));
+  }
+
+  /** Whether bit flips hit as many replicas as a chunk has, too quickly for a repair. */
+  #wasDestroyed(id: number): boolean {
+    const rounds = this.#flipRounds.get(id) ?? [];
+    return rounds.length === replicaCount && Math.max(...rounds) - Math.min(...rounds) < roundsMax;
   }
 
   #onStart(
@@ -133,7 +140,7 @@ export class ChunkWatch implements ProtocolWatch {
       // The file may have been deleted after the last round.
       if (isKnown && (this.#droppedAt.get(id) ?? 0) > last.time) continue;
       const sound = currentOf(holders).filter(({ isSound }) => isSound).length;
-      if (isKnown && sound === 0 && this.#destroyed.has(id)) {
+      if (isKnown && sound === 0 && this.#wasDestroyed(id)) {
         lost ??= id;
         continue;
       }
