@@ -46,6 +46,10 @@ function readOf(read: PairedOperation, rival?: PairedOperation): string {
   return `${who(read)}'s read of ${formatKey(read.key ?? "the list")}${fromNode(read)} at ${momentOf(read, rival)}`;
 }
 
+function isSet({ culprit, lookup }: Case): boolean {
+  return lookup.onKey(culprit.key ?? noKey).some(({ f }) => f === "add");
+}
+
 function appendsOf({ culprit, lookup }: Case): readonly PairedOperation[] {
   return lookup
     .onKey(culprit.key ?? noKey)
@@ -83,7 +87,7 @@ function twice(one: Case, list: readonly string[]): Explanation | null {
 }
 
 function unheardOf(one: Case, list: readonly string[]): Explanation | null {
-  const { culprit, lookup } = one;
+  const { culprit } = one;
   if (one.anomaly.kind !== "phantom" && one.anomaly.kind !== "unordered") return null;
   const appends = appendsOf(one);
   const asked = new Map(appends.map((append) => [text(append.input), append]));
@@ -93,10 +97,9 @@ function unheardOf(one: Case, list: readonly string[]): Explanation | null {
   const element = list.find((each) => !possible.has(each));
   if (element === undefined) return null;
   const rival = asked.get(element) ?? null;
-  const isList = !lookup.onKey(culprit.key ?? noKey).some(({ f }) => f === "add");
   const why =
     rival === null
-      ? `no client had ${isList ? "appended" : "added"} it by then`
+      ? `no client had ${isSet(one) ? "added" : "appended"} it by then`
       : `${who(rival)}'s ${rival.f} of it ${failureOf(rival, culprit)}`;
   return {
     class: rival === null ? "phantom" : "dirty-read",
@@ -146,12 +149,9 @@ function lacking(operation: PairedOperation, list: readonly string[]): string | 
 }
 
 /** Finds two reads with different elements at the same position. */
-function otherOrder(
-  { culprit, others, lookup }: Case,
-  list: readonly string[],
-): Explanation | null {
-  const isSet = lookup.onKey(culprit.key ?? noKey).some(({ f }) => f === "add");
-  if (isSet) return null;
+function otherOrder(one: Case, list: readonly string[]): Explanation | null {
+  if (isSet(one)) return null;
+  const { culprit, others } = one;
   for (const rival of others) {
     const known = listOf(rival);
     if (known === null) continue;

@@ -75,3 +75,16 @@ for (const [title, last] of [
     t.match(readFileSync(report, "utf8"), `<title>invalid: ${title}`);
   });
 }
+
+t.test("the terminal names a list's rollback as the report does", async (t) => {
+  const ops = sequentialHistory([
+    ["append", 1],
+    ["read", null, [1]],
+    ["append", 2],
+    ["read", null, [2]],
+  ]);
+  const folder = t.testdir({ "h.jsonl": `${ops.map(formatOp).join("\n")}\n` });
+  const { stdout } = await callCli("check", join(folder, "h.jsonl"), "--model", "append-list");
+
+  t.match(stdout, "\n  Lost write");
+});

@@ -83,6 +83,8 @@ export async function judgeHistory(
 /** A checker stops at a key's first anomaly, so it cannot distinguish a stale read from a rollback. */
 async function forHeadlines(checked: CheckedHistory): Promise<CheckedHistory["result"]> {
   const kinds = checked.checker === "linearizable" ? ["stale-read", "lost-write"] : ["stale-read"];
+  // A second reading of the history is costly, and only lists report these two as `unordered`.
+  if (checked.facts?.model === "append-list") kinds.push("unordered");
   if (!checked.result.anomalies.some(({ kind }) => kinds.includes(kind))) return checked.result;
   const { withReportedKinds } = await import("../../../../reports/history/render-history.ts");
   return withReportedKinds(checked, kinds);
