@@ -100,3 +100,10 @@ t.test(
     t.match(JSON.parse(messageLine(12, { ...record, frame: { term: 2 } })), { id: "1.1", term: 2 });
   },
 );
+
+t.test("a frame's fields do not replace those of its line", async (t) => {
+  const record = { kind: "send", peer: "n2", id: "1.21" } as const;
+  const line = messageLine(5, { ...record, frame: summaryOf({ id: 25, next: { kind: "x" } }) });
+
+  t.strictSame(JSON.parse(line), { mono: 5, ...record, "frame.id": 25, "frame.kind": "x" });
+});

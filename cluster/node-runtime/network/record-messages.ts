@@ -57,6 +57,9 @@ export function summaryOf(frame: Json): Summary {
   return summary;
 }
 
+/** The fields that `messageLine` writes. A frame's fields of the same name would replace them. */
+const lineFields: ReadonlySet<string> = new Set(["mono", "kind", "peer", "id"]);
+
 function addFields(
   summary: Record<string, number | boolean | string>,
   frame: Json,
@@ -65,8 +68,9 @@ function addFields(
   if (typeof frame !== "object" || frame === null) return;
   const fields = frame as Readonly<Record<string, Json | undefined>>;
   // Avoid `Object.entries`, because this runs for every message.
-  for (const name in fields) {
-    const value = fields[name];
+  for (const field in fields) {
+    const value = fields[field];
+    const name = lineFields.has(field) ? `frame.${field}` : field;
     if (typeof value === "number" || typeof value === "boolean") summary[name] = value;
     else if (typeof value === "string")
       summary[name] = value.length <= textMax ? value : value.length;
