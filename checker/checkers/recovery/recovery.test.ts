@@ -242,3 +242,21 @@ t.test("a stated topology owes more than the assumed majority", async (t) => {
   t.same(verdicts([lost], [back]), ["valid", "invalid"], "a fault is still active");
   t.same(verdicts([], [healed, judge]), ["valid", "invalid"], "the quorums were never lost");
 });
+
+t.test("a limit is not missed while no client is waiting", async (t) => {
+  const phase = { f: "phase", value: { name: "next" } };
+  const ask = (at: number, outcome: Partial<Op> = refused("not-leader")): Line[] => [
+    [at, invoke],
+    [at + 0.1, outcome],
+  ];
+  const resultOf = (...lines: Line[]) =>
+    checker.check(history([1, lost], [2, back], ...ask(3), ...lines, [60, end]), options, budget);
+  const afterQuiet = (...lines: Line[]) => resultOf([4, phase], [20, phase], ...lines).verdict;
+
+  t.match(resultOf(...ask(20, ok)), { verdict: /^valid/, summary: /^not measured.*no client/ });
+  t.same(resultOf(...ask(20, ok)).stats?.["recoveriesMs"], []);
+  t.equal(resultOf(...ask(13), ...ask(20, ok)).verdict, "invalid", "a failure after the limit");
+  t.equal(afterQuiet(...ask(20), ...ask(21, ok)), "valid", "one stale connection");
+  t.equal(afterQuiet(...ask(20), ...ask(31), ...ask(32, ok)), "invalid", "it was still down");
+  t.equal(afterQuiet(...ask(20)), "invalid", "it never came back");
+});

@@ -8,6 +8,7 @@ import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
+import { unservedTimesIn } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;
 
@@ -33,7 +34,7 @@ type IsReadOnly = (op: Op) => boolean;
  * The nemesis line `quorum` with `{"majority": boolean}` reports whether there are quorums (initially true). `stall`
  * with `{"ms": n}` ends a period in which the machine stalled or had no CPU for a node. A bound that was missed while the
  * machine stalled for more than 500 ms gives `unknown`. A period with quorums is ignored if it ended before the bound or if
- * no client sent a request during it.
+ * no client that sent a request during it was still waiting at the bound.
  *
  * If `inject` lines list `groups`, each shard owes reads and writes, and the bound also applies whenever the last fault ends.
  * Otherwise the majority is only an assumption, so the system owes some response under faults, and writes without faults.
@@ -77,7 +78,7 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
     valid:
       met === 0
-        ? whyVacuous(ops, checked.length)
+        ? whyVacuous(ops, stretches, withinMs)
         : `${plural(met, "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})`,
   };
   return {
@@ -89,9 +90,11 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 }
 
 /** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
-function whyVacuous(ops: readonly Op[], returns: number): string {
-  if (returns > 0) {
-    return `not measured: enough nodes reconnected ${times(returns)}, but too briefly`;
+function whyVacuous(ops: readonly Op[], returns: readonly Stretch[], withinMs: number): string {
+  if (returns.length > 0) {
+    const areBrief = returns.every(({ startNs, endNs }) => endNs - startNs < withinMs * nsPerMs);
+    const why = areBrief ? "too briefly" : "no client kept sending requests until the limit";
+    return `not measured: enough nodes reconnected ${times(returns.length)}, but ${why}`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
   return wasLost
@@ -184,11 +187,13 @@ function evaluate(
       failed.request.time >= halfwayNs &&
       failed.endNs >= deadlineNs,
   );
-  const isSilent = firstNs > deadlineNs;
+  if (endNs < deadlineNs) return { outcome: "undecided", tookMs };
+  const isIdle = firstNs > deadlineNs && wasIdle(ops, stretch, deadlineNs, firstNs);
+  const isSilent = firstNs > deadlineNs && !isIdle;
   const request = isSilent
     ? findOfClients(ops, stretch, ({ type, time }) => type === "invoke" && time <= deadlineNs)
     : overdue?.failed?.request;
-  if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
+  if (request === undefined) return { outcome: "undecided", tookMs: isIdle ? null : tookMs };
   if (hasStalled(ops, startNs, deadlineNs)) return { outcome: "stalled", tookMs };
   const { last, next, text } =
     overdue && !isSilent ? silenceOf(overdue) : silenceAt(ops, stretch.from);
@@ -202,6 +207,20 @@ function evaluate(
     detail: { kind: "silence" },
   };
   return { outcome: "missed", tookMs, anomaly };
+}
+
+/** Whether no client was waiting at the deadline, and clients that asked again were served within the same limit. */
+function wasIdle(
+  ops: readonly Op[],
+  stretch: Stretch,
+  deadlineNs: number,
+  servedNs: number,
+): boolean {
+  if (findOfClients(ops, { ...stretch, to: ops.length }, isServed) === undefined) return false;
+  const limitNs = deadlineNs - stretch.startNs;
+  return unservedTimesIn(ops)
+    .filter(({ fromNs, toNs }) => toNs >= deadlineNs && fromNs < Math.min(servedNs, stretch.endNs))
+    .every(({ fromNs, toNs }) => fromNs > deadlineNs && toNs - fromNs <= limitNs);
 }
 
 function findOfClients(

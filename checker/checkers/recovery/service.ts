@@ -10,7 +10,7 @@ import { quorumLossesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { roundsIn } from "../evidence/replicas/replica-reads.ts";
-import { unservedTimes } from "../evidence/unserved-times.ts";
+import { unservedTimesIn } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;
 /** A request that the end of the history cuts off is an error after this time at the latest. */
@@ -203,9 +203,7 @@ function checkOutages(
   stalls: readonly Stretch[],
   atMostMs: number,
 ): Evaluation {
-  const unserved = unservedTimes();
-  for (const op of ops) unserved.push(op);
-  const times = [...unserved.end()].sort((a, b) => lengthMs(b) - lengthMs(a));
+  const times = [...unservedTimesIn(ops)].sort((a, b) => lengthMs(b) - lengthMs(a));
   const tooLong = times.filter((time) => lengthMs(time) > atMostMs);
   const blamed = tooLong.find(
     ({ fromNs, toNs }) => !stalls.some((stall) => stall.fromNs <= toNs && stall.toNs >= fromNs),

@@ -164,7 +164,7 @@ export class ChunkWatch implements ProtocolWatch {
       : "replicas were restored (chunks that changed in the last 4 s were not checked)";
     const restored = isDue
       ? `${repair} and garbage was collected`
-      : "the run ended too soon after its faults to check re-replication and garbage collection";
+      : "re-replication and garbage collection were not checked (the master did not reach all nodes for 4 s after the last fault)";
     return resultOfWatch(
       invariantTexts,
       breaches,
