@@ -75,3 +75,15 @@ t.test("the system is not blamed if bit flips leave it no replica to copy", asyn
   t.match(resultAfter([1, 1, 2], [1, 2]), { verdict: "invalid", summary: /chunk 2/ });
   t.match(resultAfter([1, 1, 2], []), { verdict: "invalid", summary: /deleted file/ });
 });
+
+t.test("repaired bit flips do not excuse a later loss", async (t) => {
+  const watch = new ChunkWatch();
+  for (const version of [1, 2, 3]) {
+    watch.observe("n1", { kind: "flipped", id: 1 }, version);
+    watch.observe("n1", { kind: "chunk", id: 1, version }, version);
+  }
+  watch.observe("n1", { kind: "dropped", id: 1 }, 5);
+  for (let time = 10; time < 30; time++) watch.observe("n1", { kind: "round", chunks: [1] }, time);
+
+  t.equal(watch.judge([]).verdict, "invalid");
+});

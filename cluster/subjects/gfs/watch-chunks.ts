@@ -31,7 +31,7 @@ export class ChunkWatch implements ProtocolWatch {
   /** The most recent rounds, each with the chunks that the master knew. */
   readonly #rounds: { readonly time: number; readonly chunks: readonly number[] }[] = [];
   readonly #breaches: Found[] = [];
-  /** For each chunk, the rounds of its last bit flips, one for each replica. */
+  /** For each chunk, the rounds of its last bit flips, one for each corrupt replica. */
   readonly #flipRounds = new Map<number, number[]>();
   #roundCount = 0;
   #flips = 0;
@@ -72,7 +72,8 @@ export class ChunkWatch implements ProtocolWatch {
     const holders = this.#holdersOf(id);
     holders.set(node, { version: holders.get(node)?.version ?? 0, isSound: false, time });
     const rounds = [...(this.#flipRounds.get(id) ?? []), this.#roundCount];
-    this.#flipRounds.set(id, rounds.slice(-replicaCount));
+    const corrupt = [...holders.values()].filter(({ isSound }) => !isSound);
+    this.#flipRounds.set(id, rounds.slice(-Math.min(corrupt.length, replicaCount)));
   }
 
   /** Whether bit flips hit as many replicas as a chunk has, too quickly for a repair. */
