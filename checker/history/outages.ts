@@ -35,7 +35,7 @@ export const clientNotReady = "not sent: the client program is still starting";
 /** A request that is served within this time shows only latency. */
 const latencyNsMax = 1e8;
 /** Service may have returned at any time during a longer pause of the clients. */
-export const retryNsMax = 1e9;
+const retryNsMax = 1e9;
 
 /**
  * Follows a history line by line, and finds the outages of reads and of writes, in each shard and in the whole system.

@@ -31,14 +31,18 @@ export function silenceAt(ops: readonly Op[], place: number): Silence {
   return { last, next, startNs, text: textOf(from, to) };
 }
 
-/** The same for reads or writes alone. `last` and `next` are invocations. */
-export function silenceOf({ of, shard, last, next }: Outage): {
+/** The same for reads or writes alone. `last` and `next` are invocations. `runTimeOf` converts the outage's times. */
+export function silenceOf(
+  { of, shard, last, next }: Outage,
+  runTimeOf: (ns: number) => number,
+): {
   last: Op | undefined;
   next: Op | undefined;
   text: string;
 } {
   const what = `${of === "reads" ? "read" : "write"}${shard === undefined ? "" : ` in shard ${shard}`}`;
-  const text = textOf(last ? formatTime(last.endNs) : "", next ? formatTime(next.endNs) : "", what);
+  const endOf = (one: Outage["last"]): string => (one ? formatTime(runTimeOf(one.endNs)) : "");
+  const text = textOf(endOf(last), endOf(next), what);
   return { last: last?.request, next: next?.request, text };
 }
 

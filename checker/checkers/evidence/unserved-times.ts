@@ -1,5 +1,4 @@
 import type { Op } from "../../history/history.ts";
-import { retryNsMax } from "../../history/outages.ts";
 import { isServed } from "../../history/served.ts";
 import { majorityIn, type Stretch } from "./excuses.ts";
 
@@ -12,8 +11,7 @@ export type UnservedTimes = {
 
 /**
  * Finds the periods in which clients were waiting and none was served, in time order. A period ends when an operation is
- * served or, if clients pause before that, with the last unserved one. Time without a connected majority is excluded,
- * and so is a phase without requests.
+ * served or, if clients pause before that, with the last unserved one. Time without a connected majority is excluded.
  */
 export function unservedTimes(): UnservedTimes {
   const times: Stretch[] = [];
@@ -26,8 +24,6 @@ export function unservedTimes(): UnservedTimes {
   let failedNs: number | null = null;
   /** When clients resumed after a pause; null once one of the new operations also went unserved. */
   let resumedNs: number | null = null;
-  /** Whether the current phase has had no request. */
-  let isQuiet = false;
 
   function end(atNs: number | null): void {
     if (sinceNs !== null && resumedNs !== null && failedNs !== null) {
@@ -36,11 +32,6 @@ export function unservedTimes(): UnservedTimes {
     }
     if (sinceNs !== null && atNs !== null) times.push({ fromNs: sinceNs, toNs: atNs });
     [sinceNs, failedNs, resumedNs] = [null, null, null];
-  }
-
-  function enterPhase(time: number): void {
-    if (isQuiet && inFlight === 0 && time - (failedNs ?? time) > retryNsMax) end(failedNs);
-    isQuiet = true;
   }
 
   function push(op: Op): void {
@@ -52,12 +43,8 @@ export function unservedTimes(): UnservedTimes {
       end(time);
       if (majority && inFlight > 0) sinceNs = time;
     }
-    if (process === "nemesis") {
-      if (op.f === "phase") enterPhase(time);
-      return;
-    }
+    if (process === "nemesis") return;
     if (type === "invoke") {
-      isQuiet = false;
       if (sinceNs !== null && inFlight === 0) resumedNs ??= time;
       if (hasMajority) sinceNs ??= time;
       inFlight++;
@@ -78,10 +65,4 @@ export function unservedTimes(): UnservedTimes {
       return times;
     },
   };
-}
-
-export function unservedTimesIn(ops: readonly Op[]): readonly Stretch[] {
-  const unserved = unservedTimes();
-  for (const op of ops) unserved.push(op);
-  return unserved.end();
 }

@@ -243,20 +243,29 @@ t.test("a stated topology owes more than the assumed majority", async (t) => {
   t.same(verdicts([], [healed, judge]), ["valid", "invalid"], "the quorums were never lost");
 });
 
-t.test("a limit is not missed while no client is waiting", async (t) => {
+t.test("the limit does not run during a phase without requests", async (t) => {
   const phase = { f: "phase", value: { name: "next" } };
-  const ask = (at: number, outcome: Partial<Op> = refused("not-leader")): Line[] => [
-    [at, invoke],
-    [at + 0.1, outcome],
-  ];
+  const fails = refused("not-leader");
+  /** One request in each second from `from` to `to`. */
+  const ask = (from: number, to: number, outcome: Partial<Op>, f = "put") =>
+    Array.from({ length: to - from + 1 }, (_, at): Line[] => [
+      [from + at, { ...invoke, f }],
+      [from + at + 0.1, { ...outcome, f }],
+    ]).flat();
+  const before: Line[] = [...ask(0, 0, ok), [1, lost], [2, back], ...ask(3, 6, fails), [7, phase]];
   const resultOf = (...lines: Line[]) =>
-    checker.check(history([1, lost], [2, back], ...ask(3), ...lines, [60, end]), options, budget);
-  const afterQuiet = (...lines: Line[]) => resultOf([4, phase], [20, phase], ...lines).verdict;
+    checker.check(history(...before, ...lines), options, budget);
+  const afterQuiet = (...lines: Line[]) => resultOf([20, phase], ...lines);
 
-  t.match(resultOf(...ask(20, ok)), { verdict: /^valid/, summary: /^not measured.*no client/ });
-  t.same(resultOf(...ask(20, ok)).stats?.["recoveriesMs"], []);
-  t.equal(resultOf(...ask(13), ...ask(20, ok)).verdict, "invalid", "a failure after the limit");
-  t.equal(afterQuiet(...ask(20), ...ask(21, ok)), "valid", "one stale connection");
-  t.equal(afterQuiet(...ask(20), ...ask(31), ...ask(32, ok)), "invalid", "it was still down");
-  t.equal(afterQuiet(...ask(20)), "invalid", "it never came back");
+  t.match(afterQuiet(...ask(20, 30, ok)), { verdict: /^valid/, summary: /^not measured/ });
+  t.same(afterQuiet(...ask(20, 30, ok)).stats?.["recoveriesMs"], []);
+  t.same(resultOf([9, phase], ...ask(9, 30, ok)).stats?.["recoveriesMs"], [7100]);
+  t.equal(afterQuiet(...ask(20, 20, fails), ...ask(21, 30, ok)).verdict, "valid", "one failure");
+  t.equal(afterQuiet().verdict, "valid", "the quiet phase is the last");
+  t.equal(resultOf([15, lost], [20, phase]).verdict, "valid", "the majority is lost again");
+  t.equal(afterQuiet(...ask(20, 26, fails), ...ask(27, 30, ok)).verdict, "invalid", "5 s + 7 s");
+  t.match(
+    afterQuiet(...ask(20, 20, ok, "get"), ...ask(21, 29, fails), ...ask(30, 30, ok)).anomalies,
+    [{ since: 2e9, observed: "no write was acknowledged from 0.10 s to 30.10 s" }],
+  );
 });

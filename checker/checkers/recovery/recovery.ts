@@ -8,11 +8,11 @@ import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
-import { unservedTimesIn } from "../evidence/unserved-times.ts";
+import { LoadClock } from "../evidence/load-clock.ts";
 
 const nsPerMs = 1_000_000;
 
-/** Ops `from` (included) to `to` (excluded): the system owed service again. */
+/** Ops `from` (included) to `to` (excluded): the system owed service again. Times are those of the `LoadClock`. */
 type Stretch = {
   readonly from: number;
   to: number;
@@ -34,7 +34,7 @@ type IsReadOnly = (op: Op) => boolean;
  * The nemesis line `quorum` with `{"majority": boolean}` reports whether there are quorums (initially true). `stall`
  * with `{"ms": n}` ends a period in which the machine stalled or had no CPU for a node. A bound that was missed while the
  * machine stalled for more than 500 ms gives `unknown`. A period with quorums is ignored if it ended before the bound or if
- * no client that sent a request during it was still waiting at the bound.
+ * no client sent a request during it. Phases without requests do not count towards the bound.
  *
  * If `inject` lines list `groups`, each shard owes reads and writes, and the bound also applies whenever the last fault ends.
  * Otherwise the majority is only an assumption, so the system owes some response under faults, and writes without faults.
@@ -60,9 +60,11 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
 function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly): CheckResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
-  const stretches = findStretches(ops);
-  const outages = stretches.length === 0 ? [] : new Outages(isReadOnly, withinMs / 2).read(ops);
-  const checked = stretches.map((stretch) => evaluate(ops, stretch, withinMs, outages));
+  const clock = new LoadClock(ops);
+  const load = clock.retime(ops);
+  const stretches = findStretches(load);
+  const outages = stretches.length === 0 ? [] : new Outages(isReadOnly, withinMs / 2).read(load);
+  const checked = stretches.map((stretch) => evaluate(ops, stretch, withinMs, { clock, outages }));
   const count = (outcome: Outcome): number =>
     checked.filter((stretch) => stretch.outcome === outcome).length;
   const recoveriesMs = checked.flatMap(({ tookMs }) => tookMs ?? []);
@@ -92,8 +94,11 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 /** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
 function whyVacuous(ops: readonly Op[], returns: readonly Stretch[], withinMs: number): string {
   if (returns.length > 0) {
-    const areBrief = returns.every(({ startNs, endNs }) => endNs - startNs < withinMs * nsPerMs);
-    const why = areBrief ? "too briefly" : "no client kept sending requests until the limit";
+    const timeAt = (index: number): number => (ops[index] ?? ops.at(-1))?.time ?? 0;
+    const areBrief = returns.every(
+      ({ from, to }) => timeAt(to) - timeAt(from) < withinMs * nsPerMs,
+    );
+    const why = areBrief ? "too briefly" : "the requests were not enough to test the limit";
     return `not measured: enough nodes reconnected ${times(returns.length)}, but ${why}`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
@@ -162,9 +167,10 @@ function evaluate(
   ops: readonly Op[],
   stretch: Stretch,
   withinMs: number,
-  outages: readonly Outage[],
+  { clock, outages }: { readonly clock: LoadClock; readonly outages: readonly Outage[] },
 ): Evaluation {
   const { startNs, endNs } = stretch;
+  const since = ops[stretch.from]?.time ?? 0;
   const deadlineNs = startNs + withinMs * nsPerMs;
   const halfwayNs = (startNs + deadlineNs) / 2;
   // A kind of request that never worked has nothing to recover from, and neither has a shard that was idle until later.
@@ -175,10 +181,12 @@ function evaluate(
       toNs > startNs &&
       fromNs <= (failed ? halfwayNs : startNs),
   );
-  const firstNs = findOfClients(ops, stretch, isServed)?.time ?? Infinity;
+  const firstNs = clock.at(findOfClients(ops, stretch, isServed)?.time ?? Infinity);
   const servedNs = Math.max(firstNs, ...lasting.map(({ next, toNs }) => (next ? toNs : Infinity)));
-  const tookMs = servedNs > endNs ? null : (servedNs - startNs) / nsPerMs;
+  const tookMs = servedNs > endNs ? null : (clock.runTimeOf(servedNs) - since) / nsPerMs;
   if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
+  // Service may have returned at any time while the clock was stopped.
+  if (tookMs !== null && servedNs <= deadlineNs) return { outcome: "undecided", tookMs: null };
 
   const overdue = lasting.find(
     ({ of, failed }) =>
@@ -187,40 +195,30 @@ function evaluate(
       failed.request.time >= halfwayNs &&
       failed.endNs >= deadlineNs,
   );
-  if (endNs < deadlineNs) return { outcome: "undecided", tookMs };
-  const isIdle = firstNs > deadlineNs && wasIdle(ops, stretch, deadlineNs, firstNs);
-  const isSilent = firstNs > deadlineNs && !isIdle;
+  const isSilent = firstNs > deadlineNs;
   const request = isSilent
-    ? findOfClients(ops, stretch, ({ type, time }) => type === "invoke" && time <= deadlineNs)
+    ? findOfClients(
+        ops,
+        stretch,
+        ({ type, time }) => type === "invoke" && clock.at(time) <= deadlineNs,
+      )
     : overdue?.failed?.request;
-  if (request === undefined) return { outcome: "undecided", tookMs: isIdle ? null : tookMs };
-  if (hasStalled(ops, startNs, deadlineNs)) return { outcome: "stalled", tookMs };
+  if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
+  if (hasStalled(ops, since, clock.runTimeOf(deadlineNs))) return { outcome: "stalled", tookMs };
   const { last, next, text } =
-    overdue && !isSilent ? silenceOf(overdue) : silenceAt(ops, stretch.from);
+    overdue && !isSilent
+      ? silenceOf(overdue, (ns) => clock.runTimeOf(ns))
+      : silenceAt(ops, stretch.from);
   const anomaly: Anomaly = {
     kind: "stuck",
-    since: startNs,
+    since,
     operation: request.index,
     related: [last, next].flatMap((operation) => operation?.index ?? []),
-    expected: `service within ${formatLimit(withinMs)} after enough nodes reconnected at ${formatTime(startNs)}`,
+    expected: `service within ${formatLimit(withinMs)} after enough nodes reconnected at ${formatTime(since)}`,
     observed: text,
     detail: { kind: "silence" },
   };
   return { outcome: "missed", tookMs, anomaly };
-}
-
-/** Whether no client was waiting at the deadline, and clients that asked again were served within the same limit. */
-function wasIdle(
-  ops: readonly Op[],
-  stretch: Stretch,
-  deadlineNs: number,
-  servedNs: number,
-): boolean {
-  if (findOfClients(ops, { ...stretch, to: ops.length }, isServed) === undefined) return false;
-  const limitNs = deadlineNs - stretch.startNs;
-  return unservedTimesIn(ops)
-    .filter(({ fromNs, toNs }) => toNs >= deadlineNs && fromNs < Math.min(servedNs, stretch.endNs))
-    .every(({ fromNs, toNs }) => fromNs > deadlineNs && toNs - fromNs <= limitNs);
 }
 
 function findOfClients(

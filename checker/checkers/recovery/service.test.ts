@@ -143,15 +143,14 @@ t.test("with a phase, the bounds apply to the operations that it invoked", async
   t.equal(verdictOf(ops, { ...options, phase: "late" }), "vacuous: phase late never started");
 });
 
-t.test("a quiet phase is not part of an outage", async (t) => {
-  const around = (quietMs: number, ...more: Call[]) => {
-    const failures = [...calls(200, 5, "info"), ...calls(200, 5, "info", 2001 + quietMs)];
-    const phases = [2000, 2000 + quietMs].map((at): Line => [at, "phase", { name: `${at}` }]);
-    return verdictOf(history([...failures, ...more], phases), { goneAtMostMs: 3000 });
-  };
+t.test("a phase without requests is not part of an outage", async (t) => {
+  const failures = [...calls(200, 5, "info"), ...calls(200, 5, "info", 17_005)];
+  const phases = [2000, 17_000].map((at): Line => [at, "phase", { name: `${at}` }]);
+  const within = (goneAtMostMs: number, ...more: Call[]) =>
+    verdictOf(history([...failures, ...more], phases), { goneAtMostMs });
 
-  t.match(around(15_000), /^valid: longest outage 1,995 ms/);
-  t.match(around(500), /^invalid/, "as short as a pause between retries");
-  t.match(around(15_000, [1000, 18_000, "info"]), /^invalid/, "a client was waiting");
-  t.match(around(15_000, [9000, 9005, "info"]), /^invalid/, "the phase had a request");
+  t.match(within(5000), /^valid: longest outage 4,000 ms/);
+  t.match(within(3000), /^invalid: .* to 19.00 s \(4,000 ms under load\)/, "both sides add up");
+  t.match(within(5000, [1000, 18_000, "info"]), /^invalid/, "a client was waiting");
+  t.match(within(5000, [9000, 9005, "info"]), /^invalid/, "the phase had a request");
 });

@@ -7,10 +7,11 @@ import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime } from "../../history/unavailability.ts";
 import { quorumLossesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
+import { LoadClock } from "../evidence/load-clock.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { roundsIn } from "../evidence/replicas/replica-reads.ts";
-import { unservedTimesIn } from "../evidence/unserved-times.ts";
+import { unservedTimes } from "../evidence/unserved-times.ts";
 
 const nsPerMs = 1_000_000;
 /** A request that the end of the history cuts off is an error after this time at the latest. */
@@ -203,7 +204,12 @@ function checkOutages(
   stalls: readonly Stretch[],
   atMostMs: number,
 ): Evaluation {
-  const times = [...unservedTimesIn(ops)].sort((a, b) => lengthMs(b) - lengthMs(a));
+  const clock = new LoadClock(ops);
+  const lengthMs = ({ fromNs, toNs }: Stretch): number =>
+    (clock.at(toNs) - clock.at(fromNs)) / nsPerMs;
+  const unserved = unservedTimes();
+  for (const op of ops) unserved.push(op);
+  const times = [...unserved.end()].sort((a, b) => lengthMs(b) - lengthMs(a));
   const tooLong = times.filter((time) => lengthMs(time) > atMostMs);
   const blamed = tooLong.find(
     ({ fromNs, toNs }) => !stalls.some((stall) => stall.fromNs <= toNs && stall.toNs >= fromNs),
@@ -211,11 +217,12 @@ function checkOutages(
   const worst = blamed ?? times[0];
   const goneMs = worst === undefined ? 0 : lengthMs(worst);
   const stats = { goneMs };
+  const under = worst && goneMs < (worst.toNs - worst.fromNs) / nsPerMs ? " under load" : "";
   const limit = formatLimit(atMostMs);
   const text =
     worst === undefined
       ? "no outage"
-      : `no client was served from ${formatTime(worst.fromNs)} to ${formatTime(worst.toNs)} (${formatMs(goneMs)})`;
+      : `no client was served from ${formatTime(worst.fromNs)} to ${formatTime(worst.toNs)} (${formatMs(goneMs)}${under})`;
   if (blamed !== undefined) {
     const anomaly: Anomaly = {
       kind: "stuck",
@@ -238,8 +245,4 @@ function checkOutages(
     return { verdict: "vacuous", text: short, stats };
   }
   return { verdict: "valid", text: `longest outage ${formatMs(goneMs)} (limit ${limit})`, stats };
-}
-
-function lengthMs({ fromNs, toNs }: Stretch): number {
-  return (toNs - fromNs) / nsPerMs;
 }
