@@ -261,6 +261,10 @@ t.test("the limit does not run during a phase without requests", async (t) => {
   t.same(afterQuiet(...ask(20, 30, ok)).stats?.["recoveriesMs"], []);
   t.same(resultOf([9, phase], ...ask(9, 30, ok)).stats?.["recoveriesMs"], [7100]);
   t.equal(afterQuiet(...ask(20, 20, fails), ...ask(21, 30, ok)).verdict, "valid", "one failure");
+  const fault: Line[] = [[20, { f: "inject", value: { id: "later" } }], ...ask(20, 26, fails)];
+  t.equal(afterQuiet(...fault, ...ask(27, 30, ok)).verdict, "valid", "a later fault");
+  t.equal(afterQuiet(...fault).verdict, "invalid", "it never comes back");
+  t.match(afterQuiet([21, lost], [22, back], ...ask(23, 24, ok)).summary, /; 1 not measured$/);
   t.equal(afterQuiet().verdict, "valid", "the quiet phase is the last");
   t.equal(resultOf([15, lost], [20, phase]).verdict, "valid", "the majority is lost again");
   t.equal(afterQuiet(...ask(20, 26, fails), ...ask(27, 30, ok)).verdict, "invalid", "5 s + 7 s");

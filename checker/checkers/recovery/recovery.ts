@@ -75,13 +75,18 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const verdict = missed > 0 ? "invalid" : stalled > 0 ? "unknown" : "valid";
   const recoveries = plural(checked.length, "recovery", "recoveries");
   const limit = formatLimit(withinMs);
+  const timeAt = (index: number): number => (ops[index] ?? ops.at(-1))?.time ?? 0;
+  const untested = stretches
+    .filter((_, at) => checked[at]?.outcome === "undecided")
+    .filter(({ from, to }) => timeAt(to) - timeAt(from) >= withinMs * nsPerMs).length;
+  const rest = untested === 0 ? "" : `; ${untested} not measured`;
   const summaries = {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
     valid:
       met === 0
-        ? whyVacuous(ops, stretches, withinMs)
-        : `${plural(met, "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})`,
+        ? whyVacuous(ops, checked.length, untested)
+        : `${plural(met, "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})${rest}`,
   };
   return {
     verdict,
@@ -92,14 +97,10 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 }
 
 /** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
-function whyVacuous(ops: readonly Op[], returns: readonly Stretch[], withinMs: number): string {
-  if (returns.length > 0) {
-    const timeAt = (index: number): number => (ops[index] ?? ops.at(-1))?.time ?? 0;
-    const areBrief = returns.every(
-      ({ from, to }) => timeAt(to) - timeAt(from) < withinMs * nsPerMs,
-    );
-    const why = areBrief ? "too briefly" : "the requests were not enough to test the limit";
-    return `not measured: enough nodes reconnected ${times(returns.length)}, but ${why}`;
+function whyVacuous(ops: readonly Op[], returns: number, untested: number): string {
+  if (returns > 0) {
+    const why = untested === 0 ? "too briefly" : "the requests were not enough to test the limit";
+    return `not measured: enough nodes reconnected ${times(returns)}, but ${why}`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
   return wasLost
@@ -185,8 +186,10 @@ function evaluate(
   const servedNs = Math.max(firstNs, ...lasting.map(({ next, toNs }) => (next ? toNs : Infinity)));
   const tookMs = servedNs > endNs ? null : (clock.runTimeOf(servedNs) - since) / nsPerMs;
   if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
-  // Service may have returned at any time while the clock was stopped.
-  if (tookMs !== null && servedNs <= deadlineNs) return { outcome: "undecided", tookMs: null };
+  // Service may have returned at any time while the clock was stopped, and a later fault may have ended it again.
+  const dueNs = clock.runTimeOf(deadlineNs);
+  const isUnclear = servedNs <= deadlineNs || hasInjection(ops, since + withinMs * nsPerMs, dueNs);
+  if (tookMs !== null && isUnclear) return { outcome: "undecided", tookMs: null };
 
   const overdue = lasting.find(
     ({ of, failed }) =>
@@ -204,7 +207,7 @@ function evaluate(
       )
     : overdue?.failed?.request;
   if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
-  if (hasStalled(ops, since, clock.runTimeOf(deadlineNs))) return { outcome: "stalled", tookMs };
+  if (hasStalled(ops, since, dueNs)) return { outcome: "stalled", tookMs };
   const { last, next, text } =
     overdue && !isSilent
       ? silenceOf(overdue, (ns) => clock.runTimeOf(ns))
@@ -231,6 +234,13 @@ function findOfClients(
     if (op.process !== "nemesis" && isWanted(op)) return op;
   }
   return undefined;
+}
+
+function hasInjection(ops: readonly Op[], fromNs: number, toNs: number): boolean {
+  return ops.some(
+    ({ process, f, time }) =>
+      process === "nemesis" && f === "inject" && time > fromNs && time < toNs,
+  );
 }
 
 function hasStalled(ops: readonly Op[], fromNs: number, toNs: number): boolean {

@@ -149,7 +149,8 @@ t.test("a phase without requests is not part of an outage", async (t) => {
   const within = (goneAtMostMs: number, ...more: Call[]) =>
     verdictOf(history([...failures, ...more], phases), { goneAtMostMs });
 
-  t.match(within(5000), /^valid: longest outage 4,000 ms/);
+  t.match(within(5000), /^vacuous: the load lasted only 4,000 ms/);
+  t.match(within(5000, [25_000, 25_005]), /^valid: longest outage 4,000 ms/);
   t.match(within(3000), /^invalid: .* to 19.00 s \(4,000 ms under load\)/, "both sides add up");
   t.match(within(5000, [1000, 18_000, "info"]), /^invalid/, "a client was waiting");
   t.match(within(5000, [9000, 9005, "info"]), /^invalid/, "the phase had a request");

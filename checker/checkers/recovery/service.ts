@@ -239,7 +239,7 @@ function checkOutages(
     return { verdict: "unknown", text: `${text}, but the host had stalled`, stats };
   }
   const ofClients = ops.filter(({ process }) => process !== "nemesis");
-  const spanMs = ((ofClients.at(-1)?.time ?? 0) - (ofClients[0]?.time ?? 0)) / nsPerMs;
+  const spanMs = lengthMs({ fromNs: ofClients[0]?.time ?? 0, toNs: ofClients.at(-1)?.time ?? 0 });
   if (spanMs <= atMostMs) {
     const short = `the load lasted only ${formatMs(spanMs)}, too short to test an outage limit of ${limit}`;
     return { verdict: "vacuous", text: short, stats };
