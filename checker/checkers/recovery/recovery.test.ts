@@ -243,15 +243,16 @@ t.test("a stated topology owes more than the assumed majority", async (t) => {
   t.same(verdicts([], [healed, judge]), ["valid", "invalid"], "the quorums were never lost");
 });
 
+const phase = { f: "phase", value: { name: "next" } };
+const fails = refused("not-leader");
+/** One request in each second from `from` to `to`. */
+const ask = (from: number, to: number, outcome: Partial<Op>, f = "put") =>
+  Array.from({ length: to - from + 1 }, (_, at): Line[] => [
+    [from + at, { ...invoke, f }],
+    [from + at + 0.1, { ...outcome, f }],
+  ]).flat();
+
 t.test("the limit does not run during a phase without requests", async (t) => {
-  const phase = { f: "phase", value: { name: "next" } };
-  const fails = refused("not-leader");
-  /** One request in each second from `from` to `to`. */
-  const ask = (from: number, to: number, outcome: Partial<Op>, f = "put") =>
-    Array.from({ length: to - from + 1 }, (_, at): Line[] => [
-      [from + at, { ...invoke, f }],
-      [from + at + 0.1, { ...outcome, f }],
-    ]).flat();
   const before: Line[] = [...ask(0, 0, ok), [1, lost], [2, back], ...ask(3, 6, fails), [7, phase]];
   const resultOf = (...lines: Line[]) =>
     checker.check(history(...before, ...lines), options, budget);
@@ -272,4 +273,30 @@ t.test("the limit does not run during a phase without requests", async (t) => {
     afterQuiet(...ask(20, 20, ok, "get"), ...ask(21, 29, fails), ...ask(30, 30, ok)).anomalies,
     [{ since: 2e9, observed: "no write was acknowledged from 0.10 s to 30.10 s" }],
   );
+});
+
+t.test("a fault after a quiet phase excuses only the outage that it can explain", async (t) => {
+  const fault = (from: number, to: number): Line[] => [
+    [from, { f: "inject", value: { id: from } }],
+    [to, { f: "healed", value: { id: from } }],
+  ];
+  /** The majority returns at 2 s, and the quiet phase starts then. */
+  const verdictOf = (quietUntil: number, downUntil: number, ...faults: Line[]) => {
+    const lines: Line[] = [...ask(0, 0, ok), [1, lost], [2, back], [2, phase], [quietUntil, phase]];
+    lines.push(...faults, ...ask(quietUntil, downUntil - 1, fails), ...ask(downUntil, 90, ok));
+    return checker.check(history(...lines.sort(([a], [b]) => a - b)), options, budget).verdict;
+  };
+
+  t.equal(verdictOf(20, 80, ...fault(13, 14)), "invalid", "healed during the quiet phase");
+  t.equal(verdictOf(20, 34, ...fault(24, 25)), "valid", "in time after the heal");
+  t.equal(verdictOf(20, 36, ...fault(24, 25)), "invalid", "late after the heal");
+  t.equal(verdictOf(20, 50, ...fault(24, 25), ...fault(33, 45)), "valid", "successive faults");
+  t.equal(verdictOf(20, 50, ...fault(24, 25), ...fault(36, 45)), "invalid", "late between faults");
+  t.equal(verdictOf(20, 50, ...fault(21, 45), ...fault(24, 25)), "valid", "overlapping faults");
+  t.equal(verdictOf(20, 35, ...fault(20, 34), [32, lost], [34, back]), "valid", "majority lost");
+  t.equal(verdictOf(7, 25, ...fault(7, 24)), "valid", "no request before the fault");
+  t.equal(verdictOf(7, 25, ...fault(11, 24)), "invalid", "still down before the fault");
+  t.equal(verdictOf(2.01, 25, ...fault(2.01, 24)), "invalid", "an instant without requests");
+  const stall: Line = [34, { f: "stall", value: { ms: 2000 } }];
+  t.equal(verdictOf(20, 36, ...fault(24, 25), stall), "unknown", "a stall after the heal");
 });

@@ -99,7 +99,7 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 /** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
 function whyVacuous(ops: readonly Op[], returns: number, untested: number): string {
   if (returns > 0) {
-    const why = untested === 0 ? "too briefly" : "the requests were not enough to test the limit";
+    const why = untested === 0 ? "too briefly" : "gaps in the load left the limit untested";
     return `not measured: enough nodes reconnected ${times(returns)}, but ${why}`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
@@ -186,10 +186,12 @@ function evaluate(
   const servedNs = Math.max(firstNs, ...lasting.map(({ next, toNs }) => (next ? toNs : Infinity)));
   const tookMs = servedNs > endNs ? null : (clock.runTimeOf(servedNs) - since) / nsPerMs;
   if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
-  // Service may have returned at any time while the clock was stopped, and a later fault may have ended it again.
-  const dueNs = clock.runTimeOf(deadlineNs);
-  const isUnclear = servedNs <= deadlineNs || hasInjection(ops, since + withinMs * nsPerMs, dueNs);
-  if (tookMs !== null && isUnclear) return { outcome: "undecided", tookMs: null };
+  const staysDown = tookMs === null && stretch.to === ops.length;
+  const dueNs = staysDown
+    ? deadlineNs
+    : deadlineAfterFaults(ops, stretch, withinMs * nsPerMs, clock);
+  const isExcused = tookMs === null ? endNs < dueNs : servedNs <= dueNs;
+  if (isExcused) return { outcome: "undecided", tookMs: null };
 
   const overdue = lasting.find(
     ({ of, failed }) =>
@@ -206,8 +208,8 @@ function evaluate(
         ({ type, time }) => type === "invoke" && clock.at(time) <= deadlineNs,
       )
     : overdue?.failed?.request;
-  if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
-  if (hasStalled(ops, since, dueNs)) return { outcome: "stalled", tookMs };
+  if (request === undefined) return { outcome: "undecided", tookMs };
+  if (hasStalled(ops, since, clock.runTimeOf(dueNs))) return { outcome: "stalled", tookMs };
   const { last, next, text } =
     overdue && !isSilent
       ? silenceOf(overdue, (ns) => clock.runTimeOf(ns))
@@ -236,11 +238,41 @@ function findOfClients(
   return undefined;
 }
 
-function hasInjection(ops: readonly Op[], fromNs: number, toNs: number): boolean {
-  return ops.some(
-    ({ process, f, time }) =>
-      process === "nemesis" && f === "inject" && time > fromNs && time < toNs,
-  );
+/**
+ * The deadline on the load's clock. Service may return unseen while that clock is stopped, and a later fault may end it
+ * again. The limit then restarts when the later faults are healed.
+ */
+function deadlineAfterFaults(
+  ops: readonly Op[],
+  { from, to, startNs }: Stretch,
+  withinNs: number,
+  clock: LoadClock,
+): number {
+  const since = ops[from]?.time ?? 0;
+  const active = new Set<unknown>();
+  let dueNs = startNs + withinNs;
+  let seenNs = since;
+  let mayHaveReturned = false;
+  for (const { process, type, f, time, value } of ops.slice(from, to)) {
+    const nowNs = clock.at(time);
+    if (nowNs >= dueNs) break;
+    if (process !== "nemesis") {
+      if (type !== "invoke") seenNs = time;
+      continue;
+    }
+    const { id, error } = fieldsOf(value);
+    if (f === "inject") {
+      const unseenNs = time - seenNs - (nowNs - clock.at(seenNs));
+      // A phase that ends at once also stops the clock, but it hides no recovery.
+      mayHaveReturned ||= time > since + withinNs || unseenNs >= withinNs / 10;
+      if (!mayHaveReturned) continue;
+      active.add(id);
+      dueNs = Infinity;
+    } else if (f === "healed" && error === undefined && active.delete(id) && active.size === 0) {
+      dueNs = nowNs + withinNs;
+    }
+  }
+  return dueNs;
 }
 
 function hasStalled(ops: readonly Op[], fromNs: number, toNs: number): boolean {

@@ -27,7 +27,7 @@ const patienceMs = 1000;
  *
  * `invalid`: a bound is violated. `unknown`: an outage was too long but the machine stalled during it, or no bound is given.
  * `vacuous`: there is too little data, and that data alone does not violate the bound. A p99 or an error rate of 1 % needs 100
- * operations, and `maxOutage` needs a history longer than the bound.
+ * operations, and `maxOutage` needs a load longer than the bound.
  */
 export const checker: Checker = {
   name: "service",
