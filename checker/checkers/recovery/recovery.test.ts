@@ -276,9 +276,10 @@ t.test("the limit does not run during a phase without requests", async (t) => {
 });
 
 t.test("a fault after a quiet phase excuses only the outage that it can explain", async (t) => {
-  const fault = (from: number, to: number): Line[] => [
+  const fault = (from: number, to: number, ready = to): Line[] => [
     [from, { f: "inject", value: { id: from } }],
     [to, { f: "healed", value: { id: from } }],
+    [ready, { f: "judge", value: { id: from, healed: true } }],
   ];
   /** The majority returns at 2 s, and the quiet phase starts then. */
   const verdictOf = (quietUntil: number, downUntil: number, ...faults: Line[]) => {
@@ -297,6 +298,21 @@ t.test("a fault after a quiet phase excuses only the outage that it can explain"
   t.equal(verdictOf(7, 25, ...fault(7, 24)), "valid", "no request before the fault");
   t.equal(verdictOf(7, 25, ...fault(11, 24)), "invalid", "still down before the fault");
   t.equal(verdictOf(2.01, 25, ...fault(2.01, 24)), "invalid", "an instant without requests");
+  t.equal(verdictOf(20, 36, ...fault(20, 22, 35)), "valid", "a slow restart");
+  t.equal(verdictOf(4, 60, ...fault(3.2, 3.3), ...fault(11, 60)), "invalid", "seen down between");
   const stall: Line = [34, { f: "stall", value: { ms: 2000 } }];
   t.equal(verdictOf(20, 36, ...fault(24, 25), stall), "unknown", "a stall after the heal");
+
+  const anomaliesOf = (...requests: Line[]) => {
+    const lines: Line[] = [[1, lost], [2, back], [2, phase], [20, phase], ...fault(20, 35)];
+    lines.push(...requests, ...ask(50, 50, ok));
+    return checker.check(history(...lines.sort(([a], [b]) => a - b)), options, budget).anomalies;
+  };
+  t.same(anomaliesOf(...ask(20, 34, fails)), [], "no request after the heal");
+  t.same(
+    anomaliesOf(...ask(20, 32, fails), ...ask(33, 33, ok), ...ask(34, 49, fails)),
+    [],
+    "back during the fault",
+  );
+  t.match(anomaliesOf(...ask(20, 49, fails)), [{ expected: "after a fault ended at 35.00 s" }]);
 });

@@ -1,4 +1,3 @@
-import { fieldsOf } from "../../base/json.ts";
 import { formatLimit, formatMs, plural, times } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
@@ -9,21 +8,9 @@ import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
 import { LoadClock } from "../evidence/load-clock.ts";
+import { afterLaterFaults, findStretches, type Stretch } from "./stretches.ts";
 
 const nsPerMs = 1_000_000;
-
-/** Ops `from` (included) to `to` (excluded): the system owed service again. Times are those of the `LoadClock`. */
-type Stretch = {
-  readonly from: number;
-  to: number;
-  readonly startNs: number;
-  /** When that ended, or the history did. */
-  endNs: number;
-  /** Until when no fault was active. */
-  healthyUntilNs: number;
-  /** Whether the system has roles, shards or `needs`. */
-  readonly hasGroups: boolean;
-};
 
 type Outcome = "met" | "missed" | "stalled" | "undecided";
 type IsReadOnly = (op: Op) => boolean;
@@ -64,7 +51,8 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const load = clock.retime(ops);
   const stretches = findStretches(load);
   const outages = stretches.length === 0 ? [] : new Outages(isReadOnly, withinMs / 2).read(load);
-  const checked = stretches.map((stretch) => evaluate(ops, stretch, withinMs, { clock, outages }));
+  const evidence = { clock, outages, stretches };
+  const checked = stretches.map((stretch) => evaluate(ops, stretch, withinMs, evidence));
   const count = (outcome: Outcome): number =>
     checked.filter((stretch) => stretch.outcome === outcome).length;
   const recoveriesMs = checked.flatMap(({ tookMs }) => tookMs ?? []);
@@ -108,67 +96,51 @@ function whyVacuous(ops: readonly Op[], returns: number, untested: number): stri
     : "not needed: enough nodes were always connected";
 }
 
-function findStretches(ops: readonly Op[]): Stretch[] {
-  const stretches: Stretch[] = [];
-  const active = new Set<unknown>();
-  let hasQuorums = true;
-  let hasGroups = false;
-  let healedIndex = 0;
-  /** The first lasts until the quorums are lost, and the second until the next fault. */
-  let sinceQuorums: Stretch | undefined;
-  let sinceFaults: Stretch | undefined;
-
-  function begin({ index, time }: Op): Stretch | undefined {
-    const healthyUntilNs = active.size === 0 ? Infinity : time;
-    const endNs = ops.at(-1)?.time ?? time;
-    stretches.push({
-      from: index,
-      to: ops.length,
-      startNs: time,
-      endNs,
-      healthyUntilNs,
-      hasGroups,
-    });
-    return stretches.at(-1);
-  }
-  function end(stretch: Stretch | undefined, { index, time }: Op): void {
-    if (stretch?.to === ops.length) Object.assign(stretch, { to: index, endNs: time });
-  }
-
-  for (const op of ops) {
-    if (op.process !== "nemesis") continue;
-    const { id, groups, error, healed } = fieldsOf(op.value);
-    if (majorityIn(op) === !hasQuorums) {
-      hasQuorums = !hasQuorums;
-      if (hasQuorums) sinceQuorums = begin(op);
-      else end(sinceQuorums, op);
-    } else if (op.f === "inject") {
-      active.add(id);
-      hasGroups ||= groups !== undefined;
-      end(sinceFaults, op);
-      if (sinceQuorums?.healthyUntilNs === Infinity) sinceQuorums.healthyUntilNs = op.time;
-    } else if (op.f === "healed" && error === undefined) {
-      active.delete(id);
-      healedIndex = op.index;
-    } else if (op.f === "judge" && healed === true && hasGroups && hasQuorums) {
-      const isCovered = (stretches.at(-1)?.from ?? 0) > healedIndex;
-      if (active.size === 0 && !isCovered) sinceFaults = begin(op);
-    }
-  }
-  return stretches;
-}
-
 type Evaluation = {
   readonly outcome: Outcome;
   readonly tookMs: number | null;
   readonly anomaly?: Anomaly;
 };
 
+type Evidence = {
+  readonly clock: LoadClock;
+  readonly outages: readonly Outage[];
+  readonly stretches: readonly Stretch[];
+};
+
+const unmeasured: Evaluation = { outcome: "undecided", tookMs: null };
+
+/** A late recovery gets a second limit if a quiet phase may have hidden a timely one. */
 function evaluate(
   ops: readonly Op[],
   stretch: Stretch,
   withinMs: number,
-  { clock, outages }: { readonly clock: LoadClock; readonly outages: readonly Outage[] },
+  evidence: Evidence,
+): Evaluation {
+  const first = measure(ops, stretch, withinMs, evidence);
+  const staysDown = first.tookMs === null && stretch.to === ops.length;
+  if (!isLate(first) || staysDown) return first;
+  const rest = afterLaterFaults(ops, stretch, withinMs * nsPerMs, evidence.clock);
+  if (rest === stretch) return first;
+  if (rest === undefined) return unmeasured;
+
+  const skippedNs = (ops[rest.from]?.time ?? 0) - (ops[stretch.from]?.time ?? 0);
+  const hadReturned = first.tookMs !== null && first.tookMs * nsPerMs <= skippedNs;
+  const isCovered = evidence.stretches.some(({ from }) => from === rest.from);
+  if (hadReturned || isCovered) return unmeasured;
+  const second = measure(ops, rest, withinMs, evidence);
+  return isLate(second) ? second : unmeasured;
+}
+
+function isLate({ outcome }: Evaluation): boolean {
+  return outcome === "missed" || outcome === "stalled";
+}
+
+function measure(
+  ops: readonly Op[],
+  stretch: Stretch,
+  withinMs: number,
+  { clock, outages }: Evidence,
 ): Evaluation {
   const { startNs, endNs } = stretch;
   const since = ops[stretch.from]?.time ?? 0;
@@ -186,12 +158,8 @@ function evaluate(
   const servedNs = Math.max(firstNs, ...lasting.map(({ next, toNs }) => (next ? toNs : Infinity)));
   const tookMs = servedNs > endNs ? null : (clock.runTimeOf(servedNs) - since) / nsPerMs;
   if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
-  const staysDown = tookMs === null && stretch.to === ops.length;
-  const dueNs = staysDown
-    ? deadlineNs
-    : deadlineAfterFaults(ops, stretch, withinMs * nsPerMs, clock);
-  const isExcused = tookMs === null ? endNs < dueNs : servedNs <= dueNs;
-  if (isExcused) return { outcome: "undecided", tookMs: null };
+  // Service may have returned at any time while the clock was stopped.
+  if (tookMs !== null && servedNs <= deadlineNs) return unmeasured;
 
   const overdue = lasting.find(
     ({ of, failed }) =>
@@ -208,18 +176,19 @@ function evaluate(
         ({ type, time }) => type === "invoke" && clock.at(time) <= deadlineNs,
       )
     : overdue?.failed?.request;
-  if (request === undefined) return { outcome: "undecided", tookMs };
-  if (hasStalled(ops, since, clock.runTimeOf(dueNs))) return { outcome: "stalled", tookMs };
+  if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
+  if (hasStalled(ops, since, clock.runTimeOf(deadlineNs))) return { outcome: "stalled", tookMs };
   const { last, next, text } =
     overdue && !isSilent
       ? silenceOf(overdue, (ns) => clock.runTimeOf(ns))
       : silenceAt(ops, stretch.from);
+  const event = ops[stretch.from]?.f === "judge" ? "a fault ended" : "enough nodes reconnected";
   const anomaly: Anomaly = {
     kind: "stuck",
     since,
     operation: request.index,
     related: [last, next].flatMap((operation) => operation?.index ?? []),
-    expected: `service within ${formatLimit(withinMs)} after enough nodes reconnected at ${formatTime(since)}`,
+    expected: `service within ${formatLimit(withinMs)} after ${event} at ${formatTime(since)}`,
     observed: text,
     detail: { kind: "silence" },
   };
@@ -236,43 +205,6 @@ function findOfClients(
     if (op.process !== "nemesis" && isWanted(op)) return op;
   }
   return undefined;
-}
-
-/**
- * The deadline on the load's clock. Service may return unseen while that clock is stopped, and a later fault may end it
- * again. The limit then restarts when the later faults are healed.
- */
-function deadlineAfterFaults(
-  ops: readonly Op[],
-  { from, to, startNs }: Stretch,
-  withinNs: number,
-  clock: LoadClock,
-): number {
-  const since = ops[from]?.time ?? 0;
-  const active = new Set<unknown>();
-  let dueNs = startNs + withinNs;
-  let seenNs = since;
-  let mayHaveReturned = false;
-  for (const { process, type, f, time, value } of ops.slice(from, to)) {
-    const nowNs = clock.at(time);
-    if (nowNs >= dueNs) break;
-    if (process !== "nemesis") {
-      if (type !== "invoke") seenNs = time;
-      continue;
-    }
-    const { id, error } = fieldsOf(value);
-    if (f === "inject") {
-      const unseenNs = time - seenNs - (nowNs - clock.at(seenNs));
-      // A phase that ends at once also stops the clock, but it hides no recovery.
-      mayHaveReturned ||= time > since + withinNs || unseenNs >= withinNs / 10;
-      if (!mayHaveReturned) continue;
-      active.add(id);
-      dueNs = Infinity;
-    } else if (f === "healed" && error === undefined && active.delete(id) && active.size === 0) {
-      dueNs = nowNs + withinNs;
-    }
-  }
-  return dueNs;
 }
 
 function hasStalled(ops: readonly Op[], fromNs: number, toNs: number): boolean {
