@@ -263,7 +263,7 @@ t.test("the limit does not run during a phase without requests", async (t) => {
   t.same(resultOf([9, phase], ...ask(9, 30, ok)).stats?.["recoveriesMs"], [7100]);
   t.equal(afterQuiet(...ask(20, 20, fails), ...ask(21, 30, ok)).verdict, "valid", "one failure");
   const fault: Line[] = [[20, { f: "inject", value: { id: "later" } }], ...ask(20, 26, fails)];
-  t.equal(afterQuiet(...fault, ...ask(27, 30, ok)).verdict, "valid", "a later fault");
+  t.equal(afterQuiet(...fault, ...ask(27, 30, ok)).verdict, "vacuous", "a later fault");
   t.equal(afterQuiet(...fault).verdict, "invalid", "it never comes back");
   t.match(afterQuiet([21, lost], [22, back], ...ask(23, 24, ok)).summary, /; 1 not measured$/);
   t.equal(afterQuiet().verdict, "valid", "the quiet phase is the last");
@@ -275,44 +275,62 @@ t.test("the limit does not run during a phase without requests", async (t) => {
   );
 });
 
-t.test("a fault after a quiet phase excuses only the outage that it can explain", async (t) => {
-  const fault = (from: number, to: number, ready = to): Line[] => [
-    [from, { f: "inject", value: { id: from } }],
-    [to, { f: "healed", value: { id: from } }],
-    [ready, { f: "judge", value: { id: from, healed: true } }],
-  ];
-  /** The majority returns at 2 s, and the quiet phase starts then. */
-  const verdictOf = (quietUntil: number, downUntil: number, ...faults: Line[]) => {
-    const lines: Line[] = [...ask(0, 0, ok), [1, lost], [2, back], [2, phase], [quietUntil, phase]];
-    lines.push(...faults, ...ask(quietUntil, downUntil - 1, fails), ...ask(downUntil, 90, ok));
-    return checker.check(history(...lines.sort(([a], [b]) => a - b)), options, budget).verdict;
-  };
+t.test(
+  "a long outage that a fault after a quiet phase can explain is neither an anomaly nor a pass",
+  async (t) => {
+    const fault = (from: number, to: number, ready = to): Line[] => [
+      [from, { f: "inject", value: { id: from } }],
+      [to, { f: "healed", value: { id: from } }],
+      [ready, { f: "judge", value: { id: from, healed: true } }],
+    ];
+    /** The majority returns at 2 s, and the quiet phase starts then. */
+    const verdictOf = (quietUntil: number, downUntil: number, ...faults: Line[]) => {
+      const lines: Line[] = [
+        ...ask(0, 0, ok),
+        [1, lost],
+        [2, back],
+        [2, phase],
+        [quietUntil, phase],
+      ];
+      lines.push(...faults, ...ask(quietUntil, downUntil - 1, fails), ...ask(downUntil, 90, ok));
+      return checker.check(history(...lines.sort(([a], [b]) => a - b)), options, budget).verdict;
+    };
 
-  t.equal(verdictOf(20, 80, ...fault(13, 14)), "invalid", "healed during the quiet phase");
-  t.equal(verdictOf(20, 34, ...fault(24, 25)), "valid", "in time after the heal");
-  t.equal(verdictOf(20, 36, ...fault(24, 25)), "invalid", "late after the heal");
-  t.equal(verdictOf(20, 50, ...fault(24, 25), ...fault(33, 45)), "valid", "successive faults");
-  t.equal(verdictOf(20, 50, ...fault(24, 25), ...fault(36, 45)), "invalid", "late between faults");
-  t.equal(verdictOf(20, 50, ...fault(21, 45), ...fault(24, 25)), "valid", "overlapping faults");
-  t.equal(verdictOf(20, 35, ...fault(20, 34), [32, lost], [34, back]), "valid", "majority lost");
-  t.equal(verdictOf(7, 25, ...fault(7, 24)), "valid", "no request before the fault");
-  t.equal(verdictOf(7, 25, ...fault(11, 24)), "invalid", "still down before the fault");
-  t.equal(verdictOf(2.01, 25, ...fault(2.01, 24)), "invalid", "an instant without requests");
-  t.equal(verdictOf(20, 36, ...fault(20, 22, 35)), "valid", "a slow restart");
-  t.equal(verdictOf(4, 60, ...fault(3.2, 3.3), ...fault(11, 60)), "invalid", "seen down between");
-  const stall: Line = [34, { f: "stall", value: { ms: 2000 } }];
-  t.equal(verdictOf(20, 36, ...fault(24, 25), stall), "unknown", "a stall after the heal");
+    t.equal(verdictOf(20, 80, ...fault(13, 14)), "invalid", "healed during the quiet phase");
+    t.equal(verdictOf(20, 34, ...fault(24, 25)), "vacuous", "in time after the heal");
+    t.equal(verdictOf(20, 36, ...fault(24, 25)), "invalid", "late after the heal");
+    t.equal(verdictOf(20, 50, ...fault(24, 25), ...fault(33, 45)), "vacuous", "successive faults");
+    t.equal(
+      verdictOf(20, 50, ...fault(24, 25), ...fault(36, 45)),
+      "invalid",
+      "late between faults",
+    );
+    t.equal(verdictOf(20, 50, ...fault(21, 45), ...fault(24, 25)), "vacuous", "overlapping faults");
+    t.equal(
+      verdictOf(20, 35, ...fault(20, 34), [32, lost], [34, back]),
+      "vacuous",
+      "majority lost",
+    );
+    t.equal(verdictOf(7, 25, ...fault(7, 24)), "vacuous", "no request before the fault");
+    t.equal(verdictOf(7, 25, ...fault(11, 24)), "invalid", "still down before the fault");
+    t.equal(verdictOf(2.01, 25, ...fault(2.01, 24)), "invalid", "an instant without requests");
+    t.equal(verdictOf(20, 36, ...fault(20, 22, 35)), "vacuous", "a slow restart");
+    t.equal(verdictOf(4, 60, ...fault(3.2, 3.3), ...fault(11, 60)), "invalid", "seen down between");
+    t.equal(verdictOf(20, 29, ...fault(20, 28)), "valid", "within the first limit");
+    const stall: Line = [34, { f: "stall", value: { ms: 2000 } }];
+    t.equal(verdictOf(20, 36, ...fault(24, 25), stall), "unknown", "a stall after the heal");
 
-  const anomaliesOf = (...requests: Line[]) => {
-    const lines: Line[] = [[1, lost], [2, back], [2, phase], [20, phase], ...fault(20, 35)];
-    lines.push(...requests, ...ask(50, 50, ok));
-    return checker.check(history(...lines.sort(([a], [b]) => a - b)), options, budget).anomalies;
-  };
-  t.same(anomaliesOf(...ask(20, 34, fails)), [], "no request after the heal");
-  t.same(
-    anomaliesOf(...ask(20, 32, fails), ...ask(33, 33, ok), ...ask(34, 49, fails)),
-    [],
-    "back during the fault",
-  );
-  t.match(anomaliesOf(...ask(20, 49, fails)), [{ expected: "after a fault ended at 35.00 s" }]);
-});
+    const anomaliesOf = (...requests: Line[]) => {
+      const lines: Line[] = [[1, lost], [2, back], [2, phase], [20, phase], ...fault(20, 35)];
+      lines.push(...requests, ...ask(50, 50, ok));
+      return checker.check(history(...lines.sort(([a], [b]) => a - b)), options, budget).anomalies;
+    };
+    t.same(anomaliesOf(...ask(20, 34, fails)), [], "no request after the heal");
+    t.same(
+      anomaliesOf(...ask(20, 32, fails), ...ask(33, 33, ok), ...ask(34, 49, fails)),
+      [],
+      "back during the fault",
+    );
+    t.match(anomaliesOf(...ask(20, 49, fails)), [{ expected: "after a fault ended at 35.00 s" }]);
+  },
+);

@@ -12,7 +12,8 @@ import { afterLaterFaults, findStretches, type Stretch } from "./stretches.ts";
 
 const nsPerMs = 1_000_000;
 
-type Outcome = "met" | "missed" | "stalled" | "undecided";
+/** `masked`: the limit was exceeded, but a later fault may be the cause. */
+type Outcome = "met" | "missed" | "stalled" | "masked" | "undecided";
 type IsReadOnly = (op: Op) => boolean;
 
 /**
@@ -59,8 +60,10 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const slowestMs = recoveriesMs.reduce((top, ms) => (ms > withinMs ? top : Math.max(top, ms)), 0);
 
   const [met, missed] = [count("met"), count("missed")];
-  const [stalled, undecided] = [count("stalled"), count("undecided")];
-  const verdict = missed > 0 ? "invalid" : stalled > 0 ? "unknown" : "valid";
+  const [stalled, masked] = [count("stalled"), count("masked")];
+  const undecided = count("undecided") + masked;
+  const verdict =
+    missed > 0 ? "invalid" : stalled > 0 ? "unknown" : masked > 0 ? "vacuous" : "valid";
   const recoveries = plural(checked.length, "recovery", "recoveries");
   const limit = formatLimit(withinMs);
   const timeAt = (index: number): number => (ops[index] ?? ops.at(-1))?.time ?? 0;
@@ -71,9 +74,12 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const summaries = {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
+    vacuous:
+      `${masked} of ${recoveries} took longer than ${limit}, or ended unseen in a phase without requests before another fault. ` +
+      `Send requests for ${limit} before the next fault`,
     valid:
       met === 0
-        ? whyVacuous(ops, checked.length, untested)
+        ? whyNoneMet(ops, checked.length, untested)
         : `${plural(met, "recovery", "recoveries")}, slowest ${formatMs(slowestMs)} (limit ${limit})${rest}`,
   };
   return {
@@ -85,7 +91,7 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 }
 
 /** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
-function whyVacuous(ops: readonly Op[], returns: number, untested: number): string {
+function whyNoneMet(ops: readonly Op[], returns: number, untested: number): string {
   if (returns > 0) {
     const why = untested === 0 ? "too briefly" : "gaps in the load left the limit untested";
     return `not measured: enough nodes reconnected ${times(returns)}, but ${why}`;
@@ -108,9 +114,7 @@ type Evidence = {
   readonly stretches: readonly Stretch[];
 };
 
-const unmeasured: Evaluation = { outcome: "undecided", tookMs: null };
-
-/** A late recovery gets a second limit if a quiet phase may have hidden a timely one. */
+/** If a quiet phase may have hidden a timely recovery, a late one is an anomaly only if it also misses a second limit. */
 function evaluate(
   ops: readonly Op[],
   stretch: Stretch,
@@ -122,14 +126,15 @@ function evaluate(
   if (!isLate(first) || staysDown) return first;
   const rest = afterLaterFaults(ops, stretch, withinMs * nsPerMs, evidence.clock);
   if (rest === stretch) return first;
-  if (rest === undefined) return unmeasured;
+  const masked: Evaluation = { outcome: "masked", tookMs: null };
+  if (rest === undefined) return masked;
 
   const skippedNs = (ops[rest.from]?.time ?? 0) - (ops[stretch.from]?.time ?? 0);
   const hadReturned = first.tookMs !== null && first.tookMs * nsPerMs <= skippedNs;
   const isCovered = evidence.stretches.some(({ from }) => from === rest.from);
-  if (hadReturned || isCovered) return unmeasured;
+  if (hadReturned || isCovered) return masked;
   const second = measure(ops, rest, withinMs, evidence);
-  return isLate(second) ? second : unmeasured;
+  return isLate(second) ? second : masked;
 }
 
 function isLate({ outcome }: Evaluation): boolean {
@@ -159,7 +164,7 @@ function measure(
   const tookMs = servedNs > endNs ? null : (clock.runTimeOf(servedNs) - since) / nsPerMs;
   if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
   // Service may have returned at any time while the clock was stopped.
-  if (tookMs !== null && servedNs <= deadlineNs) return unmeasured;
+  if (tookMs !== null && servedNs <= deadlineNs) return { outcome: "undecided", tookMs: null };
 
   const overdue = lasting.find(
     ({ of, failed }) =>
