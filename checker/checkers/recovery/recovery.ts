@@ -40,6 +40,7 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
     },
   },
   required: [],
+  advice: "Send requests for the length of the limit before the next fault starts",
   needsLiveness: true,
   onlyCounts: true,
   check: (ops, options) => check(ops, options, isReadOnly),
@@ -74,9 +75,7 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const summaries = {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
-    vacuous:
-      `${masked} of ${recoveries} took longer than ${limit}, or ended unseen in a phase without requests before another fault. ` +
-      `Send requests for ${limit} before the next fault`,
+    vacuous: `${masked} of ${recoveries} took longer than ${limit}, or ended unseen in a phase without requests before another fault`,
     valid:
       met === 0
         ? whyNoneMet(ops, checked.length, untested)
