@@ -317,6 +317,8 @@ t.test(
     t.equal(verdictOf(20, 36, ...fault(20, 22, 35)), "vacuous", "a slow restart");
     t.equal(verdictOf(4, 60, ...fault(3.2, 3.3), ...fault(11, 60)), "invalid", "seen down between");
     t.equal(verdictOf(20, 29, ...fault(20, 28)), "valid", "within the first limit");
+    const read = ask(20.5, 20.5, ok, "get");
+    t.equal(verdictOf(20, 80, ...read, ...fault(24, 25)), "vacuous", "only reads return");
     const stall: Line = [34, { f: "stall", value: { ms: 2000 } }];
     t.equal(verdictOf(20, 36, ...fault(24, 25), stall), "unknown", "a stall after the heal");
 

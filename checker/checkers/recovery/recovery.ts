@@ -8,7 +8,7 @@ import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
 import { LoadClock } from "../evidence/load-clock.ts";
-import { afterLaterFaults, findStretches, type Stretch } from "./stretches.ts";
+import { afterLaterFaults, findStretches, type OwedStretch } from "./stretches.ts";
 
 const nsPerMs = 1_000_000;
 
@@ -22,7 +22,8 @@ type IsReadOnly = (op: Op) => boolean;
  * The nemesis line `quorum` with `{"majority": boolean}` reports whether there are quorums (initially true). `stall`
  * with `{"ms": n}` ends a period in which the machine stalled or had no CPU for a node. A bound that was missed while the
  * machine stalled for more than 500 ms gives `unknown`. A period with quorums is ignored if it ended before the bound or if
- * no client sent a request during it. Phases without requests do not count towards the bound.
+ * no client sent a request during it. Phases without requests do not count towards the bound. If one may have hidden a timely
+ * recovery before another fault, a missed bound gives `vacuous`.
  *
  * If `inject` lines list `groups`, each shard owes reads and writes, and the bound also applies whenever the last fault ends.
  * Otherwise the majority is only an assumption, so the system owes some response under faults, and writes without faults.
@@ -92,7 +93,8 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
 /** Explains why no recovery was seen. Faults that leave the quorums need no recovery. */
 function whyNoneMet(ops: readonly Op[], returns: number, untested: number): string {
   if (returns > 0) {
-    const why = untested === 0 ? "too briefly" : "gaps in the load left the limit untested";
+    const why =
+      untested === 0 ? "too briefly" : "a later fault or a gap in the load left the limit untested";
     return `not measured: enough nodes reconnected ${times(returns)}, but ${why}`;
   }
   const wasLost = ops.some((op) => majorityIn(op) === false);
@@ -110,13 +112,13 @@ type Evaluation = {
 type Evidence = {
   readonly clock: LoadClock;
   readonly outages: readonly Outage[];
-  readonly stretches: readonly Stretch[];
+  readonly stretches: readonly OwedStretch[];
 };
 
 /** If a quiet phase may have hidden a timely recovery, a late one is an anomaly only if it also misses a second limit. */
 function evaluate(
   ops: readonly Op[],
-  stretch: Stretch,
+  stretch: OwedStretch,
   withinMs: number,
   evidence: Evidence,
 ): Evaluation {
@@ -142,7 +144,7 @@ function isLate({ outcome }: Evaluation): boolean {
 
 function measure(
   ops: readonly Op[],
-  stretch: Stretch,
+  stretch: OwedStretch,
   withinMs: number,
   { clock, outages }: Evidence,
 ): Evaluation {
@@ -165,13 +167,13 @@ function measure(
   // Service may have returned at any time while the clock was stopped.
   if (tookMs !== null && servedNs <= deadlineNs) return { outcome: "undecided", tookMs: null };
 
-  const overdue = lasting.find(
-    ({ of, failed }) =>
-      (stretch.hasGroups || (of === "writes" && stretch.healthyUntilNs >= deadlineNs)) &&
-      failed !== undefined &&
-      failed.request.time >= halfwayNs &&
-      failed.endNs >= deadlineNs,
+  const failing = lasting.filter(
+    ({ failed }) => failed && failed.request.time >= halfwayNs && failed.endNs >= deadlineNs,
   );
+  const writes = failing.find(({ of }) => of === "writes");
+  const nextFaultNs = ops[stretch.healthyTo]?.time ?? Infinity;
+  const owesWrites = clock.at(nextFaultNs) >= deadlineNs;
+  const overdue = stretch.hasGroups ? failing[0] : owesWrites ? writes : undefined;
   const isSilent = firstNs > deadlineNs;
   const request = isSilent
     ? findOfClients(
@@ -180,7 +182,11 @@ function measure(
         ({ type, time }) => type === "invoke" && clock.at(time) <= deadlineNs,
       )
     : overdue?.failed?.request;
-  if (endNs < deadlineNs || request === undefined) return { outcome: "undecided", tookMs };
+  if (endNs < deadlineNs) return { outcome: "undecided", tookMs };
+  // Without the quiet phase, writes would have been due before the next fault.
+  if (writes && !isSilent && !overdue && nextFaultNs >= since + withinMs * nsPerMs)
+    return { outcome: "masked", tookMs: null };
+  if (request === undefined) return { outcome: "undecided", tookMs };
   if (hasStalled(ops, since, clock.runTimeOf(deadlineNs))) return { outcome: "stalled", tookMs };
   const { last, next, text } =
     overdue && !isSilent
@@ -201,7 +207,7 @@ function measure(
 
 function findOfClients(
   ops: readonly Op[],
-  { from, to }: Stretch,
+  { from, to }: OwedStretch,
   isWanted: (op: Op) => boolean,
 ): Op | undefined {
   for (let at = from; at < to; at++) {

@@ -4,42 +4,42 @@ import { majorityIn } from "../evidence/excuses.ts";
 import type { LoadClock } from "../evidence/load-clock.ts";
 
 /** Ops `from` (included) to `to` (excluded): the system owed service again. Times are those of the `LoadClock`. */
-export type Stretch = {
+export type OwedStretch = {
   readonly from: number;
   to: number;
   readonly startNs: number;
   /** When that ended, or the history did. */
   endNs: number;
-  /** Until when no fault was active. */
-  healthyUntilNs: number;
+  /** The first op at which a fault was active. */
+  healthyTo: number;
   /** Whether the system has roles, shards or `needs`. */
   readonly hasGroups: boolean;
 };
 
-export function findStretches(ops: readonly Op[]): Stretch[] {
-  const stretches: Stretch[] = [];
+export function findStretches(ops: readonly Op[]): OwedStretch[] {
+  const stretches: OwedStretch[] = [];
   const active = new Set<unknown>();
   let hasQuorums = true;
   let hasGroups = false;
   let healedIndex = 0;
   /** The first lasts until the quorums are lost, and the second until the next fault. */
-  let sinceQuorums: Stretch | undefined;
-  let sinceFaults: Stretch | undefined;
+  let sinceQuorums: OwedStretch | undefined;
+  let sinceFaults: OwedStretch | undefined;
 
-  function begin({ index, time }: Op): Stretch | undefined {
-    const healthyUntilNs = active.size === 0 ? Infinity : time;
+  function begin({ index, time }: Op): OwedStretch | undefined {
+    const healthyTo = active.size === 0 ? ops.length : index;
     const endNs = ops.at(-1)?.time ?? time;
     stretches.push({
       from: index,
       to: ops.length,
       startNs: time,
       endNs,
-      healthyUntilNs,
+      healthyTo,
       hasGroups,
     });
     return stretches.at(-1);
   }
-  function end(stretch: Stretch | undefined, { index, time }: Op): void {
+  function end(stretch: OwedStretch | undefined, { index, time }: Op): void {
     if (stretch?.to === ops.length) Object.assign(stretch, { to: index, endNs: time });
   }
 
@@ -54,7 +54,7 @@ export function findStretches(ops: readonly Op[]): Stretch[] {
       active.add(id);
       hasGroups ||= groups !== undefined;
       end(sinceFaults, op);
-      if (sinceQuorums?.healthyUntilNs === Infinity) sinceQuorums.healthyUntilNs = op.time;
+      if (sinceQuorums?.healthyTo === ops.length) sinceQuorums.healthyTo = op.index;
     } else if (op.f === "healed" && error === undefined) {
       active.delete(id);
       healedIndex = op.index;
@@ -72,10 +72,10 @@ export function findStretches(ops: readonly Op[]): Stretch[] {
  */
 export function afterLaterFaults(
   ops: readonly Op[],
-  stretch: Stretch,
+  stretch: OwedStretch,
   withinNs: number,
   clock: LoadClock,
-): Stretch | undefined {
+): OwedStretch | undefined {
   const since = ops[stretch.from]?.time ?? 0;
   const active = new Set<unknown>();
   let rest = stretch;
