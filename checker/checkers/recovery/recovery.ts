@@ -8,7 +8,7 @@ import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
 import { LoadClock } from "../evidence/load-clock.ts";
-import { afterLaterFaults, findStretches, type OwedStretch } from "./stretches.ts";
+import { afterLaterFaults, findStretches, type OwedStretch } from "../evidence/owed-stretches.ts";
 
 const nsPerMs = 1_000_000;
 

@@ -1,7 +1,7 @@
 import { fieldsOf } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
-import { majorityIn } from "../evidence/excuses.ts";
-import type { LoadClock } from "../evidence/load-clock.ts";
+import { majorityIn } from "./excuses.ts";
+import type { LoadClock } from "./load-clock.ts";
 
 /** Ops `from` (included) to `to` (excluded): the system owed service again. Times are those of the `LoadClock`. */
 export type OwedStretch = {
