@@ -129,3 +129,28 @@ t.test("a wrong rejection is not blamed on a value that is written later", async
   t.match(anomaly?.reason, /2 must be set/);
   t.notMatch(anomaly?.reason, /51/);
 });
+
+for (const [name, values, repeats] of [
+  ["millions of chains", [1, 2, 3, 4, 5], 2],
+  ["a very long chain", [1, 2], 6_000],
+] as const) {
+  t.test(`register: counting gives up if lost cas operations form ${name}`, async (t) => {
+    const pairs = values.flatMap((from) => values.map((to) => [from, to]));
+    const changes = Array.from({ length: repeats }, () => pairs).flat();
+    const steps = changes.flatMap((pair, client) => lost(client + 1, "cas", pair));
+    const operations = operationsOf(
+      script(
+        ...steps,
+        ...lost(99_999, "write", 2),
+        ...done(0, "write", 0),
+        ...done(0, "read", undefined, 1),
+      ),
+    );
+    const all = toList(
+      operations,
+      Int32Array.from(operations.index.keys()).slice(0, operations.count),
+    );
+    // The history has an order, so any reason would be false.
+    t.equal(register.reason?.(all.slice(-2), all), undefined);
+  });
+}

@@ -25,7 +25,10 @@ type Setters = {
 /** The current value, and how many setters of each kind have been used. */
 type Point = { readonly value: string; readonly used: readonly number[] };
 
-const nodesMax = 20_000;
+/** The limit on points visited and values sought. A few dozen cas operations can form millions of chains. */
+const stepsMax = 40_000;
+/** The limit on the length of one chain, which is followed recursively. */
+const linksMax = 500;
 
 /**
  * Follows every order of a register's core that respects real time until it needs a value that no remaining operation can set.
@@ -37,6 +40,7 @@ export class SupplyOrders {
   readonly #setters: readonly Setters[];
   readonly #lacks: Lack[] = [];
   readonly #seen = new Set<string>();
+  #stepsLeft = stepsMax;
 
   constructor(core: readonly Operation[], relaxed: readonly Operation[], words: Values) {
     this.#core = core;
@@ -60,11 +64,11 @@ export class SupplyOrders {
   /** At least one lack per order; null if some order lacks nothing, or if there are too many. */
   lacks(): readonly Lack[] | null {
     const start = { value: "null", used: this.#setters.map(() => 0) };
-    return this.#visit(this.#core, start) ? this.#lacks : null;
+    return this.#visit(this.#core, start) && this.#stepsLeft >= 0 ? this.#lacks : null;
   }
 
   #visit(left: readonly Operation[], point: Point): boolean {
-    if (left.length === 0 || this.#seen.size > nodesMax) return false;
+    if (left.length === 0 || --this.#stepsLeft < 0) return false;
     const name = `${left.map(({ index }) => index)} ${point.used} ${point.value}`;
     if (this.#seen.has(name)) return true;
     this.#seen.add(name);
@@ -101,8 +105,10 @@ export class SupplyOrders {
     return ways;
   }
 
-  /** All ways to reach a value. Records any lack. */
-  #reach(target: string, point: Point, end: number): Point[] {
+  /** All ways to reach a value. Records any lack. Both are incomplete once `#stepsLeft` is negative. */
+  #reach(target: string, point: Point, end: number, links = 0): Point[] {
+    if (links > linksMax) this.#stepsLeft = 0;
+    if (--this.#stepsLeft < 0) return [];
     if (point.value === target) return [point];
     const ways: Point[] = [];
     let isAnyLeft = false;
@@ -115,8 +121,8 @@ export class SupplyOrders {
       isAnyLeft = true;
       const used = point.used.map((count, other) => (other === kind ? count + 1 : count));
       const before = { value: point.value, used };
-      const found = from === null ? [before] : this.#reach(from, before, end);
-      ways.push(...found.map((way) => ({ value: target, used: way.used })));
+      const found = from === null ? [before] : this.#reach(from, before, end, links + 1);
+      for (const way of found) ways.push({ value: target, used: way.used });
     }
     if (!isAnyLeft) this.#lacks.push({ value: target, supply, cas: this.#casUsed(target, point) });
     return ways;
