@@ -7,6 +7,7 @@ import { models } from "../../models.ts";
 import { corrupt } from "../../testing/corrupt.ts";
 import { generateHistory } from "../../testing/histories.ts";
 import { createRandom } from "../../testing/random.ts";
+import { done, lost, script } from "../../testing/script.ts";
 import { decide } from "../decide.ts";
 import { verifyWitness } from "../verify-witness.ts";
 import { Probe } from "./probe.ts";
@@ -52,7 +53,7 @@ t.test("a register with few values: each order replays, and each refutation hold
   const shape = { model: "cas-register", operations: 40, clients: 4, keys: 1, lost: 0.15 };
   const values = ["a", "b", "c", "d", "e"];
   const found = new Set<string>();
-  for (let round = 0; round < 60; round++) {
+  for (let round = 0; round < 500; round++) {
     const valid = generateHistory({ ...shape, rotateAfter: Infinity, maybe: 0, values }, random);
     const operations = operationsOf(corrupt(corrupt(valid, random), random));
     const rows = Int32Array.from({ length: operations.count }, (_, row) => row);
@@ -71,4 +72,20 @@ t.test("a register with few values: each order replays, and each refutation hold
     }
   }
   t.same([...found].sort(), ["flaw: null", "no order: invalid"]);
+});
+
+t.test("a dead end is not explored again for each choice of unrelated lost writes", async (t) => {
+  const values = [1, 2, 3, 4, 5, 6];
+  const changes = values.flatMap((from) => values.map((to) => [from, to]));
+  const operations = operationsOf(
+    script(
+      ...changes.flatMap((pair, client) => lost(client + 1, "cas", pair)),
+      ...done(0, "write", 1),
+      ...[2, 3, 4, 7].flatMap((value) => done(0, "read", undefined, value)),
+    ),
+  );
+  const rows = Int32Array.from({ length: operations.count }, (_, row) => row);
+  const probe = new Probe(casRegister, operations, rows, unbounded, Infinity);
+  t.ok(probe.ask([...rows].slice(changes.length)).isInvalid);
+  t.ok(probe.cost < 2_000, `cost ${probe.cost}`);
 });
