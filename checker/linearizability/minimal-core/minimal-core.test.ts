@@ -321,15 +321,3 @@ t.test("rejected puts do not hide a replica that keeps returning an old version"
     ["put ok", "get ok"],
   );
 });
-
-t.test("long histories with few values get small cores with little work", async (t) => {
-  const model = models["cas-register"] as Model;
-  const random = createRandom(101);
-  const shape = { model: model.name, operations: 400, clients: 5, keys: 1, rotateAfter: Infinity };
-  let ops = generateHistory({ ...shape, lost: 0.02, maybe: 0, values: [..."abcde"] }, random);
-  for (let changes = 0; changes < 4; changes++) ops = corrupt(ops, random);
-  let polls = 0;
-  const budget = { ...unbounded, shouldStop: () => ++polls > 1_000 };
-  const [anomaly] = checkLinearizable(model, operationsOf(ops), budget).anomalies;
-  t.match(anomaly, { isMinimal: true, areOthersTimely: true });
-});

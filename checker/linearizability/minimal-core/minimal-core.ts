@@ -36,8 +36,6 @@ const smallerCostMax = 3_000;
 /** The limit for searching the whole partition for a readable core. Later operations may show a clearer conflict. */
 const widerCostMax = 500_000;
 const readableMax = 6;
-/** After this many abandoned probes, hundreds more usually follow and the core stays large. */
-const abandonedMax = 4;
 /** The limit for replacing a core's unacknowledged operations with acknowledged ones. */
 const firmerCostMax = 500_000;
 
@@ -50,10 +48,10 @@ const firmerCostMax = 500_000;
  * returned by then. Acknowledged operations replace rejected and `maybe` ones where possible. `passed` is the number of returns
  * that certainly leave an order.
  *
- * If a core is too large to read or too hard to shrink, a second search starts without the hint, which may be a long way around
- * a plain conflict. If the model allows, it assumes that the other operations were timely, because a late write of a repeated
- * value could restore that value. The last resort, and by far the slowest step, is to search among all operations. If stopped,
- * returns the smallest core found so far, or null.
+ * If a core is too large to read, a second search starts without the hint, which may be a long way around a plain conflict. If
+ * the model allows, it assumes that the other operations were timely, because a late write of a repeated value could restore
+ * that value. The last resort, and by far the slowest step, is to search among all operations. If stopped, returns the smallest
+ * core found so far, or null.
  */
 export function minimalCore(
   model: Model,
@@ -108,29 +106,18 @@ function coreOfHint(
 
 /** `all`: the places that a core may be made of. */
 function finish(probe: Probe, start: number[], all: number[], findOther: () => Core | null): Core {
-  let core = shrinkCore(probe, start, abandonedMax);
-  const isHard = probe.abandoned > abandonedMax;
-  if (isHard) {
-    const other = ifReadable(findOther());
-    if (other !== null) return other;
-    // The probe remembers its answers, so this continues where the first attempt stopped.
-    core = shrinkCore(probe, start);
-  }
+  let core = shrinkCore(probe, start);
   const end = lastReturn(probe, core);
   const universe = all.filter((place) => returnOf(probe, place) <= end);
   const limit = probe.cost + (core.length > readableMax ? smallestCostMax : smallerCostMax);
   core = smallerCore(probe, universe, core, () => probe.isSpent || probe.cost > limit) ?? core;
   if (core.length > readableMax) {
-    const other = isHard ? null : ifReadable(findOther());
-    if (other !== null) return other;
+    const other = findOther();
+    if (other?.isMinimal === true && other.rows.length <= readableMax) return other;
     const end = probe.cost + widerCostMax;
     core = smallerCore(probe, all, core, () => probe.isSpent || probe.cost > end) ?? core;
   }
   return describe(probe, firmerCore(probe, all, core, firmerCostMax));
-}
-
-function ifReadable(core: Core | null): Core | null {
-  return core?.isMinimal === true && core.rows.length <= readableMax ? core : null;
 }
 
 /** The places of the operations that relaxing would change, sorted by return. */

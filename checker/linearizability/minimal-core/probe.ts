@@ -34,8 +34,6 @@ export class Probe {
   readonly model: Model;
   readonly relaxation: Relaxation;
   cost = 0;
-  /** The number of probes that exceeded their own limit. */
-  abandoned = 0;
   /** The smallest probed set of places that has no order. */
   smallest: readonly number[] | null = null;
   readonly #budget: Budget;
@@ -83,7 +81,6 @@ export class Probe {
     }
     const probed = this.#bySupply(kept) ?? this.#decide(this.relaxation.choose(kept));
     this.#known.set(name, probed);
-    if (probed === unproven) this.abandoned++;
     if (!probed.isInvalid) return probed;
     this.#refuted.push(bits);
     if (kept.length < (this.smallest?.length ?? Infinity)) this.smallest = kept;

@@ -10,14 +10,10 @@ export function lastReturn(probe: Probe, places: readonly number[]): number {
 }
 
 /** A minimal core within a prefix or a hint. The last operation to return is in it, or stays if nothing is proven. */
-export function shrinkCore(
-  probe: Probe,
-  start: readonly number[],
-  abandonedMax: number = Infinity,
-): number[] {
+export function shrinkCore(probe: Probe, start: readonly number[]): number[] {
   const end = lastReturn(probe, start);
   const byDistance = [...start].sort((a, b) => returnOf(probe, b) - returnOf(probe, a));
-  const found = explain(probe, [], false, byDistance, abandonedMax).sort((a, b) => a - b);
+  const found = explain(probe, [], false, byDistance).sort((a, b) => a - b);
   if (found.length > 0 && probe.ask(found).isInvalid) return found;
   // Shrinking was cut short. Use the smallest set known to have no order, up to the same return.
   const least = probe.smallest;
@@ -27,23 +23,21 @@ export function shrinkCore(
 
 /**
  * QuickXplain: finds which of `left` are needed for a contradiction with `kept`, preferring earlier entries. Returns all of
- * them once the probe's budget is used up, or more than `abandonedMax` probes were abandoned.
+ * them once the probe's budget is used up.
  */
 export function explain(
   probe: Probe,
   kept: readonly number[],
   hasGrown: boolean,
   left: readonly number[],
-  abandonedMax: number = Infinity,
 ): number[] {
-  if (probe.abandoned > abandonedMax) return [...left];
   if (hasGrown && probe.ask(kept).isInvalid) return [];
   // Even building a probe's input takes linear time, so a large core would overrun the limit by minutes.
   if (left.length <= 1 || probe.isSpent) return [...left];
   const middle = left.length >> 1;
   const near = left.slice(0, middle);
   const far = left.slice(middle);
-  const ofFar = explain(probe, [...kept, ...near], true, far, abandonedMax);
-  const ofNear = explain(probe, [...kept, ...ofFar], ofFar.length > 0, near, abandonedMax);
+  const ofFar = explain(probe, [...kept, ...near], true, far);
+  const ofNear = explain(probe, [...kept, ...ofFar], ofFar.length > 0, near);
   return [...ofNear, ...ofFar];
 }
