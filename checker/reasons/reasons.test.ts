@@ -130,13 +130,30 @@ t.test("a wrong rejection is not blamed on a value that is written later", async
   t.notMatch(anomaly?.reason, /51/);
 });
 
-for (const [name, values, repeats] of [
-  ["millions of chains", [1, 2, 3, 4, 5], 2],
-  ["a very long chain", [1, 2], 6_000],
-] as const) {
+t.test("register: counting explains a lost update after a long chain of cas", async (t) => {
+  const chain = Array.from({ length: 1_500 }, (_, from) => done(0, "cas", [from, from + 1]));
+  const ops = script(
+    ...done(0, "write", 0),
+    ...chain.flat(),
+    [1, "invoke", "cas", [1_500, 1_501]],
+    ...done(0, "cas", [1_500, 1_501]),
+    [1, "ok", "cas"],
+  );
+  const [anomaly] = checker.check(ops, { model: "cas-register" }, unlimited).anomalies;
+  t.match(anomaly?.reason, /1500 must be set twice/);
+});
+
+for (const [name, changes] of Object.entries({
+  "millions of chains": Array.from({ length: 50 }, (_, at) => [
+    1 + (at % 5),
+    1 + Math.floor(at / 10),
+  ]),
+  "a very long chain": Array.from({ length: 20_000 }, (_, at) => [
+    1 + (at % 500),
+    1 + ((at + 1) % 500),
+  ]),
+})) {
   t.test(`register: counting gives up if lost cas operations form ${name}`, async (t) => {
-    const pairs = values.flatMap((from) => values.map((to) => [from, to]));
-    const changes = Array.from({ length: repeats }, () => pairs).flat();
     const steps = changes.flatMap((pair, client) => lost(client + 1, "cas", pair));
     const operations = operationsOf(
       script(

@@ -1,4 +1,4 @@
-import { isSameJson } from "../base/json.ts";
+import { canonicalJson } from "../base/json.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import { failedSetterOf, valuesSetBy } from "../history/failed-calls.ts";
 import type { Operation } from "../history/operation.ts";
@@ -16,14 +16,16 @@ export function nameFailedSetter(
   culprit: Operation,
   others: readonly Operation[],
 ): Anomaly {
+  if ((operations.failed?.count ?? 0) === 0) return anomaly;
   const isPhantom = anomaly.kind === "phantom";
   if (!isPhantom && anomaly.kind !== "stale-read") return anomaly;
+  const written = new Set<string>();
+  for (const other of others) {
+    if (other !== culprit)
+      for (const value of valuesSetBy(other.input)) written.add(canonicalJson(value));
+  }
   for (const value of valuesSeenBy(culprit, isPhantom)) {
-    const isSet = others.some(
-      (other) =>
-        other !== culprit && valuesSetBy(other.input).some((set) => isSameJson(set, value)),
-    );
-    if (isSet === isPhantom) continue;
+    if (written.has(canonicalJson(value)) === isPhantom) continue;
     const failed = failedSetterOf(operations, value, culprit);
     if (failed === null) continue;
     const which = `${failed.f} at index ${failed.index}`;

@@ -1,3 +1,4 @@
+import { groupBy } from "../base/group-by.ts";
 import { canonicalJson } from "../base/json.ts";
 import type { RegisterWords } from "../contracts/explain-register.ts";
 import type { Operation } from "../history/operation.ts";
@@ -25,10 +26,11 @@ type Setters = {
 /** The current value, and how many setters of each kind have been used. */
 type Point = { readonly value: string; readonly used: readonly number[] };
 
-/** The limit on points visited and values sought. A few dozen cas operations can form millions of chains. */
-const stepsMax = 40_000;
+const nodesMax = 20_000;
+/** The limit on array elements read or copied. A few dozen cas operations can form millions of chains. */
+const workMax = 2_000_000;
 /** The limit on the length of one chain, which is followed recursively. */
-const linksMax = 500;
+const linksMax = 2_000;
 
 /**
  * Follows every order of a register's core that respects real time until it needs a value that no remaining operation can set.
@@ -38,9 +40,11 @@ export class SupplyOrders {
   readonly #core: readonly Operation[];
   readonly #words: Values;
   readonly #setters: readonly Setters[];
+  /** Positions in `#setters`. */
+  readonly #kindsByValue: ReadonlyMap<string | undefined, readonly number[]>;
   readonly #lacks: Lack[] = [];
   readonly #seen = new Set<string>();
-  #stepsLeft = stepsMax;
+  #work = 0;
 
   constructor(core: readonly Operation[], relaxed: readonly Operation[], words: Values) {
     this.#core = core;
@@ -59,16 +63,18 @@ export class SupplyOrders {
       kinds.set(name, kind);
     }
     this.#setters = [...kinds.values()];
+    this.#kindsByValue = groupBy([...this.#setters.keys()], (kind) => this.#setters[kind]?.value);
   }
 
   /** At least one lack per order; null if some order lacks nothing, or if there are too many. */
   lacks(): readonly Lack[] | null {
     const start = { value: "null", used: this.#setters.map(() => 0) };
-    return this.#visit(this.#core, start) && this.#stepsLeft >= 0 ? this.#lacks : null;
+    return this.#visit(this.#core, start) && this.#work <= workMax ? this.#lacks : null;
   }
 
   #visit(left: readonly Operation[], point: Point): boolean {
-    if (left.length === 0 || --this.#stepsLeft < 0) return false;
+    this.#work += left.length + point.used.length;
+    if (left.length === 0 || this.#work > workMax || this.#seen.size > nodesMax) return false;
     const name = `${left.map(({ index }) => index)} ${point.used} ${point.value}`;
     if (this.#seen.has(name)) return true;
     this.#seen.add(name);
@@ -105,31 +111,44 @@ export class SupplyOrders {
     return ways;
   }
 
-  /** All ways to reach a value. Records any lack. Both are incomplete once `#stepsLeft` is negative. */
-  #reach(target: string, point: Point, end: number, links = 0): Point[] {
-    if (links > linksMax) this.#stepsLeft = 0;
-    if (--this.#stepsLeft < 0) return [];
-    if (point.value === target) return [point];
+  /** All ways to reach a value. Records any lack. Both are incomplete once `#work` exceeds its limit. */
+  #reach(goal: string, point: Point, end: number): Point[] {
+    if (this.#work > workMax) return [];
     const ways: Point[] = [];
-    let isAnyLeft = false;
-    let supply = 0;
-    for (const [kind, { value, from, calls }] of this.#setters.entries()) {
-      if (value !== target) continue;
-      const inTime = calls.filter((call) => call < end).length;
-      supply += inTime;
-      if ((point.used[kind] ?? 0) >= inTime) continue;
-      isAnyLeft = true;
-      const used = point.used.map((count, other) => (other === kind ? count + 1 : count));
-      const before = { value: point.value, used };
-      const found = from === null ? [before] : this.#reach(from, before, end, links + 1);
-      for (const way of found) ways.push({ value: target, used: way.used });
-    }
-    if (!isAnyLeft) this.#lacks.push({ value: target, supply, cas: this.#casUsed(target, point) });
+    const used = [...point.used];
+    // A write needs no value, so its target is null.
+    const seek = (target: string | null, links: number): void => {
+      if (links > linksMax) this.#work = Infinity;
+      if (this.#work > workMax) return;
+      if (target === null || target === point.value) {
+        this.#work += used.length;
+        ways.push({ value: goal, used: [...used] });
+        return;
+      }
+      let isAnyLeft = false;
+      let supply = 0;
+      for (const kind of this.#kindsByValue.get(target) ?? []) {
+        const { from, calls } = this.#setters[kind] as Setters;
+        this.#work += calls.length;
+        const inTime = calls.filter((call) => call < end).length;
+        supply += inTime;
+        const count = used[kind] ?? 0;
+        if (count >= inTime) continue;
+        isAnyLeft = true;
+        used[kind] = count + 1;
+        seek(from, links + 1);
+        used[kind] = count;
+      }
+      if (isAnyLeft) return;
+      this.#work += used.length;
+      this.#lacks.push({ value: target, supply, cas: this.#casUsed(target, used) });
+    };
+    seek(goal, 0);
     return ways;
   }
 
   /** A cas from the value that was used. */
-  #casUsed(target: string, { used }: Point): string | null {
+  #casUsed(target: string, used: readonly number[]): string | null {
     const kind = this.#setters.find(({ from }, place) => from === target && (used[place] ?? 0) > 0);
     return kind === undefined ? null : `${kind.from} to ${kind.value}`;
   }
