@@ -78,13 +78,7 @@ export function explainInvalid(
     expected,
     observed,
     reason: limit === null ? reason : cutShortText(reason, limit),
-    ...(isShown
-      ? {
-          core: describeCore(model, operations, core, culprit, expected),
-          isMinimal: core.isMinimal,
-        }
-      : {}),
-    ...(isShown && core.areOthersTimely ? { areOthersTimely: true } : {}),
+    ...(isShown ? describeCore(model, operations, core, culprit, expected) : {}),
     ...(orders === null ? {} : { orders }),
   };
   return isStopped ? anomaly : nameFailedSetter(anomaly, operations, culprit, all);
@@ -112,8 +106,7 @@ function cutOff(
     expected: anyAllowed,
     observed: model.describeOperation(culprit),
     reason: cutShortText(reasonByOrders(model, list, null, core), stopped),
-    core: describeCore(model, operations, core, culprit, anyAllowed),
-    isMinimal: core.isMinimal,
+    ...describeCore(model, operations, core, culprit, anyAllowed),
   };
 }
 
@@ -123,8 +116,8 @@ function describeCore(
   core: Core,
   culprit: Operation,
   expected: string,
-): CoreOperation[] {
-  return Array.from(core.rows, (row) => {
+): Pick<Anomaly, "core" | "isMinimal" | "areOthersTimely"> {
+  const described = Array.from(core.rows, (row): CoreOperation => {
     const operation = operationAt(operations, row);
     const { return: end, ...rest } = operation;
     const isCulprit = operation.index === culprit.index;
@@ -137,6 +130,8 @@ function describeCore(
       observed: model.describeOperation(operation),
     });
   });
+  const { isMinimal, areOthersTimely } = core;
+  return { core: described, isMinimal, ...(areOthersTimely ? { areOthersTimely } : {}) };
 }
 
 /** Describes the states that one order of the other operations has during this row. */

@@ -25,7 +25,7 @@ export function reasonByOrders(
   if (ends.length === 0 || ends.length > deadEndsMax || !ends.every(isPlain)) {
     return withoutOrder(model, core, traits);
   }
-  const clauses = ends.map((end) => describe(model, core, end));
+  const clauses = ends.map((end) => describe(model, core, end, traits));
   if (clauses.length === 1) return clauses[0] ?? "";
   return `every order fails at one of these: ${clauses.join("; or ")}`;
 }
@@ -43,7 +43,7 @@ function withoutOrder(model: Model, core: readonly Operation[], traits: Traits):
   return `no order of ${which} respects real time${smaller}, ${whateverElse}`;
 }
 
-function describe(model: Model, core: readonly Operation[], end: DeadEnd): string {
+function describe(model: Model, core: readonly Operation[], end: DeadEnd, traits: Traits): string {
   const operations = end.order.flatMap((index) => core.filter((one) => one.index === index));
   if (end.kind === "twice") {
     const list = operations.map((operation) => operation.index).join(", ");
@@ -56,10 +56,11 @@ function describe(model: Model, core: readonly Operation[], end: DeadEnd): strin
   const last = operations.at(-2);
   const described = (operation: Operation): string =>
     `${name(operation)} (${model.describeOperation(operation)})`;
+  const which = traits.areOthersTimely ? "that could take effect then" : "called by then";
   const where = last === undefined ? "in the initial state" : `after ${described(last)}`;
   return (
     `${next === undefined ? "it" : described(next)} is not possible ${where}: the state is ${end.states[0]}, and ` +
-    "no operation called by then leads to a state that allows it"
+    `no operation ${which} leads to a state that allows it`
   );
 }
 

@@ -8,7 +8,7 @@ import { TupleSet } from "../search/tuple-set.ts";
 type Step = Record<"place" | "call" | "end" | "accepts" | "sets", number> & {
   /** The groups in `#kinds` that set an accepted value. */
   sources: Step[][] | null;
-  /** The value of `#visits` when the search last failed because this relaxed operation was used up. */
+  /** The value of `#visits` when the search last missed this operation, because its group was used up. */
   missedAt: number;
   isKept: boolean;
   isOrdered: boolean;
@@ -37,7 +37,7 @@ export class SupplySearch {
   /** The relaxed operations that are ordered. */
   readonly #used: Step[] = [];
   #visits = 0;
-  /** While a chain is undone: the visit that followed it, or 0 if that visit missed one of the undone links. */
+  /** The visit that just failed, while backtracking may still skip the other chains to it. Otherwise 0. */
   #failedVisit = 0;
   #kept: Step[] = [];
   /** Where the next link of the first chain belongs in the order, which is built from its end. */
@@ -145,6 +145,7 @@ export class SupplySearch {
       const order = this.#supply(setter, due, value, last || sets, later | sets);
       if (order !== null) return order;
       // The dead end missed no link from here on, so any other way to this value would end there too.
+      // After a rejected cas, another setter would leave another value.
       if (!isRejected && setter.missedAt < this.#failedVisit) return null;
     }
     this.#failedVisit = 0;
