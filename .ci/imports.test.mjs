@@ -5,7 +5,9 @@ import t from "tap";
 // What each layer may import, besides itself. The first row that matches a file applies to it.
 // The folders in `cluster` are layers of their own, and `node` stands for Node's modules.
 const testbed = "checker interfaces nemesis workloads reports";
-const cli = `${testbed} node registry run drivers systems checks`;
+const run = `${testbed} node traces custom-code system-files`;
+const simulator = `${testbed} registry run built-in raft node-runtime custom-code`;
+const cli = `${testbed} node registry run campaign diagnose drivers system-files custom-code`;
 const layers = [
   // porcupine-ts is a package of its own. Its core has no files, clocks or threads.
   [/^checker\/(node|fuzz|bench|mutation)\//, "node"],
@@ -16,37 +18,38 @@ const layers = [
   [/^nemesis\//, "checker interfaces"],
   [/^workloads\//, "node checker interfaces nemesis"],
   // The built-in systems do no I/O, because the same code runs on a node and in the simulator.
-  [/^cluster\/raft\/trace-check\//, "node checker interfaces traces"],
-  [/^cluster\/raft\//, "checker interfaces"],
-  [/^cluster\/subjects\//, "checker interfaces raft"],
-  [/^cluster\/node-runtime\//, "node checker interfaces"],
-  [/^cluster\/registry\//, "node checker interfaces nemesis workloads subjects programs"],
-  // Users' programs plug in through the registry and the table of commands.
-  [/^cluster\/programs\/maelstrom\/command\//, `${cli} cli`],
-  [/^cluster\/programs\/maelstrom\//, `${testbed} node run systems simulator`],
-  [/^cluster\/programs\/guests\//, "node checker interfaces"],
-  [/^cluster\/cli\/command-table\b/, "programs"],
+  [/^cluster\/built-in\/raft\/trace-check\//, "node checker interfaces traces"],
+  [/^cluster\/built-in\/node-runtime\//, "node checker interfaces"],
+  [/^cluster\/built-in\/raft\//, "checker interfaces"],
+  [/^cluster\/built-in\//, "checker interfaces raft"],
+  [/^cluster\/registry\//, "node checker interfaces nemesis workloads built-in maelstrom guests"],
+  // Users' programs plug in through the registry and their commands.
+  [/^cluster\/maelstrom\//, `${testbed} node run system-files simulator guests`],
+  [/^cluster\/guests\//, "node checker interfaces"],
+  [/^cluster\/labs\//, "node checker interfaces run guests"],
   // The testbed knows no built-in system and no simulator. The command line passes them in.
   [/^cluster\/drivers\/docker\//, "node checker interfaces registry dockerode"],
   [/^cluster\/drivers\//, "node checker interfaces registry"],
-  [/^cluster\/systems\//, "node checker interfaces workloads"],
-  [/^cluster\/checks\//, "node checker interfaces workloads systems"],
-  [/^cluster\/run\//, `${testbed} node traces checks systems`],
+  [/^cluster\/system-files\//, "node checker interfaces workloads"],
+  [/^cluster\/custom-code\//, "node checker interfaces workloads system-files"],
+  [/^cluster\/run\//, run],
+  [/^cluster\/diagnose\//, `${run} run`],
+  [/^cluster\/campaign\//, `${run} run diagnose`],
   // A simulation touches no file, clock or process.
-  [
-    /^cluster\/simulator\/(world\/|[^/]+$)/,
-    `${testbed} registry run subjects raft node-runtime checks`,
-  ],
-  [/^cluster\/simulator\//, `${testbed} node registry run subjects raft node-runtime checks`],
+  [/^cluster\/simulator\/(world\/|[^/]+$)/, simulator],
+  [/^cluster\/simulator\//, `${simulator} node`],
   [/^cluster\/cli\/(choose-driver|commands\/(sim|scorecard))\b/, `${cli} simulator`],
-  [/^cluster\/(cli|build|programs\/lab)\//, `${cli} cli`],
+  [/^cluster\/cli\/commands\/(lab|maelstrom)\b/, `${cli} labs maelstrom guests`],
+  [/^cluster\/cli\//, cli],
+  [/^cluster\/build\//, `${cli} cli`],
 ];
 
 /** Tests and benchmarks may import anything. */
 const unrestricted = /\.(test|bench)\.ts$|\/testing\/|^cluster\/bench\//;
 
 function layerOf(file) {
-  const [part, folder] = file.split("/");
+  const [part, folder, inner] = file.split("/");
+  if (folder === "built-in" && ["raft", "node-runtime"].includes(inner)) return inner;
   return part === "cluster" ? folder : part;
 }
 
@@ -93,12 +96,13 @@ t.test("finds a forbidden import in every form", async (t) => {
     "checker/models/a.ts": 'import { readFile } from "node:fs";',
     "checker/node/a.ts": 'import type { A } from "../../reports/a.ts";',
     "reports/a.ts": 'export { a } from "../nemesis/a.ts";',
-    "nemesis/a.ts": 'import {\n  a,\n  b,\n} from "../cluster/systems/a.ts";',
-    "cluster/systems/a.ts": 'const a = await import(\n  "../cli/a.ts"\n);',
+    "nemesis/a.ts": 'import {\n  a,\n  b,\n} from "../cluster/system-files/a.ts";',
+    "cluster/system-files/a.ts": 'const a = await import(\n  "../cli/a.ts"\n);',
     "cluster/run/a.ts": 'import "../simulator/a.ts";',
     "cluster/drivers/process/a.ts": 'import Docker from "dockerode";',
     "cluster/simulator/a.ts": 'import { env } from "node:process";',
-    "cluster/cli/a.ts": 'import { a } from "../subjects/a.ts";',
+    "cluster/cli/a.ts": 'import { a } from "../built-in/a.ts";',
+    "cluster/labs/a.ts": 'import { a } from "../cli/a.ts";',
     "cluster/new-layer/a.ts": "",
   };
   for (const [file, source] of Object.entries(cases)) {

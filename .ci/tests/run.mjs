@@ -18,12 +18,12 @@ const isolatedMark = "// Runs in its own process";
 /** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
   // These mostly wait for real nodes.
-  /^cluster\/cli\/(commands\/(run|running-nodes|start|queue)\.|lab\/)/,
+  /^cluster\/(cli\/commands\/(run|running-nodes|start|queue)\.|labs\/)/,
   /^cluster\/cli\//,
   /^checker\/(?!node|mutation)/,
-  /^cluster\/(simulator|raft|subjects|bench)\//,
-  /^cluster\/(systems|checks)\//,
-  /^cluster\/run\//,
+  /^cluster\/(simulator|built-in|bench)\//,
+  /^cluster\/(system-files|custom-code)\//,
+  /^cluster\/(run|campaign|diagnose)\//,
   /^(nemesis|workloads)\//,
   /^cluster\//,
   /^reports\//,

@@ -4,11 +4,11 @@ import { models } from "porcupine-ts";
 import { median } from "../../reports/median.ts";
 import type { Address, NodeName } from "../interfaces/node-env.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { Connections } from "../systems/clients/connections.ts";
-import { fillRequest, parseBody } from "../systems/clients/http-messages.ts";
-import { queryLeader } from "../systems/clients/query-leader.ts";
-import { readSystem } from "../systems/read-system.ts";
-import type { RequestOperation, System } from "../systems/system.ts";
+import { Connections } from "../system-files/clients/connections.ts";
+import { fillRequest, parseBody } from "../system-files/clients/http-messages.ts";
+import { queryLeader } from "../system-files/clients/query-leader.ts";
+import { readSystem } from "../system-files/read-system.ts";
+import type { RequestOperation, System } from "../system-files/system.ts";
 
 const rounds = 11;
 const sliceMs = 1500;

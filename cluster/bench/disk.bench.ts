@@ -3,7 +3,7 @@ import { median } from "../../reports/median.ts";
 import type { Done } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import { untilHealthy } from "../run/lifecycle/await-health.ts";
-import { systemSubject } from "../systems/system-subject.ts";
+import { systemSubject } from "../system-files/system-subject.ts";
 import { bootHealthy } from "../testing/raft-kv-cluster.ts";
 import { compareWrites, readProjectSystem } from "./compare-writes.ts";
 

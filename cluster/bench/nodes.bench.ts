@@ -3,7 +3,7 @@ import { models } from "porcupine-ts";
 import { median } from "../../reports/median.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { readSystem } from "../systems/read-system.ts";
+import { readSystem } from "../system-files/read-system.ts";
 import { bootSystem } from "../testing/boot-system.ts";
 
 // Measures how the time until all nodes respond grows with their number.

@@ -1,4 +1,4 @@
-import { systemSubject } from "../systems/system-subject.ts";
+import { systemSubject } from "../system-files/system-subject.ts";
 import { bootHealthy, bootRaftKv } from "../testing/raft-kv-cluster.ts";
 import { compareWrites, readProjectSystem } from "./compare-writes.ts";
 

@@ -7,7 +7,7 @@ import { formatSchema } from "../../workloads/yaml/aliases.ts";
 import { generatePages } from "../cli/reference/pages.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import { loadRegistries, programSchema } from "../registry/registry.ts";
-import { systemSchema } from "../systems/system-schema.ts";
+import { systemSchema } from "../system-files/system-schema.ts";
 
 // `npm run schemas`: writes the JSON Schemas for editors and the generated parts of the reference pages.
 

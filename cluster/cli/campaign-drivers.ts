@@ -1,8 +1,8 @@
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
-import type { CampaignRunOptions } from "../run/campaign/plan-campaign.ts";
 import { chooseDriver, driverOfHosted, driverOfRunning } from "./choose-driver.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 

@@ -53,17 +53,13 @@ export const commands: readonly CommandEntry[] = [
     call: "lab <folder>",
     description: "test your MIT 6.5840 labs as a real cluster under faults, or with seeds",
     manual: "cluster/docs/labs.md",
-    load: async () => {
-      const { declareLab } = await import("./commands/lab.ts");
-      const { runSeeds } = await import("../programs/lab/seeds-command.ts");
-      return (command) => declareLab(command, runSeeds);
-    },
+    load: async () => (await import("./commands/lab.ts")).declareLab,
   },
   {
     call: "maelstrom <command> [arguments...]",
     description: "test a Maelstrom program, with exact replay for JavaScript and Go",
     manual: "cluster/docs/maelstrom.md",
-    load: async () => (await import("../programs/maelstrom/command/command.ts")).declareMaelstrom,
+    load: async () => (await import("./commands/maelstrom/command.ts")).declareMaelstrom,
   },
   {
     call: "campaign <file>",

@@ -1,8 +1,8 @@
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import { withEnvironment } from "../interfaces/environment.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { learnSecret } from "../systems/archive/redact.ts";
-import { isSecretName } from "../systems/system-secrets.ts";
+import { learnSecret } from "../system-files/archive/redact.ts";
+import { isSecretName } from "../system-files/system-secrets.ts";
 import { reviewRun } from "./review-run.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
@@ -10,7 +10,7 @@ import { visible } from "./terminal/output.ts";
 
 /** The public API of `import ... from "whitewater"`. */
 
-export * from "../checks/api.ts";
+export * from "../custom-code/api.ts";
 export type { RunOutcome } from "./run-outcome.ts";
 
 /** The keys of a workload file. `name` is optional, and paths are relative to the working directory. */

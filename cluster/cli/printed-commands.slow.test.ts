@@ -7,13 +7,13 @@ import { buildFolder } from "../drivers/docker/engine/build-folder.ts";
 import { requireEngine } from "../drivers/docker/engine/engine.ts";
 import { ensureNodeImage } from "../drivers/docker/engine/node-image.ts";
 import { requireDocker } from "../drivers/docker/testing/require-docker.ts";
+import { useWasiGo } from "../guests/wasi/testing/use-wasi-go.ts";
 import { projectRoot } from "../interfaces/project.ts";
-import { useWasiGo } from "../programs/guests/wasi/testing/use-wasi-go.ts";
+import { requireGo } from "../labs/testing/require-go.ts";
+import { useOwnCache } from "../labs/testing/use-own-cache.ts";
+import { writeLab } from "../labs/testing/write-lab.ts";
 import { startCli } from "../testing/cli.ts";
 import { startRedis, withoutRedis } from "../testing/redis-server.ts";
-import { requireGo } from "./lab/testing/require-go.ts";
-import { useOwnCache } from "./lab/testing/use-own-cache.ts";
-import { writeLab } from "./lab/testing/write-lab.ts";
 import {
   garblingStore,
   garblingSystem,
@@ -111,7 +111,7 @@ t.test("a campaign on a worker", { skip: withoutRedis, timeout }, async (t) => {
 });
 
 t.test("a Maelstrom program", { timeout }, async (t) => {
-  const program = readFileSync(join(projectRoot, "cluster/programs/maelstrom/testing/node.mjs"));
+  const program = readFileSync(join(projectRoot, "cluster/maelstrom/testing/node.mjs"));
   const test =
     "whitewater maelstrom test --bin 'my node.mjs' -w echo --node-count 2 --time-limit 1";
   const expected = { ...real, finding: /protocol violation/ };
@@ -148,7 +148,7 @@ t.test("a lab", { ...requireGo, timeout }, async (t) => {
 });
 
 t.test("the tests of a lab", { ...useWasiGo(), timeout }, async (t) => {
-  const course = join(projectRoot, "cluster/programs/lab/testing/course");
+  const course = join(projectRoot, "cluster/labs/seeds/testing/course");
   const line = `cp -r '${course}' 'my lab'; whitewater lab 'my lab' --seeds 1..30 --run Flaky`;
   await follow(t, openDesk(t), line, stale, / --run '\^TestFlaky\$' /);
 });

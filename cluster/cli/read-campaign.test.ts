@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import t, { type Test } from "tap";
+import { getImages } from "../campaign/get-images.ts";
+import { planCell } from "../campaign/plan-campaign.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { loadRegistries } from "../registry/registry.ts";
-import { getImages } from "../run/campaign/get-images.ts";
-import { planCell } from "../run/campaign/plan-campaign.ts";
 import { readCampaign } from "./read-campaign.ts";
 
 // Tests how a campaign handles system files, without Docker.

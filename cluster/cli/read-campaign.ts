@@ -12,9 +12,9 @@ import {
   type WithSystems,
   withSystem,
 } from "../run/prepare/with-system.ts";
-import { defaultWorkload } from "../systems/default-workload.ts";
-import { readAllVariants } from "../systems/read-system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
+import { defaultWorkload } from "../system-files/default-workload.ts";
+import { readAllVariants } from "../system-files/read-system.ts";
+import { systemSubject } from "../system-files/system-subject.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
 
 export type ReadCampaign = {

@@ -8,16 +8,16 @@ import {
   writeReport,
   writeResult,
 } from "../../reports/store/run-folder.ts";
+import { type Failure, openFailure } from "../diagnose/failure.ts";
+import type { Tally } from "../diagnose/rate.ts";
+import { historyDifference } from "../diagnose/repro-exact.ts";
+import { pathOf, storedTrial } from "../diagnose/run-candidate.ts";
+import { withFaults } from "../diagnose/shrink/failing-run.ts";
+import type { Candidate, TrialResult } from "../diagnose/trial.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { projectVersion } from "../interfaces/project.ts";
-import { type Failure, openFailure } from "../run/diagnose/failure.ts";
-import type { Tally } from "../run/diagnose/rate.ts";
-import { historyDifference } from "../run/diagnose/repro-exact.ts";
-import { pathOf, storedTrial } from "../run/diagnose/run-candidate.ts";
-import { withFaults } from "../run/diagnose/shrink/failing-run.ts";
-import type { Candidate, TrialResult } from "../run/diagnose/trial.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
-import { trustRun } from "../systems/archive/trusted-runs.ts";
+import { trustRun } from "../system-files/archive/trusted-runs.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { reviewOnTerminal, trustFlag } from "./review-run.ts";
 import { type Interrupt, type InterruptWords, watchInterrupts } from "./terminal/interrupt.ts";

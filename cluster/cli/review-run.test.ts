@@ -5,8 +5,8 @@ import { fileURLToPath } from "node:url";
 import { execa } from "execa";
 import t from "tap";
 import { loadRegistries } from "../registry/registry.ts";
-import { readSystem } from "../systems/read-system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
+import { readSystem } from "../system-files/read-system.ts";
+import { systemSubject } from "../system-files/system-subject.ts";
 import { runCli } from "../testing/cli.ts";
 import { reviewRun } from "./review-run.ts";
 

@@ -5,10 +5,10 @@ import { throwIfAny } from "../../workloads/yaml/workload-error.ts";
 import { mappingIn } from "../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { isStoredRun } from "../run/prepare/read-stored-run.ts";
-import { findArchivedSystem } from "../systems/archive/archived-system.ts";
-import { describeCode, storedCode } from "../systems/archive/stored-checks.ts";
-import { isTrustedRun, trustRun } from "../systems/archive/trusted-runs.ts";
-import { readExtended } from "../systems/read-system.ts";
+import { findArchivedSystem } from "../system-files/archive/archived-system.ts";
+import { describeCode, storedCode } from "../system-files/archive/stored-checks.ts";
+import { isTrustedRun, trustRun } from "../system-files/archive/trusted-runs.ts";
+import { readExtended } from "../system-files/read-system.ts";
 
 /** Keys that start nothing unless they hold an expression. Every other key is shown, including any added later. */
 const inertKeys: ReadonlySet<string> = new Set(

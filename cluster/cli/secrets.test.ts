@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
+import { rebuildReports } from "../campaign/rebuild-reports.ts";
 import { maskResult } from "../interfaces/mask-data.ts";
 import { addSecret } from "../interfaces/secrets.ts";
-import { rebuildReports } from "../run/campaign/rebuild-reports.ts";
 import { runCli } from "../testing/cli.ts";
 
 /** No escaping changes the marker, and messages abridge a value of this length. */

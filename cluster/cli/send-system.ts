@@ -3,14 +3,14 @@ import { runsFolder } from "../../reports/store/runs-folder.ts";
 import { hasCustomCode } from "../../workloads/fault-files.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import { sendFolder } from "../campaign/queue/folders-in-redis.ts";
+import type { Redis } from "../campaign/queue/open-redis.ts";
+import type { QueuedRun, SentSystem } from "../campaign/queue/queued-run.ts";
 import { containersOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { addSystem, type WithSystems } from "../run/prepare/with-system.ts";
-import { sendFolder } from "../run/queue/folders-in-redis.ts";
-import type { Redis } from "../run/queue/open-redis.ts";
-import type { QueuedRun, SentSystem } from "../run/queue/queued-run.ts";
-import { folderOfAll } from "../systems/archive/copy-system.ts";
-import { readAllVariants } from "../systems/read-system.ts";
+import { folderOfAll } from "../system-files/archive/copy-system.ts";
+import { readAllVariants } from "../system-files/read-system.ts";
 
 /** The size limit of one system's compressed files. */
 const systemMiBMax = 64;

@@ -10,12 +10,12 @@ import {
 import { readRun } from "../../reports/store/run-folder.ts";
 import { viewModel } from "../../reports/view-model.ts";
 import { plural } from "../../reports/wording/describe.ts";
+import type { ShrinkRun } from "../campaign/shrink-findings.ts";
+import { faultSteps } from "../diagnose/bundle/plain-steps.ts";
+import { openFailure } from "../diagnose/failure.ts";
+import { decidedRuns, describeRate, noRuns } from "../diagnose/rate.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { loadRegistries } from "../registry/registry.ts";
-import type { ShrinkRun } from "../run/campaign/shrink-findings.ts";
-import { faultSteps } from "../run/diagnose/bundle/plain-steps.ts";
-import { openFailure } from "../run/diagnose/failure.ts";
-import { decidedRuns, describeRate, noRuns } from "../run/diagnose/rate.ts";
 import { reviewRun } from "./review-run.ts";
 import { shrinkRun } from "./shrink-run.ts";
 

@@ -1,19 +1,19 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t, { type Test } from "tap";
+import { plannedCells, skippedRun } from "../campaign/campaign-records.ts";
+import { withFreshSeeds } from "../campaign/fresh-seeds.ts";
+import { planCell } from "../campaign/plan-campaign.ts";
+import { whyDifferent } from "../campaign/resume-state.ts";
+import { shardOf } from "../campaign/shards.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { allVariants, effectiveVariant, type Variant } from "../interfaces/variants.ts";
 import { loadRegistries } from "../registry/registry.ts";
-import { plannedCells, skippedRun } from "../run/campaign/campaign-records.ts";
-import { withFreshSeeds } from "../run/campaign/fresh-seeds.ts";
-import { planCell } from "../run/campaign/plan-campaign.ts";
-import { whyDifferent } from "../run/campaign/resume-state.ts";
-import { shardOf } from "../run/campaign/shards.ts";
 import { withSystem } from "../run/prepare/with-system.ts";
 import { withVariant } from "../run/prepare/with-variant.ts";
-import { keepSystem, readArchivedSystem } from "../systems/archive/archived-system.ts";
-import { readAllVariants, readSystem } from "../systems/read-system.ts";
+import { keepSystem, readArchivedSystem } from "../system-files/archive/archived-system.ts";
+import { readAllVariants, readSystem } from "../system-files/read-system.ts";
 import { readCampaign } from "./read-campaign.ts";
 import { withSentSystem } from "./send-system.ts";
 

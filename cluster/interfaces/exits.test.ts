@@ -1,5 +1,5 @@
 import t from "tap";
-import { exitsResult } from "../run/verdict/node-exits.ts";
+import { exitsResult } from "../run/verdict/checks/node-exits.ts";
 import { endingOf, processExit } from "./exits.ts";
 
 const byItself = { node: "n3", atNs: 5e9, ending: { code: 1, signal: null } };

@@ -1,2 +1,2 @@
 // Only simulator threads run users' programs, so this is separate from the registry that every command loads.
-export { openHost } from "../programs/maelstrom/host.ts";
+export { openHost } from "../maelstrom/host.ts";

@@ -5,11 +5,11 @@ import { models as workloadModels } from "../../workloads/models.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { ProgramSubject } from "../interfaces/subject.ts";
-import { readProgram } from "../programs/maelstrom/read-program.ts";
+import { readProgram } from "../maelstrom/read-program.ts";
 import { loadFaults } from "./faults.ts";
 import { loadSubjects } from "./subjects.ts";
 
-export { configSchema as programSchema } from "../programs/maelstrom/config.ts";
+export { configSchema as programSchema } from "../maelstrom/config.ts";
 
 /** All registries, with their complete entries. Workloads need only a subset (`workloads/reader/registries.ts`). */
 export type FullRegistries = {

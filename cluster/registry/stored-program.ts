@@ -1,2 +1,2 @@
 // Separate from the registry, so that only `check` of a program's run loads it.
-export { judgeStored } from "../programs/maelstrom/verdict/judge-stored.ts";
+export { judgeStored } from "../maelstrom/verdict/judge-stored.ts";

@@ -1,7 +1,7 @@
 import t from "tap";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
-import type { Raft } from "../raft/core/raft-state.ts";
-import { program, type Rules } from "../subjects/raft-kv/program.ts";
+import type { Raft } from "../built-in/raft/core/raft-state.ts";
+import { program, type Rules } from "../built-in/raft-kv/program.ts";
 import { simulateAndCheck } from "./check-simulated.ts";
 import { createPlan } from "./sim-plan.ts";
 import { registries } from "./testing/shipped-workload.ts";

@@ -12,7 +12,7 @@ import { registries as builtIn } from "./testing/shipped-workload.ts";
 
 /** Counters on n1. The other nodes only report their status, and each group has its own term. */
 const source = `
-import { defineSubject } from "${new URL("../subjects/define-subject.ts", import.meta.url)}";
+import { defineSubject } from "${new URL("../built-in/define-subject.ts", import.meta.url)}";
 
 function start(env) {
   const counts = {};

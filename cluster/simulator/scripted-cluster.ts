@@ -1,6 +1,6 @@
+import { createInvariants, type Invariants } from "../built-in/raft/invariants.ts";
 import type { Done, Link } from "../interfaces/control.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
-import { createInvariants, type Invariants } from "../raft/invariants.ts";
 import type { TraceJudge } from "./observe-nodes.ts";
 import { createWorld, type World, type WorldOptions } from "./world/world.ts";
 

@@ -6,6 +6,8 @@ import type { Burst } from "../../reports/campaign/event-coverage.ts";
 import type { Lives } from "../../reports/nodes/fault-holds.ts";
 import type { Journal } from "../../workloads/clients/recorder.ts";
 import { operationsMax } from "../../workloads/workload.ts";
+import { withShadowDisk } from "../built-in/raft/invariants/shadow-disk.ts";
+import type { Invariants } from "../built-in/raft/invariants.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
 import type { Exit } from "../interfaces/exits.ts";
 import { formatCount } from "../interfaces/format-count.ts";
@@ -14,8 +16,6 @@ import type { ProtocolWatch } from "../interfaces/protocol.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
-import { withShadowDisk } from "../raft/invariants/shadow-disk.ts";
-import type { Invariants } from "../raft/invariants.ts";
 import { awaitHealth } from "../run/lifecycle/await-health.ts";
 import {
   type ClientsAndNemesis,
@@ -23,7 +23,7 @@ import {
   type RunContext,
 } from "../run/lifecycle/clients-and-nemesis.ts";
 import { demandLiveness, healsMajority, livenessTerms } from "../run/lifecycle/demand-liveness.ts";
-import { runPhases } from "../run/lifecycle/run-phases.ts";
+import { runStages } from "../run/lifecycle/run-stages.ts";
 import { topologyOf } from "../run/planning/node-names.ts";
 import type { Load } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";
@@ -239,7 +239,7 @@ function execute(
   alone?.watch(actors.nemesis, env.clock);
   let isDone = false;
   let isOver = false;
-  const phases = runPhases(
+  const phases = runStages(
     {
       actors,
       workload,

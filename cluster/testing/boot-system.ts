@@ -4,8 +4,8 @@ import type { ClientEnv } from "../interfaces/node-env.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { untilHealthy } from "../run/lifecycle/await-health.ts";
-import type { System } from "../systems/system.ts";
-import { systemSubject } from "../systems/system-subject.ts";
+import type { System } from "../system-files/system.ts";
+import { systemSubject } from "../system-files/system-subject.ts";
 
 type Booted = { cluster: Cluster; subject: Subject; env: ClientEnv; down(): Promise<void> };
 

@@ -1,10 +1,10 @@
+import { subject } from "../built-in/raft-kv/subject.ts";
 import { dockerDriver } from "../drivers/docker/docker-driver.ts";
 import type { Capability, Cluster, Link } from "../interfaces/control.ts";
 import { createHostClock } from "../interfaces/host-clock.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import type { Client, Subject } from "../interfaces/subject.ts";
 import { probeStatus, untilHealthy } from "../run/lifecycle/await-health.ts";
-import { subject } from "../subjects/raft-kv/subject.ts";
 
 export type RaftKvCluster = {
   readonly cluster: Cluster;

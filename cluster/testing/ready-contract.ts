@@ -4,7 +4,7 @@ import { models } from "porcupine-ts";
 import type { Test } from "tap";
 import { settled } from "../drivers/docker/testing/boot-echo.ts";
 import type { Cluster, Driver } from "../interfaces/control.ts";
-import { readSystem } from "../systems/read-system.ts";
+import { readSystem } from "../system-files/read-system.ts";
 
 /**
  * Checks that `Control.isReady` follows the current start of a node. `file` describes the gated store with a probe,

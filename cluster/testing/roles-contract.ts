@@ -5,9 +5,9 @@ import type { Test } from "tap";
 import { settled } from "../drivers/docker/testing/boot-echo.ts";
 import type { Driver } from "../interfaces/control.ts";
 import type { StatusProbe } from "../interfaces/subject.ts";
-import { readSystem } from "../systems/read-system.ts";
-import { checkSystem } from "../systems/system-subject.ts";
-import { gatedStore } from "../systems/testing/gated-store.ts";
+import { readSystem } from "../system-files/read-system.ts";
+import { checkSystem } from "../system-files/system-subject.ts";
+import { gatedStore } from "../system-files/testing/gated-store.ts";
 import { bootSystem } from "./boot-system.ts";
 
 /** Checks three roles on a driver: one with a leader, one for the clients, and one without a port. */

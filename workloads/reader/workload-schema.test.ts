@@ -4,7 +4,7 @@ import { Ajv } from "ajv";
 import t from "tap";
 import { projectRoot } from "../../cluster/interfaces/project.ts";
 import { programSchema } from "../../cluster/registry/registry.ts";
-import { systemSchema } from "../../cluster/systems/system-schema.ts";
+import { systemSchema } from "../../cluster/system-files/system-schema.ts";
 import { load, registries } from "../testing/small-workload.ts";
 import { formatSchema } from "../yaml/aliases.ts";
 import { campaignSchema } from "./campaign-schema.ts";

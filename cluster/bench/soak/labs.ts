@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { plantedBugs, writeLab } from "../../cli/lab/testing/write-lab.ts";
+import { plantedBugs, writeLab } from "../../labs/testing/write-lab.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
 
 const runsMax = 3;

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import { plural } from "../../../reports/wording/describe.ts";
+import { type Bisection, bisect } from "../../diagnose/bisect.ts";
+import { decidedRuns, describeRate, noRuns, readRate } from "../../diagnose/rate.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { type Bisection, bisect } from "../../run/diagnose/bisect.ts";
-import { decidedRuns, describeRate, noRuns, readRate } from "../../run/diagnose/rate.ts";
 import {
   addSessionFlags,
   announce,

@@ -8,26 +8,26 @@ import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import type { Campaign } from "../../../workloads/reader/load-campaign.ts";
 import { triesMax } from "../../../workloads/reader/take-canaries.ts";
-import { loadCustomCode } from "../../checks/run-custom-checks.ts";
-import { machineCapacity } from "../../drivers/machine-capacity.ts";
-import { InputError } from "../../interfaces/errors.ts";
-import { hideSecrets } from "../../interfaces/secrets.ts";
-import { loadRegistries } from "../../registry/registry.ts";
-import type { FolderCampaign } from "../../run/campaign/fresh-seeds.ts";
-import { getImages } from "../../run/campaign/get-images.ts";
-import { jobsByMachine } from "../../run/campaign/jobs-by-machine.ts";
-import { openFolder } from "../../run/campaign/open-folder.ts";
+import type { FolderCampaign } from "../../campaign/fresh-seeds.ts";
+import { getImages } from "../../campaign/get-images.ts";
+import { jobsByMachine } from "../../campaign/jobs-by-machine.ts";
+import { fillAddresses } from "../../campaign/notify/fill-addresses.ts";
+import { sendNotifications } from "../../campaign/notify/send-notifications.ts";
+import { openFolder } from "../../campaign/open-folder.ts";
 import {
   type CampaignPlan,
   type CampaignRunOptions,
   planCampaign,
-} from "../../run/campaign/plan-campaign.ts";
-import { lacksReports } from "../../run/campaign/rebuild-reports.ts";
-import { type CampaignEnd, runCampaign } from "../../run/campaign/run-campaign.ts";
-import { shardOf } from "../../run/campaign/shards.ts";
-import type { ShrinkRun } from "../../run/campaign/shrink-findings.ts";
-import { fillAddresses } from "../../run/notify/fill-addresses.ts";
-import { sendNotifications } from "../../run/notify/send-notifications.ts";
+} from "../../campaign/plan-campaign.ts";
+import { lacksReports } from "../../campaign/rebuild-reports.ts";
+import { type CampaignEnd, runCampaign } from "../../campaign/run-campaign.ts";
+import { shardOf } from "../../campaign/shards.ts";
+import type { ShrinkRun } from "../../campaign/shrink-findings.ts";
+import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
+import { machineCapacity } from "../../drivers/machine-capacity.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { hideSecrets } from "../../interfaces/secrets.ts";
+import { loadRegistries } from "../../registry/registry.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
 import type { WithSystems } from "../../run/prepare/with-system.ts";
 import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";

@@ -18,7 +18,7 @@ import t from "tap";
 import { parse } from "yaml";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { readSystem } from "../../systems/read-system.ts";
+import { readSystem } from "../../system-files/read-system.ts";
 import { callCliIn } from "../testing/call-cli.ts";
 import { writeTemplate } from "./init.ts";
 

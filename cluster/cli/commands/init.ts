@@ -8,7 +8,7 @@ import { projectRoot } from "../../interfaces/project.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
-import { installInVenv } from "../../systems/clients/missing-library.ts";
+import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { applicationTemplate } from "../init/application-template.ts";
 import { findNeeds } from "../init/needed-files.ts";
 import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";

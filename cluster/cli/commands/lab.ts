@@ -7,19 +7,18 @@ import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
+import { buildLab, describeLab } from "../../labs/build-lab.ts";
+import { findClerkEnd, stopAtClerkRestart } from "../../labs/clerk-process.ts";
+import { findFlood } from "../../labs/find-flood.ts";
+import { type Course, findCourseFolder, findLabs } from "../../labs/find-labs.ts";
+import { findSnapshots } from "../../labs/find-snapshots.ts";
+import { checkGo } from "../../labs/go-tool.ts";
+import { type Lab, labs } from "../../labs/labs.ts";
+import { findChangedFiles } from "../../labs/replaced-files.ts";
+import { tryLab } from "../../labs/try-lab.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import type { RunRequest } from "../../run/run-request.ts";
-import { buildLab, describeLab } from "../lab/build-lab.ts";
-import { findClerkEnd, stopAtClerkRestart } from "../lab/clerk-process.ts";
-import { findFlood } from "../lab/find-flood.ts";
-import { type Course, findCourseFolder, findLabs } from "../lab/find-labs.ts";
-import { findSnapshots } from "../lab/find-snapshots.ts";
-import { checkGo } from "../lab/go-tool.ts";
-import { type Lab, labs } from "../lab/labs.ts";
-import { findChangedFiles } from "../lab/replaced-files.ts";
-import { addSeedFlags, type SeedFlags, type SeedsRequest } from "../lab/seed-flags.ts";
-import { tryLab } from "../lab/try-lab.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import {
   addOutputFlags,
@@ -28,6 +27,8 @@ import {
   visible,
   visiblePath,
 } from "../terminal/output.ts";
+import { addSeedFlags, type SeedFlags } from "./lab/seed-flags.ts";
+import { runSeeds } from "./lab/seeds-command.ts";
 import { runCommand } from "./run.ts";
 
 type LabFlags = SeedFlags & {
@@ -44,9 +45,7 @@ type LabFlags = SeedFlags & {
   readonly json?: boolean;
 };
 
-type RunSeeds = (request: SeedsRequest) => Promise<number>;
-
-export function declareLab(command: Command, runSeeds: RunSeeds): void {
+export function declareLab(command: Command): void {
   command
     .argument("<folder>", "the lab folder that contains go.mod")
     .option(
@@ -89,13 +88,13 @@ Examples:
   whitewater lab ~/6.5840/src --seeds 1..100 --run 3B`,
     )
     .action(async (folder: string, flags: LabFlags) => {
-      process.exitCode = await labCommand(folder, flags, runSeeds);
+      process.exitCode = await labCommand(folder, flags);
     });
   addSeedFlags(command);
   addOutputFlags(command);
 }
 
-async function labCommand(path: string, flags: LabFlags, runSeeds: RunSeeds): Promise<number> {
+async function labCommand(path: string, flags: LabFlags): Promise<number> {
   const output = createOutput({
     json: flags.json === true,
     quiet: flags.quiet === true,

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { mergeCampaigns } from "../../run/campaign/merge-campaigns.ts";
+import { mergeCampaigns } from "../../campaign/merge-campaigns.ts";
 import { readNotes } from "../read-notes.ts";
 import { announceCampaign } from "../terminal/announce-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";

@@ -2,9 +2,6 @@ import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
 import { writeReport } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { InputError } from "../../interfaces/errors.ts";
-import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
-import { seedMax } from "../../interfaces/rng.ts";
 import {
   addTallies,
   addToRate,
@@ -17,7 +14,7 @@ import {
   rateInterval,
   readRate,
   type Tally,
-} from "../../run/diagnose/rate.ts";
+} from "../../diagnose/rate.ts";
 import {
   isRateMeasured,
   isSettled,
@@ -26,7 +23,10 @@ import {
   runsToGiveUp,
   type VersionVerdict,
   versionVerdict,
-} from "../../run/diagnose/repro.ts";
+} from "../../diagnose/repro.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
+import { seedMax } from "../../interfaces/rng.ts";
 import { isOutsideRun } from "../../run/prepare/read-stored-run.ts";
 import { bisectCodes, guardExitCode, isBisecting } from "../git-bisect.ts";
 import {

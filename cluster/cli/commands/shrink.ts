@@ -4,12 +4,12 @@ import { describeClients, readDiagnosis, type Size } from "../../../reports/stor
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
+import { openOriginal } from "../../diagnose/failure.ts";
+import { describeRate, readRate } from "../../diagnose/rate.ts";
+import { budgetsMs } from "../../diagnose/shrink/policy.ts";
+import type { ShrinkProgress } from "../../diagnose/shrink/shrink.ts";
+import type { ShrinkRecord } from "../../diagnose/shrink/store-shrunk.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { openOriginal } from "../../run/diagnose/failure.ts";
-import { describeRate, readRate } from "../../run/diagnose/rate.ts";
-import { budgetsMs } from "../../run/diagnose/shrink/policy.ts";
-import type { ShrinkProgress } from "../../run/diagnose/shrink/shrink.ts";
-import type { ShrinkRecord } from "../../run/diagnose/shrink/store-shrunk.ts";
 import { describeOutcome, withFailure } from "../repeat-session.ts";
 import { trustFlag } from "../review-run.ts";
 import { shrinkRun } from "../shrink-run.ts";

@@ -12,7 +12,7 @@ import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import { loadCustomCode } from "../../checks/run-custom-checks.ts";
+import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
 import { hostedOf } from "../../interfaces/deployment.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { executeSeed } from "../../run/execute/executor.ts";

@@ -4,7 +4,7 @@ import t, { type Test } from "tap";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { settled } from "../../drivers/docker/testing/boot-echo.ts";
 import { requireDocker } from "../../drivers/docker/testing/require-docker.ts";
-import { gatedStore, gatedSystem } from "../../systems/testing/gated-store.ts";
+import { gatedStore, gatedSystem } from "../../system-files/testing/gated-store.ts";
 import { startCli } from "../../testing/cli.ts";
 import { readyContract } from "../../testing/ready-contract.ts";
 

@@ -14,9 +14,9 @@ import { plainText } from "../../interfaces/plain-text.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
 import { drainAndCheck } from "../../run/lifecycle/drain.ts";
-import { checkCommands } from "../../run/verdict/application/check-commands.ts";
-import { operationLimitMs } from "../../systems/preflight/run-preflight.ts";
-import type { System } from "../../systems/system.ts";
+import { checkCommands } from "../../run/verdict/checks/check-commands.ts";
+import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
+import type { System } from "../../system-files/system.ts";
 import type { Output } from "../terminal/output.ts";
 
 type Trial = {

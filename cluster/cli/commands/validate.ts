@@ -8,7 +8,7 @@ import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
 import { isProgramFile, withSystem } from "../../run/prepare/with-system.ts";
-import { readAllVariants } from "../../systems/read-system.ts";
+import { readAllVariants } from "../../system-files/read-system.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { errorExitCode, formatError } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";

@@ -1,12 +1,12 @@
 import { availableParallelism } from "node:os";
 import type { Command } from "commander";
 import { plural } from "../../../reports/wording/describe.ts";
+import type { CampaignRunOptions } from "../../campaign/plan-campaign.ts";
+import { findPeers, rejectOtherVersions } from "../../campaign/queue/find-peers.ts";
+import { openRedis } from "../../campaign/queue/open-redis.ts";
+import { takeRuns } from "../../campaign/queue/queue-worker.ts";
+import type { QueuedRun } from "../../campaign/queue/queued-run.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import type { CampaignRunOptions } from "../../run/campaign/plan-campaign.ts";
-import { findPeers, rejectOtherVersions } from "../../run/queue/find-peers.ts";
-import { openRedis } from "../../run/queue/open-redis.ts";
-import { takeRuns } from "../../run/queue/queue-worker.ts";
-import type { QueuedRun } from "../../run/queue/queued-run.ts";
 import { parseJobs } from "../campaign-drivers.ts";
 import { chooseDriver, driverFlag, onThisMachine } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";

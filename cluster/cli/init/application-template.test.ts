@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { models } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { parse } from "yaml";
-import { readSystem } from "../../systems/read-system.ts";
+import { readSystem } from "../../system-files/read-system.ts";
 import { writeTemplate } from "../commands/init.ts";
 
 async function init(t: Test, services: string, others: object = {}) {

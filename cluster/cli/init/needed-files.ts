@@ -2,17 +2,17 @@ import { existsSync } from "node:fs";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
-import { withImports } from "../../checks/keep-checks.ts";
+import { withImports } from "../../custom-code/keep-checks.ts";
 import { withEnvironment } from "../../interfaces/environment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { plannedImages } from "../../interfaces/planned-images.ts";
 import { allModels } from "../../registry/registry.ts";
 import { isProgramFile, isSystemFile } from "../../run/prepare/with-system.ts";
-import { pipPackages } from "../../systems/archive/dependencies.ts";
-import { programFiles } from "../../systems/archive/program-files.ts";
-import { filesInGit } from "../../systems/compose/mounts.ts";
-import { readAllVariants, readText } from "../../systems/read-system.ts";
-import type { System, SystemPart } from "../../systems/system.ts";
+import { pipPackages } from "../../system-files/archive/dependencies.ts";
+import { programFiles } from "../../system-files/archive/program-files.ts";
+import { filesInGit } from "../../system-files/compose/mounts.ts";
+import { readAllVariants, readText } from "../../system-files/read-system.ts";
+import type { System, SystemPart } from "../../system-files/system.ts";
 import { testedSecrets } from "./tested-file.ts";
 
 /** What it takes to run some workloads, campaigns or system files on another machine. */

@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import { shellWord } from "../../run/planning/shell-word.ts";
-import type { Service } from "../../systems/compose/convert-service.ts";
-import { storeOf } from "../../systems/compose/known-stores.ts";
+import type { Service } from "../../system-files/compose/convert-service.ts";
+import { storeOf } from "../../system-files/compose/known-stores.ts";
 
 type Command = { readonly run: string; readonly expect: string };
 

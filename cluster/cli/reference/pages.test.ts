@@ -7,7 +7,7 @@ import { nemesisSchema } from "../../../workloads/reader/nemesis-schema.ts";
 import { workloadSchema } from "../../../workloads/reader/workload-schema.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { systemSchema } from "../../systems/system-schema.ts";
+import { systemSchema } from "../../system-files/system-schema.ts";
 import { describeFault } from "./describe-fault.ts";
 import { keyRows } from "./key-rows.ts";
 import { generatePages } from "./pages.ts";

@@ -12,7 +12,7 @@ import type { Schema } from "../../../workloads/yaml/schema.ts";
 import { storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { type FullRegistries, loadRegistries, programSchema } from "../../registry/registry.ts";
-import { systemSchema } from "../../systems/system-schema.ts";
+import { systemSchema } from "../../system-files/system-schema.ts";
 import { type CommandEntry, commands } from "../command-table.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
 import { describeFault } from "./describe-fault.ts";

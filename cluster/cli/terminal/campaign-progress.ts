@@ -9,8 +9,8 @@ import { anomalyClassOf, cellName } from "../../../reports/campaign/cells.ts";
 import { classNamed, headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import { cellNameOf, runLabel } from "../../run/campaign/campaign-records.ts";
-import type { CampaignRequest } from "../../run/campaign/run-campaign.ts";
+import { cellNameOf, runLabel } from "../../campaign/campaign-records.ts";
+import type { CampaignRequest } from "../../campaign/run-campaign.ts";
 import { marks } from "./layout.ts";
 import type { Output } from "./output.ts";
 

@@ -1,7 +1,7 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { unlessBinary } from "../../interfaces/plain-text.ts";
 import type { Invocation } from "../../interfaces/subject.ts";
-import type { Answered } from "../../systems/preflight/first-check.ts";
+import type { Answered } from "../../system-files/preflight/first-check.ts";
 import { visible } from "./output.ts";
 
 type Asked = { readonly text: string; readonly sinceMs: number; count: number };

@@ -14,9 +14,9 @@ import type { Test } from "tap";
 import { parse } from "yaml";
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { shellCommand, shellWord } from "../../../reports/wording/pasteable.ts";
+import { kindsOf } from "../../diagnose/failure.ts";
+import { historyDifference } from "../../diagnose/repro-exact.ts";
 import { projectRoot } from "../../interfaces/project.ts";
-import { kindsOf } from "../../run/diagnose/failure.ts";
-import { historyDifference } from "../../run/diagnose/repro-exact.ts";
 
 // Acts as a user who pastes every command that Whitewater prints or writes into a shell.
 

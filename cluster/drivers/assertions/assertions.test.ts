@@ -3,8 +3,8 @@ import t, { type Test } from "tap";
 import { assertionVariable } from "../../interfaces/assertions.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
 import { readRecords } from "../../run/lifecycle/saved-assertions.ts";
-import { assertionsResult } from "../../run/verdict/check-assertions.ts";
-import { ProgramProcess } from "../../systems/clients/program-process.ts";
+import { assertionsResult } from "../../run/verdict/checks/check-assertions.ts";
+import { ProgramProcess } from "../../system-files/clients/program-process.ts";
 import { type AssertionOutput, createCollector, openLocalOutput } from "./collector.ts";
 import { parseSdkLine } from "./sdk-line.ts";
 

@@ -91,7 +91,7 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
   const { signal, onProgress, ready } = boot;
   const engine = await requireEngine();
   await removeLeftovers(engine, onProgress);
-  const agent = await bundleModule("./docker/agent/agent-main");
+  const agent = await bundleModule("./agent/agent-main");
   const image = await ensureNodeImage(engine, choice, { signal, onProgress });
   const { software, images } = await softwareOf(engine, boot, image);
   signal.throwIfAborted();

@@ -11,7 +11,7 @@ import { checkLimits } from "../lifecycle/saved-evidence.ts";
 import type { RunPlan } from "../planning/plan-run.ts";
 import { loadOf } from "../run-request.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
-import { explainRun } from "../verdict/explain-run.ts";
+import { explainRun } from "../verdict/explain/explain-run.ts";
 import { termsOf } from "../verdict/run-terms.ts";
 
 // A run on a real cluster does not repeat, so what it found must survive a full disk.

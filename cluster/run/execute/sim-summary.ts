@@ -3,7 +3,7 @@ import type { RoleTurns } from "../../../reports/campaign/coverage.ts";
 import type { EventCoverage } from "../../../reports/campaign/event-coverage.ts";
 import type { HistoryFigures } from "../../../reports/campaign/history-figures.ts";
 import type { FaultResult, RunResult } from "../../../reports/result.ts";
-import type { Judged } from "../verdict/judged.ts";
+import type { Judged } from "../verdict/explain/judged.ts";
 
 /** The result of a simulation that wrote no files, as plain JSON. */
 export type SimSummary = {

@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { parse, stringify } from "yaml";
 import { type CallModule, customFault } from "../../../nemesis/custom-fault.ts";
 import { mapFaultFiles } from "../../../workloads/fault-files.ts";
-import { runCustomFault } from "../../checks/run-custom-fault.ts";
+import { runCustomFault } from "../../custom-code/run-custom-fault.ts";
 import type { Json } from "../../interfaces/node-env.ts";
 import type { RunRequest } from "../run-request.ts";
 

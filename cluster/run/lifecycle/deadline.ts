@@ -1,4 +1,4 @@
-import type { PhasesOptions } from "./phases-options.ts";
+import type { StagesOptions } from "./stages-options.ts";
 
 export type Deadline = {
   /** The share of the limit that has been used. */
@@ -8,7 +8,7 @@ export type Deadline = {
 
 /** A limit that does not count the time in which the machine stalls. It is due after twice its length at the latest. */
 export function startDeadline(
-  { clock, stalledMs = () => 0 }: Pick<PhasesOptions, "clock" | "stalledMs">,
+  { clock, stalledMs = () => 0 }: Pick<StagesOptions, "clock" | "stalledMs">,
   limitMs: number,
 ): Deadline {
   const [startNs, beforeMs] = [clock.now(), stalledMs()];

@@ -4,11 +4,7 @@ import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
 import { createRecorder } from "../../../workloads/clients/recorder.ts";
-import {
-  checkCommands,
-  commandErrors,
-  type DrainLine,
-} from "../verdict/application/check-commands.ts";
+import { checkCommands, commandErrors, type DrainLine } from "../verdict/checks/check-commands.ts";
 import { type DrainOptions, drainAndCheck } from "./drain.ts";
 
 /** The output at a second of the drain. Null stands for an error. */

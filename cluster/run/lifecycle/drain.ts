@@ -10,17 +10,17 @@ import {
   type DrainLine,
   describeCommand,
   holds,
-} from "../verdict/application/check-commands.ts";
+} from "../verdict/checks/check-commands.ts";
 import { Backlog } from "./backlog.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
-import type { PhasesOptions } from "./phases-options.ts";
+import type { StagesOptions } from "./stages-options.ts";
 
 export type DrainOptions = Pick<
-  PhasesOptions,
+  StagesOptions,
   "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs"
 > & {
-  readonly subject: Pick<PhasesOptions["subject"], "commandChecks" | "timeouts">;
-  readonly actors: Pick<PhasesOptions["actors"], "lookups" | "recorder" | "recoveryMs">;
+  readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
+  readonly actors: Pick<StagesOptions["actors"], "lookups" | "recorder" | "recoveryMs">;
 };
 
 const pollMs = 500;

@@ -6,7 +6,7 @@ import type { Workload } from "../../../workloads/workload.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { Load } from "../run-request.ts";
 import { exercisedIn } from "../verdict/exercised.ts";
-import { isStarved } from "../verdict/overload.ts";
+import { isStarved } from "../verdict/explain/overload.ts";
 import { checkedRange } from "../verdict/run-evidence.ts";
 import type { RunTerms } from "../verdict/run-terms.ts";
 import { vacuityInput, vacuousReasons } from "../verdict/vacuity-rules.ts";

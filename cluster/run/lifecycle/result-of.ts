@@ -4,7 +4,7 @@ import { effectiveVariant } from "../../interfaces/variants.ts";
 import { labelsOf, topologyOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
-import type { Judged } from "../verdict/judged.ts";
+import type { Judged } from "../verdict/explain/judged.ts";
 import { uncovered } from "../verdict/uncovered.ts";
 import { hostProvenance } from "./watch-host.ts";
 

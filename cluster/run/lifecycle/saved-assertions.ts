@@ -2,7 +2,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { assertionFolder } from "../../interfaces/assertions.ts";
-import type { SourcedRecord } from "../verdict/check-assertions.ts";
+import type { SourcedRecord } from "../verdict/checks/check-assertions.ts";
 
 /** The records that the driver saved in the run's folder. If they cannot be read, one record says so. */
 export function readAssertions(runDir: string): Promise<SourcedRecord[]> {

@@ -3,7 +3,7 @@ import { basename, join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import type { CheckedLog } from "porcupine-ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
-import { type LoggedRun, logsToCheck } from "../verdict/logs-to-check.ts";
+import { type LoggedRun, logsToCheck } from "../verdict/checks/logs-to-check.ts";
 
 /** The folder with the logs of a run; null when none were saved, for example because no node was started. */
 export function findSavedLogs(runDir: string): string | null {

@@ -4,7 +4,7 @@ import { shellWord } from "../../../reports/wording/pasteable.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { NodeStart } from "../../interfaces/node-start.ts";
 import { hideSecrets, isName } from "../../interfaces/secrets.ts";
-import { isSecret, redactFile } from "../../systems/archive/redact.ts";
+import { isSecret, redactFile } from "../../system-files/archive/redact.ts";
 
 const startsFile = "nodes.json";
 

@@ -2,15 +2,15 @@ import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interprete
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Demand, ServeEachPlan } from "../../../workloads/clients/serve-each.ts";
 import { topologyOf } from "../planning/node-names.ts";
-import type { ServedLine, WarmUpLine } from "../verdict/application/check-phases.ts";
+import type { ServedLine, WarmUpLine } from "../verdict/checks/check-phases.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
-import type { PhasesOptions } from "./phases-options.ts";
+import type { StagesOptions } from "./stages-options.ts";
 
 const loadMs = 4000;
 
 /** Runs an application without faults. Returns what it served, or null if the run must end. */
-export function* warmUp(options: PhasesOptions): Routine<readonly Demand[] | null> {
+export function* warmUp(options: StagesOptions): Routine<readonly Demand[] | null> {
   const { actors, subject, workload, clock, isOver, onProgress, checkWarmUp } = options;
   const { interpreter, recorder } = actors;
   const { calls } = actors.nemesis;
@@ -55,7 +55,7 @@ export type ServiceProbe = {
 };
 
 /** For use between faults. The load alone could take long to send a rare operation to every replica. */
-export function probeService(options: PhasesOptions, served: readonly Demand[]): ServiceProbe {
+export function probeService(options: StagesOptions, served: readonly Demand[]): ServiceProbe {
   let servedNs = Number.NEGATIVE_INFINITY;
   let isSending = false;
   let isStopped = false;
@@ -86,7 +86,7 @@ function isAmong(demands: readonly Demand[], { f, node }: Demand): boolean {
 
 /** After the last heal: whether the application serves everything again that it `served` in the warm-up. */
 export function* recover(
-  options: PhasesOptions,
+  options: StagesOptions,
   served: readonly Demand[],
   unhealed: string | undefined,
 ): Routine<boolean> {
@@ -101,7 +101,7 @@ export function* recover(
 }
 
 function* untilServed(
-  options: PhasesOptions,
+  options: StagesOptions,
   isWanted: ServeEachPlan["isOwed"],
 ): Routine<ServedLine & { served: Demand[] }> {
   const { interpreter, recoveryMs: withinMs } = options.actors;

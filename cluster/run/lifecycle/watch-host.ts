@@ -8,7 +8,7 @@ import { ClusterError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { projectRoot, projectVersion } from "../../interfaces/project.ts";
 import { timeoutScale, timeoutScaleVariable } from "../../interfaces/timeout-scale.ts";
-import { isStarved } from "../verdict/overload.ts";
+import { isStarved } from "../verdict/explain/overload.ts";
 import { type CpuMeter, measureCpuShortage, readStealMs } from "./cpu-shortage.ts";
 import { type CpuWaits, createCpuWaits } from "./cpu-waits.ts";
 

@@ -1,7 +1,7 @@
 import t from "tap";
 import type { RunResult } from "../../../reports/result.ts";
 import { exercisedLines } from "../../../reports/wording/exercised.ts";
-import { parseTimeouts } from "../../systems/timeouts.ts";
+import { parseTimeouts } from "../../system-files/timeouts.ts";
 import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 
 const injected = ({ records }: VirtualRun): string[] =>

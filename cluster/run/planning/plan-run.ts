@@ -7,6 +7,7 @@ import { modelOf } from "../../../workloads/workload-model.ts";
 import { hostedOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import type { Variant } from "../../interfaces/variants.ts";
 import { healsMajority } from "../lifecycle/demand-liveness.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
@@ -25,6 +26,8 @@ export type Registries = {
   readonly faults: ReadonlyMap<string, Fault>;
   /** Maps the absolute path of each system file to the name of its store. */
   readonly systemFiles?: ReadonlyMap<string, string>;
+  /** The subject of every variant of the systems that have `variants`. */
+  readonly variants?: readonly { readonly variant: Variant; readonly subject: Subject }[];
 };
 
 /** A run request without its output folder, signals and callbacks. */

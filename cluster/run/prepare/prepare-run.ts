@@ -6,7 +6,7 @@ import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { isSystemPath } from "../../../workloads/reader/named-system.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Mapping } from "../../../workloads/yaml/yaml-source.ts";
-import { loadCustomCode } from "../../checks/run-custom-checks.ts";
+import { loadCustomCode } from "../../custom-code/run-custom-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import { seedMax } from "../../interfaces/rng.ts";
 import { checkTimeoutScale } from "../../interfaces/timeout-scale.ts";

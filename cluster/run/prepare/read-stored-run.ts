@@ -11,12 +11,12 @@ import {
   readArchivedSystem,
   readContents,
   warnVariables,
-} from "../../systems/archive/archived-system.ts";
-import { readOriginalSystem } from "../../systems/archive/original-system.ts";
-import { checksFolder } from "../../systems/archive/stored-checks.ts";
-import { requireFiles } from "../../systems/archive/stored-files.ts";
-import { readSystem } from "../../systems/read-system.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
+} from "../../system-files/archive/archived-system.ts";
+import { readOriginalSystem } from "../../system-files/archive/original-system.ts";
+import { checksFolder } from "../../system-files/archive/stored-checks.ts";
+import { requireFiles } from "../../system-files/archive/stored-files.ts";
+import { readSystem } from "../../system-files/read-system.ts";
+import { systemSubject } from "../../system-files/system-subject.ts";
 import { withImage } from "../planning/with-image.ts";
 import { findBuiltIn, type NamedFile, readNamed } from "./named-file.ts";
 import { isProgramFile, type WithSystems } from "./with-system.ts";

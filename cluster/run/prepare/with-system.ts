@@ -9,17 +9,15 @@ import { aliases } from "../../interfaces/aliases.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
-import { defaultWorkload } from "../../systems/default-workload.ts";
-import { readSystem, readText } from "../../systems/read-system.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
-import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
+import { defaultWorkload } from "../../system-files/default-workload.ts";
+import { readSystem, readText } from "../../system-files/read-system.ts";
+import { systemSubject } from "../../system-files/system-subject.ts";
 import type { Registries } from "../planning/plan-run.ts";
 import type { NamedFile } from "./named-file.ts";
 
 /** The registries, including the stores that system files describe. */
 export type WithSystems = Omit<ReaderRegistries, "subjects"> &
-  Pick<Registries, "subjects" | "systemFiles"> &
-  Pick<CampaignRunOptions["registries"], "variants"> & {
+  Pick<Registries, "subjects" | "systemFiles" | "variants"> & {
     readonly readProgram: (path: string) => ReadSystem;
   };
 

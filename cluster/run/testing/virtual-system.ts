@@ -11,23 +11,23 @@ import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation, Subject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
-import { defaultWorkload } from "../../systems/default-workload.ts";
-import type { System } from "../../systems/system.ts";
-import { systemSubject } from "../../systems/system-subject.ts";
-import { parseTimeouts } from "../../systems/timeouts.ts";
+import { defaultWorkload } from "../../system-files/default-workload.ts";
+import type { System } from "../../system-files/system.ts";
+import { systemSubject } from "../../system-files/system-subject.ts";
+import { parseTimeouts } from "../../system-files/timeouts.ts";
 import { createClientsAndNemesis } from "../lifecycle/clients-and-nemesis.ts";
 import { extendIfStarved, mustBackOff } from "../lifecycle/extend-load.ts";
 import { stopOnAnomaly } from "../lifecycle/live-check.ts";
-import type { PhasesOptions } from "../lifecycle/phases-options.ts";
-import { runPhases } from "../lifecycle/run-phases.ts";
+import { runStages } from "../lifecycle/run-stages.ts";
+import type { StagesOptions } from "../lifecycle/stages-options.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { type Load, loadOf } from "../run-request.ts";
-import { checkPhases } from "../verdict/application/check-phases.ts";
-import { checkAvailability } from "../verdict/availability.ts";
+import { checkAvailability } from "../verdict/checks/availability.ts";
+import { checkPhases } from "../verdict/checks/check-phases.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
-import { explainRun } from "../verdict/explain-run.ts";
-import type { Judged } from "../verdict/judged.ts";
-import { longestOutages } from "../verdict/longest-outages.ts";
+import { explainRun } from "../verdict/explain/explain-run.ts";
+import type { Judged } from "../verdict/explain/judged.ts";
+import { longestOutages } from "../verdict/explain/longest-outages.ts";
 
 const registries = await loadRegistries();
 
@@ -119,7 +119,7 @@ export function runVirtualSystem(
   let isDone = false;
   const phases = { actors, workload, subject, clock, isOver: () => false, onProgress: null };
   const { figures, ...host } = createHost(behavior, ops, phases);
-  runPhases({ ...phases, ...host, demandLiveness: (done) => done() }, () => {
+  runStages({ ...phases, ...host, demandLiveness: (done) => done() }, () => {
     isDone = true;
   });
   while (!isDone && clock.now() < 3600e9) clock.run(100);
@@ -155,7 +155,7 @@ function createHost(
     command = () => ({ output: "" }),
   }: Behavior,
   ops: readonly Op[],
-  run: Pick<PhasesOptions, "workload" | "clock" | "actors">,
+  run: Pick<StagesOptions, "workload" | "clock" | "actors">,
 ) {
   const lagMs = isStarved ? 200 : 1;
   const shortage = { pressurePercent: 95, stealPercent: 0, lagMs, stalledPercent };

@@ -9,9 +9,9 @@ import type { Subject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { type Load, loadOf } from "../run-request.ts";
+import { checkRestarts, withPowerLoss } from "./checks/failed-restarts.ts";
 import { evaluateRunNow } from "./evaluate-run.ts";
-import { explainRun } from "./explain-run.ts";
-import { checkRestarts, withPowerLoss } from "./failed-restarts.ts";
+import { explainRun } from "./explain/explain-run.ts";
 import { type RunTerms, termsOf } from "./run-terms.ts";
 
 const text = `

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { mergeVerdicts, type Verdict } from "porcupine-ts";
 import type { CheckerResult, Exercised } from "../../../reports/result.ts";
-import { endedInWarmUp, isOfWarmUp } from "./application/check-phases.ts";
+import { endedInWarmUp, isOfWarmUp } from "./checks/check-phases.ts";
+import { selectChecks } from "./checks/select-checks.ts";
 import { exercisedIn } from "./exercised.ts";
 import { type CheckedRange, checkedRange, type RunEvidence } from "./run-evidence.ts";
-import { selectChecks } from "./select-checks.ts";
 import { vacuityInput, vacuousReasons } from "./vacuity-rules.ts";
 import type { VacuousReason } from "./vacuous-reasons.ts";
 

@@ -12,8 +12,8 @@ import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 import type { Load } from "../run-request.ts";
-import { applicationCoverage } from "./application/coverage.ts";
-import { silentIn } from "./failed-restarts.ts";
+import { silentIn } from "./checks/failed-restarts.ts";
+import { applicationCoverage } from "./explain/coverage.ts";
 import { missedSeats, seatsIn } from "./missed-seats.ts";
 
 /** What the run put the system through, and why the run is vacuous if an expected failover did not happen. */

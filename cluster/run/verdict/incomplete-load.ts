@@ -3,7 +3,7 @@ import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { formatCount } from "../../interfaces/format-count.ts";
-import type { PhaseLine } from "../lifecycle/run-load-phases.ts";
+import type { PhaseLine } from "../lifecycle/workload-phases.ts";
 import type { Load } from "../run-request.ts";
 import type { VacuousReason } from "./vacuous-reasons.ts";
 

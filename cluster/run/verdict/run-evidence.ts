@@ -5,7 +5,7 @@ import type { CheckSpec, Workload } from "../../../workloads/workload.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 import type { Load } from "../run-request.ts";
-import type { SourcedRecord } from "./check-assertions.ts";
+import type { SourcedRecord } from "./checks/check-assertions.ts";
 import type { RunTerms } from "./run-terms.ts";
 
 /** A simulation has everything in memory, and never returns a promise. */

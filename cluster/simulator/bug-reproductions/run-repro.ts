@@ -1,12 +1,12 @@
 import { checkers } from "porcupine-ts";
 import { checksFor, type ModelName } from "../../../workloads/models.ts";
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
+import type { RaftRules } from "../../built-in/raft/core/raft-state.ts";
 import type { BugRepro, FindingKind } from "../../interfaces/bug-repro.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { plantBug } from "../../interfaces/program.ts";
 import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
-import type { RaftRules } from "../../raft/core/raft-state.ts";
 import { traceJudgeOf } from "../observe-nodes.ts";
 import { calm } from "../world/background-faults.ts";
 import { NotSetUp, ReproCluster } from "./repro-cluster.ts";

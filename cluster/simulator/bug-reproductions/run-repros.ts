@@ -1,11 +1,11 @@
+import { repros as gfs } from "../../built-in/gfs/repros.ts";
+import * as kvsrv from "../../built-in/kvsrv/repros.ts";
+import * as primaryBackup from "../../built-in/primary-backup/repros.ts";
+import * as raftKv from "../../built-in/raft-kv/repros.ts";
+import { repros as twoPhaseCommit } from "../../built-in/two-phase-commit/repros.ts";
+import { repros as znodes } from "../../built-in/znodes/repros.ts";
 import type { BugRepro } from "../../interfaces/bug-repro.ts";
 import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
-import { repros as gfs } from "../../subjects/gfs/repros.ts";
-import * as kvsrv from "../../subjects/kvsrv/repros.ts";
-import * as primaryBackup from "../../subjects/primary-backup/repros.ts";
-import * as raftKv from "../../subjects/raft-kv/repros.ts";
-import { repros as twoPhaseCommit } from "../../subjects/two-phase-commit/repros.ts";
-import { repros as znodes } from "../../subjects/znodes/repros.ts";
 import { runRepro } from "./run-repro.ts";
 
 /** A repro relies on timing, so it may need another seed. */

@@ -1,11 +1,11 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import t from "tap";
+import type { RaftRules } from "../../built-in/raft/core/raft-state.ts";
+import type { Invariant, Violation } from "../../built-in/raft/invariants.ts";
+import { checkTraces } from "../../built-in/raft/trace-check/check-traces.ts";
+import type { Rules } from "../../built-in/raft-kv/program.ts";
 import type { NodeProgram } from "../../interfaces/program.ts";
-import type { RaftRules } from "../../raft/core/raft-state.ts";
-import type { Invariant, Violation } from "../../raft/invariants.ts";
-import { checkTraces } from "../../raft/trace-check/check-traces.ts";
-import type { Rules } from "../../subjects/raft-kv/program.ts";
 import { createPlan, drawSimulation } from "../sim-plan.ts";
 import { simulate } from "../simulate.ts";
 import { memoryOutput } from "../testing/memory-output.ts";

@@ -9,8 +9,8 @@ import {
   type SimSummary,
 } from "../../run/execute/sim-summary.ts";
 import type { DriverResult } from "../../run/run-request.ts";
-import { countOutcomes } from "../../run/verdict/explain-run.ts";
-import type { Judged } from "../../run/verdict/judged.ts";
+import { countOutcomes } from "../../run/verdict/explain/explain-run.ts";
+import type { Judged } from "../../run/verdict/explain/judged.ts";
 import { simulateAndCheck } from "../check-simulated.ts";
 import { Comparison, isRepeatable, repeat } from "../compare-runs.ts";
 import type { SimPlan } from "../sim-plan.ts";

@@ -1,10 +1,10 @@
 import { withDefaults } from "../../../workloads/yaml/schema.ts";
+import { program } from "../../built-in/raft-kv/program.ts";
+import { subject } from "../../built-in/raft-kv/subject.ts";
 import type { Done, Link } from "../../interfaces/control.ts";
 import { plainLink } from "../../interfaces/link-shape.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
-import { program } from "../../subjects/raft-kv/program.ts";
-import { subject } from "../../subjects/raft-kv/subject.ts";
 import type { BackgroundFaults } from "../world/background-faults.ts";
 import { createWorld, type World } from "../world/world.ts";
 

@@ -1,6 +1,6 @@
+import { withoutId } from "../../built-in/node-runtime/network/record-messages.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Timer } from "../../interfaces/node-env.ts";
-import { withoutId } from "../../node-runtime/network/record-messages.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
 import { below, isDrawn, type Source } from "./random-draws.ts";

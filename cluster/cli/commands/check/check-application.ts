@@ -1,5 +1,5 @@
 import { readHistory } from "porcupine-ts/node";
-import { checkPhases } from "../../../run/verdict/application/check-phases.ts";
+import { checkPhases } from "../../../run/verdict/checks/check-phases.ts";
 import type { NamedCheck } from "./check-request.ts";
 
 /** Judges the recovery and the commands of an application again, from what its history recorded. */

@@ -4,7 +4,7 @@ import { readHistory } from "porcupine-ts/node";
 import { type CustomCheck, customCheckOf, mapPath } from "../../../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../../../workloads/workload.ts";
 import { durationIn } from "../../../../workloads/yaml/units.ts";
-import { runCustomCheck } from "../../../checks/run-custom-checks.ts";
+import { runCustomCheck } from "../../../custom-code/run-custom-checks.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { maskResult } from "../../../interfaces/mask-data.ts";
 import {
@@ -12,9 +12,9 @@ import {
   describeCode,
   executesCode,
   storedChecks,
-} from "../../../systems/archive/stored-checks.ts";
-import { requireFiles } from "../../../systems/archive/stored-files.ts";
-import { isTrustedRun } from "../../../systems/archive/trusted-runs.ts";
+} from "../../../system-files/archive/stored-checks.ts";
+import { requireFiles } from "../../../system-files/archive/stored-files.ts";
+import { isTrustedRun } from "../../../system-files/archive/trusted-runs.ts";
 import type { Output } from "../../terminal/output.ts";
 import type { CheckRequest, NamedCheck } from "./check-request.ts";
 import { printNotes } from "./describe-reading.ts";

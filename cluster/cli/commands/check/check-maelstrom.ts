@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { checkers } from "porcupine-ts";
-import { readMapping } from "../../../systems/archive/stored-checks.ts";
+import { readMapping } from "../../../system-files/archive/stored-checks.ts";
 import type { Output } from "../../terminal/output.ts";
 import { readWhole } from "./check-custom.ts";
 import type { CheckRequest, NamedCheck, StoredRun } from "./check-request.ts";

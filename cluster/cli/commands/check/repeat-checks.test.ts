@@ -4,11 +4,11 @@ import { fileURLToPath } from "node:url";
 import { formatHeader, formatOp } from "porcupine-ts";
 import t from "tap";
 import { readResult } from "../../../../reports/store/run-folder.ts";
-import { workloads } from "../../../programs/maelstrom/workloads.ts";
+import { workloads } from "../../../maelstrom/workloads.ts";
 import { sequentialHistory } from "../../../run/testing/sequential-history.ts";
 import { callCli, callCliIn } from "../../testing/call-cli.ts";
 
-const bin = fileURLToPath(new URL("../../../programs/maelstrom/testing/node.mjs", import.meta.url));
+const bin = fileURLToPath(new URL("../../../maelstrom/testing/node.mjs", import.meta.url));
 const folder = t.testdir();
 
 async function storeRun(workload: string, store: string) {

@@ -5,9 +5,9 @@ import { homedir } from "node:os";
 import { join } from "node:path";
 import type { MachineCheck, MachineNeed } from "../../../interfaces/control.ts";
 import { projectVersion } from "../../../interfaces/project.ts";
+import { clockCapabilities } from "../../agent/agent-protocol.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import { currentOwner } from "../../run-owner.ts";
-import { clockCapabilities } from "../agent/agent-protocol.ts";
 import { fuseCapabilities, loopCapabilities } from "../disk/cluster-disks.ts";
 import { tryDisk } from "../disk/try-disk.ts";
 import { findResourceProblems } from "../pod/node-resources.ts";
@@ -42,7 +42,7 @@ const trials: readonly Trial[] = [
     question: "whether packet delay and loss work",
     needs:
       "the Docker host's kernel needs iptables with NFQUEUE (modules xt_NFQUEUE and nfnetlink_queue), and the node image needs perl",
-    run: runModule("./docker/agent/try-shaping", ["NET_ADMIN"]),
+    run: runModule("./agent/try-shaping", ["NET_ADMIN"]),
   },
   {
     name: "clocks",
@@ -50,7 +50,7 @@ const trials: readonly Trial[] = [
     question: "whether clock faults work for third-party systems",
     needs:
       "clock faults for a system file need an x86-64 Docker host that allows ptrace, and the node image needs perl. If the kernel denies the write, boot it with proc_mem.force_override=ptrace",
-    run: runModule("./docker/agent/try-clocks", clockCapabilities),
+    run: runModule("./agent/try-clocks", clockCapabilities),
   },
   {
     name: "node-disks",

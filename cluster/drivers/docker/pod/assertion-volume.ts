@@ -13,8 +13,8 @@ import type { CollectorCommand } from "../../assertions/collector-main.ts";
 import type { RecordsBySource } from "../../assertions/output-folder.ts";
 import { bundleModule } from "../../bundle-program.ts";
 import type { Creation } from "../../real-cluster.ts";
-import { rpcOverStream } from "../agent/agent-client.ts";
 import type { Engine } from "../engine/engine.ts";
+import { rpcOverStream } from "./agent-client.ts";
 import { mountsOf } from "./create-described.ts";
 import { allStreams, attachedProgram, confined, type PodPlan, volumeOf } from "./pod.ts";
 

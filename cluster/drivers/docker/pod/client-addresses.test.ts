@@ -1,7 +1,7 @@
 import { type AddressInfo, createServer } from "node:net";
 import type { Duplex } from "node:stream";
 import t, { type Test } from "tap";
-import { agentPort } from "../agent/agent-protocol.ts";
+import { agentPort } from "../../agent/agent-protocol.ts";
 import { openEngine } from "../engine/engine.ts";
 import { serveEngine } from "../testing/serve-engine.ts";
 import { findClientAddresses } from "./client-addresses.ts";

@@ -1,5 +1,5 @@
 import { ClockOffset } from "../../clock-offset.ts";
-import type { Agent } from "../agent/agent-client.ts";
+import type { Agent } from "./agent-client.ts";
 
 /** The monotonic clock of the Docker host. It differs from the local one with Docker Desktop, for example. */
 export type EngineClock = {

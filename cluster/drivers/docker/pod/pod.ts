@@ -8,11 +8,11 @@ import type {
 } from "../../../interfaces/container.ts";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled, timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
-import { type Agent, openAgent } from "../agent/agent-client.ts";
-import { agentPort, clockCapabilities } from "../agent/agent-protocol.ts";
+import { agentPort, clockCapabilities } from "../../agent/agent-protocol.ts";
 import { type Engine, isPodman } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
 import type { Labels } from "../run-labels.ts";
+import { type Agent, openAgent } from "./agent-client.ts";
 import type { EngineClock } from "./engine-clock.ts";
 
 /** The user of built-in nodes. The holder's agent runs as root, with one capability. */

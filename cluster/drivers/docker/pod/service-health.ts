@@ -1,6 +1,6 @@
 import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { agentPort } from "../../agent/agent-protocol.ts";
 import { describeFailure } from "../../command-end.ts";
-import { agentPort } from "../agent/agent-protocol.ts";
 import { runScript } from "../engine/run-script.ts";
 import type { Pod } from "./pod.ts";
 import type { Container } from "./pod-software.ts";

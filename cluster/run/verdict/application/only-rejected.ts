@@ -1,9 +1,9 @@
 import { isServed, type LookupsLine, type Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { formatMoment, printable } from "../../../../reports/wording/describe.ts";
+import { warmUpIn } from "../checks/check-phases.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import type { VacuousReason } from "../vacuous-reasons.ts";
-import { warmUpIn } from "./check-phases.ts";
 
 const chanceMax = 1e-6;
 const rejectionsMin = 10;

@@ -1,9 +1,9 @@
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { tooLate } from "../../../../nemesis/verdict/fault-records.ts";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
+import { observedEdges } from "../explain/coverage.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import type { VacuousReason } from "../vacuous-reasons.ts";
-import { observedEdges } from "./coverage.ts";
 
 /** Why the faults of an application proved too little. A fault on one edge does not stand in for the same fault on another. */
 export function untestedEdges({ workload, topology, load }: RunEvidence): VacuousReason[] {

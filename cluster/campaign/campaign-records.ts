@@ -1,0 +1,132 @@
+import { anotherActive } from "../../nemesis/actor/admission.ts";
+import { tooLate } from "../../nemesis/verdict/fault-records.ts";
+import type { CampaignRun, CellName, PlannedCell } from "../../reports/campaign/campaign.ts";
+import { cellKey } from "../../reports/campaign/cells.ts";
+import { groupBy } from "../../reports/group-by.ts";
+import type { RunResult } from "../../reports/result.ts";
+import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import { effectiveVariant } from "../interfaces/variants.ts";
+import { isOfService } from "../run/verdict/explain/overload.ts";
+
+/** The campaign's record of a run that has a result. */
+export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {
+  const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
+  const { durabilityNotTested, stoppedEarly } = result.exercised ?? {};
+  const shortfall = stoppedEarly ? undefined : shortfallOf(result);
+  return {
+    ...emptyRun(cell, driver),
+    verdict,
+    sentence,
+    durationMs,
+    operations,
+    startedAt,
+    ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
+    ...(durabilityNotTested !== undefined && { durabilityNotTested }),
+    ...(shortfall !== undefined && { shortfall }),
+    ...(stoppedEarly && { stoppedEarly: true as const }),
+    ...(result.overload?.isCause && { overload: true as const }),
+    ...(result.interrupted ? { interrupted: true as const } : {}),
+  };
+}
+
+function shortfallOf({ verdict, vacuous, faults }: RunResult): string | undefined {
+  if (verdict === "invalid" && vacuous.length > 0) return vacuous[0];
+  const late = faults.flatMap(({ id, skipped }) =>
+    skipped === tooLate || skipped === anotherActive ? id : [],
+  );
+  return late.length === 0
+    ? undefined
+    : `the load had no time left for ${late.join(", ")}. Set a longer \`duration\``;
+}
+
+/**
+ * Whether a campaign repeats the run because of overload. A rerun replaces the verdict, so every check of its data must have
+ * reached a verdict. An environment failure has had its own retry.
+ */
+export function isDisturbed({ overload, environment, digest }: CampaignRun): boolean {
+  const undecided = digest?.checks.filter(({ verdict }) => verdict === "unknown");
+  return overload === true && environment === undefined && undecided?.every(isOfService) === true;
+}
+
+/** The record of a run that never started, with the reason. */
+export function skippedRun(cell: Cell, driver: string, reason: string): CampaignRun {
+  return { ...emptyRun(cell, driver), skipped: reason };
+}
+
+/** A run that ended without a result. */
+export function failedRun(
+  cell: Cell,
+  driver: string,
+  { reason, durationMs }: { readonly reason: string; readonly durationMs: number },
+): CampaignRun {
+  return { ...emptyRun(cell, driver), durationMs, sentence: reason, environment: reason };
+}
+
+function emptyRun(cell: Cell, driver: string): CampaignRun {
+  return {
+    ...cellNameOf(cell),
+    driver,
+    seed: cell.seed,
+    ...(cell.variant && { variant: effectiveVariant(cell.variant, cell.workload.nodes) }),
+    verdict: "unknown",
+    sentence: "",
+    runDir: null,
+    durationMs: 0,
+    operations: { ok: 0, fail: 0, info: 0 },
+  };
+}
+
+/** The matrix cell that a run belongs to: everything except its seed. */
+export function cellNameOf({ name, workload, schedule, bug, image }: Cell): CellName {
+  const own = { workload: name, schedule, subject: workload.subject, bug };
+  return image === undefined ? own : { ...own, image: image.name };
+}
+
+/**
+ * Equal for runs that differ only in their build (planted bug or image). Such runs are compared, so they run back to back on
+ * one machine.
+ */
+export function pairKey(cell: Cell): string {
+  const { workload, schedule, subject } = cellNameOf(cell);
+  return JSON.stringify([workload, schedule, subject, cell.seed]);
+}
+
+/** Identifies a run in the terminal: `kv  system=raft-kv  schedule=own  seed=1  bug=M28`. */
+export function runLabel(
+  { workload, subject, schedule, bug, image }: CellName,
+  seed: number,
+  variant: Cell["variant"] = {},
+): string {
+  const fields = [
+    ...Object.entries({ system: subject, schedule, seed, bug, image }),
+    ...Object.entries(variant),
+  ];
+  return [
+    workload,
+    ...fields.flatMap(([name, value]) => (value == null ? [] : `${name}=${value}`)),
+  ].join("  ");
+}
+
+/** The name of a run's folder and job. */
+export function titleOf({ name, workload, schedule, bug, image, seed }: Cell): string {
+  const builds = [bug ?? [], image?.name ?? []].flat();
+  return [name, workload.subject, schedule, ...builds, seed].join(" ");
+}
+
+/** A unique folder name for each run, derived from its title and limited to plain characters. */
+export function runFolders(cells: readonly Cell[]): string[] {
+  const taken = new Set<string>();
+  return cells.map((cell) => {
+    const title = titleOf(cell)
+      .replaceAll(/[^\w.]+/g, "-")
+      .replace(/^[.-]+/, "");
+    let folder = title;
+    for (let count = 2; taken.has(folder); count++) folder = `${title}-${count}`;
+    taken.add(folder);
+    return folder;
+  });
+}
+
+export function plannedCells(cells: readonly Cell[]): PlannedCell[] {
+  return groupBy(cells.map(cellNameOf), cellKey).map((same) => ({ ...same[0], runs: same.length }));
+}

@@ -1,0 +1,42 @@
+import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { Driver } from "../interfaces/control.ts";
+import { containersOf } from "../interfaces/deployment.ts";
+import { ClusterError } from "../interfaces/errors.ts";
+import { withImage } from "../run/planning/with-image.ts";
+import { type CampaignRunOptions, registriesOf } from "./plan-campaign.ts";
+
+/**
+ * Fetches or builds the images of a campaign's systems before the first run. Throws a `ClusterError` if a compared image is
+ * missing, or if all images are missing and the campaign tests nothing else.
+ */
+export async function getImages(
+  { runs }: Pick<Campaign, "runs">,
+  { driver, registries }: Pick<CampaignRunOptions, "driver" | "registries">,
+  progress: Parameters<NonNullable<Driver["getImages"]>>[1],
+): Promise<void> {
+  if (!("boot" in driver)) return;
+  const keyOf = ({ workload, image, variant }: Campaign["runs"][number]): string =>
+    JSON.stringify([workload.subject, image?.source, variant]);
+  const tested = new Map(runs.map((run) => [keyOf(run), run]));
+  const missing: ClusterError[] = [];
+  // Most systems share their base images, and each would report them again.
+  const printed = new Set<string>();
+  const onProgress = (line: string): void => {
+    if (!printed.has(line)) progress.onProgress(line);
+    printed.add(line);
+  };
+  for (const run of tested.values()) {
+    const { workload, image } = run;
+    const subject = registriesOf(run, registries).subjects.get(workload.subject);
+    const containers = subject && containersOf(withImage(subject, image?.source));
+    if (containers === undefined) continue;
+    try {
+      await driver.getImages?.(containers, { ...progress, onProgress });
+    } catch (error) {
+      if (!(error instanceof ClusterError) || image !== undefined) throw error;
+      missing.push(error);
+    }
+  }
+  const [first] = missing;
+  if (first !== undefined && missing.length === tested.size) throw first;
+}

@@ -1,0 +1,154 @@
+import { isDeepStrictEqual } from "node:util";
+import type { PlannedCell } from "../../reports/campaign/campaign.ts";
+import { cellKey } from "../../reports/campaign/cells.ts";
+import { formatVariant } from "../../reports/wording/variant.ts";
+import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
+import type { Campaign } from "../../workloads/reader/load-campaign.ts";
+import type { Canary } from "../../workloads/reader/take-canaries.ts";
+import { containersOf } from "../interfaces/deployment.ts";
+import { InputError } from "../interfaces/errors.ts";
+import { findByName } from "../run/planning/find-by-name.ts";
+import { planRun, type Registries, type RunPlan } from "../run/planning/plan-run.ts";
+import type { PlanFlags } from "../run/planning/repeat-command.ts";
+import type { AnyDriver } from "../run/run-request.ts";
+import { cellNameOf } from "./campaign-records.ts";
+
+/** The settings that all runs of a campaign share. */
+export type CampaignRunOptions = {
+  readonly driver: AnyDriver;
+  /** The drivers of existing clusters, by subject. They replace `driver` for those subjects. */
+  readonly existing?: ReadonlyMap<string, AnyDriver>;
+  readonly registries: Registries;
+  /** Command-line flags, which apply to all runs. */
+  readonly flags: PlanFlags;
+  /** The number of parallel runs. */
+  readonly jobs: number;
+  /** No run starts later than this after the first run. */
+  readonly budgetMs: number;
+};
+
+/** The runs that a campaign would execute, and their estimated duration. */
+export type CampaignPlan = {
+  readonly planned: number;
+  /** How many runs the driver supports and can start within the budget. */
+  readonly played: number;
+  /** Assumes one run per canary, although a canary may need more. */
+  readonly estimatedMs: number;
+  readonly canaries: readonly {
+    readonly name: string;
+    readonly loadMs: number;
+    /** Why all of its runs would be skipped. */
+    readonly skipped?: string;
+  }[];
+  readonly cells: readonly (PlannedCell & {
+    /** Length of the load of each run. */
+    readonly loadMs: number;
+    /** Why all of its runs would be skipped. */
+    readonly skipped?: string;
+  })[];
+};
+
+/** The time for boot, final reads, checks and the report of a run on containers or processes. */
+const overheadMs = 15_000;
+/** How much faster than real time a run is simulated and checked. */
+const simulatedSpeed = 100;
+
+/** Pure: nothing is booted or written. */
+export function planCampaign(
+  { runs, canaries: expected }: Campaign,
+  means: CampaignRunOptions,
+): CampaignPlan {
+  const cells = new Map<string, CampaignPlan["cells"][number]>();
+  /** The canaries run first, so they delay every parallel job. */
+  const first = expected.map((canary) => ({
+    name: canary.name,
+    run: firstSupported(canary, means),
+  }));
+  const canariesMs = first.reduce((sum, { run }) => sum + estimateMs(run, means), 0);
+  const endsMs = Array.from({ length: means.jobs }, () => canariesMs);
+  let played = 0;
+  for (const run of runs) {
+    const name = cellNameOf(run);
+    const key = cellKey(name);
+    const cell = cells.get(key) ?? { ...name, ...previewRun(run, means), runs: 0 };
+    cells.set(key, { ...cell, runs: cell.runs + 1 });
+    const beginsMs = Math.min(...endsMs);
+    if (cell.skipped !== undefined || beginsMs > means.budgetMs) continue;
+    endsMs[endsMs.indexOf(beginsMs)] = beginsMs + estimateMs(run, means);
+    played++;
+  }
+  const estimatedMs = Math.max(...endsMs);
+  const canaries = first.map(({ name, run }) => ({ name, ...previewRun(run, means) }));
+  return { planned: runs.length, played, estimatedMs, canaries, cells: [...cells.values()] };
+}
+
+/** The canary's first supported run. If there is none, its first run, which supplies the reason for skipping. */
+function firstSupported({ runs }: Canary, means: CampaignRunOptions): Cell {
+  const supported = runs.find((run) => previewRun(run, means).skipped === undefined);
+  return supported ?? (runs[0] as Cell);
+}
+
+function previewRun(run: Cell, means: CampaignRunOptions): { loadMs: number; skipped?: string } {
+  const { durationMs: loadMs } = run.workload;
+  try {
+    planCell(run, means);
+    return { loadMs };
+  } catch (error) {
+    if (error instanceof InputError) return { loadMs, skipped: error.message };
+    throw error;
+  }
+}
+
+export function driverOf(
+  { workload }: Cell,
+  { driver, existing }: Pick<CampaignRunOptions, "driver" | "existing">,
+): AnyDriver {
+  return existing?.get(workload.subject) ?? driver;
+}
+
+/** Whether the driver supports at least one of these runs. */
+export function canRunAny(cells: readonly Cell[], means: CampaignRunOptions): boolean {
+  const oneOfEach = new Map(cells.map((cell) => [cellKey(cellNameOf(cell)), cell]));
+  return [...oneOfEach.values()].some((cell) => previewRun(cell, means).skipped === undefined);
+}
+
+function estimateMs(cell: Cell, means: CampaignRunOptions): number {
+  const { isSimulated } = driverOf(cell, means);
+  const { durationMs, after } = cell.workload;
+  const loadMs = durationMs + after.settleMs;
+  return isSimulated ? loadMs / simulatedSpeed : loadMs + overheadMs;
+}
+
+/** Replaces the cell's system with its variant. A worker has no `variants`, because it reads only the variant of its run. */
+export function registriesOf(cell: Cell, all: CampaignRunOptions["registries"]): Registries {
+  const { subject } =
+    all.variants?.find(
+      (one) =>
+        one.subject.name === cell.workload.subject && isDeepStrictEqual(one.variant, cell.variant),
+    ) ?? {};
+  return subject ? { ...all, subjects: new Map([...all.subjects, [subject.name, subject]]) } : all;
+}
+
+/** Throws an `InputError` if the driver does not support this run. */
+export function planCell(
+  cell: Cell,
+  means: Pick<CampaignRunOptions, "registries" | "driver" | "existing" | "flags">,
+): RunPlan {
+  const { workload, source, overrides, bug, image, seed } = cell;
+  const registries = registriesOf(cell, means.registries);
+  const driver = driverOf(cell, means);
+  const subject = findByName("subject", workload.subject, registries.subjects);
+  if (containersOf(subject) && means.flags.image !== undefined) {
+    throw new InputError(
+      `--image does not apply to ${subject.name}, whose system file sets its image. To test other images, list them under \`images\` in the campaign file`,
+    );
+  }
+  const flags = {
+    ...means.flags,
+    ...overrides,
+    bug: bug ?? undefined,
+    ...(cell.variant && { variant: formatVariant(cell.variant) }),
+    ...(image === undefined ? {} : { image: image.source }),
+  };
+  return planRun({ workload, source, flags, registries, driver, seed });
+}

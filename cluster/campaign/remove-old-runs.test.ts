@@ -1,0 +1,71 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import type { CampaignResult, CampaignRun } from "../../reports/campaign/campaign.ts";
+import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
+import { campaignWriter } from "../../reports/store/campaign-folder.ts";
+import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
+import { loadRegistries } from "../registry/registry.ts";
+import { removeOldRuns } from "./remove-old-runs.ts";
+
+const registries = await loadRegistries();
+const workloads = new Map([
+  [
+    "tiny",
+    "{ name: tiny, subject: raft-kv, duration: 10s, operations: [{ f: get }], check: [{ checker: linearizable, model: versioned-kv }] }",
+  ],
+]);
+const campaignOf = (more: string) =>
+  loadCampaign({
+    file: "c.yaml",
+    text: `{ name: night, workloads: [tiny], ${more} }`,
+    registries,
+    workloads,
+  });
+const operations = { ok: 5, fail: 0, info: 0 };
+
+t.test(
+  "old run folders are deleted, but their records and the folders of failures remain",
+  async (t) => {
+    const run = (seed: number, verdict: CampaignRun["verdict"]): CampaignRun => ({
+      ...{ workload: "tiny", schedule: "own", subject: "raft-kv", bug: null, seed, verdict },
+      ...{ sentence: "s", runDir: `runs/${seed}`, durationMs: 1, operations },
+    });
+    const runs = [
+      run(1, "valid"),
+      run(2, "invalid"),
+      { ...run(3, "valid"), runDir: "../precious" },
+    ];
+    const written = { 1: { "history.jsonl": "{}" }, 2: { "history.jsonl": "{}" } };
+    const store = t.testdir({
+      old: { runs: written },
+      precious: { file: "" },
+      tonight: { runs: {} },
+    });
+    const old = join(store, "old");
+    const campaign = {
+      whitewater: 1,
+      name: "night",
+      startedAt: "2026-01-01T00:00:00.000Z",
+      durationMs: 1,
+    };
+    await campaignWriter(old, [])({ ...campaign, runs } as CampaignResult, true);
+
+    const tonight = join(store, "tonight");
+    t.equal(
+      await removeOldRuns(tonight, campaignOf("seeds: [1]"), {}),
+      0,
+      "without keep, all stays",
+    );
+    t.equal(
+      await removeOldRuns(tonight, campaignOf("seeds: [1], keep: { valid: 1 nights }"), {}),
+      1,
+    );
+
+    t.notOk(existsSync(join(old, "runs/1")));
+    t.ok(existsSync(join(old, "runs/2")));
+    t.ok(existsSync(join(store, "precious/file")), "a damaged file names nothing outside");
+    const left = (await readCampaign(old))?.runs;
+    t.match(left, [{ runDir: null }, { runDir: "runs/2" }, { runDir: "../precious" }]);
+  },
+);

@@ -1,0 +1,82 @@
+import { existsSync, mkdirSync, truncateSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { alertsOf } from "../../reports/campaign/alerts.ts";
+import { campaignVerdict } from "../../reports/campaign/campaign.ts";
+import { readCampaign } from "../../reports/campaign/files/read-campaign.ts";
+import { formatJUnit } from "../../reports/exports/junit.ts";
+import { suiteOfCampaign } from "../../reports/exports/suite.ts";
+import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
+import { loadRegistries } from "../registry/registry.ts";
+import { putsWorkload } from "../testing/puts-workload.ts";
+import { skippedRun } from "./campaign-records.ts";
+import { withFreshSeeds } from "./fresh-seeds.ts";
+import { mergeCampaigns } from "./merge-campaigns.ts";
+import { openRecord } from "./open-record.ts";
+import { shardOf } from "./shards.ts";
+
+const registries = await loadRegistries();
+const root = t.testdir({});
+let folders = 0;
+
+/** Records a shard whose first `done` runs are valid, and returns its folder. */
+async function shard(part: string, { seeds = "{ count: 8 }", duration = "10s", done = 8 } = {}) {
+  const text = `{ name: night, workloads: [puts], seeds: ${seeds} }`;
+  const workloads = new Map([["puts", putsWorkload(duration)]]);
+  const whole = loadCampaign({ file: "night.yaml", text, registries, workloads });
+  const campaign = withFreshSeeds(shardOf(whole, part));
+  const folder = join(root, `${++folders}`, "shard");
+  mkdirSync(folder, { recursive: true });
+  const record = await openRecord(folder, campaign, { before: null, notes: {}, onError: t.error });
+  for (const cell of campaign.runs.slice(0, done)) {
+    const { skipped: _, ...run } = skippedRun(cell, "sim", "");
+    await record.add({ ...run, verdict: "valid" });
+  }
+  await record.close();
+  return folder;
+}
+
+const merge = (...parts: string[]) =>
+  mergeCampaigns(parts, { out: join(root, `${++folders}`, "merged"), notes: {}, baseline: {} });
+
+const [one, two, three] = [await shard("1/3"), await shard("2/3"), await shard("3/3")];
+
+t.test("a merge passes only with every shard, and names the missing ones", async (t) => {
+  const partial = await merge(two);
+  t.same((await readCampaign(partial.folder))?.merged?.missing, [1, 3]);
+  t.equal(campaignVerdict(partial.result), "vacuous");
+  t.match(alertsOf(partial.result, []), [{ text: /1\/3, 3\/3/, isAlarm: true }]);
+  t.match(formatJUnit(suiteOfCampaign(partial.result)), ' errors="1"');
+
+  truncateSync(join(three, "campaign.json"), 0);
+  const { result } = await merge(three, partial.folder, one);
+  t.equal(campaignVerdict(result), "valid");
+  t.equal(new Set(result.runs.map(({ seed }) => seed)).size, 8);
+});
+
+t.test("a shard that was killed does not count as present", async (t) => {
+  const { result } = await merge(one, await shard("2/3", { done: 1 }), three);
+  t.same(result.merged?.unfinished, [2]);
+  t.equal(campaignVerdict(result), "vacuous");
+});
+
+t.test("duplicate shards and shards of other campaigns are errors", async (t) => {
+  for (const [other, message] of [
+    [await shard("1/3"), /both contain shard 1\/3/],
+    [await shard("2/4"), /splits into 4 and 3/],
+    [await shard("2/3", { seeds: "1..8" }), /not shards of the same campaign/],
+    [await shard("2/3", { duration: "11s" }), /not shards of the same campaign/],
+  ] as const) {
+    await t.rejects(merge(one, other), { name: "InputError", message });
+    t.notOk(existsSync(join(root, `${folders}`, "merged")), "nothing is written");
+  }
+});
+
+t.test("a search has the same fingerprint with either name of the key `system`", async (t) => {
+  const [former, current] = ["subject", "system"].map((key) => {
+    const workloads = new Map([["any", `name: any\n${key}: kvsrv\nsearch: true\n`]]);
+    const text = "{ name: night, workloads: [any], seeds: 1..2 }";
+    return shardOf(loadCampaign({ file: "night.yaml", text, registries, workloads }), "1/2").shard;
+  });
+  t.same(current, former);
+});

@@ -1,0 +1,179 @@
+import { existsSync } from "node:fs";
+import { join, relative } from "node:path";
+import { messageOf } from "porcupine-ts";
+import type { Notes, ShrunkTest } from "../../reports/campaign/campaign.ts";
+import { summaryOf } from "../../reports/campaign/campaign-summary.ts";
+import { cellKey, cellName } from "../../reports/campaign/cells.ts";
+import { campaignFindings } from "../../reports/campaign/findings/campaign-findings.ts";
+import { isKnown } from "../../reports/campaign/findings/notes.ts";
+import { attemptsOf } from "../../reports/campaign/findings/shrinks.ts";
+import { formatDuration } from "../../reports/wording/campaign-format.ts";
+import { plural } from "../../reports/wording/describe.ts";
+import { budgetsMs } from "../diagnose/shrink/policy.ts";
+import { hideSecrets } from "../interfaces/secrets.ts";
+import type { FolderCampaign } from "./fresh-seeds.ts";
+import type { CampaignRecord } from "./open-record.ts";
+import type { JobRequest } from "./run-job.ts";
+
+type Control = Pick<
+  JobRequest,
+  "budgetMs" | "driver" | "drainSignal" | "abortSignal" | "onProgress"
+>;
+
+/** Shrinks a stored run into its subfolder `shrunk`, on one cluster at a time. Rejects if it has no result. */
+export type ShrinkRun = (
+  runDir: string,
+  options: Control & {
+    /** The run belongs to an earlier campaign, whose folder may come from another machine. */
+    readonly isEarlier: boolean;
+  },
+) => Promise<ShrunkTest>;
+
+type Request = Control &
+  Pick<JobRequest, "folder" | "onNote"> & {
+    readonly campaign: FolderCampaign;
+    readonly notes: Notes;
+    readonly baseline?: Notes;
+    readonly shrinkRun?: ShrinkRun;
+  };
+
+type Pending = {
+  readonly finding: string;
+  readonly runDir: string;
+  readonly isEarlier: boolean;
+  /** It was never attempted, or it is a regression. */
+  readonly isNew: boolean;
+};
+
+/** Less time than this would be spent without a result. */
+const usefulMs = { simulated: 2000, real: 180_000 };
+/** Someone is waiting for a campaign that has no budget and is shorter than this. */
+const shortCampaignMs = 120_000;
+
+/** Lets shrinking interrupt a campaign's runs. */
+type ShrinkPauses = {
+  /** Whether no further run may start until `shrink` has been called. */
+  isDue(): boolean;
+  /** Does the shrinking that is due, if any. No run may be in progress. */
+  shrink(): Promise<void>;
+};
+
+/** The runs pause for a finding that has priority, and once more when only the share for shrinking is left of the budget. */
+export function shrinkPauses(request: Request, record: CampaignRecord): ShrinkPauses {
+  // This is decided only once, since listing the findings takes longer than a simulated run.
+  let needsRest: boolean | undefined;
+  const isRestDue = (): boolean => {
+    const shareMs = shareLeftMs(request, record);
+    if (shareMs >= leastMs(request) && record.spentMs() >= request.budgetMs - shareMs) {
+      needsRest ??= pendingFindings(request, record).length > 0;
+    }
+    return needsRest === true;
+  };
+  return {
+    isDue: () => isRestDue() || urgentFindings(request, record).length > 0,
+    async shrink() {
+      await shrinkFindings(request, record, urgentFindings(request, record));
+      if (!isRestDue()) return;
+      needsRest = false;
+      await shrinkFindings(request, record);
+    },
+  };
+}
+
+/** Whether new findings may exceed the default share, which is enough in the simulator but allows few real runs. */
+function hasPriority({ campaign, driver, budgetMs }: Request, record: CampaignRecord): boolean {
+  const isShort = !Number.isFinite(budgetMs) && record.spentMs() < shortCampaignMs;
+  return campaign.shrink === undefined && !driver.isSimulated && !isShort;
+}
+
+/** The findings that go before further seeds, once every cell has had a run. Without a budget, waiting costs them nothing. */
+function urgentFindings(request: Request, record: CampaignRecord): Pending[] {
+  const { planned = [], runs, stopped } = record.result();
+  const leftMs = request.budgetMs - record.spentMs();
+  const hasTime = Number.isFinite(leftMs) && leftMs >= leastMs(request);
+  const isStopping = stopped !== undefined || request.drainSignal.aborted;
+  if (!hasPriority(request, record) || !hasTime || isStopping) return [];
+  const tried = new Set(runs.map((run) => cellKey(cellName(run))));
+  if (!planned.every((cell) => tried.has(cellKey(cell)))) return [];
+  return pendingFindings(request, record).filter(({ isNew }) => isNew);
+}
+
+/**
+ * Shrinks the findings that need it, one at a time, and returns how many got no time. No run may be in progress. A failure is
+ * recorded and never thrown. An attempt that was interrupted without a result is not recorded, so that it is repeated.
+ */
+export async function shrinkFindings(
+  request: Request,
+  record: CampaignRecord,
+  pending: readonly Pending[] = pendingFindings(request, record),
+): Promise<number> {
+  const { folder, driver, shrinkRun, drainSignal, abortSignal, onNote } = request;
+  for (const [at, { finding, runDir, isEarlier, isNew }] of pending.entries()) {
+    if (shrinkRun === undefined || drainSignal.aborted) return 0;
+    const startMs = record.spentMs();
+    const waiting = pending.length - at;
+    const owedMs = isNew && hasPriority(request, record) ? waiting * budgetsMs.real : 0;
+    const allowedMs = Math.max(owedMs, shareLeftMs(request, record));
+    const leftMs = Math.min(allowedMs, request.budgetMs - startMs);
+    const turns = Math.min(waiting, Math.floor(leftMs / leastMs(request)));
+    if (turns < 1) return waiting;
+    const budgetMs = leftMs / turns;
+    onNote(`  shrinking ${finding}, for at most ${formatDuration(budgetMs)}`);
+    const onProgress = (line: string): void => request.onProgress(`shrinking: ${line}`);
+    const options = { budgetMs, driver, isEarlier, drainSignal, abortSignal, onProgress };
+    const outcome = await shrinkRun(join(folder, runDir), options).then(
+      (shrunk) => ({ shrunk }),
+      (error: unknown) => ({ error: hideSecrets(messageOf(error)) }),
+    );
+    if (drainSignal.aborted && "error" in outcome) return 0;
+    await record.addShrink({ finding, runDir, durationMs: record.spentMs() - startMs, ...outcome });
+  }
+  return 0;
+}
+
+export function noTimeInWords(findings: number): string {
+  return `  no time was left to shrink ${plural(findings, "finding")}; to allow more, raise the budget or set \`shrink\` in the campaign file, such as \`shrink: 15m\``;
+}
+
+function leastMs({ driver }: Request): number {
+  return driver.isSimulated ? usefulMs.simulated : usefulMs.real;
+}
+
+/** Without a budget, a percentage refers to the time that the runs took. */
+function shareLeftMs({ campaign, budgetMs }: Request, record: CampaignRecord): number {
+  const { shrink = { percent: 10 } } = campaign;
+  const usedMs = (record.result().shrinks ?? []).reduce((sum, one) => sum + one.durationMs, 0);
+  // At least half of the budget is for runs, even if --budget shortens it.
+  if ("durationMs" in shrink) return Math.min(shrink.durationMs, budgetMs / 2) - usedMs;
+  const runsMs = record.spentMs() - usedMs;
+  const wholeMs = Number.isFinite(budgetMs) ? budgetMs : runsMs < shortCampaignMs ? 0 : runsMs;
+  return (wholeMs * shrink.percent) / 100 - usedMs;
+}
+
+/** New findings come first. Any other finding gets a new attempt only when it has recurred. */
+function pendingFindings(request: Request, record: CampaignRecord): Pending[] {
+  const { folder, campaign, shrinkRun, notes, baseline } = request;
+  const isOff = Object.values(campaign.shrink ?? {}).includes(0);
+  if (shrinkRun === undefined || isOff) return [];
+  const result = record.result();
+  const campaigns = [...record.earlierCampaigns, summaryOf(result, "")];
+  const all = campaignFindings(result, record.earlierCampaigns).flatMap(
+    ({ name, state, runs, last }) => {
+      const attempts = attemptsOf(name, campaigns);
+      const isTried = attempts.some(({ startedAt }) => startedAt >= last.startedAt);
+      // A regression may have another cause.
+      const isDone = state !== "back" && attempts.some(({ shrunk }) => shrunk?.isMinimal);
+      const isNoted = isKnown(name, notes) || isKnown(name, baseline);
+      if (runs === 0 || state === "gone" || isNoted || isTried || isDone) return [];
+      const isEarlier = last.base !== "";
+      // A path outside runs/ comes from a damaged file. Shards would all write into the same earlier run.
+      if (last.base === null || !/^runs\/\w[\w.-]*$/.test(last.run.runDir ?? "")) return [];
+      if (isEarlier && campaign.shard !== undefined) return [];
+      const path = join(folder, decodeURIComponent(last.base), last.run.runDir ?? "");
+      const isNew = attempts.length === 0 || state === "back";
+      const pending = { finding: name, runDir: relative(folder, path), isEarlier, isNew };
+      return existsSync(path) ? [{ ...pending, attempts: attempts.length }] : [];
+    },
+  );
+  return all.sort((a, b) => Number(b.isNew) - Number(a.isNew) || a.attempts - b.attempts);
+}

@@ -1,0 +1,102 @@
+import { electorateName } from "porcupine-ts";
+import { stringify } from "yaml";
+import { type FaultBand, faultBands } from "../../../reports/nodes/fault-bands.ts";
+import type { RunFiles } from "../../../reports/run-files.ts";
+import type { ViewModel } from "../../../reports/view-model.ts";
+import { formatMoment, plural } from "../../../reports/wording/describe.ts";
+import { withVariantName } from "../../../reports/wording/variant.ts";
+import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { clientsIn } from "../shrink/failing-run.ts";
+
+export type FaultSummaries = ReadonlyMap<string, { readonly summary: string }>;
+
+const faultsMax = 20;
+
+/** What a run did, as steps for a reader who does not know Whitewater. */
+export function plainSteps(
+  result: RunFiles["result"],
+  workload: Mapping,
+  faults: readonly string[],
+): string[] {
+  const { nodes, subject, driver, provenance } = result;
+  const system = withVariantName(subject, result.variant);
+  const where = {
+    docker: " in Docker",
+    process: " on this machine",
+    sim: " in Whitewater's simulator",
+    running: "",
+  }[driver];
+  const { readEveryKey } = mappingIn(workload["after"]);
+  return [
+    `${driver === "running" ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`,
+    loadStep(workload),
+    ...faults,
+    `Stop the clients${readEveryKey === false ? "" : ", wait for the cluster to recover, and read every key"}.`,
+  ];
+}
+
+/** Each step also has the time on the workload's clock, which starts with the load. */
+export function faultSteps({ table }: RunFiles, view: ViewModel, kinds: FaultSummaries): string[] {
+  const loadNs = table.size === 0 ? 0 : table.at(0).call;
+  const more = view.bands.length - faultsMax;
+  // A reader needs the names of the nodes to repeat a partition, and the view abbreviates them.
+  const exact = faultBands(view.result.faults, view.endNs);
+  const steps = view.bands.slice(0, faultsMax).map((shown, place) => {
+    const band = shown.kind === "partition" ? (exact[place] ?? shown) : shown;
+    const gap = formatMoment(Math.abs(band.from - loadNs), 3);
+    const side = band.from < loadNs ? "before" : "after";
+    const inLoad = loadNs < 5e7 ? "" : ` (${gap} ${side} the first request)`;
+    const summary = kinds.get(band.kind)?.summary ?? band.kind;
+    return faultStep(band, view, summary, formatMoment(band.from, 3) + inLoad);
+  });
+  const rest = `Inject ${plural(more, "more fault")}, which the HTML report lists.`;
+  return more > 0 ? [...steps, rest] : steps;
+}
+
+function loadStep(workload: Mapping): string {
+  const { operations, keys, rate, duration, groups, phases } = workload;
+  const { clients, clientsMax } = clientsIn(workload);
+  const added =
+    clientsMax > clients ? ` Add a client whenever all are busy, up to ${clientsMax}.` : "";
+  const more = `${added} A client that times out continues under a new number.`;
+  if (groups !== undefined || phases !== undefined)
+    return `Start ${plural(clients, "client")}, as the workload below describes.${more}`;
+  const names = [...new Set(listIn(operations).map((one) => mappingIn(one)["f"]))].join(" and ");
+  const { count } = mappingIn(keys);
+  const onKeys = typeof count === "number" ? ` on ${plural(count, "key")} at a time` : "";
+  const pace = `${rate ? `, at ${rate} in total` : ""}${duration ? `, for ${duration}` : ""}`;
+  return `Send ${names || "the workload's"} operations${onKeys}, from ${plural(clients, "client")}${pace}.${more}`;
+}
+
+function faultStep(band: FaultBand, { result }: ViewModel, summary: string, from: string): string {
+  const { detail = {}, leads } = result.faults.find(({ id }) => id === band.id) ?? {};
+  const only = band.leader ?? (band.shape === "isolate-leader" ? band.targets[0] : undefined);
+  const leader =
+    leads === undefined ? only : leads.length > 0 && band.targets.length === 1 && band.targets[0];
+  const led = leads?.map(electorateName).filter(Boolean).join(" and ");
+  const title = led ? `the leader of ${led}` : "the leader";
+  const named = (node: string): string => (node === leader ? `${node} (${title})` : node);
+  const targets = band.targets.map(named).join(", ");
+  const to = formatMoment(band.to, 3);
+  const isolated = band.touched.filter(({ isIsolated }) => isIsolated);
+  const touched = isolated.length > 0 ? isolated : band.touched;
+  const effects = [...new Set(touched.map(({ clause }) => clause))]
+    .map((clause) => {
+      const nodes = touched.filter((one) => one.clause === clause).map(({ node }) => named(node));
+      return `${nodes.join(", ")} ${nodes.length > 1 ? clause.replace(/^was/, "were") : clause}`;
+    })
+    .join("; ");
+  if (band.kind === "kill")
+    return `At ${from}, send ${detail["signal"] ?? "SIGKILL"} to ${targets}. Restart at ${to}.`;
+  if (band.kind === "pause")
+    return `At ${from}, freeze ${targets}, as with SIGSTOP. Resume at ${to}.`;
+  if (band.kind === "partition")
+    return `At ${from}, partition the network between the nodes: ${effects}. Clients still reach all nodes. Heal it at ${to}.`;
+  const settings = Object.keys(detail).length === 0 ? "" : ` Settings: ${asYaml(detail)}.`;
+  return `From ${from} to ${to}: ${summary[0]?.toLowerCase()}${summary.slice(1)}. In this run, ${effects || `it targeted ${targets}`}.${settings}`;
+}
+
+function asYaml(value: object): string {
+  const options = { collectionStyle: "flow", lineWidth: 0 } as const;
+  return `\`${stringify(value, options).trim()}\``;
+}

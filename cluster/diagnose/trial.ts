@@ -1,0 +1,72 @@
+import { symptomsOf } from "../../reports/campaign/files/digest.ts";
+import { mayBe, nameFinding } from "../../reports/campaign/findings/name-finding.ts";
+import { lostWritesClause } from "../../reports/explanation/totals.ts";
+import type { RunResult } from "../../reports/result.ts";
+import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
+import type { Failure } from "./failure.ts";
+
+const interrupted = "the run was interrupted";
+
+/** A variation of a failed run. */
+export type Candidate = {
+  readonly workload: Mapping;
+  readonly seed: number;
+  /** Replaces the nodes' image, as `--image` does. */
+  readonly image?: string;
+  /** A new or empty folder for the run's files. Without it, none are kept. */
+  readonly keepIn?: string;
+  /** Tests the user's system file as it is now, with its images rebuilt, instead of the run's copy. */
+  readonly isCurrent?: boolean;
+  /** Receives the folder of the finished run before it is removed. */
+  readonly onFinished?: (runDir: string, result: TrialResult) => Promise<void>;
+};
+
+export type TrialResult = {
+  /** `same` and `other` are failures, of the original kind or not. `undecided` is no evidence either way. */
+  readonly outcome: "same" | "other" | "clean" | "undecided";
+  /** The name of the finding, or the run's summary, or what went wrong. */
+  readonly reason: string;
+  /** Absent if the run did not finish. */
+  readonly result?: RunResult;
+  /** For `same`, if the trial knows it: as in `Failure`. */
+  readonly anomalyNs?: number | null;
+  /** Why the run did not finish: an impossible candidate, an environment failure or Ctrl-C. */
+  readonly error?: unknown;
+};
+
+/** Runs a candidate once. Rejects only for an internal error. */
+export type Trial = (candidate: Candidate) => Promise<TrialResult>;
+
+/** An interrupted run can fail but cannot pass, so counting its failure would inflate a rate. */
+export function onlyCompleteRuns(trial: Trial): Trial {
+  return async (candidate) => {
+    const run = await trial(candidate);
+    return run.result?.interrupted ? { ...run, outcome: "undecided", reason: interrupted } : run;
+  };
+}
+
+/**
+ * Two failures are of the same kind if a campaign would list both runs under one finding. So are a stale read and a lost write
+ * if both checks proved that acknowledged writes were lost, because chance decides which of the two shows first.
+ */
+export function classifyTrial(
+  { kind, result: original }: Pick<Failure, "kind"> & Partial<Pick<Failure, "result">>,
+  result: RunResult,
+): TrialResult {
+  if (result.verdict === "invalid") {
+    const [tested = ""] = kind.split(", ");
+    const namesOf = (checks: RunResult["checks"]) => nameFinding(tested, symptomsOf({ checks }));
+    const lossesOf = (checks: RunResult["checks"] = []) =>
+      namesOf(checks.filter((check) => lostWritesClause([check]) !== "")).filter((name) =>
+        ["stale read", "lost write"].some((loss) => mayBe(`${tested}, ${loss}`, name)),
+      );
+    const names = namesOf(result.checks);
+    const isLoss = lossesOf(original?.checks).includes(kind) && lossesOf(result.checks).length > 0;
+    const same = names.find((name) => mayBe(name, kind) || mayBe(kind, name));
+    const reason = same ?? names[0] ?? result.sentence;
+    return { outcome: same !== undefined || isLoss ? "same" : "other", reason, result };
+  }
+  const problem = result.interrupted ? interrupted : result.environment[0];
+  const isClean = result.verdict === "valid" && problem === undefined;
+  return { outcome: isClean ? "clean" : "undecided", reason: problem ?? result.sentence, result };
+}

@@ -1,0 +1,115 @@
+/**
+ * Access to the internals of Go's runtime. Go keeps its stacks in linear memory. A function's return address, arguments and
+ * results are above the stack pointer.
+ */
+
+import type { Rng } from "../../interfaces/rng.ts";
+import type { Memory } from "./memory.ts";
+import type { ProcessClock } from "./process-clock.ts";
+import { refuse } from "./stop.ts";
+
+type Process = { readonly memory: Memory; readonly clock: ProcessClock };
+
+/** A callback that runs at the start of some Go functions, or instead of them. */
+type Hook = {
+  /** The functions' names in the binary's name section. */
+  readonly functions: readonly string[];
+  readonly replaces?: boolean;
+  readonly run?: (go: GoRuntime) => void;
+};
+
+export const hooks: readonly Hook[] = [
+  {
+    // These must have small frames. With a large one, Go's stack check overflows during a preemption request.
+    functions: [
+      "sync.__Mutex_.Lock",
+      "sync.__RWMutex_.RLock",
+      "runtime.chansend",
+      "runtime.chanrecv",
+      "runtime.selectgo",
+    ],
+    run: (go) => go.maybePreempt(),
+  },
+  // WASI has no signals, and Go would wait for them in a loop that never sleeps.
+  { functions: ["os_signal.loop", "os_signal.signalWaitUntilIdle"], replaces: true },
+  // Go would give every node the same process id.
+  { functions: ["syscall.Getpid"], replaces: true, run: (go) => go.returnProcessId() },
+  // Go stubs these out without a WASI call, so their failure would look like a bug in the program.
+  { functions: ["net.socket", "syscall.Socket"], run: () => refuse("a network socket") },
+  {
+    functions: ["os_exec.__Cmd_.Start", "syscall.StartProcess"],
+    run: () => refuse("a child process"),
+  },
+  { functions: ["os.Pipe"], run: () => refuse("os.Pipe") },
+  { functions: ["runtime.throw"], run: (go) => go.refuseIfOutOfMemory() },
+];
+
+/** These packages are compiled without inlining, because an inlined call would skip its hook. */
+export const hookedPackages: readonly string[] = ["sync", "syscall", "os"];
+
+/** A new import would renumber all functions, so a hook calls `proc_exit` with this code plus its index. */
+export const firstHookCode = 0x5757_0000;
+
+/** Offsets in a goroutine's descriptor. Go's assembler and cgo depend on them too. */
+const goroutine = { stackGuard: 16, systemStackGuard: 24 };
+/** Go's `stackPreempt`. With this guard, the next stack check yields if that is safe. */
+const preemptionRequest = -1314;
+
+export class GoRuntime {
+  readonly #stackPointer: WebAssembly.Global;
+  readonly #goroutine: WebAssembly.Global;
+  readonly #dispatch: () => void;
+  readonly #process: Process;
+  readonly #rng: Rng;
+  readonly #processId: number;
+  readonly #preemptsOneIn: number;
+
+  constructor(exports: WebAssembly.Exports, process: Process, rng: Rng) {
+    this.#stackPointer = exports["go.sp"] as WebAssembly.Global;
+    this.#goroutine = exports["go.g"] as WebAssembly.Global;
+    this.#dispatch = exports["go.dispatch"] as () => void;
+    this.#process = process;
+    this.#rng = rng;
+    this.#processId = rng.int(2, 2 ** 22);
+    // Some bugs need many switches, and others need one goroutine to get far ahead.
+    this.#preemptsOneIn = rng.pick([4, 16, 64]);
+  }
+
+  /** Returns false if the code is a real exit code. */
+  runHook(code: number): boolean {
+    const hook = hooks[code - firstHookCode];
+    hook?.run?.(this);
+    return hook !== undefined;
+  }
+
+  /** Resumes the program after `poll_oneoff` threw. Go's dispatch loop needs only the stack in linear memory. */
+  returnFromPoll(): void {
+    // The error number follows the return address and four arguments.
+    this.#process.memory.set32(this.#stackPointer.value + 40, 0);
+    this.#stackPointer.value += 8;
+    this.#dispatch();
+  }
+
+  /** Go on WASI never interrupts a goroutine, which would hide every bug between an `Unlock` and the next `Lock`. */
+  maybePreempt(): void {
+    const { memory, clock } = this.#process;
+    clock.tick();
+    if (this.#rng.uint32() % this.#preemptsOneIn !== 0) return;
+    const at = Number(this.#goroutine.value);
+    // Timers send on channels from the scheduler's own stack.
+    const isScheduler = memory.get32(at + goroutine.systemStackGuard) !== 0xffff_ffff;
+    if (!isScheduler) memory.set64(at + goroutine.stackGuard, preemptionRequest);
+  }
+
+  /** Reads the message of a fatal runtime error. A real process could have allocated more. */
+  refuseIfOutOfMemory(): void {
+    const { memory } = this.#process;
+    const at = this.#stackPointer.value;
+    const message = memory.bytes(memory.get32(at + 8), memory.get32(at + 16));
+    if (/out of memory|cannot allocate/.test(message.toString())) refuse("over 4 GB of memory");
+  }
+
+  returnProcessId(): void {
+    this.#process.memory.set64(this.#stackPointer.value + 8, this.#processId);
+  }
+}

@@ -1,0 +1,62 @@
+import assert from "node:assert/strict";
+import { nodesMax } from "../../workloads/reader/registries.ts";
+import { parseDurationMs } from "../../workloads/yaml/units.ts";
+import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
+import { createRng } from "../interfaces/rng.ts";
+import type { ProgramSubject } from "../interfaces/subject.ts";
+import { oneGroup } from "../interfaces/topology.ts";
+import { probeStatus } from "./client.ts";
+import type { Config, PreparedSystem } from "./config.ts";
+import { capabilities, scheduleOf } from "./faults.ts";
+import { loadOf, workloads } from "./workloads.ts";
+
+export function subjectOf(config: Config, prepare: () => Promise<PreparedSystem>): ProgramSubject {
+  const { model, weights } = workloads[config.workload];
+  return {
+    name: config.system,
+    summary: config.summary ?? "",
+    deployment: {
+      kind: "program",
+      hosted: { prepare, capabilities },
+      module: "",
+      programFile: "",
+      program: { rules: null, start: () => assert.fail("only its host starts a user's program") },
+    },
+    firstNode: config.firstNode,
+    nodesDefault: config.nodes,
+    nodeCounts: Array.from({ length: nodesMax }, (_, at) => at + 1),
+    models: { [model]: Object.keys(weights) },
+    openClient: () => assert.fail("only its host opens the clients of a user's program"),
+    status: probeStatus,
+    drawWorkload: (given, seed) => drawWorkload(config, given, seed),
+    guarantees: { unpromisedFaults: [], survivesDataLoss: false, allowsRestartAll: true },
+    topology: oneGroup,
+    source: null,
+    leaderFrom: null,
+    customOperations: new Map(),
+    schedules: [],
+    readsWallClock: null,
+    checkTraces: null,
+    bugs: [],
+    options: {},
+    findOptionProblem: () => null,
+    order: null,
+  };
+}
+
+/** Each seed uses a random subset of the faults, because one fault can hide the bug that another would show. */
+function drawWorkload(config: Config, given: Mapping, seed: number): Mapping {
+  const rng = createRng(seed).fork("search");
+  const nodes = Number(given["nodes"] ?? config.nodes);
+  const clients = Number(given["clients"] ?? nodes * rng.pick([1, 2, 4]));
+  const faults = rng.shuffle(config.survives).slice(0, rng.int(1, 3));
+  const schedule = scheduleOf(faults, nodes, rng.pick([1000, 2000, 5000]));
+  return {
+    ...loadOf(config.workload, { nodes, clients, latencyMs: parseDurationMs(config.latency) }),
+    duration: "30s",
+    rate: `${rng.pick([5, 10, 30])}/s`,
+    // Every type of operation must succeed once, so the program gets time to elect a leader.
+    nemesis: given["duration"] ? schedule : { ...schedule, quiet: { first: "10s", last: "0s" } },
+    ...given,
+  };
+}

@@ -1,0 +1,124 @@
+import type { Op } from "porcupine-ts";
+import type { CheckerResult } from "../../../reports/result.ts";
+import { formatCount, plural } from "../../../reports/wording/describe.ts";
+import type { CheckHistory } from "../../simulator/hosted.ts";
+import { malformed } from "../client.ts";
+import type { PreparedSystem } from "../config.ts";
+import { type Call, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
+import { excuseLag, lagNote } from "./lag.ts";
+import { workloadChecks } from "./workload-checks.ts";
+
+export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
+  readonly ops: readonly Op[];
+  readonly checkHistory: CheckHistory;
+  readonly finalNs: number;
+  readonly isInterrupted: boolean;
+  readonly hasLagged: boolean;
+  readonly messages: { readonly clients: number; readonly servers: number };
+  readonly stray: string | undefined;
+};
+
+const ways = {
+  javascript: "JavaScript in virtual time; the seed replays this run exactly",
+  wasi: "WebAssembly (WASI) in virtual time; the seed replays this run exactly",
+  native: "real processes in real time; this run is not replayable",
+};
+
+type Recorded = Omit<FinishedRun, "program" | "messages">;
+
+/** Gives Maelstrom's verdict and figures. */
+export function judge(run: FinishedRun): CheckerResult[] {
+  const { program, ops, messages } = run;
+  const why = program.whyNative ? ` (${program.whyNative})` : "";
+  return [
+    ...judgeCalls(run),
+    traffic(callsIn(ops).length, messages),
+    outcome("program", "valid", ways[program.kind] + why, {
+      kind: program.kind,
+      hash: program.hash,
+    }),
+  ];
+}
+
+/** The checks of the history. Stricter findings are notes, unless the system file sets `strict`. */
+export function judgeCalls(run: Recorded): CheckerResult[] {
+  const { config, ops, isInterrupted } = run;
+  // An interruption may have cut the final polls short.
+  const finalNs = isInterrupted ? Number.POSITIVE_INFINITY : run.finalNs;
+  const calls = callsIn(ops);
+  const finals = calls.filter((call) => call.start.time >= finalNs && isOk(call));
+  const check: Evidence["check"] = (checker, options = {}, checked = ops) =>
+    run.checkHistory([{ checker, options }], checked)[0] as CheckerResult;
+  const evidence = { config, ops, calls, finals, check };
+  const { results, stricter = [] } = workloadChecks[config.workload](evidence);
+  const decisive = [...results, availability(calls, run)];
+  const unread = unreadNodes(calls.filter(({ start }) => start.time >= finalNs));
+  const isInvalid = ({ verdict }: CheckerResult): boolean => verdict === "invalid";
+  // After a finding, the stricter checks would only repeat it.
+  const others = [
+    ...wrongShapes(calls),
+    ...(decisive.some(isInvalid) ? [] : [...stricter.filter(isInvalid).slice(0, 1), ...unread]),
+  ];
+  const isAccepted = decisive.every(({ verdict }) => verdict === "valid");
+  const lead = isAccepted ? "Maelstrom accepts this, but --strict does not: " : "";
+  const notes = others.map(({ summary }) => outcome("note", "valid", lead + summary));
+  const judged = [...decisive, ...(config.strict ? others : notes)];
+  return run.hasLagged ? [...judged.map(excuseLag), outcome("note", "valid", lagNote)] : judged;
+}
+
+/** Every type of operation must succeed once, and so must the share that the system file asks for. */
+function availability(
+  calls: readonly Call[],
+  { config, stray, isInterrupted }: Recorded,
+): CheckerResult {
+  const ok = calls.filter(isOk);
+  const okFraction = calls.length === 0 ? 1 : ok.length / calls.length;
+  const percent = (share: number): string => `${Math.floor(share * 1e4 + 1e-6) / 100}%`;
+  const summary = `${formatCount(ok.length)} of ${plural(calls.length, "operation")} succeeded (${percent(okFraction)})`;
+  const served = new Set(ok.map(({ start }) => start.f));
+  const never = calls.find(({ start }) => !served.has(start.f));
+  const { availability: required = 0 } = config;
+  const example = never ?? (okFraction < required ? calls.find((call) => !isOk(call)) : undefined);
+  if (example === undefined) return outcome("availability", "valid", summary, { okFraction });
+  if (isInterrupted)
+    return outcome("availability", "unknown", `${summary} before the interruption`, { okFraction });
+  const { start, end } = example;
+  const problem = never ? `no ${start.f} succeeded` : `${summary}, but ${percent(required)} must`;
+  const hint = stray !== undefined && end.error === "timeout" ? `. ${stray}` : "";
+  const reason = `${problem}. One ${start.f} on ${end.node} ended with ${end.error}${hint}`;
+  return finding(
+    "availability",
+    { class: "unavailable", reason, operation: start.index },
+    { okFraction },
+  );
+}
+
+/** One final read satisfies Maelstrom, although it says nothing about the other nodes. */
+function unreadNodes(finals: readonly Call[]): CheckerResult[] {
+  const reads = finals.filter(({ start }) => start.f === "read");
+  const answered = new Set(reads.filter(isOk).map(({ end }) => end.node));
+  const failed = reads.filter(({ end }) => !answered.has(end.node));
+  const [first] = failed;
+  if (first === undefined) return [];
+  const nodes = [...new Set(failed.map(({ end }) => `${end.node} (${end.error})`))].join(", ");
+  const reason = `the final read on ${nodes} did not succeed, so the data there was not checked`;
+  return [finding("final-reads", { class: "unavailable", reason, operation: first.start.index })];
+}
+
+/** Maelstrom treats such a response as an unknown outcome. */
+function wrongShapes(calls: readonly Call[]): CheckerResult[] {
+  const wrong = calls.filter(({ end }) => end.error?.startsWith(malformed));
+  return wrong.slice(0, 1).map(({ start, end }) => {
+    const reason = `${plural(wrong.length, "response")} had the wrong shape. ${end.node} sent the ${end.error}`;
+    return finding("protocol", { class: "broken-protocol", reason, operation: start.index });
+  });
+}
+
+function traffic(operations: number, { clients, servers }: FinishedRun["messages"]): CheckerResult {
+  const figures = (count: number) => ({ count, perOperation: count / Math.max(1, operations) });
+  const stats = { servers: figures(servers), all: figures(clients + servers) };
+  const [between, all] = [stats.servers, stats.all].map(
+    ({ count, perOperation }) => `${perOperation.toFixed(2)} per operation (${formatCount(count)})`,
+  );
+  return outcome("messages", "valid", `between servers: ${between}; with clients: ${all}`, stats);
+}

@@ -1,0 +1,296 @@
+import { join } from "node:path";
+import { checkers, type HistoryHeader } from "porcupine-ts";
+import { readHistory } from "porcupine-ts/node";
+import type { FaultContext } from "../../../nemesis/fault.ts";
+import { formatSchedule } from "../../../nemesis/plan/format-schedule.ts";
+import { withShards } from "../../../nemesis/verdict/quorums.ts";
+import type { RunResult } from "../../../reports/result.ts";
+import { formatCount } from "../../../reports/wording/describe.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { Cluster } from "../../interfaces/control.ts";
+import type { ProcessExit } from "../../interfaces/exits.ts";
+import { noteSecrets } from "../../interfaces/history-secrets.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
+import { membersOf, tolerates } from "../../interfaces/topology.ts";
+import { topologyOf } from "../planning/node-names.ts";
+import { type Load, loadOf, type RunRequest } from "../run-request.ts";
+import { isOfWarmUp } from "../verdict/checks/check-phases.ts";
+import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/checks/failed-restarts.ts";
+import { isCrash } from "../verdict/checks/node-exits.ts";
+import { isStarved } from "../verdict/explain/overload.ts";
+import { termsOf } from "../verdict/run-terms.ts";
+import {
+  type ClientsAndNemesis,
+  createClientsAndNemesis,
+  withTimestamps,
+} from "./clients-and-nemesis.ts";
+import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
+import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
+import { openJournalFile } from "./journal-file.ts";
+import { stopOnAnomaly, watchJournal } from "./live-check.ts";
+import { writeMaskedHistory } from "./masked-history.ts";
+import { runStages } from "./run-stages.ts";
+import { checkHistory } from "./saved-evidence.ts";
+import type { StagesOptions } from "./stages-options.ts";
+import { type HostWatch, watchHost } from "./watch-host.ts";
+import { watchRoles } from "./watch-roles.ts";
+
+const statusTimeoutMs = scaled(500);
+
+export type LoadOptions = {
+  readonly request: RunRequest;
+  readonly cluster: Cluster;
+  readonly env: ClientEnv;
+  readonly header: HistoryHeader;
+};
+
+/**
+ * Runs the workload and its nemesis against a healthy cluster: load, heal, settle, final reads.
+ *
+ * Ends early, through the same steps, when a signal is aborted or writing the history fails. A write error is thrown after all
+ * faults are healed.
+ */
+export async function recordRealLoad(options: LoadOptions): Promise<Load> {
+  const { request, cluster, header } = options;
+  const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
+  const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
+  const live = watchJournal({ workload: request.workload, journal, onAnomaly: stopper.onAnomaly });
+  const actors: ClientsAndNemesis = createClientsAndNemesis({
+    context: request,
+    control: cluster.control,
+    ...(cluster.runOrder !== undefined && { runOrder: cluster.runOrder }),
+    env: options.env,
+    journal: live.journal,
+  });
+  const stalled = { ms: 0, untilMs: 0 };
+  const watch = watchHost(cluster.pids, (stall) => {
+    actors.recorder.record(nemesisLine("stall", stall));
+    // Several processes report the same stall.
+    const nowMs = options.env.clock.now() / 1e6;
+    stalled.ms += Math.min(stall.ms, nowMs - stalled.untilMs);
+    stalled.untilMs = nowMs;
+  });
+  const status: FaultContext["status"] = (node, done) =>
+    request.subject.status(options.env, node, statusTimeoutMs, done);
+  const { roster } = actors.nemesis;
+  const roles = watchRoles({
+    nodes: request.subject.leaderFrom === "traces" ? [] : (roster ?? cluster.control).nodes,
+    clock: options.env.clock,
+    status: roster?.ofMembers(status) ?? status,
+    isPaused: () => actors.nemesis.needsQuiet(),
+    onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
+  });
+  let extension: Extension;
+  let host: Pick<Load, "machine" | "shortage">;
+  const exits: ProcessExit[] = [];
+  try {
+    extension = await runUntilEnd(options, actors, exits, {
+      ...watch,
+      ...stopper,
+      stalledMs: () => stalled.ms,
+    });
+  } finally {
+    await new Promise<void>((resolve) => actors.nemesis.stop(resolve));
+    roles.stop();
+    actors.events.stop();
+    actors.interpreter.close();
+    host = { shortage: watch.shortage(), machine: watch.stop() };
+    live.stop();
+    journal.close();
+    try {
+      if (noteSecrets(request.runDir)) await writeMaskedHistory(request.runDir);
+    } catch (error) {
+      // On a full disk, this must not replace the error that ended the load.
+      actors.failure.error ??= error as Error;
+    }
+  }
+  if (actors.failure.error !== null) throw actors.failure.error;
+
+  const load = await readLoad(options);
+  const lastExits = cluster
+    .unexpectedExits()
+    .map((exit) => withPowerLoss(exit, load.records, options.env.clock.now()));
+  return {
+    ...load,
+    stoppedEarly: stopper.stoppedEarly(),
+    schedule: actors.nemesis.schedule(),
+    shortened: actors.nemesis.shortened(),
+    droppedArrivals: actors.interpreter.counts().droppedArrivals,
+    exits: [...exits, ...lastExits],
+    hasLiveAnomaly: stopper.hasAnomaly(),
+    ...extension,
+    hasBackedOff: actors.interpreter.hasBackedOff(),
+    ...host,
+  };
+}
+
+/** The load of a run whose nodes crashed before any client could send a request. */
+export function emptyLoad(
+  { request, cluster, header }: LoadOptions,
+  exits: readonly ProcessExit[],
+): Load {
+  openJournalFile(join(request.runDir, "history.jsonl"), header).close();
+  for (const { node, reason } of exits) {
+    request.onProgress(`${node} crashed during startup: ${reason}`);
+  }
+  return {
+    ...loadOf([], cluster.control.nodes),
+    schedule: formatSchedule([], request.workload.nemesis),
+    exits: [...exits, ...cluster.unexpectedExits()],
+  };
+}
+
+/** Whether every node has crashed, and no fault has restarted one. */
+function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
+  const hasEnded = (node: string) =>
+    exits.some((exit) => exit.node === node && !exit.isStartedAgain);
+  return cluster.control.nodes.every(hasEnded) && cluster.pids().size === 0;
+}
+
+/**
+ * Adds node exits to `exits`. Stops the load if the host kills a node or all nodes are gone, because the rest would prove
+ * nothing.
+ */
+async function runUntilEnd(
+  options: LoadOptions,
+  actors: ClientsAndNemesis,
+  exits: ProcessExit[],
+  observed: Observed,
+): Promise<Extension> {
+  const { request, cluster, env } = options;
+  const { workload, drainSignal } = request;
+  const onProgress = withTimestamps(env.clock, request.onProgress);
+  let isDeserted = false;
+  const isOver = (): boolean =>
+    drainSignal.aborted || isDeserted || exits.some(({ isEnvironment }) => isEnvironment);
+  // After a failed restart, each further fault would only wait for the node to time out. The final reads still run.
+  const mustEnd = (): boolean =>
+    isOver() || failedRestarts({ records: actors.nemesis.records(), exits }).length > 0;
+  const tickMs = process.stderr.isTTY === true ? 500 : 10_000;
+  const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
+  let end = (): void => undefined;
+  let endLoad = end;
+  let areOutOfReach = false;
+  const watcher = setInterval(() => {
+    actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
+    const records = actors.nemesis.records();
+    const seen = cluster
+      .unexpectedExits()
+      .map((exit) => withPowerLoss(exit, records, env.clock.now()));
+    exits.push(...seen);
+    for (const { node, reason, isOutOfReach } of seen) {
+      if (isOutOfReach !== true) onProgress(`${node} exited: ${reason}`);
+      // If one node is unreachable, all are, so report it once.
+      else if (!areOutOfReach) onProgress(`${node}: ${reason}`);
+      areOutOfReach ||= isOutOfReach === true;
+    }
+    if (areOutOfReach) actors.nemesis.giveUpHealing();
+    if (!isOver() && areAllGone(cluster, exits)) {
+      isDeserted = true;
+      onProgress("all nodes have exited; stopping the load");
+    }
+    if (isOver()) end();
+    else if (mustEnd()) endLoad();
+  }, 500);
+  let extension: Extension = {};
+  const phases: StagesOptions = {
+    actors,
+    extendLoad: (done) =>
+      extendIfStarved(extensionOf(options, actors, observed, mustEnd), (added) => {
+        extension = added;
+        done();
+      }),
+    workload,
+    subject: request.subject,
+    clock: env.clock,
+    isOver,
+    onProgress: request.onProgress,
+    runCheck: cluster.runCheck,
+    stalledMs: observed.stalledMs,
+    checkWarmUp: (done) => passesSoFar(options, exits).then(done),
+    demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
+  };
+  try {
+    await new Promise<void>((resolve) => {
+      ({ end, endLoad } = runStages(phases, resolve));
+      drainSignal.addEventListener("abort", end, { once: true });
+      if (drainSignal.aborted) end();
+    });
+    return extension;
+  } finally {
+    clearInterval(ticker);
+    clearInterval(watcher);
+    drainSignal.removeEventListener("abort", end);
+  }
+}
+
+async function readLoad({ request, cluster }: LoadOptions): Promise<Load> {
+  const { ops } = await readHistory(join(request.runDir, "history.jsonl"));
+  return loadOf(ops, cluster.control.nodes);
+}
+
+/** Runs the checks whose findings no later operation can undo. */
+async function passesSoFar(options: LoadOptions, exits: readonly ProcessExit[]): Promise<boolean> {
+  const asked = options.request.workload.check.filter(
+    ({ checker }) => checkers[checker]?.soundOnPrefix && !checkers[checker].needsLogs,
+  );
+  // The final check reports any error.
+  const results = await readLoad(options)
+    .then(({ ops }) => checkHistory(options.request, asked, ops))
+    .catch(() => []);
+  return !exits.some(isCrash) && !results.some((one) => isOfWarmUp(one) && one.verdict !== "valid");
+}
+
+type Observed = Pick<HostWatch, "shortage"> & { hasAnomaly(): boolean; stalledMs(): number };
+
+function extensionOf(
+  options: LoadOptions,
+  actors: ClientsAndNemesis,
+  { shortage, hasAnomaly }: Observed,
+  mustEnd: () => boolean,
+): Parameters<typeof extendIfStarved>[0] {
+  const { request, env } = options;
+  const { workload, isDurationFixed } = request;
+  return {
+    ...{ ...termsOf(request), workload, isDurationFixed, actors, clock: env.clock },
+    onProgress: withTimestamps(env.clock, request.onProgress),
+    isStarved: () => actors.interpreter.hasBackedOff() || isStarved(shortage()),
+    readLoad: async (done) => {
+      // The read after the load reports this error.
+      const load = await readLoad(options).catch(() => null);
+      done(mustEnd() || hasAnomaly() || actors.failure.error !== null ? null : load);
+    },
+  };
+}
+
+function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAndNemesis): void {
+  const { endsWithSchedule, durationMs } = request.workload;
+  // The load of an application starts after its warm-up.
+  const isOpen =
+    topologyOf(request).application || endsWithSchedule || env.clock.now() > durationMs * 1e6;
+  const length = isOpen ? "" : ` (load ends at ${durationMs / 1000}s)`;
+  withTimestamps(env.clock, request.onProgress)(describeOutcomes(interpreter.counts()) + length);
+}
+
+/** A node with damaged files may stay away, so the liveness check leaves it out. */
+function demandOfIntactNodes(
+  { request: { workload, subject }, env }: Pick<LoadOptions, "request" | "env">,
+  { interpreter, recorder, nemesis, leadership }: ClientsAndNemesis,
+  isOver: () => boolean,
+  done: () => void,
+): void {
+  const damaged = [...damagedNodes(nemesis.records())];
+  const topology = topologyOf({ subject, workload });
+  const seats = nemesis.roster?.electorates(leadership.seats()) ?? leadership.seats();
+  const excused = tolerates(withShards(topology, seats), damaged) ? damaged : [];
+  const core = membersOf(topology).filter((node) => !excused.includes(node));
+  const terms = livenessTerms(workload);
+  const { record } = recorder;
+  const cluster = { core, topology, isDivided: leadership.isDivided };
+  demandLiveness({ ...cluster, ...terms, subject, env, interpreter, record, isOver }, done);
+}
+
+function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {
+  return `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
+}

@@ -1,0 +1,179 @@
+import {
+  type Routine,
+  Interpreter as Routines,
+  resultOf,
+} from "../../../nemesis/actor/interpreter.ts";
+import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
+import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
+import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { Demand } from "../../../workloads/clients/serve-each.ts";
+import { topologyOf } from "../planning/node-names.ts";
+import { type EndOfRun, owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
+import { withTimestamps } from "./clients-and-nemesis.ts";
+import { drainAndCheck } from "./drain.ts";
+import type { StagesOptions } from "./stages-options.ts";
+import { probeService, recover, warmUp } from "./warm-up.ts";
+import { runWorkloadPhases } from "./workload-phases.ts";
+
+export type Stages = {
+  /** Call once `isOver` is true. No new operation starts, and those in flight end. */
+  end(): void;
+  /** Ends the load if it is still running. The later phases run as usual. */
+  endLoad(): void;
+};
+
+/**
+ * The stages of a run, in order: warm-up (of an application), load under faults, heal, wait for service, settle, liveness (if
+ * checked), drain, final reads. Calls `done` once, when nothing is in flight. The caller closes the actors.
+ */
+export function runStages(given: StagesOptions, done: () => void): Stages {
+  const { actors, clock } = given;
+  const options = {
+    ...given,
+    isOver: () => given.isOver() || actors.failure.error !== null,
+    onProgress: given.onProgress && withTimestamps(clock, given.onProgress),
+  };
+  let current: Stages = { end: actors.interpreter.stop, endLoad: () => undefined };
+
+  function* run(): Routine {
+    const served = topologyOf(options).application && (yield* warmUp(options));
+    if (served === null) return done();
+    const { calls } = actors.nemesis;
+    current = runFromLoad(options, served, () => (calls ? calls.record("end", done) : done()));
+  }
+  new Routines(clock).spawn(run());
+  const end = (): void => {
+    actors.lookups?.stop();
+    current.end();
+  };
+  return { end, endLoad: () => current.endLoad() };
+}
+
+/** `served` is what an application served in its warm-up. */
+function runFromLoad(
+  options: StagesOptions,
+  served: readonly Demand[] | undefined,
+  done: () => void,
+): Stages {
+  const { actors, workload, clock, isOver, onProgress, extendLoad = (next) => next() } = options;
+  const { interpreter, nemesis, recorder, recoveryMs } = actors;
+  const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
+  const probe = served && probeService(options, served);
+  let endSettling: (() => void) | undefined;
+  let isLoading = true;
+  let endPhases: (() => void) | undefined;
+
+  function* afterLoad(): Routine {
+    isLoading = false;
+    options.onLoadEnd?.();
+    endPhases?.();
+    onProgress?.("healing all faults");
+    yield* resultOf((next) => nemesis.stop(next));
+    if (probe) yield* probe.stop();
+    actors.events.stop();
+    const records = nemesis.records();
+    const healedAt = Math.round(clock.now());
+    const isOwed = owesService(options, records);
+    const excuse = isOwed
+      ? (whatIsUnhealed(records) ?? undefined)
+      : "the faults exceeded what it promises to survive";
+    let service: Service = { isServing: null };
+    // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
+    if (!isOver() && isOwed && (served || !checksLiveness || actors.leadership.isDivided)) {
+      onProgress?.("waiting until the system serves requests");
+      service = served
+        ? { isServing: yield* recover(options, served, excuse) }
+        : yield* resultOf<Service>((next) => untilServed(options, healedAt, next));
+    }
+    const isDown = service.isServing === false;
+    // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
+    if (!isOver()) yield* resultOf((next) => settle(isDown ? 0 : workload.after.settleMs, next));
+    if (!isOver() && checksLiveness) {
+      onProgress?.("checking liveness");
+      yield* resultOf((next) => options.demandLiveness(next));
+    }
+    yield* drainAndCheck(options, "end", excuse);
+    let reads: FinalReadsOutcome | null = null;
+    if (!isOver() && workload.after.readEveryKey) {
+      onProgress?.("running the final reads");
+      // A system that has already missed the limit gets one more try, not the whole limit again.
+      const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
+      const context = { ...afterFaults(records, healedAt, isOwed && !isDown), onProgress };
+      reads = yield* resultOf<FinalReadsOutcome>((next) =>
+        interpreter.runFinalReads(withinMs, next, context),
+      );
+    }
+    const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
+    // The line `recovered` already says whether an application serves requests.
+    const isKnown = served !== undefined && (isDown || reads === null);
+    if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
+  }
+
+  function settle(ms: number, next: () => void): void {
+    endSettling = () => {
+      endSettling = undefined;
+      timer.cancel();
+      next();
+    };
+    const timer = clock.setTimer(ms, endSettling);
+  }
+
+  if (probe) nemesis.start(probe.hasServedSince);
+  interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
+  const { phases } = workload;
+  if (phases !== undefined) endPhases = runWorkloadPhases({ actors, phases, clock, onProgress });
+  return {
+    endLoad: () => {
+      if (isLoading) interpreter.stop();
+    },
+    end: () => {
+      interpreter.stop();
+      endSettling?.();
+    },
+  };
+}
+
+type Service = Pick<EndOfRun, "isServing" | "unwritten">;
+
+/** Continues the load until the system, and each shard whose writes were failing, has served a write. */
+function untilServed(
+  { actors, clock, isOver }: StagesOptions,
+  healedAt: number,
+  done: (service: Service) => void,
+): void {
+  const { interpreter, nemesis, outages, recoveryMs } = actors;
+
+  function awaitShards(): void {
+    const waiting = outages.unwrittenSince(healedAt);
+    const failedAfter = (ms: number) => waiting.find(({ toNs }) => toNs >= healedAt + ms * 1e6);
+    const stuck = failedAfter(recoveryMs);
+    // A rarely used shard may have recovered unnoticed, so its first request after the limit decides.
+    const limitMs = recoveryMs * (failedAfter(recoveryMs / 2) ? 1.5 : 1);
+    const withinMs = limitMs - (clock.now() - healedAt) / 1e6;
+    if (stuck === undefined && waiting.length > 0 && withinMs > 0 && !isOver())
+      interpreter.runUntilServed({ sinceNs: clock.now() + 1, withinMs }, awaitShards);
+    else if (stuck === undefined) done({ isServing: true });
+    else
+      done({
+        isServing: false,
+        unwritten: { shard: stuck.shard, last: stuck.last?.request.index },
+      });
+  }
+  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs: recoveryMs }, (isServing) =>
+    isServing ? awaitShards() : done({ isServing }),
+  );
+}
+
+/** Which replicas need not catch up, and whether the faults excuse the others. */
+function afterFaults(
+  records: readonly FaultRecord[],
+  healedAt: number,
+  hasRecovered: boolean,
+): ReadBackContext {
+  const excuse = hasRecovered
+    ? whatIsUnhealed(records)
+    : "the system may not have recovered from the faults";
+  const retired = records.flatMap(({ effect }) => effect.retired ?? []);
+  return { heal: { healedAt, ...(excuse !== null && { excuse }) }, retired };
+}

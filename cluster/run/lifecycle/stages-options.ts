@@ -1,0 +1,27 @@
+import type { Workload } from "../../../workloads/workload.ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
+import type { Clock } from "../../interfaces/node-env.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
+
+export type StagesOptions = {
+  readonly actors: ClientsAndNemesis;
+  readonly workload: Workload;
+  readonly subject: Subject;
+  readonly clock: Clock;
+  /** Called at the planned end of the load. It may run more load before it calls back. */
+  readonly extendLoad?: (done: () => void) => void;
+  /** Called when the load has ended, before the faults are healed. */
+  readonly onLoadEnd?: () => void;
+  /** The second phase of a run: the healed nodes must serve requests. */
+  readonly demandLiveness: (done: () => void) => void;
+  readonly runCheck?: RunCheck | undefined;
+  /** Whether the workload's checks accept the history so far, and no service has crashed. */
+  readonly checkWarmUp?: (done: (hasPassed: boolean) => void) => void;
+  /** How long the machine has stalled in total. */
+  readonly stalledMs?: () => number;
+  /** Whether the run is ending early. */
+  readonly isOver: () => boolean;
+  /** Null if progress is not displayed. */
+  readonly onProgress: ((line: string) => void) | null;
+};

@@ -1,0 +1,138 @@
+import { type Anomaly, stallsIn } from "porcupine-ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { lastLinesOfLog, type ProcessExit } from "../../../interfaces/exits.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import type { Load } from "../../run-request.ts";
+
+/** A node with intact files that Whitewater started after a power loss, and that never became ready. */
+export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
+
+/** The shares of the wait for a node that the machine may stall, and that other faults may last, without excusing the node. */
+const stalledShareMax = 0.1;
+const disturbedShareMax = 0.5;
+/** A node may respond before it has read all its files. */
+const recoversWithinNs = 60e9;
+
+/** The nodes that may refuse to start, because one of these faults damaged or removed their data or failed their I/O. */
+export function damagedNodes(
+  records: readonly FaultRecord[],
+  untilNs: number = Number.POSITIVE_INFINITY,
+): Set<NodeName> {
+  return new Set(
+    records.flatMap(({ fault, detail, targets, injectedAt, effect }) => {
+      if (injectedAt === null || injectedAt > untilNs) return [];
+      const isDamage = traitsOf(fault).damagesFiles?.(detail);
+      const { retired = [], forgets = [], damaged = [] } = effect;
+      return isDamage ? targets : [...retired, ...forgets, ...damaged];
+    }),
+  );
+}
+
+/** The first failed restart of each node. A node that could not even be started is a failure of the environment instead. */
+export function failedRestarts({
+  records,
+  exits,
+}: Pick<Load, "records" | "exits">): FailedRestart[] {
+  if (exits.some(({ isEnvironment }) => isEnvironment)) return [];
+  const first = new Map<NodeName, FailedRestart>();
+  for (const record of records) {
+    const { fault, healed, healedAt, failure, targets, looks } = record;
+    if (!traitsOf(fault).cutsPower || healed !== false || healedAt === null || failure) continue;
+    const silent = silentIn(looks.after);
+    const wasSilent = silentIn(looks.before);
+    // If all nodes respond, the `ready` probe failed, and it does not say where.
+    const missing = silent.length > 0 ? silent : targets;
+    const damaged = damagedNodes(records, healedAt);
+    if (silent.length === 0 && targets.some((node) => damaged.has(node))) continue;
+    for (const node of missing) {
+      if (damaged.has(node) || wasSilent.includes(node) || first.has(node)) continue;
+      first.set(node, { node, record });
+    }
+  }
+  return [...first.values()];
+}
+
+export function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
+  // The probe of a kill or a pause consists of the answers alone.
+  const answers = Object.entries(look?.["answers"] ?? look ?? {});
+  return answers.flatMap(([node, kind]) => (kind === "silent" || kind === "refused" ? node : []));
+}
+
+/** Whether the exit is one of the node's failed attempts to start. */
+export function isPartOf({ node, record }: FailedRestart, exit: ProcessExit): boolean {
+  return exit.node === node && exit.atNs >= (record.healBeganAt ?? 0);
+}
+
+/** Shortly after a power loss, a disk error in a node's log is about its own files, and not about the host's disk. */
+export function withPowerLoss(
+  exit: ProcessExit,
+  records: readonly FaultRecord[],
+  nowNs: number,
+): ProcessExit {
+  if (exit.isDiskError !== true) return exit;
+  const stop = records.findLast(({ effect }) => effect.down?.includes(exit.node));
+  if (stop === undefined || !traitsOf(stop.fault).cutsPower) return exit;
+  const isRecent = stop.healed !== true || nowNs - (stop.healedAt ?? 0) < recoversWithinNs;
+  return isRecent ? { ...exit, isEnvironment: false } : exit;
+}
+
+/** Checks that nodes came back after power losses. Empty if they all did. `logs` has the end of each node's log. */
+export function checkRestarts(load: Load, logs: Readonly<Record<string, string>>): CheckerResult[] {
+  const failed = failedRestarts(load).map((restart) => explain(restart, load, logs));
+  const proven = failed.filter(({ excuse }) => excuse === null);
+  const [first] = proven.length > 0 ? proven : failed;
+  if (first === undefined) return [];
+  const nodes = failed.map(({ node }) => node);
+  const result = { checker: "restarts", anomalies: [], stats: { nodes }, tookMs: 0 };
+  if (first.excuse !== null) {
+    return [{ ...result, verdict: "unknown", summary: `${first.observed}, but ${first.excuse}` }];
+  }
+  const anomalies = proven.map(({ node, observed, time }): Anomaly => {
+    const expected = "a node recovers from its files after a power loss";
+    return { kind: "gave-up", related: [], nodes: [node], time, expected, observed };
+  });
+  const lastLines = Object.fromEntries(proven.map(({ node, lines }) => [node, lines]));
+  const summary = proven.map(({ observed }) => observed).join("; ");
+  return [{ ...result, verdict: "invalid", summary, anomalies, stats: { nodes, lastLines } }];
+}
+
+function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<string, string>>) {
+  const { node, record } = restart;
+  const fromNs = record.healedAt ?? 0;
+  const what = `${node} did not come back after the power loss at ${formatMoment(record.injectedAt ?? 0, 1)}`;
+  const exit = load.exits.find((one) => isPartOf(restart, one));
+  if (exit !== undefined) {
+    const observed = `${what}: it exited during startup with ${exit.reason.split("\n", 1)[0]}`;
+    return { node, observed, time: exit.atNs, lines: exit.lastLines, excuse: null };
+  }
+  const judged = load.ops.find(
+    ({ process, f, value }) =>
+      process === "nemesis" && f === "judge" && (value as FaultRecord).id === record.id,
+  );
+  const toNs = judged?.time ?? fromNs;
+  const advice = "if it needs longer, raise `timeouts.restart` in the system file";
+  const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after its restart (${advice})`;
+  const lines = lastLinesOfLog(logs[node] ?? "");
+  return { node, observed, time: toNs, lines, excuse: excuseOf(load, record, { fromNs, toNs }) };
+}
+
+type Stretch = { readonly fromNs: number; readonly toNs: number };
+
+/** Why the node may not be to blame for its silence. */
+function excuseOf({ ops, records }: Load, record: FaultRecord, wait: Stretch): string | null {
+  const shareOf = (stretches: readonly Stretch[]): number =>
+    stretches
+      .map(({ fromNs, toNs }) => Math.min(toNs, wait.toNs) - Math.max(fromNs, wait.fromNs))
+      .reduce((sum, ns) => sum + Math.max(0, ns), 0) /
+    (wait.toNs - wait.fromNs);
+  if (shareOf(stallsIn(ops)) > stalledShareMax) return "this machine stalled during that time";
+  const others = records.flatMap(({ id, injectedAt, healedAt }) =>
+    id === record.id || injectedAt === null
+      ? []
+      : { fromNs: injectedAt, toNs: healedAt ?? wait.toNs },
+  );
+  return shareOf(others) > disturbedShareMax ? "other faults were active during that time" : null;
+}

@@ -1,0 +1,87 @@
+import { type Anomaly, type Op, type StoryEvent, storyOf } from "porcupine-ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { plural } from "../../../../reports/wording/describe.ts";
+import type { OperationSpec } from "../../../../workloads/operation-spec.ts";
+import { sizeOf } from "../../../../workloads/value-size.ts";
+import { formatCount } from "../../../interfaces/format-count.ts";
+import {
+  bytesOf,
+  type Corruption,
+  corruptionIn,
+  tokenBytesMin,
+  tokens,
+} from "../../../interfaces/sized-values.ts";
+
+const anomaliesMax = 20;
+
+/** Whether the history holds tokens instead of values. */
+export function hasTokens(operations: readonly OperationSpec[]): boolean {
+  return operations.some((operation) => (sizeOf(operation)?.[1] ?? 0) >= tokenBytesMin);
+}
+
+/** Checks that each value behind a token came back intact. */
+export function checkIntegrity(ops: readonly Op[]): CheckerResult {
+  const calls = new Map<Op["process"], Op>();
+  const writes = new Map<string | undefined, Op>();
+  const anomalies: Anomaly[] = [];
+  let [intact, corrupt] = [0, 0];
+  for (const op of ops) {
+    const text = JSON.stringify(op.value) ?? "";
+    const named = text.match(tokens) ?? [];
+    if (op.type === "invoke") {
+      calls.set(op.process, op);
+      for (const token of named) if (!writes.has(token)) writes.set(token, op);
+    }
+    const call = calls.get(op.process);
+    if (op.type !== "ok" || call === undefined) continue;
+    const found = corruptionIn(text);
+    // A write's completion repeats its own value, which proves nothing.
+    if (found === null) intact += named.filter((token) => writes.get(token) !== call).length;
+    else if (corrupt++ < anomaliesMax)
+      anomalies.push(anomalyOf(found, [call, op], writes.get(found.token)));
+  }
+  const result = { checker: "integrity", anomalies, stats: { intact, corrupt }, tookMs: 0 };
+  const [first] = anomalies;
+  if (first !== undefined) {
+    const summary = `${plural(corrupt, "response")} had a corrupt value, such as op ${first.operation}: ${first.observed}`;
+    return { ...result, verdict: "invalid", summary };
+  }
+  if (intact === 0)
+    return { ...result, verdict: "vacuous", summary: "no read returned a value with a `size`" };
+  return { ...result, verdict: "valid", summary: `${plural(intact, "value")} read back intact` };
+}
+
+function anomalyOf(
+  found: Corruption,
+  [call, end]: readonly [Op, Op],
+  write: Op | undefined,
+): Anomaly {
+  const observed = describe(found);
+  const event = ({ process, time }: Op, text: string): StoryEvent => ({
+    who: `client ${process}`,
+    time,
+    text,
+  });
+  const from = end.node === undefined ? "" : ` from ${end.node}`;
+  return {
+    kind: "corrupt-data",
+    ...(call.key !== undefined && { key: call.key }),
+    operation: call.index,
+    related: write === undefined ? [] : [write.index],
+    expected: found.token ?? "a value that a client wrote",
+    observed,
+    reason: `a ${call.f}${from} returned ${observed}`,
+    story: storyOf("The value", [
+      ...(write === undefined ? [] : [event(write, `writes ${found.token}`)]),
+      { ...event(end, `receives ${observed}`), mark: "wrong" },
+    ]),
+  };
+}
+
+function describe({ token, length, offset, endsAs }: Corruption): string {
+  if (token === undefined) return `${plural(length, "byte")} that match no written value`;
+  const bytes = bytesOf(token);
+  const isCut = offset === length && length < bytes;
+  const how = endsAs !== undefined ? `with the end of ${endsAs}` : isCut ? "truncated" : "changed";
+  return `${token} ${how} (expected ${plural(bytes, "byte")}, got ${formatCount(length)}, first difference at offset ${formatCount(offset)})`;
+}

@@ -1,0 +1,54 @@
+import type { Anomaly } from "porcupine-ts";
+import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import type { Exit, ProcessExit } from "../../../interfaces/exits.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+
+/** Raft relies on this: see figure 2, State. */
+const goesOn = "a node recovers from its state on disk";
+
+/** During startup there is not even a fault to recover from. */
+const comesUp = "a node starts successfully";
+
+/** False if the host killed the process, or if the system expects to be started again. */
+export function isCrash({ isEnvironment, isStartedAgain }: ProcessExit): boolean {
+  return !isEnvironment && !isStartedAgain;
+}
+
+/** Reports node crashes. A node that fails the same way on every start is reported once, at the first. */
+export function exitsResult(
+  exits: readonly (Exit & Partial<Pick<ProcessExit, "lastLines">>)[],
+  { isUp }: { readonly isUp: boolean } = { isUp: true },
+): CheckerResult {
+  const first = new Map<string, Anomaly>();
+  const lastLines: Record<NodeName, readonly string[]> = {};
+  for (const { node, reason, atNs, isFatal, lastLines: lines } of exits) {
+    const when = isUp ? "" : " during startup";
+    const observed = `${node} crashed${when}: ${firstLine(reason)}`;
+    if (first.has(observed)) continue;
+    const expected = isFatal ? (isUp ? goesOn : comesUp) : "a node does not crash";
+    const where = { time: atNs, nodes: [node] };
+    const detail = exitDetail(firstLine(reason));
+    first.set(observed, { kind: "gave-up", related: [], ...where, expected, observed, detail });
+    if (lines !== undefined) lastLines[node] ??= lines;
+  }
+  const anomalies = [...first.values()];
+  const summary = anomalies.map(({ observed }) => observed).join("; ");
+  const stats = Object.keys(lastLines).length === 0 ? {} : { stats: { lastLines } };
+  return { checker: "exits", verdict: "invalid", summary, anomalies, ...stats, tookMs: 0 };
+}
+
+/** How often nodes crashed and were restarted, for the run's statistics. */
+export function startsAgain(exits: readonly ProcessExit[]): Readonly<Record<string, string>> {
+  const counts = new Map<NodeName, number>();
+  for (const { node, isStartedAgain } of exits) {
+    if (isStartedAgain) counts.set(node, (counts.get(node) ?? 0) + 1);
+  }
+  if (counts.size === 0) return {};
+  const parts = [...counts].map(([node, count]) => `${node} ${count} times`);
+  return { "ended by themselves, started again": parts.join(", ") };
+}
+
+function firstLine(text: string): string {
+  return text.split("\n", 1)[0] ?? "";
+}

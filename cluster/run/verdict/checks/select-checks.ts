@@ -1,0 +1,97 @@
+import { checkers } from "porcupine-ts";
+import { staysImpaired } from "../../../../nemesis/verdict/survivable.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import type { CheckSpec } from "../../../../workloads/workload.ts";
+import type { CheckedRange, Results, RunEvidence } from "../run-evidence.ts";
+import { checkAvailability } from "./availability.ts";
+import { assertionsResult } from "./check-assertions.ts";
+import { checkPhases, endedInWarmUp } from "./check-phases.ts";
+import { checkRestarts, failedRestarts, isPartOf } from "./failed-restarts.ts";
+import { checkIntegrity, hasTokens } from "./integrity.ts";
+import { namedMoments } from "./named-moments.ts";
+import { exitsResult, isCrash } from "./node-exits.ts";
+
+type Run = RunEvidence & CheckedRange;
+type Earlier = readonly CheckerResult[];
+type Entry = {
+  readonly needs: readonly (keyof Run)[];
+  check(run: Run, earlier: Earlier): Results;
+};
+
+/** An entry applies if the run has everything in `needs`. */
+function entry<Need extends keyof Run>(
+  needs: readonly Need[],
+  check: (run: Run & Required<Pick<Run, Need>>, earlier: Earlier) => Results,
+): Entry {
+  return { needs, check };
+}
+
+/**
+ * Every check of a run, in order. The history comes before the traces, because its anomalies say which parts of a trace to
+ * keep. Most checks of the nodes need the whole run, because a node that has lost data may exit or stay away.
+ */
+const table: readonly Entry[] = [
+  entry(["bootFailure"], ({ bootFailure: summary }) => [
+    { checker: "liveness", verdict: "invalid", summary, anomalies: [], tookMs: 0 },
+  ]),
+  entry(["checkHistory"], (run) => run.checkHistory(workloadChecks(run), run.ops)),
+  entry(["checkInvariants"], (run, earlier) =>
+    run.checkInvariants(namedMoments(earlier, run.load.ops), run.safeUntilNs),
+  ),
+  entry(["checkProtocol", "isWhole"], (run, earlier) =>
+    run.checkProtocol(namedMoments(earlier, run.ops)),
+  ),
+  entry(["crashes", "isWhole"], ({ load, crashes }) => {
+    const failed = failedRestarts(load);
+    const own = load.exits.filter((exit) => !failed.some((restart) => isPartOf(restart, exit)));
+    // A fault that could not be healed may have stopped the node itself. A membership change is no such excuse.
+    const unhealed = load.records.find((one) => staysImpaired(one) && !one.effect.joined);
+    const untilNs = unhealed?.injectedAt ?? Number.POSITIVE_INFINITY;
+    const all = [...own.filter((exit) => isCrash(exit) && exit.atNs < untilNs), ...crashes];
+    return all.length === 0 ? [] : [exitsResult(all, { isUp: load.ops.length > 0 })];
+  }),
+  entry(["logTails", "isWhole"], async ({ load, logTails }) =>
+    failedRestarts(load).length === 0 || load.records.some(staysImpaired)
+      ? []
+      : checkRestarts(load, await logTails()),
+  ),
+  entry(["isWhole"], ({ workload, load }, earlier) =>
+    besides(earlier, checkAvailability(workload, load)),
+  ),
+  entry(["ops"], ({ topology, ops }, earlier) =>
+    topology.application
+      ? checkPhases(ops).filter((one) => earlier.length > 0 || one.verdict !== "valid")
+      : [],
+  ),
+  entry(["assertions"], ({ assertions, load: { nodes }, safeUntilNs: untilNs }, earlier) =>
+    besides(earlier, [assertionsResult(assertions, { nodes, untilNs })]),
+  ),
+  entry(["ops"], ({ workload, ops }, earlier) =>
+    hasTokens(workload.operations) ? besides(earlier, [checkIntegrity(ops)]) : [],
+  ),
+];
+
+/** The checks that apply to a run, in order. Each takes the results of the earlier ones. */
+export function selectChecks(run: Run): ((earlier: Earlier) => Results)[] {
+  const { checks } = run;
+  if (checks !== undefined) return [() => checks];
+  return table
+    .filter(({ needs }) => needs.every((need) => Boolean(run[need])))
+    .map((one) => (earlier) => one.check(run, earlier));
+}
+
+function workloadChecks(run: Run): CheckSpec[] {
+  const { workload, liveness, logs, safeUntilNs } = run;
+  const isPrefix = run.isPrefix || endedInWarmUp(run);
+  return workload.check.flatMap((check) => {
+    const { needsLiveness, needsLogs, soundOnPrefix } = checkers[check.checker] ?? {};
+    if ((needsLiveness && !liveness) || (isPrefix && !soundOnPrefix)) return [];
+    if (!needsLogs) return check;
+    return { ...check, options: { ...check.options, logs: logs?.(safeUntilNs) ?? [] } };
+  });
+}
+
+/** A run whose own checks were abandoned must not become valid through an additional check. */
+function besides(earlier: Earlier, results: Earlier): Earlier {
+  return results.filter(({ verdict }) => earlier.length > 0 || verdict === "invalid");
+}

@@ -1,0 +1,236 @@
+import assert from "node:assert/strict";
+import type { Anomaly, CheckedLog } from "porcupine-ts";
+import t from "tap";
+import { symptomsOf } from "../../../../reports/campaign/files/digest.ts";
+import { findingId, nameFinding } from "../../../../reports/campaign/findings/name-finding.ts";
+import { worstAnomaly } from "../../../../reports/explanation/ranking.ts";
+import { tableOf } from "../../../../reports/operations/table-builder.ts";
+import { suspectClause, suspectView } from "../../../../reports/wording/suspect.ts";
+import { addSecret } from "../../../interfaces/secrets.ts";
+import { applicationRun, type Planned } from "../../testing/application-run.ts";
+import { logsToCheck } from "../checks/logs-to-check.ts";
+import { attributed } from "./attribute.ts";
+
+const faults: Planned[] = [
+  [5, "refuse-requests", "api db"],
+  [6.5, "kill-caller", "worker queue"],
+  [10, "kill", "db"],
+  [13, "lose-responses", "worker queue"],
+  [16, "drop-requests", "api db"],
+  [18, "lose-responses", "api db"],
+  [25, "drop-requests", "api queue", { effective: null, missed: "no traffic" }],
+];
+const plain = applicationRun(faults);
+const range = (from: number, to: number) => Array.from({ length: to - from }, (_, n) => from + n);
+
+function attribute(anomaly: Anomaly | Anomaly[], run = plain, logs: CheckedLog[] = []) {
+  const check = {
+    checker: "c",
+    verdict: "invalid",
+    summary: "",
+    anomalies: [anomaly].flat(),
+    tookMs: 0,
+  } as const;
+  const checks = attributed([check], { ...run, logs: () => logs }, tableOf(run.load.ops));
+  assert(checks[0]?.attribution);
+  return {
+    ...checks[0].attribution,
+    first: checks[0].anomalies[0],
+    worst: worstAnomaly(checks[0]),
+    symptoms: symptomsOf({ checks }),
+  };
+}
+
+t.test("the suspect has the faults that coincide best with all failed calls", async (t) => {
+  const quiet = "no fault was active during most of the affected calls";
+  const cases: [string, number[], string][] = [
+    ["during a fault", [55], "the weak suspect is api → db"],
+    ["queued work meets the next fault", [62], "the weak suspect is worker → queue"],
+    ["the first call does not decide", [52, 64, 129], "the weak suspect is worker → queue"],
+    ["a broken connection outlasts its fault", [111], "the weak suspect is db"],
+    ["everything fails from some moment on", [20, ...range(104, 300)], "the suspect is db"],
+    [
+      "one of two replicas fails from then on",
+      range(52, 150).map((n) => 2 * n),
+      "the suspect is db",
+    ],
+    ["everything fails from the start", range(1, 300), "no fault was active"],
+    ["a fault without traffic", [255], quiet],
+    ["one distant fault", [82, 280], quiet],
+    ["several calls agree", [52, 53, 54, 105], "the suspect is api → db"],
+    ["a minority", [10, 20, 52, 53, 54, 134, 135], "the weak suspect is api → db"],
+    ["a service and an edge to it", [52, 53, 54, 104, 105, 134, 135], "the suspect is db"],
+    ["mostly without faults", [10, 55, 280], quiet],
+  ];
+  for (const [title, numbers, expected] of cases) {
+    const found = attribute(plain.failed(numbers));
+    t.equal(suspectClause(found), expected, title);
+    t.same(found.symptoms, [{ checker: "c", class: "custom", rule: null }], "the same finding");
+  }
+  t.equal(
+    suspectView(attribute(plain.failed([10, 52, 64, 129])), []).reason,
+    "2 of 4 affected calls ran during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
+      "1 while no fault was active). Timing alone does not prove the cause.",
+  );
+});
+
+t.test("an outage points to the fault at its start, and a crash to no later fault", async (t) => {
+  const down = applicationRun(faults, { downFrom: 10.5 });
+  const outage = attribute({ kind: "stuck", since: 26e9, related: [] }, down);
+  t.match(outage, { basis: "onset", faults: ["kill-3"] });
+
+  const detail = { kind: "exit", reason: "", isCorrupt: false } as const;
+  const crash = attribute({ kind: "gave-up", time: 6.4e9, related: [], detail });
+  t.same(crash.faults, ["refuse-requests-1"]);
+
+  const cut = ["api-1", "worker"].map((from) => ({ from, to: "db" }));
+  const edges = ["api", "worker"].map((caller) => ({ caller, callee: "db", perSecond: 9 }));
+  const exit: Anomaly = { kind: "gave-up", time: 5.5e9, nodes: ["worker"], related: [], detail };
+  const partition: Planned[] = [[5, "partition", "db", { effect: { cut } }]];
+  t.same(attribute(exit, applicationRun(partition, { edges })).suspect, {
+    caller: "worker",
+    callee: "db",
+  });
+  t.same(
+    attribute(exit, applicationRun(partition)).suspect,
+    { service: "worker" },
+    "without edges",
+  );
+});
+
+t.test("an invariant leads to calls through its values, or else to a silent edge", async (t) => {
+  const output = (observed: string): Anomaly => ({ kind: "custom", related: [], observed });
+  t.match(attribute(output("v105|2\nipv4 v55x")), { failed: 1, suspect: { service: "db" } });
+  t.match(attribute(output("17")), { basis: "none", suspect: null });
+
+  const edges = [{ caller: "worker", callee: "db", perSecond: 9, silentAfter: "kill-3" }];
+  const silent = attribute(output("17"), applicationRun(faults, { edges }));
+  t.match(silent, { basis: "silence", faults: ["kill-3"] });
+
+  const queued = attribute(plain.failed(range(52, 300)), applicationRun(faults, { edges }));
+  t.match(queued, { basis: "onset", faults: ["kill-3"] }, "a backlog is older than its fault");
+});
+
+t.test("log lines match whole values, and are capped, masked and escaped", async (t) => {
+  addSecret("attribution-password");
+  const log = (node: string, texts: string[]) => ({ node, lines: texts.map((text) => ({ text })) });
+  const found = attribute(plain.failed([2]), plain, [
+    log("api", ["v21", "GET /v2/x", "node v2.1", "dev2", "job_v2 attribution-password\u0007"]),
+    log("db", [`${"x".repeat(900)} v2 ${"y".repeat(900)}`, ...Array(8).fill("ref=v2.")]),
+  ]);
+
+  const [first, long, ...rest] = suspectView(found, []).calls[0]?.logs ?? [];
+  t.equal(first, "api | job_v2 ***\\u0007");
+  t.match(long, /^db {2}\| …x{149} v2 y{145}…$/);
+  t.same(rest, [...Array(5).fill("db  | ref=v2."), "3 more lines in logs/"]);
+});
+
+t.test("the log lines of lookups are left out, but a late job is not", async (t) => {
+  const value = { lookups: [{ request: "GET /b/v7" }] };
+  const line = {
+    index: 999,
+    time: 50e9,
+    process: "nemesis",
+    type: "info",
+    f: "lookups",
+    value,
+  } as const;
+  const load = { ...plain.load, ops: [...plain.load.ops, line] };
+  const [early, late] = ["Jan  1 00:00:01 PUT /b/v7", "Jan  1 00:00:45 v7"];
+  const texts = { "api-1": `${early}\n${late}`, "api-2": "GET /b/v7 200", worker: late };
+  const logs = logsToCheck(texts, { ...load, startedMs: 0, endNs: 60e9, safeUntilNs: Infinity });
+
+  t.same(attribute(plain.failed([7]), { ...plain, load }, logs).calls[0]?.logs, [
+    { node: "api-1", text: early },
+    { node: "worker", text: late },
+  ]);
+});
+
+t.test("the first anomaly and the suspect's first example are the same call", async (t) => {
+  const { related } = plain.failed([105, 54, 53, 52]);
+  const found = attribute(related.map((operation) => ({ kind: "custom", operation, related: [] })));
+
+  t.same([found.first?.operation, found.calls[0]?.index], [related[1], related[1]]);
+});
+
+t.test("the example is of the worst class, and the finding keeps its name", async (t) => {
+  const [early, far, near] = plain.failed([53, 280, 52]).related;
+  const of = (name: string, operation?: number) =>
+    ({
+      kind: name === "lost-call" ? "lost-write" : "custom",
+      class: name,
+      operation,
+      related: [],
+    }) as Anomaly;
+
+  const found = attribute([
+    of("half-done-call", early),
+    of("lost-call", far),
+    of("lost-call", near),
+  ]);
+  t.same(
+    [found.first?.operation, found.worst?.operation, found.calls[0]?.index],
+    [early, near, near],
+  );
+  const lone = attribute([
+    of("half-done-call", early),
+    of("half-done-call", near),
+    of("lost-call", far),
+  ]);
+  t.match(
+    lone.calls[0],
+    { index: far, fault: null },
+    "even if it is not near the suspect's faults",
+  );
+  const rows = attribute({ kind: "custom", related: [], observed: "v105\nv52\nv53" });
+  t.match(rows.calls[0]?.text, /v105/, "an invariant's first row");
+});
+
+t.test("replicas count together, and so do the callers of one service", async (t) => {
+  const viewOf = (places: string[], counts: number[]) => {
+    const run = applicationRun(places.map((on, at) => [5 * (at + 1), "lose-responses", on]));
+    const numbers = counts.flatMap((count, at) => range(50 * (at + 1), 50 * (at + 1) + count));
+    const { title, reason } = suspectView(attribute(run.failed(numbers), run), []);
+    return `${title}. ${reason.replace(/ ran .* to lose[^(.]*|. Timing.*/g, "")}`;
+  };
+
+  t.equal(
+    viewOf(["w1 pay", "w2 pay", "api db"], [4, 4, 5]),
+    "Suspect: w1 and w2 → pay. 8 of 13 affected calls(others: 5 near api → db)",
+  );
+  t.match(
+    viewOf(["api db-1", "api db-2", "api queue"], [4, 4, 5]),
+    "Suspect: api → db-1 and db-2.",
+  );
+  t.match(
+    viewOf(["api db", "worker db", "api queue"], [5, 4, 3]),
+    "Suspect: api and worker → db. 9 of 12",
+  );
+  t.match(
+    viewOf(["api db", "worker db"], [8, 2]),
+    "Suspect: api → db. 8 of 10",
+    "one edge suffices",
+  );
+  t.match(viewOf(["api db", "api queue", "worker ui"], [5, 4, 3]), "Weak suspect: api → db");
+});
+
+t.test("the calls of a check's examples are not passed off as all affected calls", async (t) => {
+  const found = attribute({ ...plain.failed([52, 53, 54]), count: 85 });
+  t.match(suspectView(found, []).reason, /^3 of 3 sampled calls /);
+});
+
+t.test("each invariant is a finding of its own", async (t) => {
+  const symptoms = ["a", "b"].map((checker) => ({
+    checker,
+    class: "failed-invariant",
+    rule: null,
+  }));
+  t.same(nameFinding("app", symptoms), ["app, failed invariant, a", "app, failed invariant, b"]);
+});
+
+t.test("the classes of `eventually` are one finding", async (t) => {
+  const ids = ["lost-call", "half-done-call", "wrong-final-state"].flatMap((name) =>
+    nameFinding("app", [{ checker: "eventually", class: name, rule: null }]).map(findingId),
+  );
+  t.equal(new Set(ids).size, 1);
+});

@@ -1,0 +1,224 @@
+import type { Op } from "porcupine-ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
+import { type FaultRecord, tooLate } from "../../../../nemesis/verdict/fault-records.ts";
+import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
+import { anomalyKeys } from "../../../../reports/explanation/anomaly-sentence.ts";
+import { classified } from "../../../../reports/explanation/classify.ts";
+import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
+import { sentenceFor } from "../../../../reports/explanation/run-sentence.ts";
+import { withRolledBack } from "../../../../reports/explanation/values/rolled-back-writes.ts";
+import { faultBands } from "../../../../reports/nodes/fault-bands.ts";
+import type { Lives } from "../../../../reports/nodes/fault-holds.ts";
+import { locatorFor } from "../../../../reports/operations/locate.ts";
+import { attemptsIn } from "../../../../reports/operations/request-attempts.ts";
+import { tableOf } from "../../../../reports/operations/table-builder.ts";
+import type {
+  CheckerResult,
+  FaultResult,
+  LongestOutage,
+  RunResult,
+} from "../../../../reports/result.ts";
+import type { RunFiles } from "../../../../reports/run-files.ts";
+import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { currentName } from "../../../interfaces/aliases.ts";
+import { labelsOf } from "../../planning/node-names.ts";
+import type { Load } from "../../run-request.ts";
+import { commandErrors } from "../checks/check-commands.ts";
+import { warmUpIn } from "../checks/check-phases.ts";
+import { damagedNodes, silentIn } from "../checks/failed-restarts.ts";
+import { testsDurability, unsyncedLostIn } from "../durability.ts";
+import type { Evaluation } from "../evaluate-run.ts";
+import { uncheckedResults } from "../unchecked.ts";
+import { untestedFaults, vacuityInput } from "../vacuity-rules.ts";
+import { attributed } from "./attribute.ts";
+import type { Judged } from "./judged.ts";
+import { overloadOf } from "./overload.ts";
+import { describeWhichCameFirst } from "./which-came-first.ts";
+
+type Circumstances = {
+  readonly durationMs: number;
+  readonly loadMs?: number;
+  /** Environment problems, such as a failed cleanup. */
+  readonly environment?: readonly string[];
+  readonly outages?: readonly LongestOutage[];
+  readonly notJudged?: readonly string[];
+  /** The nodes' traces, for an anomaly's summary. Without them, the summary names no roles. */
+  readonly traces?: RunFiles["trace"];
+  /** When each node was up, also for that summary. */
+  readonly lives?: Lives;
+  /** The maximum offset between the nodes' timestamps and the history's, in nanoseconds. */
+  readonly clockErrorNs?: number;
+};
+
+/** Describes an evaluated run: its figures, the classes of its anomalies, and its summary. It never changes the verdict. */
+export function explainRun(evaluation: Evaluation, options: Circumstances): Judged {
+  const { run, verdict, vacuous, exercised } = evaluation;
+  const { workload, load } = run;
+  const notJudged = [
+    ...(options.notJudged ?? []),
+    ...(run.hasInvariants || run.hasOwnChecks ? [] : uncheckedResults(workload)),
+    ...(run.hasOwnChecks && verdict === "valid" ? untestedFaults(vacuityInput(run)) : []),
+  ];
+  const { ops, records } = load;
+  const { roles, zones } = labelsOf(run.topology);
+  const checks = evaluation.checks.map((check) =>
+    describeWhichCameFirst(check, evaluation.checks, ops, options.clockErrorNs),
+  );
+  const checkedUntilNs = run.isWhole ? null : run.safeUntilNs;
+  const hasForgotten = records.some(({ effect }) => effect.forgets !== undefined);
+  const executed = faultKinds(workload.nemesis);
+  const unpromisedFaults = (run.unpromisedFaults ?? []).filter((kind) => !executed.includes(kind));
+  const known =
+    verdict === "invalid"
+      ? { table: tableOf(ops), copies: attemptsIn(ops, anomalyKeys(checks)) }
+      : null;
+  const faults = records.map((record) => faultResult(record, load.shortened?.[record.id]));
+  const bands = known === null ? [] : faultBands(faults, ops.at(-1)?.time ?? 0);
+  const warmUp = run.topology.application && warmUpIn(ops);
+  const pieces = {
+    ...(warmUp && { warmUpMs: Math.round(warmUp.time / 1e6) }),
+    verdict,
+    checks:
+      known === null
+        ? checks
+        : classified(
+            attributed(checks, run, known.table),
+            lookupOf(known.table, locatorFor(ops, roles)),
+            options.traces,
+            known.copies,
+            {
+              bands,
+              nodes: load.nodes,
+            },
+          ).map((check) => withRolledBack(check, known.table, bands)),
+    faults,
+    ...(hasForgotten && { checkedUntilNs }),
+    vacuous: vacuous.map(({ text }) => text),
+    vacuousCodes: vacuous.map(({ code }) => code),
+    ...(unpromisedFaults.length > 0 && { unpromisedFaults }),
+    ...(notJudged.length > 0 && { notJudged }),
+    operations: countOutcomes(ops),
+    ...countArrivals(load),
+    ...overloadOf(evaluation),
+    environment: [
+      ...endedByMachine(load),
+      ...outlivedHeal(load, checks),
+      ...failedOrders(load),
+      ...commandErrors(checks, "environment"),
+      ...expiredCertificates(load),
+      ...(options.environment ?? []),
+    ],
+  };
+  const { durationMs, outages, traces = {}, lives = {}, clockErrorNs = 0 } = options;
+  const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
+  const result = {
+    ...pieces,
+    exercised: { ...exercised, ...leftOut(run, unpromisedFaults), ...(outages && { outages }) },
+  };
+  const loadMs = options.loadMs ?? durationMs;
+  return { ...result, sentence: sentenceFor({ ...result, ...facts, loadMs, roles, zones }) };
+}
+
+/** What the run did not test, and why. */
+function leftOut(run: Evaluation["run"], unpromisedFaults: readonly string[]) {
+  const { records, stoppedEarly } = run.load;
+  // The durability of its data stores is not what the test of an application is about.
+  const whyNoPowerLoss = run.topology.application ? undefined : run.whyNoPowerLoss;
+  const remaining = stoppedEarly ? records.filter(({ skipped }) => skipped === tooLate) : [];
+  const notTested = remaining.map(({ fault }) => currentName("faults", fault));
+  const skipped = [
+    ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
+    ...records
+      .filter((record) => !remaining.includes(record))
+      .flatMap(({ fault, skipped, missed: reason = skipped }) =>
+        reason === null ? [] : { fault, reason },
+      ),
+  ];
+  const why = notTested.includes("power-loss") ? "the run stopped early" : whyNoPowerLoss;
+  return {
+    skipped,
+    ...(why !== undefined && !records.some(testsDurability) && { durabilityNotTested: why }),
+    ...(stoppedEarly && { stoppedEarly: { atNs: stoppedEarly.atNs, notTested } }),
+  };
+}
+
+/** It is unknown whether a node that the host killed would have kept running. */
+function endedByMachine({ exits }: Load): string[] {
+  const lost = exits.filter(({ isOutOfReach }) => isOutOfReach);
+  const ended = exits.filter((exit) => exit.isEnvironment && !lost.includes(exit));
+  return [
+    ...ended.map(({ node, reason }) => `${node} was killed by the host, not by a fault: ${reason}`),
+    // The reason is the same for all nodes, so report it once.
+    ...lost.slice(0, 1).map(({ node, reason }) => `${node}: ${reason}`),
+  ];
+}
+
+/** If a node that crashed, failed to restart or has damaged files does not respond, the fault is not the cause. */
+function outlivedHeal({ records, exits }: Load, checks: readonly CheckerResult[]): string[] {
+  const notRestarted = checks.find(isOfRestarts)?.stats?.["nodes"];
+  const ended = new Set([...exits.map(({ node }) => node), ...[notRestarted].flat()]);
+  const isExplained = ({ targets, healedAt }: FaultRecord): boolean =>
+    targets.some((node) => ended.has(node) || damagedNodes(records, healedAt ?? -1).has(node));
+  // A broken system may have hung before the fault. Without a violation, a hung node must still fail the run.
+  const isBroken = checks.some(({ verdict }) => verdict === "invalid");
+  const hungBefore = ({ looks }: FaultRecord): boolean => {
+    const [before, after] = [silentIn(looks.before), silentIn(looks.after)];
+    return isBroken && after.length > 0 && after.every((node) => before.includes(node));
+  };
+  return records
+    .filter((record) => record.healed === false && !isExplained(record) && !hungBefore(record))
+    .map((record) => `${record.id} was still in effect after it was healed: ${record.evidence}`);
+}
+
+/** A failed promotion is a setup mistake, which a longer run would not fix. */
+function failedOrders({ records }: Load): string[] {
+  return records
+    .filter(({ fault, failure }) => traitsOf(fault).failsBySetup && typeof failure === "string")
+    .map(({ id, failure }) => `${id} could not be injected: ${failure}`);
+}
+
+/** After a certificate expires, no request can succeed, whatever the store does. */
+function expiredCertificates({ ops }: Load): string[] {
+  const first = ops.find(({ error }) => error?.includes("certificate has expired"));
+  if (first === undefined) return [];
+  return [
+    `a certificate had expired by ${formatMoment(first.time)}. Give the nodes new certificates.`,
+  ];
+}
+
+function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): FaultResult {
+  const { id, fault, targets, detail, effect, skipped, evidence, leader } = record;
+  const { injectedAt, healedAt, effective } = record;
+  const fields = { id, fault, targets, detail, effect, ...(leader !== undefined && { leader }) };
+  return {
+    ...fields,
+    injectedAt,
+    healedAt,
+    effective,
+    evidence,
+    skipped,
+    ...(record.leads !== undefined && { leads: record.leads }),
+    ...(record.trigger !== undefined && { trigger: record.trigger }),
+    ...(record.display !== undefined && { display: record.display }),
+    ...(shortened?.plannedMs !== undefined && { shortened }),
+    ...unsyncedLostIn(record),
+  };
+}
+
+/** Counts the operations of a fixed-rate load. Each one that was sent records its scheduled start. */
+function countArrivals(load: Load): Pick<RunResult, "arrivals" | "droppedArrivals"> {
+  const { ops, droppedArrivals } = load;
+  const sent = ops.filter(({ intended }) => intended !== undefined).length;
+  const arrivals = sent + droppedArrivals;
+  return arrivals === 0 ? { droppedArrivals } : { arrivals, droppedArrivals };
+}
+
+/** Counts the clients' completions by type. */
+export function countOutcomes(ops: readonly Op[]): { ok: number; fail: number; info: number } {
+  const counts = { ok: 0, fail: 0, info: 0 };
+  for (const op of ops) {
+    if (op.process !== "nemesis" && op.type !== "invoke") counts[op.type]++;
+  }
+  return counts;
+}

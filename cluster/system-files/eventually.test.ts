@@ -1,0 +1,364 @@
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { type CheckResult, checkers, type Op } from "porcupine-ts";
+import t, { type Test } from "tap";
+import { stringify } from "yaml";
+import { Lookups } from "../../workloads/clients/lookups.ts";
+import { type JournalLine, nemesisLine, newLine } from "../../workloads/clients/recorder.ts";
+import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
+import { loadWorkload } from "../../workloads/reader/load-workload.ts";
+import { registries } from "../../workloads/testing/small-workload.ts";
+import type { ClientEnv } from "../interfaces/node-env.ts";
+import { createRng } from "../interfaces/rng.ts";
+import { accountForWrites } from "../run/verdict/explain/account-writes.ts";
+import { RunClients } from "./clients/run-clients.ts";
+import { defaultWorkload } from "./default-workload.ts";
+import { readSystem } from "./read-system.ts";
+import { systemSubject } from "./system-subject.ts";
+
+const lookup = { http: "GET /${value.ref}", expect: "${body.tickets === value.seats}" };
+const book = { args: { ref: "unique", seats: "1..4" }, http: "POST /book", eventually: lookup };
+const bare = { args: { ref: { from: "book.ref" } }, http: "DELETE /${value.ref}" };
+const cancel = { ...bare, eventually: { ...lookup, expect: "${status === 404}" } };
+const bookWith = (changes: object) => ({
+  book: { ...book, value: "${body}", eventually: { ...lookup, ...changes } },
+});
+const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
+
+function read(t: Test, operations: object, more = {}) {
+  const text = stringify({ system: "s", image: "s", port: 1, nodes: 1, operations, ...more });
+  return readSystem(join(t.testdir({ "s.yaml": text }), "s.yaml"), registries.models);
+}
+
+/** The tickets of each path, a status, or a body. */
+type State = Record<string, number | string[]>;
+
+async function open(t: Test, state: State, operations: object = { book, cancel }) {
+  const asked: string[] = [];
+  const server = createServer(({ url = "" }, response) => {
+    asked.push(url);
+    const found = state[url.slice(1)] ?? state["*"] ?? 404;
+    if (typeof found !== "number") return void response.end(JSON.stringify(found));
+    response.statusCode = found < 100 ? 200 : found;
+    response.end(JSON.stringify(found < 100 ? { tickets: found } : { error: "no" }));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.teardown(() => void server.close());
+  const system = read(t, operations, { fail: ["^404"] });
+  const addresses = { n1: { host: "127.0.0.1", port: (server.address() as AddressInfo).port } };
+  const clients = new RunClients(system, { addresses } as unknown as ClientEnv);
+  const openClient = () =>
+    clients.open({ name: "", number: 0, home: "n1", route: "pinned", timeoutMs: 30_000 });
+  const ops: Op[] = [];
+  const record = (line: JournalLine): void => {
+    ops.push(JSON.parse(JSON.stringify({ ...line, index: ops.length, time: ops.length })));
+    lookups.push(ops.at(-1) as Op);
+  };
+  const lookups = new Lookups({
+    operations: system.customOperations,
+    rng: createRng(1),
+    openClient,
+    record,
+  });
+  const check = () => checkers["eventually"]?.check(ops, {}, budget) as CheckResult;
+  return {
+    ...{ ops, asked, check, openClient },
+    /** Each call is `F REF OUTCOME SEATS COPY`. */
+    make(calls: string) {
+      for (const [f = "", ref, type, seats = 2, copy] of calls
+        .split(", ")
+        .map((one) => one.split(" "))) {
+        const [process, value] = [ops.length, { ref, seats: Number(seats) }];
+        record(
+          newLine(process, "invoke", f, "k0", {
+            value,
+            custom: "write",
+            ...(copy && { callId: 1 }),
+          }),
+        );
+        if (type === "rejected")
+          record(newLine(process, "fail", f, "k0", { rejected: true, error: "taken" }));
+        else record(newLine(process, type as Op["type"], f, "k0", type === "ok" ? { value } : {}));
+      }
+    },
+    poll: (all: boolean) => new Promise((resolve) => lookups.poll({ all }, resolve)),
+    drain(outcome = "stuck", stage = "end") {
+      record(nemesisLine("drain", { stage, outcome, limitMs: 60_000 }));
+      return check();
+    },
+  };
+}
+
+const elsewhere = {
+  ...bare,
+  eventually: { http: "GET /s-${value.ref}", expect: "${body.tickets === 0}" },
+};
+const inCart = (expect: string, part?: string, more = {}) => ({
+  ...book,
+  eventually: { http: "GET /cart", expect, part, ...more },
+});
+const cart = (part?: string) => ({
+  add: inCart("${body.includes(value.ref)}", part),
+  drop: inCart("${!body.includes(value.ref)}", part),
+  clear: inCart("${body.length === 0}"),
+});
+const [adds, byItem] = ["add a ok, add b ok, add c ok", cart("${value.ref}")];
+// "a?" stands for an incomplete item, and "a+" for an edited one.
+const shop = {
+  ...byItem,
+  add: inCart("${body.includes(value.ref)}", "${value.ref}", {
+    absent: "${!body.some((one) => one[0] === value.ref)}",
+  }),
+  close: inCart("${body.includes('-')}", "status"),
+  open: inCart("${!body.includes('-')}", "status"),
+  edit: inCart("${body.includes(value.ref + '+')}", "${value.ref}", {
+    ignoredAfter: ["close", "clear", "drop"],
+  }),
+};
+const shopCases: [string, calls: string, items: string, RegExp][] = [
+  ["a half-done item", "clear x ok, add a info, add b ok, add c info", "a? b", /^half.*"a"/],
+  ["an item that another call changed", "add a info, edit a ok", "a+", /^valid/],
+  ["an absent item", "add a info, add b ok, add c rejected", "b", /^valid/],
+  ["a doubled item", "add b ok, add a info 2 copy, add a rejected 2 copy", "a? b", /^half/],
+  ["a part of a rejected item", "add a rejected, add b ok", "a? b", /^rejected-/],
+  ["an edit of a closed cart", "add a ok, close x ok, edit a ok", "a -", /^valid/],
+  ["an edit before closing", "add a ok, edit a ok, close x ok", "a -", /^wrong/],
+  ["an edit after reopening", "add a ok, close x ok, open x ok, edit a ok", "a", /^wrong/],
+  ["a cart that never closed", "add a ok, close x info, edit a ok", "a", /^wrong/],
+  ["an edit of a cleared item", "add a ok, clear x ok, add b ok, edit a ok", "b", /^valid/],
+  ["an edit of a new item", "clear x ok, add a ok, edit a ok", "a", /^wrong/],
+  ["another item's removal", "add a ok, drop b ok, edit a ok", "a", /^wrong/],
+];
+const lateEdit = "book a ok, cancel a ok, edit a ok";
+const edits = (ignoredAfter?: string[]) => ({
+  book,
+  cancel,
+  edit: { ...bare, eventually: { ...lookup, ignoredAfter } },
+});
+const cases: [string, calls: string, state: State, RegExp, operations?: object][] = [
+  [
+    "complete or absent",
+    "book a ok, book b info, book c info, book d fail",
+    { a: 2, b: 2 },
+    /^valid.* 3 calls/,
+  ],
+  [
+    "lost",
+    "book a ok",
+    {},
+    /^lost-call.*"ref":"a".*GET \/a returned 404.*body.tickets.*timeouts.drain.*redelivery/,
+  ],
+  ["half done", "book a info", { a: 0 }, /^half-done-call/],
+  ["stale", "book a ok 1, book a ok 3", { a: 1 }, /^wrong-final-state.*fits the earlier call/],
+  ["an unknown cancel", "book a ok, cancel a info, book b ok, cancel b info", { a: 2 }, /^valid/],
+  ["a failed cancel", "book a ok, cancel a fail", {}, /^lost-call/],
+  ["absent after an acknowledgement", "book a ok, book a info", {}, /^lost-call/],
+  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^valid.*Skipped 1 call.*absent/],
+  [
+    "a custom absent",
+    "book b info",
+    { b: 1, "*": 0 },
+    /^half/,
+    bookWith({ absent: "${!body.tickets}" }),
+  ],
+  [
+    "created by the source",
+    "book a ok, book b ok, cancel a info",
+    { a: 2, b: 2, "s-a": 2, "s-b": 2 },
+    /^valid.*Skipped 1/,
+    { book, cancel: elsewhere },
+  ],
+  [
+    "always true",
+    "book a ok",
+    { a: 2 },
+    /^vacuous.*never made/,
+    bookWith({ expect: "${status > 0}" }),
+  ],
+  [
+    "not boolean",
+    "book a ok",
+    { a: 2 },
+    /^unknown.*returned 2 when/,
+    bookWith({ expect: "${body.tickets}" }),
+  ],
+  ["throws", "book a ok", { a: 2 }, /^unknown.*threw/, bookWith({ expect: "${body.x.y > 0}" })],
+  ["throws on 404", "book a ok", {}, /^lost-call/, bookWith({ expect: "${body.x.y > 0}" })],
+  [
+    "a broken request",
+    "book a ok",
+    {},
+    /^unknown.*not sent/,
+    bookWith({ http: "GET /${value.x.y}" }),
+  ],
+  [
+    "a server error",
+    "book a ok",
+    { a: 503 },
+    /^unknown.*failed: 503/,
+    bookWith({ expect: "${status !== 404}" }),
+  ],
+  [
+    "ids from the server",
+    "book a ok, book b info",
+    { a: 2, b: 0 },
+    /^valid.*Skipped 1 call.*result/,
+    bookWith({ http: "GET /${result.ref}" }),
+  ],
+  [
+    "a reused id",
+    "book a ok 1, book a ok 2",
+    { a: 2 },
+    /^unknown.*same result for 1 object: book .*"seats":1.* both lead to GET \/a.*reused an id/,
+    bookWith({ http: "GET /${result.ref}" }),
+  ],
+  [
+    "an id that a deletion freed",
+    "book a ok 1, cancel a ok, book a ok 2",
+    { a: 2 },
+    /^valid/,
+    { ...bookWith({ http: "GET /${result.ref}" }), cancel },
+  ],
+  [
+    "a result in expect",
+    "book a ok, book b ok, book b info 3",
+    { a: 2, b: 3 },
+    /^valid.*Skipped 2/,
+    bookWith({ expect: "${body.tickets === result.seats}" }),
+  ],
+  [
+    "another write",
+    "book a ok, cancel a ok",
+    {},
+    /^unknown.*Add `eventually` to cancel/,
+    { book, cancel: bare },
+  ],
+  ["a write to another object", "book a ok, cancel b ok", {}, /^lost-call/, { book, cancel: bare }],
+  [
+    "a write that no lookup sees",
+    "book a ok, cancel a ok",
+    {},
+    /^lost-call/,
+    { book, cancel: { ...bare, eventually: false } },
+  ],
+  ["all items", adds, { cart: ["a", "b", "c"] }, /^valid/, cart()],
+  ["a missing item", adds, { cart: ["a", "c"] }, /^unknown.*Add `part`/, cart()],
+  ["a lost item", `${adds}, drop a ok`, { cart: ["c"] }, /^wrong-final.*"ref":"b"/, byItem],
+  [
+    "a lost removal",
+    "add a ok, drop a ok, add b ok",
+    { cart: ["a", "b"] },
+    /^wrong.*: drop/,
+    byItem,
+  ],
+  ["unknown items", `${adds}, drop a info, add d info`, { cart: ["b", "c"] }, /^valid/, byItem],
+  ["a cleared cart", `${adds}, clear x ok, add d ok`, { cart: ["d"] }, /^valid/, byItem],
+  ["a capped list", adds, { cart: ["b", "c"] }, /^valid/, cart("latest")],
+  ["a misspelled part", adds, { cart: ["c"] }, /^unknown.*has no value/, cart("${value.x}")],
+  ["equal by chance", "book a ok 1, book a ok, book a ok", { a: 2 }, /^valid/],
+  ["rejected and absent", "book a ok, book b rejected", { a: 2 }, /^valid/],
+  ["rejected but stored", "book a rejected", { a: 2 }, /^rejected-call-applied.*taken/],
+  ["rejected but begun", "book a rejected", { a: 0 }, /^rejected-call-applied.*`absent`/],
+  ["a rejected item", "add a rejected, add b ok", { cart: ["a", "b"] }, /^rejected-/, byItem],
+  ["a rejected copy", "add a ok 2 copy, add a rejected 2 copy", { cart: ["a"] }, /^valid/, byItem],
+  ["a default state", "book a ok 3, book b rejected", { a: 3, "*": 2 }, /^valid/],
+  ["applied twice", "book a ok 2 copy, book a ok 2 copy", { a: 4 }, /2 times.*idempotent/],
+  ["an edit after a deletion", lateEdit, {}, /^unknown.*ignoredAfter: \[cancel/, edits()],
+  ["an ignored edit", lateEdit, {}, /^valid/, edits(["cancel"])],
+  ["an edit that must restore", lateEdit, {}, /^lost-call/, edits([])],
+  ["a lost edit", "book a ok, edit a ok 3", { a: 2 }, /^wrong-final/, edits(["cancel"])],
+  ["nothing acknowledged", "book a info", {}, /^vacuous/],
+];
+for (const [name, calls, items, expected] of shopCases)
+  cases.push([name, calls, { cart: items.split(" ") }, expected, shop]);
+for (const [name, calls, state, expected, operations] of cases) {
+  t.test(`the verdict: ${name}`, async (t) => {
+    const run = await open(t, state, operations);
+    run.make(calls);
+    await run.poll(true);
+    const { verdict, anomalies, summary } = run.drain();
+    t.match(`${anomalies[0]?.class ?? verdict}: ${summary}`, expected);
+  });
+}
+
+t.test("rounds record only changes, and a full round finds a late duplicate", async (t) => {
+  const state = { a: 2, b: 0 };
+  const run = await open(t, state);
+  run.make("book a ok, book b ok");
+  t.same(await run.poll(false), { unsettled: 1, failed: 0 });
+  await run.poll(false);
+  t.equal(run.ops.length, 5);
+  Object.assign(state, { a: 4, b: 2 });
+  t.match(await run.poll(false), { unsettled: 0 });
+  t.equal(run.drain("drained", "warm-up").verdict, "unknown", "the last drain is missing");
+  t.match(await run.poll(true), { unsettled: 1 });
+  t.equal(run.drain("progressing").verdict, "unknown");
+  t.match(run.drain("stuck", "warm-up"), {
+    verdict: "invalid",
+    summary: /^in the warm-up, without any fault/,
+    stats: { failedCalls: [0] },
+  });
+});
+
+t.test("a round gives up on a failing system, and earlier passes no longer count", async (t) => {
+  const state = { "*": 2 };
+  const run = await open(t, state);
+  for (let at = 0; at < 40; at++) run.make(`book r${at} ok`);
+  await run.poll(true);
+  state["*"] = 500;
+  run.asked.length = 0;
+  t.same(await run.poll(true), { unsettled: 40, failed: 40 });
+  t.ok(run.asked.length < 30);
+  t.equal(run.drain().verdict, "unknown");
+});
+
+t.test("a server error is an unknown outcome, even if it matches `rejected`", async (t) => {
+  const run = await open(t, { book: 500 }, { book: { ...book, rejected: "${body.error}" } });
+  const client = run.openClient();
+  t.match(await new Promise((resolve) => client.invoke({ f: "book" }, resolve)), { type: "info" });
+  client.close();
+});
+
+t.test("a workload gets the check once, without listing it", async (t) => {
+  const system = read(t, { book, cancel });
+  const known = { ...registries, subjects: new Map([["s", systemSubject(system)]]) };
+  const load = (text: string) => loadWorkload({ file: "w.yaml", text, registries: known });
+  const { check } = load(formatWorkload(load(stringify(defaultWorkload(system))), known));
+  t.same(
+    check.map(({ checker }) => checker),
+    ["eventually", "recovery", "stats"],
+  );
+});
+
+t.test("mistakes and unsupported uses are refused", async (t) => {
+  t.throws(() => read(t, bookWith({ expect: "status === 200" })), /one expression/);
+  t.throws(() => read(t, edits(["cancle"])), /cancle is not an operation/);
+  t.throws(() => read(t, bookWith({ tcp: "GET" })), /eventually: expected either http/);
+  t.throws(() => read(t, { book: { ...book, readOnly: true } }), /only to writes/);
+  t.throws(
+    () => read(t, { book: { eventually: lookup } }, { client: "x" }),
+    /not supported with a client/,
+  );
+  const eventually = { ...lookup, http: "GET /${result.id}" };
+  t.throws(() => read(t, { book: { ...book, eventually } }), /uses `result`, but book has none/);
+});
+
+t.test("a write that was looked up does not count as never read", async (t) => {
+  const run = await open(t, {});
+  run.make("book a ok, cancel a ok, book b ok");
+  await run.poll(true);
+  t.same(accountForWrites(run.ops), {
+    confirmed: 1,
+    overwritten: 1,
+    neverRead: 0,
+    undetermined: 1,
+  });
+});
+
+t.test("an anomaly keeps a long response", async (t) => {
+  const run = await open(t, { a: ["x".repeat(900), "the end"] });
+  run.make("book a ok");
+  await run.poll(true);
+  t.match(run.drain().anomalies, [{ observed: /the end/, reason: /x\.\.\./ }]);
+});
