@@ -24,6 +24,7 @@ export type {
   Budget,
   Checker,
   CheckOptions,
+  CheckPart,
   CheckPlot,
   CheckResult,
   OpenOperation,
@@ -45,6 +46,7 @@ export { detectFormat, formats } from "./formats/detect-format.ts";
 export { ignoredNil, type NilReading } from "./formats/op-lines.ts";
 export { type ColumnNames, type RecordField, recordFields } from "./formats/records/columns.ts";
 export { checkWithoutCustom, skipCustom } from "./history/custom.ts";
+export { type Exchange, exchangesIn } from "./history/exchanges.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";

@@ -1,5 +1,6 @@
 import type { Accounting, Anomaly, CheckPlot, Progress, Verdict } from "porcupine-ts";
 import type { ApplicationResult, Attribution } from "./application-result.ts";
+import type { SettledClaim } from "./claims/claim.ts";
 import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
 
 // `npm run schemas` turns these types and their doc comments into result.schema.json, which validates every stored run. A new
@@ -100,6 +101,8 @@ export type CheckerResult = {
   readonly anomalies: readonly Anomaly[];
   /** Absent if the check does not examine operations, and in older files. */
   readonly accounting?: Accounting;
+  /** For each part of the check, the number of operations or keys that show it. */
+  readonly witnesses?: Readonly<Record<string, number>>;
   /** The class of the first anomaly, which names the finding. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
   /** For a failed check of an application: the suspect edge or service, and the failed calls. */
@@ -225,6 +228,8 @@ export type RunResult = {
   readonly faults: readonly FaultResult[];
   /** Absent in older files. */
   readonly exercised?: Exercised;
+  /** What the run should show, and what it showed. They decide the verdict. Absent in older files. */
+  readonly claims?: readonly SettledClaim[];
   /** The reasons why the run is vacuous, one sentence each. Empty if it is not vacuous. */
   readonly vacuous: readonly string[];
   /** Faults that the driver does not support and `--skip-unsupported` left out. */

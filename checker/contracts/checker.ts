@@ -65,6 +65,8 @@ export type CheckResult = {
   readonly anomalies: readonly Anomaly[];
   /** Absent if the check does not examine operations, or was ended before it could count them. */
   readonly accounting?: Accounting;
+  /** For each of the checker's `parts`, the number of operations or keys that show it. A missing part was not tested. */
+  readonly witnesses?: Readonly<Record<string, number>>;
   /** Set if `linearizable` returns `unknown` because a limit stopped a search. */
   readonly progress?: Progress;
   readonly plots?: readonly CheckPlot[];
@@ -78,6 +80,18 @@ export type CheckOptions = Readonly<Record<string, unknown>>;
 /** The name of a class of anomalies in headlines, and its definition in one or two sentences. */
 export type AnomalyClassText = { readonly title: string; readonly meaning: string };
 
+/** Something that a `valid` result shows only if the history has witnesses for it. */
+export type CheckPart = {
+  /** Kebab-case, such as `replicas-agree`. */
+  readonly name: string;
+  /** A noun phrase, such as `agreement of the replicas`. */
+  readonly text: string;
+  /** What a history without witnesses lacks, and what to change, without a final period. */
+  readonly lacking: string;
+  /** When a run needs a witness to be `valid`. `several-nodes`: if clients use several nodes. Default: never. */
+  readonly required?: "always" | "several-nodes";
+};
+
 /** What other code needs to know about a checker, so that it compares no names. */
 type CheckerTraits = {
   /** Those of its `functions` that change nothing. A name must mean the same in all models and checkers. */
@@ -86,6 +100,8 @@ type CheckerTraits = {
   readonly anomalyClasses?: Readonly<Record<string, AnomalyClassText>>;
   /** What to change if a run's check is `vacuous`, without a period. Default: a longer run or more clients. */
   readonly advice?: string;
+  /** The parts of the check with these options. A result counts their `witnesses`. */
+  readonly parts?: (options: CheckOptions) => readonly CheckPart[];
   /** Set if it does not apply once a cluster has lost too much data to make progress. */
   readonly needsLiveness?: true;
   /** Set if it takes the nodes' logs in the option `logs`. */

@@ -7,6 +7,11 @@ export type Exchange = { readonly call: Op; readonly end: Op | null };
 /** All client operations, including failed ones, in call order. Throws the same errors as `pairOperations`. */
 export function exchangesOf(ops: readonly Op[]): Exchange[] {
   pairOperations(ops);
+  return exchangesIn(ops);
+}
+
+/** Like `exchangesOf`, for a history that needs no validation. A completion without an invocation is left out. */
+export function exchangesIn(ops: readonly Op[]): Exchange[] {
   const exchanges: Exchange[] = [];
   const open = new Map<Op["process"], { end: Op | null }>();
   for (const op of ops) {
@@ -15,7 +20,10 @@ export function exchangesOf(ops: readonly Op[]): Exchange[] {
       const exchange = { call: op, end: null };
       exchanges.push(exchange);
       open.set(op.process, exchange);
-    } else (open.get(op.process) as { end: Op | null }).end = op;
+    } else {
+      const exchange = open.get(op.process);
+      if (exchange?.end === null) exchange.end = op;
+    }
   }
   return exchanges;
 }

@@ -57,6 +57,13 @@ export function plural(count: number, noun: string, many = `${noun}s`): string {
   return `${formatCount(count)} ${count === 1 ? noun : many}`;
 }
 
+const shownMax = 6;
+
+/** `a, b, c, d, e, f, …`. */
+export function firstFew(texts: readonly string[]): string {
+  return texts.slice(0, shownMax).join(", ") + (texts.length > shownMax ? ", …" : "");
+}
+
 /** Adapts a checker's text for the page: `client 7` instead of `process 7`. */
 export function withClients(text: string): string {
   return text.replace(/\bprocess (\d+)/g, "client $1");

@@ -1,11 +1,13 @@
 import { electorateName } from "porcupine-ts";
 import type { ApplicationResult } from "../application-result.ts";
+import { whyNotTested } from "../claims/application-claims.ts";
 import { groupBy } from "../group-by.ts";
 import { faultBands } from "../nodes/fault-bands.ts";
-import type { Exercised, LongestOutage, RunResult } from "../result.ts";
+import type { Exercised, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";
-import { formatCount, formatMoment, plural } from "./describe.ts";
+import { firstFew, formatCount, formatMoment, plural } from "./describe.ts";
 import { placeName } from "./node-list.ts";
+import { describeOutage } from "./outage.ts";
 import { shortageFigures } from "./overload.ts";
 
 const shownMax = 6;
@@ -43,15 +45,6 @@ export function exercisedLines(result: RunResult): Line[] {
     ...(coverage === null ? [] : [["Examined", coverage] as const]),
   ];
 }
-
-export const whyNotTested = {
-  excluded: "excluded by `faults: false`",
-  "no-fault": "no fault took effect",
-  "seen-late": "no faults, because it had no traffic under the load of the warm-up",
-  "not-killed": "not killed. If the data must survive a kill, set `survives: [kill]`",
-  "timeout-not-reached":
-    "the caller never timed out during a delay. If it has a timeout, set `timeouts.call` to it",
-};
 
 function describeApplication({ services, edges, notTested }: ApplicationResult): Line[] {
   const share = (all: readonly { faults: object }[], noun: string) =>
@@ -113,12 +106,6 @@ function describeOutages({ outages = [] }: Exercised): Line[] {
   const advice = late.fault === undefined ? "" : ". If the system needs more nodes, set `needs`";
   const limit = `The recovery limit is ${formatMoment(limitMs * 1e6, 1)}${advice}`;
   return [line, ["Too long", `${describeOutage(late)}, although ${owed}. ${limit}`]];
-}
-
-function describeOutage({ of, shard, fromNs, toNs, fault, unended }: LongestOutage): string {
-  const what = shard === undefined ? of : `${of} in shard ${shard}`;
-  const length = `${unended ? "at least " : ""}${formatMoment(toNs - fromNs, 1)}`;
-  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "while no fault was active"})`;
 }
 
 function describeShortened({ faults }: RunResult): Line[] {
@@ -216,8 +203,4 @@ function describeShards({ claimants = [], shardsLeftOut, shardsUnknown }: Exerci
 
 export function declareShards(claimants: readonly string[]): string {
   return `${firstFew(claimants)} claim to lead at the same time. If they lead different shards, report the \`shards\` in \`leader\` or in the client's \`status\``;
-}
-
-export function firstFew(texts: readonly string[]): string {
-  return texts.slice(0, shownMax).join(", ") + (texts.length > shownMax ? ", …" : "");
 }

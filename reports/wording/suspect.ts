@@ -1,7 +1,6 @@
 import type { Attribution, FailedCall, Place } from "../application-result.ts";
 import { type FaultBand, formatTimes } from "../nodes/fault-bands.ts";
-import { capitalized, formatCount, formatMoment, plural, printable } from "./describe.ts";
-import { firstFew } from "./exercised.ts";
+import { capitalized, firstFew, formatCount, formatMoment, plural, printable } from "./describe.ts";
 import { placeName } from "./node-list.ts";
 
 type Tally = Pick<Attribution, "suspect" | "places" | "together">;

@@ -1,7 +1,6 @@
 import type { Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../reports/result.ts";
-import { formatCount, plural } from "../../../reports/wording/describe.ts";
-import { firstFew } from "../../../reports/wording/exercised.ts";
+import { firstFew, formatCount, plural } from "../../../reports/wording/describe.ts";
 import {
   type Call,
   type Evidence,

@@ -1,8 +1,7 @@
 import type { MicroOperation, Op } from "porcupine-ts";
 import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
-import { plural } from "../../../reports/wording/describe.ts";
-import { firstFew } from "../../../reports/wording/exercised.ts";
+import { firstFew, plural } from "../../../reports/wording/describe.ts";
 import { definiteErrors, excerpt } from "../protocol.ts";
 import type { WorkloadName } from "../workloads.ts";
 import {

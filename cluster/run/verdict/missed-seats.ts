@@ -6,7 +6,8 @@ import { isSubset } from "../../../nemesis/targets/subsets.ts";
 import type { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import type { Seat } from "../../../nemesis/verdict/seat.ts";
 import type { Exercised } from "../../../reports/result.ts";
-import { declareShards, firstFew } from "../../../reports/wording/exercised.ts";
+import { firstFew } from "../../../reports/wording/describe.ts";
+import { declareShards } from "../../../reports/wording/exercised.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 
 /** What a result says about a cluster with several leaders, besides its failovers. */

@@ -7,6 +7,7 @@ import type { Moment } from "../../interfaces/trace-check.ts";
 import type { Load } from "../run-request.ts";
 import type { SourcedRecord } from "./checks/check-assertions.ts";
 import type { RunTerms } from "./run-terms.ts";
+import { Timeline } from "./timeline.ts";
 
 /** A simulation has everything in memory, and never returns a promise. */
 export type Results = readonly CheckerResult[] | Promise<readonly CheckerResult[]>;
@@ -37,7 +38,7 @@ export type RunEvidence = RunTerms & {
 
 /** The part of a run that is checked. It ends when nodes have lost more data than the system promises to survive. */
 export type CheckedRange = Expectations &
-  Pick<Load, "ops" | "records"> & { readonly isWhole: boolean };
+  Pick<Load, "ops" | "records"> & { readonly isWhole: boolean; readonly timeline: Timeline };
 
 export function checkedRange(
   { topology, survivesDataLoss }: RunTerms,
@@ -46,10 +47,10 @@ export function checkedRange(
   const expected = expectationsOf(topology, records, survivesDataLoss);
   const { safeUntilNs } = expected;
   const isWhole = safeUntilNs === Number.POSITIVE_INFINITY;
-  return {
-    ...expected,
-    isWhole,
+  const range = {
     ops: isWhole ? ops : ops.filter(({ time }) => time < safeUntilNs),
     records: records.filter(({ injectedAt }) => (injectedAt ?? 0) < safeUntilNs),
   };
+  const timeline = new Timeline(range.ops, range.records, topology);
+  return { ...expected, ...range, isWhole, timeline };
 }

@@ -1,8 +1,8 @@
 import type { VNode } from "preact";
 import type { ApplicationResult, FaultTally, Place } from "../../application-result.ts";
+import { whyNotTested } from "../../claims/application-claims.ts";
 import type { RunResult } from "../../result.ts";
 import { plural } from "../../wording/describe.ts";
-import { whyNotTested } from "../../wording/exercised.ts";
 import { clients, placeName } from "../../wording/node-list.ts";
 import { suspectedPlaces, suspectKind } from "../../wording/suspect.ts";
 import { prose } from "../shared/prose.tsx";

@@ -1,8 +1,7 @@
 import type { Anomaly, Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { plural, printable, truncated } from "../../../../reports/wording/describe.ts";
-import { firstFew } from "../../../../reports/wording/exercised.ts";
+import { firstFew, plural, printable, truncated } from "../../../../reports/wording/describe.ts";
 import type { CommandCheck, CommandOutcome } from "../../../interfaces/command-checks.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 

@@ -1,7 +1,6 @@
 import { type Anomaly, isServed, type Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { formatMoment, printable } from "../../../../reports/wording/describe.ts";
-import { firstFew } from "../../../../reports/wording/exercised.ts";
+import { firstFew, formatMoment, printable } from "../../../../reports/wording/describe.ts";
 import type { Demand } from "../../../../workloads/clients/serve-each.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 import type { RunEvidence } from "../run-evidence.ts";

@@ -1,6 +1,7 @@
 import t from "tap";
+import { whyNotTested } from "../../../../reports/claims/application-claims.ts";
 import type { RunResult } from "../../../../reports/result.ts";
-import { exercisedLines, whyNotTested } from "../../../../reports/wording/exercised.ts";
+import { exercisedLines } from "../../../../reports/wording/exercised.ts";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
 import { applicationRun } from "../../testing/application-run.ts";
 import { applicationCoverage } from "./coverage.ts";

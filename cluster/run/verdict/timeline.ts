@@ -1,0 +1,71 @@
+import { type Exchange, exchangesIn, type Op } from "porcupine-ts";
+import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
+import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
+import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
+import type { Topology } from "../../interfaces/topology.ts";
+
+/** Nanoseconds since the run began, with both ends included. */
+export type Span = { readonly from: number; readonly to: number };
+
+/** From the injection to the end of the heal, or to the end of the history if there was no heal. */
+export type FaultWindow = Span & { readonly record: FaultRecord };
+
+/** The views of a history that its checks, claims and explanations share. Each is built when it is first used. */
+export class Timeline {
+  readonly ops: readonly Op[];
+  readonly records: readonly FaultRecord[];
+  readonly #topology: Topology;
+  #exchanges: readonly Exchange[] | undefined;
+  #windows: readonly FaultWindow[] | undefined;
+  #quorumLosses: readonly Span[] | undefined;
+
+  constructor(ops: readonly Op[], records: readonly FaultRecord[], topology: Topology) {
+    this.ops = ops;
+    this.records = records;
+    this.#topology = topology;
+  }
+
+  get endNs(): number {
+    return this.ops.at(-1)?.time ?? 0;
+  }
+
+  /** In the order of their invocations. */
+  get exchanges(): readonly Exchange[] {
+    this.#exchanges ??= exchangesIn(this.ops);
+    return this.#exchanges;
+  }
+
+  get windows(): readonly FaultWindow[] {
+    this.#windows ??= this.records.flatMap((record) =>
+      record.injectedAt === null
+        ? []
+        : { record, from: record.injectedAt, to: record.healedAt ?? this.endNs },
+    );
+    return this.#windows;
+  }
+
+  /** When a group had no quorum under all faults combined, in chronological order. */
+  get quorumLosses(): readonly Span[] {
+    this.#quorumLosses ??= this.#findQuorumLosses();
+    return this.#quorumLosses;
+  }
+
+  #findQuorumLosses(): Span[] {
+    const ends = this.windows.flatMap(({ from, to }) => [from, to]);
+    // A permanent effect remains after the last window has ended.
+    const times = [...new Set([...ends, this.endNs])].sort((a, b) => a - b);
+    return times.slice(0, -1).flatMap((from, at) => {
+      const to = times[at + 1] ?? from;
+      const begun = this.windows.filter((window) => window.from <= from);
+      const effects = begun.flatMap(({ record: { effect }, to: healed }) =>
+        healed >= to ? [effect] : (lastingOf(effect) ?? []),
+      );
+      const { groups = this.#topology.groups } = begun.at(-1)?.record ?? {};
+      return hasQuorums({ groups }, effects) ? [] : [{ from, to }];
+    });
+  }
+}
+
+export function isWithin(at: number, { from, to }: Span): boolean {
+  return at >= from && at <= to;
+}

@@ -1,0 +1,146 @@
+import { checkers } from "porcupine-ts";
+import { groupBy } from "../group-by.ts";
+import { firstFew, formatCount, plural, printable } from "../wording/describe.ts";
+import { type ClaimStatus, familyOf, isMissing, type SettledClaim } from "./claim.ts";
+
+/** One line of the list of claims. `optional` is an optional claim that was not tested. */
+export type ClaimLine = {
+  readonly status: ClaimStatus | "optional";
+  readonly label: string;
+  readonly text: string;
+};
+
+export type WordedClaims = {
+  /** The claims that held, grouped, and then the others. */
+  readonly lines: readonly ClaimLine[];
+  /** `11 of 12 required claims held`. */
+  readonly tally: string;
+  /** The excluded claims, with the settings that exclude them. Null if there are none. */
+  readonly excluded: string | null;
+};
+
+/** A symbol for each status, so that none is identified by colour alone. */
+export const claimMarks: Readonly<Record<ClaimLine["status"], string>> = {
+  held: "✓",
+  violated: "✗",
+  undecided: "?",
+  untested: "○",
+  optional: "-",
+};
+
+type Held = Extract<SettledClaim, { status: "held" }>;
+type Untested = Extract<SettledClaim, { status: "untested" }>;
+
+/** Words the claims for the terminal, Markdown and HTML. */
+export function wordClaims(claims: readonly SettledClaim[]): WordedClaims {
+  const required = claims.filter(({ need }) => need === "required");
+  const heldCount = required.filter(({ status }) => status === "held").length;
+  const untested = claims.filter((claim) => claim.status === "untested");
+  const failed = claims.flatMap((claim) =>
+    claim.status === "violated" || claim.status === "undecided"
+      ? { status: claim.status, label: labelOf(claim), text: claim.reason }
+      : [],
+  );
+  const open = untested.filter(({ need }) => need !== "excluded");
+  const isBroken = failed.some(({ status }) => status === "violated");
+  const lines = [...heldLines(claims), ...failed, ...(isBroken ? brief(open) : advised(open))];
+  const excluded = groupBy(
+    untested.filter(({ need }) => need === "excluded"),
+    ({ source }) => source,
+  ).map((all) => `${namesOf(all)} (${all[0].source})`);
+  return {
+    lines: lines.map((line) => ({ ...line, text: printable(line.text) })),
+    tally: `${formatCount(heldCount)} of ${plural(required.length, "required claim")} held`,
+    excluded: excluded.length === 0 ? null : printable(excluded.join("; ")),
+  };
+}
+
+/** The names of the claims that were not tested, for a one-line summary. Null if there are none. */
+export function untestedInWords(claims: readonly SettledClaim[]): string | null {
+  const untested = claims.filter(({ status }) => status === "untested");
+  return untested.length === 0 ? null : namesOf(untested);
+}
+
+function namesOf(claims: readonly SettledClaim[]): string {
+  return firstFew([...new Set(claims.map(({ text }) => text))]);
+}
+
+/** That the run was complete goes without saying. */
+function heldLines(claims: readonly SettledClaim[]): ClaimLine[] {
+  const held = claims.filter((claim) => claim.status === "held");
+  return groupBy(held, heldLabelOf)
+    .filter(([first]) => familyOf(first) !== "complete")
+    .map((all) => ({ status: "held", label: heldLabelOf(all[0]), text: evidenceOf(all, claims) }));
+}
+
+/** A check of the data has its own line, and the checks of service and of counts share one. */
+function heldLabelOf(claim: SettledClaim): string {
+  const { needsLiveness, onlyCounts } = checkers[labelOf(claim)] ?? {};
+  const isShared = needsLiveness || onlyCounts || claim.id === "check/availability";
+  return familyOf(claim) === "check" && isShared ? "service" : labelOf(claim);
+}
+
+function labelOf(claim: SettledClaim): string {
+  const family = familyOf(claim);
+  return claim.check ?? (family === "fault" ? "faults" : family);
+}
+
+/** Claims about one of many, such as `failover/shard:b`, are counted. */
+function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim[]): string {
+  const [first] = held;
+  const main = held.filter((claim) => claim.check !== undefined || !claim.id.includes(":"));
+  const sorts = groupBy(
+    all.filter((claim) => familyOf(claim) === familyOf(first) && claim.need !== "excluded"),
+    sortOf,
+  ).flatMap((same) => {
+    const count = held.filter((claim) => same.includes(claim)).length;
+    const sort = sortOf(same[0]);
+    return sort === null || count === 0 ? [] : `${count} of ${plural(same.length, sort)}`;
+  });
+  const label = heldLabelOf(first);
+  if (label === "service") return `${main.map(labelOf).join(", ")} passed`;
+  const counts = main.map(({ id, witnesses }) => `${witnesses} ${id.slice("fault/".length)}`);
+  const texts =
+    label === "faults" && main.length > 0
+      ? [`${counts.join(", ")} took effect`]
+      : main.map(({ evidence }) => evidence);
+  return [...texts, sorts.join(", ")].filter(Boolean).join("; ") || namesOf(held);
+}
+
+/** `shard` for `failover/shard:b`. Null for a claim that is not one of many. */
+function sortOf({ id }: SettledClaim): string | null {
+  return /^(?!check)[a-z-]+\/([a-z]+):/.exec(id)?.[1] ?? null;
+}
+
+/** Claims with the same reason share a line. */
+function advised(untested: readonly Untested[]): ClaimLine[] {
+  const [missing = [], optional = []] = [true, false].map((is) =>
+    groupBy(
+      untested.filter((claim) => isMissing(claim) === is),
+      ({ reason }) => reason,
+    ),
+  );
+  const isExplained = ({ reason }: Untested) => missing.some(([one]) => one.reason === reason);
+  return [
+    ...missing.map(([first, ...others]) => ({
+      status: "untested" as const,
+      label: labelOf(others.find((one) => familyOf(one) === "complete") ?? first),
+      text: first.reason,
+    })),
+    ...optional
+      .filter(([first]) => !isExplained(first))
+      .map((all) => ({
+        status: "optional" as const,
+        label: labelOf(all[0]),
+        text: `${namesOf(all)} (optional): ${all[0].reason}`,
+      })),
+  ];
+}
+
+/** A run with a finding needs no advice on how to find more. */
+function brief(untested: readonly Untested[]): ClaimLine[] {
+  const isEnd = (claim: Untested) => familyOf(claim) === "complete";
+  const others = untested.filter((claim) => !isEnd(claim) && isMissing(claim));
+  const line = { status: "untested" as const, label: "not tested", text: namesOf(others) };
+  return [...advised(untested.filter(isEnd)), ...(others.length === 0 ? [] : [line])];
+}

@@ -1,0 +1,17 @@
+import type { LongestOutage } from "../result.ts";
+import { formatMoment } from "./describe.ts";
+
+export function describeOutage({ of, shard, fromNs, toNs, fault, unended }: LongestOutage): string {
+  const what = shard === undefined ? of : `${of} in shard ${shard}`;
+  const length = `${unended ? "at least " : ""}${formatMoment(toNs - fromNs, 1)}`;
+  return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "while no fault was active"})`;
+}
+
+/** An outage that is over the limit, with what to change. */
+export function describeLateOutage(late: LongestOutage): string {
+  const { owedMs = 0, limitMs = 0 } = late.overLimit ?? {};
+  const owed = `service was owed for ${formatMoment(owedMs * 1e6, 1)} of that time`;
+  const needs = late.fault === undefined ? "" : "If the system needs more nodes, set `needs`. ";
+  const limit = `The limit is ${formatMoment(limitMs * 1e6, 1)}: \`timeouts.recovery\`, or \`within\` of the \`recovery\` check`;
+  return `the system served ${describeOutage(late)}, although ${owed}. ${needs}${limit}`;
+}
