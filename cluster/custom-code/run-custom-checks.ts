@@ -22,7 +22,7 @@ const useLessMemory = "Keep less data in it, or shorten the run";
 
 /** Other processes and threads always run the build, because they have no loader for TypeScript. */
 export function builtFile(name: string): string {
-  return join(projectRoot, "dist", "cluster", "checks", `${name}.js`);
+  return join(projectRoot, "dist", "cluster", "custom-code", `${name}.js`);
 }
 
 /** Runs a check in its own process. If that fails in any way, the verdict is `unknown`. `stats.output` is the end of what it printed. */
