@@ -4,7 +4,6 @@ export { decodeText } from "./base/to-utf8.ts";
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 export type { Lookup, LookupRule, LookupsLine, RecordedCall } from "./checkers/evidence/lookups.ts";
 export { standingOf } from "./checkers/evidence/lookups.ts";
-export type { EndOfRounds, Round } from "./checkers/evidence/replicas/replica-reads.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
@@ -50,6 +49,14 @@ export { type Exchange, exchangesIn } from "./history/exchanges.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";
+export type { Electorate, EndOfRounds, RoleReport, Round } from "./history/nemesis-lines.ts";
+export {
+  type CheckedValues,
+  checkedLines,
+  type LineReader,
+  lineReader,
+  type NamedLine,
+} from "./history/nemesis-lines.ts";
 export { formatHeader, formatOp, parseHeader, parseOp } from "./history/op-codec.ts";
 export type { Operation } from "./history/operation.ts";
 export type {
@@ -67,7 +74,7 @@ export { pairOperations } from "./history/pairing.ts";
 export { partitionSides } from "./history/partition-sides.ts";
 // `onlyLooks` is the former name, which released programs use.
 export { isServed } from "./history/served.ts";
-export { type Electorate, electorateName, type RoleReport, ShardMap } from "./history/shards.ts";
+export { electorateName, ShardMap } from "./history/shards.ts";
 export { takeApart } from "./history/value-form.ts";
 export { ValueTable } from "./history/values.ts";
 export type { Certificate } from "./linearizability/certify.ts";

@@ -6,6 +6,7 @@ import type { Checker, CheckResult } from "../contracts/checker.ts";
 import { worstFirst } from "../contracts/ranking.ts";
 import { exchangesOf } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
+import { type CheckedValues, checkedLines, type LineOf } from "../history/nemesis-lines.ts";
 import { Findings } from "./evidence/findings.ts";
 import {
   isAcknowledged,
@@ -57,8 +58,8 @@ export const checker: Checker = {
     const calls = new Map(
       exchangesOf(ops).map(({ call, end }) => [call.index, { invocation: call, completion: end }]),
     );
-    const judgeAt = (stage: Drain["stage"]): CheckResult | undefined => {
-      const line = linesOf(ops, "drain").findLast(({ value }) => Object(value).stage === stage);
+    const judgeAt = (stage: CheckedValues["drain"]["stage"]): CheckResult | undefined => {
+      const line = checkedLines.named(ops, "drain").findLast(({ value }) => value.stage === stage);
       return line && judge(readEvidence(ops.slice(0, line.index), calls), line);
     };
     const warmUp = judgeAt("warm-up");
@@ -70,16 +71,6 @@ export const checker: Checker = {
     const summary = "the run ended before the final lookups";
     return { verdict: "unknown", summary, anomalies: [], accounting };
   },
-};
-
-type Drain = {
-  readonly stage: "warm-up" | "end";
-  readonly outcome: "drained" | "progressing" | "stuck";
-  readonly limitMs: number;
-  /** Why a system without progress does not count as stuck. */
-  readonly excuse?: string;
-  /** The last outcomes of the commands that show pending work. */
-  readonly drained?: readonly { readonly output?: string; readonly expect: string }[];
 };
 
 type Evidence = {
@@ -103,12 +94,8 @@ const notes: Readonly<Record<string, string>> = {
   [withoutResult]: "`eventually` uses `result`, and an outcome is unknown",
 };
 
-function linesOf(ops: readonly Op[], name: string): Op[] {
-  return ops.filter(({ process, f }) => process === "nemesis" && f === name);
-}
-
 function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>): Evidence {
-  const lines = linesOf(ops, "lookups").map(({ value }) => value as LookupsLine);
+  const lines = checkedLines.named(ops, "lookups").map(({ value }) => value);
   const rules = lines.at(-1)?.rules ?? {};
   const lookups = lines.flatMap((line) => line.lookups);
   const callsAt = (indexes: readonly number[] = []) => indexes.flatMap((at) => all.get(at) ?? []);
@@ -158,9 +145,9 @@ function whySkipped({ lookup, calls, rules }: LookedUp, standing: Standing) {
   return calls.every(({ invocation }) => rules[invocation.f]?.control?.holds) ? alwaysTrue : null;
 }
 
-function judge(evidence: Evidence, line: Op): CheckResult {
+function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckResult {
   const { needsPart, reused, unsettled, working, reasons } = evidence;
-  const { stage, outcome, limitMs, excuse, drained = [] } = line.value as Drain;
+  const { stage, outcome, limitMs, excuse, drained = [] } = line.value;
   const accounting = account(reasons);
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
   const result = (verdict: CheckResult["verdict"], text: string): CheckResult => {

@@ -1,6 +1,7 @@
 import { formatCount, plural } from "../base/plural.ts";
 import type { Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
 import type { Op } from "../history/history.ts";
+import { checkedLines } from "../history/nemesis-lines.ts";
 import { pairOperations } from "../history/pairing.ts";
 
 /** The registry passes this in, because it depends on what all other checkers declare. */
@@ -87,7 +88,7 @@ function rateOf(ops: readonly Op[], overMs: unknown): number {
   const ofClients = ops.slice(start + 1).filter(({ process }) => process !== "nemesis");
   const firstNs = ofClients[0]?.time ?? 0;
   // A load with phases ends at its last `phase` line.
-  const end = ops.findLast(({ process, f }) => process === "nemesis" && f === "phase");
+  const end = checkedLines.named(ops, "phase").at(-1);
   const lastNs = (end ?? ofClients.at(-1))?.time ?? 0;
   const overNs = typeof overMs === "number" ? overMs * 1e6 : lastNs - firstNs;
   // Without times, all operations would seem to start at once.

@@ -1,18 +1,5 @@
 import type { Op } from "./history.ts";
-
-/**
- * The nodes that have one leader among them: a shard, or the nodes of a role that has its own `leader` request (`group`). With
- * neither field, it is the rest of the cluster.
- */
-export type Electorate = { readonly shard?: string; readonly group?: string };
-
-/** The value of a history line `role`, written when a node reports another role or term in an electorate than before. */
-export type RoleReport = Electorate & {
-  readonly node: string;
-  /** `unknown`: the node stopped responding to status requests. `none`: it no longer belongs to the shard. */
-  readonly role: "leader" | "follower" | "unknown" | "none";
-  readonly term?: number;
-};
+import { checkedLines, type Electorate, type RoleReport } from "./nemesis-lines.ts";
 
 /** Such as `shard a` or `meta`. It is unique, because the name of a role has no space. Empty for the rest of the cluster. */
 export function electorateName({ shard, group }: Electorate): string {
@@ -28,9 +15,10 @@ export class ShardMap {
   #isForwarding = false;
 
   push(op: Op): void {
-    if (op.process === "nemesis") {
-      if (op.f === "role") this.#onRole(op.value as RoleReport);
-      this.#hasFaults ||= op.f === "inject";
+    const line = checkedLines.read(op);
+    if (line !== undefined) {
+      if (line.f === "role") this.#onRole(line.value);
+      this.#hasFaults ||= line.f === "inject";
       return;
     }
     const shard = this.#servedBy(op);

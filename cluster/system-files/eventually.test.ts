@@ -6,6 +6,7 @@ import t, { type Test } from "tap";
 import { stringify } from "yaml";
 import { Lookups } from "../../workloads/clients/lookups.ts";
 import { type JournalLine, nemesisLine, newLine } from "../../workloads/clients/recorder.ts";
+import type { DrainLine } from "../../workloads/clients/run-lines.ts";
 import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { registries } from "../../workloads/testing/small-workload.ts";
@@ -83,8 +84,10 @@ async function open(t: Test, state: State, operations: object = { book, cancel }
       }
     },
     poll: (all: boolean) => new Promise((resolve) => lookups.poll({ all }, resolve)),
-    drain(outcome = "stuck", stage = "end") {
-      record(nemesisLine("drain", { stage, outcome, limitMs: 60_000 }));
+    drain(outcome: DrainLine["outcome"] = "stuck", stage: DrainLine["stage"] = "end") {
+      record(
+        nemesisLine("drain", { stage, outcome, limitMs: 60_000, drained: [], invariants: [] }),
+      );
       return check();
     },
   };

@@ -4,7 +4,7 @@ import type { FaultContext } from "../fault.ts";
 import { scriptOf } from "../plan/format-schedule.ts";
 import type { ScriptStep, SimulatorTiming } from "../plan/nemesis-spec.ts";
 import type { WorldState } from "../probes/state-probe.ts";
-import { faultRecords, type NemesisLine } from "../verdict/fault-records.ts";
+import { faultRecords, idOf, type NemesisLine } from "../verdict/fault-records.ts";
 
 /** How the nemesis reaches the nodes. */
 export type Requests = {
@@ -38,7 +38,7 @@ export function recordedScript(
   lines: readonly (NemesisLine & { readonly time: number })[],
   started: ReadonlyMap<string, Started>,
 ): ScriptStep[] {
-  const order = new Map(lines.map(({ f, value }, at) => [`${f} ${value["id"]}`, at]));
+  const order = new Map(lines.map((line, at) => [`${line.f} ${idOf(line)}`, at]));
   const placeOf = ({ action, id }: ScriptStep): number => order.get(`${action} ${id}`) ?? 0;
   return scriptOf(faultRecords(lines))
     .sort((one, other) => one.atMs - other.atMs || placeOf(one) - placeOf(other))

@@ -5,7 +5,8 @@ import { type Cause, triggered } from "../plan/triggers.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { hasStateProof } from "../probes/state-probe.ts";
 import { isHidden, withoutGone } from "../probes/visible-part.ts";
-import { type NemesisFunction, tooLate } from "../verdict/fault-records.ts";
+import type { FaultLine, FaultValues } from "../verdict/fault-records.ts";
+import { tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
 import { healLimitMs, isHealBlocked, missedLimit, type OtherHeals } from "./heal-limit.ts";
 import { atMoment, type Routine, resultOf } from "./interpreter.ts";
@@ -53,7 +54,7 @@ export type FaultRunOptions = ProofOptions &
     /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
     readonly isGivenUp: () => boolean;
     readonly whyOutside?: () => string | undefined;
-    readonly emit: (f: NemesisFunction, value: Observation) => void;
+    readonly emit: (line: FaultLine) => void;
     /** Called after every change of `phase`. */
     readonly onPhase: () => void;
   };
@@ -200,7 +201,7 @@ export class FaultRun {
   #abandon(reason = tooLate): void {
     const { emit, fault } = this.#options;
     this.#dueTimer?.cancel();
-    emit("skip", { id: this.id, fault: fault.name, reason });
+    emit({ f: "skip", value: { id: this.id, fault: fault.name, reason } });
     this.#enter("finished");
   }
 
@@ -222,7 +223,10 @@ export class FaultRun {
       ...(leader && { leader }),
       ...(cause !== undefined && { trigger: triggered(cause, context.clock.now()) }),
     };
-    emit("inject", { id: this.id, fault: fault.name, targets, detail, effect, ...circumstances });
+    emit({
+      f: "inject",
+      value: { id: this.id, fault: fault.name, targets, detail, effect, ...circumstances },
+    });
     this.isInjected = true;
     this.#isProbing = true;
     this.#isInjecting = true;
@@ -230,7 +234,7 @@ export class FaultRun {
     fault.inject(context, instance, (error) => {
       this.#isProbing = false;
       this.#isInjecting = false;
-      emit("injected", this.#outcome(error));
+      emit({ f: "injected", value: this.#outcome(error) });
       this.#injectError = error;
       this.injectedNs = context.clock.now();
       if (error !== null || this.isHealedByStep) {
@@ -265,7 +269,10 @@ export class FaultRun {
     this.#wasProbed ||= this.#readsState;
     this.#dueTimer?.cancel();
     const lateNs = this.#options.context.clock.now() - (this.#dueNs ?? Number.POSITIVE_INFINITY);
-    this.#options.emit("heal", lateNs > 0 ? { id: this.id, lateNs } : { id: this.id });
+    this.#options.emit({
+      f: "heal",
+      value: lateNs > 0 ? { id: this.id, lateNs } : { id: this.id },
+    });
     this.#tryHeal(this.#deadlineNs());
   }
 
@@ -278,7 +285,7 @@ export class FaultRun {
         this.#again(() => this.#tryHeal(this.#extended(deadlineNs)));
         return;
       }
-      emit("healed", this.#outcome(error));
+      emit({ f: "healed", value: this.#outcome(error) });
       this.healedNs = context.clock.now();
       this.#enter("verifying");
       this.#completeStep();
@@ -334,13 +341,16 @@ export class FaultRun {
     const failure = this.#injectError;
     this.isStuck = !isOver;
     this.isEffective = failure === null && effective === true;
-    this.#options.emit("judge", {
-      id: this.id,
-      effective: failure === null ? effective : false,
-      ...(judged.missed !== undefined && !isUnseen && { missed: judged.missed }),
-      healed: isOver,
-      evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
-      looks: { ...this.#proof.looks },
+    this.#options.emit({
+      f: "judge",
+      value: {
+        id: this.id,
+        effective: failure === null ? effective : false,
+        ...(judged.missed !== undefined && !isUnseen && { missed: judged.missed }),
+        healed: isOver,
+        evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
+        looks: { ...this.#proof.looks },
+      },
     });
     this.#enter("finished");
   }
@@ -385,7 +395,7 @@ export class FaultRun {
     if (phase === "finished") this.#onFinished?.();
   }
 
-  #outcome(error: Error | null): Observation {
+  #outcome(error: Error | null): FaultValues["healed"] {
     return error === null ? { id: this.id } : { id: this.id, error: error.message };
   }
 }

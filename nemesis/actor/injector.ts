@@ -10,7 +10,12 @@ import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
-import type { NemesisLine } from "../verdict/fault-records.ts";
+import {
+  type FaultLine,
+  type FaultValues,
+  idOf,
+  type NemesisLine,
+} from "../verdict/fault-records.ts";
 import { hasQuorums, withShards } from "../verdict/quorums.ts";
 import { ActiveFaults } from "./active-faults.ts";
 import type { Target } from "./admission.ts";
@@ -70,7 +75,7 @@ export class Injector {
     this.calls =
       topology?.application &&
       control.calls &&
-      new CallGraph(control.calls, topology, clock, (line) => this.emit("calls", line));
+      new CallGraph(control.calls, topology, clock, (value) => this.emit({ f: "calls", value }));
     this.known = {
       nodes: faultableNodes(control.nodes, options.topology),
       topology: options.topology ?? oneGroup(control.nodes),
@@ -123,8 +128,8 @@ export class Injector {
       failing: () => this.active.failing(),
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
-      emit: (f, value) =>
-        this.emit(f, f === "inject" ? { ...value, ...this.#leadsOf(given) } : value),
+      emit: (line) =>
+        this.emit(line.f === "inject" ? this.#withLeadsAndGroups(line.value, given) : line),
       onPhase: () => {
         if (run.phase !== "finished") return this.#onEffect(run);
         this.#noteLength(run, plannedMs);
@@ -161,13 +166,16 @@ export class Injector {
     }
   }
 
-  emit(f: NemesisLine["f"], fields: Observation): void {
+  #withLeadsAndGroups(value: FaultValues["inject"], target: Target): FaultLine {
     // Shards move, so the verdict needs the groups of this moment.
-    const topology = f === "inject" && this.#topology();
-    const value =
-      topology && !isPlainMajority(topology) ? { ...fields, groups: topology.groups } : fields;
+    const topology = this.#topology();
+    const groups = !isPlainMajority(topology) && { groups: topology.groups };
+    return { f: "inject", value: { ...value, ...this.#leadsOf(target), ...groups } };
+  }
+
+  emit(named: FaultLine): void {
     const time = this.#options.clock.now() - this.startedNs;
-    const line = { process: "nemesis", type: "info", f, value, time } as const;
+    const line = { process: "nemesis", type: "info", ...named, time } as const;
     this.lines.push(line);
     this.#options.record(line);
     const { onProgress } = this.#options;
@@ -180,7 +188,7 @@ export class Injector {
     return withShards(roster?.topology() ?? topology, electorates?.());
   }
 
-  #leadsOf({ instance }: Target): Observation {
+  #leadsOf({ instance }: Target): Pick<FaultValues["inject"], "leads"> {
     const all = this.known.electorates?.() ?? [];
     const leads = all
       .filter(({ leader }) => instance.targets.includes(leader ?? ""))
@@ -220,7 +228,7 @@ export class Injector {
     const { operationMs } = this.#options;
     if (operationMs !== undefined) effects.push(...this.active.tooSlow(operationMs));
     const majority = !this.known.roster?.isChanging && hasQuorums(this.#topology(), effects);
-    if (majority !== this.#hasMajority) this.emit("quorum", { majority });
+    if (majority !== this.#hasMajority) this.emit({ f: "quorum", value: { majority } });
     this.#hasMajority = majority;
   }
 
@@ -228,7 +236,7 @@ export class Injector {
     // The time that `join` and `leave` take is part of the fault.
     if (instance.effect.joined !== undefined) return;
     const [injected, heal] = ["injected", "heal"].map((name) =>
-      this.lines.findLast(({ f, value }) => f === name && value["id"] === id),
+      this.lines.findLast((line) => line.f === name && idOf(line) === id),
     );
     if (!injected || !heal || "error" in injected.value || !Number.isFinite(plannedMs)) return;
     const heldMs = Math.round((heal.time - injected.time) / 1e6);

@@ -2,8 +2,8 @@ import t from "tap";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import { progressText } from "./progress-text.ts";
 
-function line(f: NemesisLine["f"], value: NemesisLine["value"]): NemesisLine {
-  return { process: "nemesis", type: "info", f, value };
+function line(f: NemesisLine["f"], value: object): NemesisLine {
+  return { process: "nemesis", type: "info", f, value } as NemesisLine;
 }
 
 t.test("a progress line names the action and its nodes, without JSON", async (t) => {

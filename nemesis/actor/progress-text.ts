@@ -3,53 +3,44 @@ import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
-import { type NemesisLine, type Triggered, tooLate } from "../verdict/fault-records.ts";
+import { type FaultLine, idOf, type Triggered, tooLate } from "../verdict/fault-records.ts";
 
 /** The progress message for a nemesis line, or null if the line is not worth showing. `lines` holds the fault's injection. */
-export function progressText(
-  { f, value }: NemesisLine,
-  lines: readonly NemesisLine[],
-): string | null {
-  const previous = lines.at(-2)?.value;
-  // An entry on edges is skipped once for each of them.
-  if (
-    value["reason"] === tooLate &&
-    previous?.["reason"] === tooLate &&
-    previous["fault"] === value["fault"]
-  )
-    return null;
-  if (f === "skip")
-    return oneLine(`skip ${currentName("faults", value["fault"])}: ${value["reason"]}`);
-  const injected = lines.findLast(
-    (line) => line.f === "inject" && line.value["id"] === value["id"],
-  );
-  const { fault, targets = [], detail = {}, effect = {} } = injected?.value ?? {};
+export function progressText(line: FaultLine, lines: readonly FaultLine[]): string | null {
+  const { f, value } = line;
+  if (f === "skip") {
+    const previous = lines.at(-2);
+    // An entry on edges is skipped once for each of them.
+    const isRepeated =
+      previous?.f === "skip" &&
+      previous.value.fault === value.fault &&
+      previous.value.reason === tooLate &&
+      value.reason === tooLate;
+    return isRepeated
+      ? null
+      : oneLine(`skip ${currentName("faults", value.fault)}: ${value.reason}`);
+  }
+  const injected = lines.findLast((one) => one.f === "inject" && one.value.id === idOf(line));
+  if (injected?.f !== "inject") return null;
+  const { fault, targets = [], detail = {}, effect = {} } = injected.value;
   const name = currentName("faults", fault);
   const { onEdge } = traitsOf(fault);
   const namesEdge = onEdge === "traps" || (onEdge !== undefined && f === "inject");
-  const nodes = namesEdge
-    ? edgeName(detail as Edge)
-    : nodesText(targets as string[], effect as Effect);
+  const nodes = namesEdge ? edgeName(detail as Edge) : nodesText(targets, effect);
   if (f === "inject") {
-    const cause = causeText(value["trigger"] as Triggered | undefined);
-    return [
-      name,
-      nodes,
-      leadsText(value["leads"] as Electorate[] | undefined),
-      ...(namesEdge ? [] : settings(detail)),
-      cause,
-    ]
+    const cause = causeText(value.trigger);
+    return [name, nodes, leadsText(value.leads), ...(namesEdge ? [] : settings(detail)), cause]
       .filter(Boolean)
       .join(" ");
   }
-  if (f === "judge" && value["healed"] === false) {
+  if (f === "judge" && value.healed === false) {
     if (traitsOf(fault).cutsPower)
-      return `not all of ${nodes} came back after the power loss: ${value["evidence"]}`;
-    return `${name} ${nodes} is still in effect after it was healed: ${value["evidence"]}`;
+      return `not all of ${nodes} came back after the power loss: ${value.evidence}`;
+    return `${name} ${nodes} is still in effect after it was healed: ${value.evidence}`;
   }
   if (f !== "healed") return null;
-  if (value["error"] !== undefined) return `cannot heal ${name} ${nodes}: ${value["error"]}`;
-  if ((effect as Effect).damaged !== undefined) return `restart ${nodes}`;
+  if (value.error !== undefined) return `cannot heal ${name} ${nodes}: ${value.error}`;
+  if (effect.damaged !== undefined) return `restart ${nodes}`;
   return `${traitsOf(fault).healVerb ?? `heal ${name}`} ${nodes}`;
 }
 

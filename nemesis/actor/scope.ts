@@ -150,14 +150,17 @@ export class Scope {
   }
 
   skip(fault: string, reason: string, id: string = this.injector.ids.next(fault)): undefined {
-    this.injector.emit("skip", { id, fault, reason });
+    this.injector.emit({ f: "skip", value: { id, fault, reason } });
   }
 
   /** Records a part of the schedule that never happened. */
   unmet(fault: string, unmet: Unmet, reason: string): void {
     if (this.options.isRepeat === true) return;
     this.#accounted.add(fault);
-    this.injector.emit("skip", { id: this.injector.ids.next(fault), fault, reason, unmet });
+    this.injector.emit({
+      f: "skip",
+      value: { id: this.injector.ids.next(fault), fault, reason, unmet },
+    });
   }
 
   /** The fault types that are not yet accounted for. Call it when no instance is active. */

@@ -28,9 +28,7 @@ t.test(
       const run = beginRun({ script: [kill, heal(5000, "kill-2000")] });
 
       t.match(run.finish(), [{ effect: { down: targets }, effective: true }]);
-      const quorum = run.lines
-        .filter(({ f }) => f === "quorum")
-        .map(({ value }) => value["majority"]);
+      const quorum = run.lines.flatMap(({ f, value }) => (f === "quorum" ? [value.majority] : []));
       t.same(quorum, [false, true]);
     }
   },

@@ -1,4 +1,6 @@
 import type { Electorate, Op } from "porcupine-ts";
+import { type CheckedValues, type LineReader, lineReader, type NamedLine } from "porcupine-ts";
+import type { CallsLine } from "../../cluster/interfaces/calls.ts";
 import type { Group } from "../../cluster/interfaces/topology.ts";
 import type { Effect } from "../effect.ts";
 import type { FaultDisplay, Observation, Observations } from "../fault.ts";
@@ -66,55 +68,50 @@ export type Triggered = {
 /** Why a fault is skipped when the load ends first. */
 export const tooLate = "the run ended before it began";
 
-/**
- * A line that the nemesis writes to the history. The recorder adds `index` and `time`. The values of `f` are:
- *
- * - `inject` `{ id, fault, targets, detail, effect, leader?, leads?, trigger? }`: the injection begins.
- * - `injected` `{ id, error? }`: the injection is complete, or failed (then the heal follows immediately).
- * - `heal` `{ id, lateNs? }`: the heal begins, `lateNs` after it was due.
- * - `healed` `{ id, error? }`: the heal is complete.
- * - `judge` `{ id, effective, missed?, healed, evidence, looks }`: the last line of an instance.
- * - `skip` `{ id, fault, reason, unmet? }`: the only line of an instance that found no target.
- * - `calls` `{ edges }`: the call graph of an application.
- * - `quorum` `{ majority }`: whether all groups have their quorums from now on. That holds at the start, is lost when an
- *   injection begins, and is regained when a heal is complete.
- */
-export type NemesisLine = {
-  readonly process: "nemesis";
-  readonly type: "info";
-  readonly f: NemesisFunction;
-  readonly value: Observation;
+type Fields<Name extends keyof FaultRecord> = Pick<FaultRecord, "id" | Name>;
+
+/** The value of each line that the nemesis writes to the history, by its `f`. */
+export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
+  /** The injection begins. */
+  readonly inject: Fields<
+    "fault" | "targets" | "detail" | "effect" | "groups" | "leader" | "leads" | "trigger"
+  >;
+  /** The injection is complete, or failed (then the heal follows immediately). */
+  readonly injected: CheckedValues["healed"];
+  /** The heal begins, `lateNs` after it was due. */
+  readonly heal: { readonly id: string; readonly lateNs?: number };
+  /** The last line of an instance. */
+  readonly judge: Fields<"effective" | "missed" | "healed" | "evidence" | "looks">;
+  /** The only line of an instance that found no target. */
+  readonly skip: Fields<"fault" | "unmet"> & { readonly reason: string };
+  /** The call graph of an application. */
+  readonly calls: CallsLine;
 };
 
-export type NemesisFunction =
-  | "inject"
-  | "injected"
-  | "heal"
-  | "healed"
-  | "judge"
-  | "skip"
-  | "calls"
-  | "quorum";
+export type FaultLine = NamedLine<FaultValues>;
 
-/** The fields that the value of any line may have. */
-type Line = Partial<FaultRecord> & {
-  readonly error?: string;
-  readonly reason?: string;
-  readonly lateNs?: number;
-};
+/** The recorder adds `index` and `time`. */
+export type NemesisLine = FaultLine & { readonly process: "nemesis"; readonly type: "info" };
+
+export const faultLines: LineReader<FaultValues & Pick<CheckedValues, "role">> = lineReader();
+
+/** The fault instance that a line belongs to. */
+export function idOf({ value }: { readonly value: object }): string | undefined {
+  return "id" in value && typeof value.id === "string" ? value.id : undefined;
+}
 
 /** Derives the records from the nemesis lines of a history, in the order the instances began. */
 export function faultRecords(
   ops: readonly Pick<Op, "process" | "f" | "time" | "value">[],
 ): FaultRecord[] {
   const records = new Map<string, Mutable<FaultRecord>>();
-  for (const { process, f, time, value } of ops) {
-    if (process !== "nemesis" || typeof value !== "object" || value === null) continue;
-    const line = value as Line;
-    if (line.id === undefined) continue;
-    const record = records.get(line.id) ?? emptyRecord(line.id);
-    records.set(line.id, record);
-    applyLine(record, f, time, line);
+  for (const op of ops) {
+    const line = faultLines.read(op);
+    const id = line && idOf(line);
+    if (line === undefined || line.f === "role" || id === undefined) continue;
+    const record = records.get(id) ?? emptyRecord(id);
+    records.set(id, record);
+    applyLine(record, line, op.time);
   }
   return [...records.values()];
 }
@@ -134,35 +131,35 @@ export function isCovered(
 type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
 /** Applies one line to its record. */
-function applyLine(record: Mutable<FaultRecord>, f: string, time: number, line: Line): void {
+function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: number): void {
   switch (f) {
     case "inject": {
-      Object.assign(record, line);
+      Object.assign(record, value);
       record.injectedAt = time;
       const display = traitsOf(record.fault).display?.(record.detail);
       if (display !== undefined) record.display = display;
       break;
     }
     case "injected":
-      if (line.error === undefined) break;
-      record.failure = line.error;
-      record.evidence = `could not be injected: ${line.error}`;
+      if (value.error === undefined) break;
+      record.failure = value.error;
+      record.evidence = `could not be injected: ${value.error}`;
       break;
     case "heal":
       if (record.healBeganAt !== null) break;
       record.healBeganAt = time;
-      record.healDueAt = time - (line.lateNs ?? 0);
+      record.healDueAt = time - (value.lateNs ?? 0);
       break;
     case "healed":
-      if (line.error === undefined) record.healedAt = time;
+      if (value.error === undefined) record.healedAt = time;
       break;
     case "judge":
-      Object.assign(record, line);
+      Object.assign(record, value);
       break;
     case "skip":
-      record.fault = line.fault ?? record.fault;
-      record.skipped = line.reason ?? "";
-      if (line.unmet) record.unmet = line.unmet;
+      record.fault = value.fault ?? record.fault;
+      record.skipped = value.reason ?? "";
+      if (value.unmet) record.unmet = value.unmet;
       break;
   }
 }

@@ -9,7 +9,7 @@ import {
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import { Election } from "./election.ts";
-import type { FaultRecord } from "./fault-records.ts";
+import { type FaultValues, faultLines } from "./fault-records.ts";
 import type { Claim, Failover, Seat, Write } from "./seat.ts";
 
 /**
@@ -169,10 +169,12 @@ export class Leadership {
 
   push(op: Op): void {
     this.#shardMap.push(op);
-    if (op.process === "nemesis") {
-      if (op.f === "role") this.#onRole(op.value as RoleReport, op.time);
-      else if (op.f === "inject") this.#onFault(op.value as Partial<FaultRecord>);
-      else if (op.f === "heal") for (const election of this.#elections.values()) election.onHeal();
+    const line = faultLines.read(op);
+    if (line !== undefined) {
+      if (line.f === "role") this.#onRole(line.value, op.time);
+      else if (line.f === "inject") this.#onFault(line.value);
+      else if (line.f === "heal")
+        for (const election of this.#elections.values()) election.onHeal();
       return;
     }
     if (op.type === "invoke") {
@@ -197,7 +199,7 @@ export class Leadership {
     return [...this.#elections.values()].filter(({ hasHadLeader }) => hasHadLeader);
   }
 
-  #onFault({ targets = [], effect = {} }: Partial<FaultRecord>): void {
+  #onFault({ targets = [], effect = {} }: FaultValues["inject"]): void {
     this.#hasFaults = true;
     const isFullStop = effect.down?.length === this.#nodeCount;
     if (isFullStop) this.#leader = null;

@@ -1,5 +1,4 @@
-import { isServed, type Op } from "porcupine-ts";
-import { fieldsOf } from "../schema/shapes.ts";
+import { checkedLines, isServed, type Op } from "porcupine-ts";
 import { printable } from "../wording/describe.ts";
 import { latencyAt } from "./series.ts";
 
@@ -54,11 +53,16 @@ export class LoadScan {
     }
   }
 
-  #onNemesis({ f, value, time, index }: Op): void {
-    const { name: written, process } = fieldsOf(value);
-    const name = typeof written === "string" ? printable(written) : null;
-    if (f === "group" && name !== null && typeof process === "number") this.#groups[process] = name;
-    if (f !== "phase") return;
+  #onNemesis(op: Op): void {
+    const line = checkedLines.read(op);
+    if (line?.f !== "group" && line?.f !== "phase") return;
+    const name = typeof line.value.name === "string" ? printable(line.value.name) : null;
+    if (line.f === "group") {
+      if (name !== null && typeof line.value.process === "number")
+        this.#groups[line.value.process] = name;
+      return;
+    }
+    const { time, index } = op;
     const span = { from: time, to: time, firstIndex: index, lastIndex: index };
     this.#current = name === null ? null : { name, ...span, operations: 0, errors: 0, tookMs: [] };
     if (this.#current !== null) this.#phases.push(this.#current);

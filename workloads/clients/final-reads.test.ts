@@ -1,8 +1,9 @@
 import t from "tap";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
-import { type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
+import { runFinalReads } from "./final-reads.ts";
 import type { Generator } from "./generator.ts";
+import type { FinalReadsOutcome } from "./run-lines.ts";
 import { createWorkers, type Team } from "./workers.ts";
 
 const read = { f: "read", key: "k0" };

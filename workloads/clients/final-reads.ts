@@ -1,14 +1,7 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
-
-export type FinalReadsOutcome = {
-  /** The number of final reads, and how many of them never succeeded. */
-  readonly total: number;
-  readonly failed: number;
-  /** How many reads of a queue or a partition were given up before its end. Absent if there were none. */
-  readonly undrained?: number;
-};
+import type { FinalReadsOutcome } from "./run-lines.ts";
 
 export type FinalReadsOptions = Pick<ClosedLoopOptions, "workers" | "threads" | "clock"> & {
   readonly reads: readonly Invocation[];

@@ -4,11 +4,11 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { LoadPhase } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
-import type { FinalReadsOutcome } from "./final-reads.ts";
 import { finalTurns } from "./final-turns.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import { withTwins } from "./repeated-calls.ts";
+import type { FinalReadsOutcome } from "./run-lines.ts";
 import { type ServeEachPlan, serveEach } from "./serve-each.ts";
 import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
 

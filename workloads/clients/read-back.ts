@@ -1,11 +1,12 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { CheckSpec } from "../workload.ts";
 import type { Loop } from "./closed-loop.ts";
-import { type FinalReadsOptions, type FinalReadsOutcome, runFinalReads } from "./final-reads.ts";
+import { type FinalReadsOptions, runFinalReads } from "./final-reads.ts";
 import type { ReadScript } from "./generators/model-generator.ts";
 import { awaitedBy, ReadRounds, type ReadRoundsOptions } from "./read-rounds.ts";
 import { runReadScripts } from "./read-scripts.ts";
 import type { JournalLine } from "./recorder.ts";
+import type { FinalReadsOutcome } from "./run-lines.ts";
 
 export type ReadBackContext = Partial<Pick<ReadRoundsOptions, "heal" | "onProgress">> & {
   /** The nodes that are permanently down. */

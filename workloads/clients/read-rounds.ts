@@ -150,7 +150,7 @@ export class ReadRounds implements Loop {
           if (--active > 0) return;
           // A replica that is only slower than the load's timeout must still be compared.
           if (workers.counts().info > info && timeoutMs <= withinMs / 8) this.#timeoutMs *= 2;
-          record(nemesisLine("round", { readers } satisfies Round));
+          record(nemesisLine("round", { readers }));
           this.#sortOut([...pending].reverse(), resting, { readers, startNs });
         },
       }),
@@ -174,7 +174,7 @@ export class ReadRounds implements Loop {
     if (this.#isStopped) onEnd();
     else if (unsorted.length > 0) clock.setTimer(0, () => this.#sortOut(unsorted, pending, round));
     else if (pending.size === 0) {
-      record(nemesisLine("last-round", { ...heal, withinMs } satisfies EndOfRounds));
+      record(nemesisLine("last-round", { ...heal, withinMs }));
       onEnd();
     } else if ([...pending.values()].includes("reads")) {
       const urgent = [...pending.keys()].filter((key) => pending.get(key) === "reads");

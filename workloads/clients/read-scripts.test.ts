@@ -5,10 +5,10 @@ import { createRng } from "../../cluster/interfaces/rng.ts";
 import { createVirtualClock } from "../../nemesis/testing/virtual-clock.ts";
 import { partitionedLog } from "../log-model.ts";
 import { logStore, type Tamper } from "../testing/log-store.ts";
-import type { FinalReadsOutcome } from "./final-reads.ts";
 import { createGenerator } from "./generator.ts";
 import { createInterpreter } from "./interpreter.ts";
 import { createRecorder } from "./recorder.ts";
+import type { FinalReadsOutcome } from "./run-lines.ts";
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 const honest: Tamper = () => false;

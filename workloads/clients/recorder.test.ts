@@ -34,7 +34,7 @@ t.test("lines get dense indexes and whole nanoseconds since the run's origin", a
     onFailure: (error) => t.fail(error.message),
   });
   recorder.record({ ...newLine(0, "invoke", "get"), key: "k1", intended: 400 });
-  recorder.record(nemesisLine("inject", { id: "kill-1" }));
+  recorder.record(nemesisLine("heal", { id: "kill-1" }));
 
   t.same(JSON.parse(JSON.stringify(ops)), [
     { index: 0, time: 500, process: 0, type: "invoke", f: "get", key: "k1", intended: 400 },
@@ -43,7 +43,7 @@ t.test("lines get dense indexes and whole nanoseconds since the run's origin", a
       time: 1500,
       process: "nemesis",
       type: "info",
-      f: "inject",
+      f: "heal",
       value: { id: "kill-1" },
     },
   ]);

@@ -1,6 +1,7 @@
 import type { Op, OpType } from "porcupine-ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Attempt, Completion } from "../../cluster/interfaces/subject.ts";
+import type { RunValues } from "./run-lines.ts";
 
 /**
  * A line of the history. All lines have the same fields in the same order, which speeds up code that reads millions of them.
@@ -57,7 +58,10 @@ export function newLine(
 }
 
 /** Creates a line that does not come from a client, but from the nemesis or a monitor of the run. */
-export function nemesisLine(f: string, value: unknown): JournalLine {
+export function nemesisLine<Name extends keyof RunValues>(
+  f: Name,
+  value: RunValues[Name],
+): JournalLine {
   return newLine("nemesis", "info", f, undefined, { value });
 }
 

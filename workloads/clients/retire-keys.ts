@@ -1,6 +1,7 @@
 import type { Op } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Generator } from "./generator.ts";
+import { runLines } from "./run-lines.ts";
 
 /**
  * Follows the history, and makes some writes during each fault the last ones of their objects. A later write could repair a stale
@@ -15,11 +16,12 @@ export function retireDuringFaults(generator: Generator, rng: Rng): { push(op: O
         if (rng.chance(1, 8)) generator.retire(op);
         else if (rng.chance(2, 3)) written.push(op);
       }
-      if (op.process !== "nemesis") return;
-      if (op.f === "inject") active.add(Object(op.value).id);
-      if (op.f === "healed") active.delete(Object(op.value).id);
+      const line = runLines.read(op);
+      if (line === undefined) return;
+      if (line.f === "inject") active.add(line.value.id);
+      if (line.f === "healed") active.delete(line.value.id);
       // A network fault ends at `heal`, but a restart lasts until `healed`.
-      if (op.f === "heal" || op.f === "healed") written.splice(0).forEach(generator.retire);
+      if (line.f === "heal" || line.f === "healed") written.splice(0).forEach(generator.retire);
     },
   };
 }

@@ -2,15 +2,8 @@ import { isServed } from "porcupine-ts";
 import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Generator } from "./generator.ts";
+import type { Demand } from "./run-lines.ts";
 import type { Worker, Workers } from "./workers.ts";
-
-/** One operation at one node. `error` is from the latest attempt. */
-export type Demand = {
-  readonly f: string;
-  readonly node: NodeName;
-  isServed: boolean;
-  error?: string | undefined;
-};
 
 export type ServeEachPlan = {
   readonly isDue: () => boolean;

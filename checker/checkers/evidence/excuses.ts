@@ -1,5 +1,5 @@
-import { fieldsOf } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
+import { checkedLines } from "../../history/nemesis-lines.ts";
 
 /** A time range in a run, in nanoseconds, including both ends. */
 export type Stretch = { readonly fromNs: number; readonly toNs: number };
@@ -9,17 +9,15 @@ const stallMsMax = 500;
 
 /** The periods in which the machine stalled, or had no CPU for a node, for long enough to explain a delay. */
 export function stallsIn(ops: readonly Op[]): Stretch[] {
-  return ops.flatMap(({ process, f, time, value }) => {
-    if (process !== "nemesis" || f !== "stall") return [];
-    const ms = Number(fieldsOf(value)["ms"]);
+  return checkedLines.named(ops, "stall").flatMap(({ time, value: { ms } }) => {
     return ms > stallMsMax ? [{ fromNs: time - ms * 1_000_000, toNs: time }] : [];
   });
 }
 
 /** Whether a nemesis line says that a majority of the nodes is connected; null for all other lines. */
-export function majorityIn({ process, f, value }: Op): boolean | null {
-  if (process !== "nemesis" || f !== "quorum") return null;
-  return fieldsOf(value)["majority"] === true;
+export function majorityIn(op: Op): boolean | null {
+  const line = checkedLines.read(op);
+  return line?.f === "quorum" ? line.value.majority === true : null;
 }
 
 /** The periods in which nemesis lines report no connected majority. A store need not respond during them. */

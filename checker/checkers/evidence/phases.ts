@@ -1,5 +1,5 @@
-import { fieldsOf } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
+import { checkedLines } from "../../history/nemesis-lines.ts";
 
 /**
  * Reduces a history to the operations that were invoked in a phase, and keeps all nemesis lines. Returns null if the phase
@@ -9,9 +9,11 @@ export function opsOfPhase(ops: readonly Op[], phase: string): Op[] | null {
   const open = new Set<Op["process"]>();
   let isInside = false;
   let hasStarted = false;
-  const kept = ops.filter(({ process, type, f, value }) => {
-    if (process === "nemesis") {
-      if (f === "phase") isInside = fieldsOf(value)["name"] === phase;
+  const kept = ops.filter((op) => {
+    const { process, type } = op;
+    const line = checkedLines.read(op);
+    if (line !== undefined) {
+      if (line.f === "phase") isInside = line.value.name === phase;
       hasStarted ||= isInside;
       return true;
     }

@@ -3,6 +3,8 @@ import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
 import type { Op } from "../../history/history.ts";
+import type { EndOfRounds, Round } from "../../history/nemesis-lines.ts";
+import { checkedLines } from "../../history/nemesis-lines.ts";
 import type { Operations } from "../../history/operations.ts";
 import { operationsOf } from "../../history/operations-of.ts";
 import { checkCounter } from "../collections/counter.ts";
@@ -11,12 +13,10 @@ import { stallsIn } from "../evidence/excuses.ts";
 import { describeLag, isLag, type Replicas } from "../evidence/replicas/lag.ts";
 import {
   type Comparison,
-  type EndOfRounds,
   lastReads,
   nodesOf,
   ofLastRound,
   type ReplicaRead,
-  type Round,
   roundsIn,
   type Side,
   sidesOf,
@@ -96,8 +96,8 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Check
   const compare = (reads: readonly ReplicaRead[]): Side[] => sidesOf(operations, reads, type);
   const lagOf = (some: ReplicaRead[][]) =>
     describeLag({ ops, operations, checkLoss, witnesses: type.witnesses }, some.map(compare));
-  const last = ops.findLast(({ process, f }) => process === "nemesis" && f === "last-round");
-  const end = last && { ...(last.value as EndOfRounds), at: last.time };
+  const last = checkedLines.named(ops, "last-round").at(-1);
+  const end = last && { ...last.value, at: last.time };
   const excuse = end === undefined ? "the run ended before the time limit" : excuseOf(ops, end);
   if (!contents.anomalies.every(isLag)) {
     // An impossible read ends the rounds of its key early, and until the time limit a replica may lag.

@@ -1,8 +1,8 @@
-import { fieldsOf } from "../../base/json.ts";
 import { formatLimit, formatMs } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
+import { type CheckedValues, checkedLines, type LineOf } from "../../history/nemesis-lines.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { formatTime, silenceAt } from "../../history/unavailability.ts";
 
@@ -50,11 +50,11 @@ export const checker: Checker = {
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
-  const line = ops.findLast(({ process, f }) => process === "nemesis" && f === "liveness");
+  const line = checkedLines.named(ops, "liveness").at(-1);
   if (line === undefined) {
     return { verdict: "unknown", summary: "the run ended before the final heal", anomalies: [] };
   }
-  const { core, writtenMs, caughtUpMs, deposed, heal, idleMs, compared } = fieldsOf(line.value);
+  const { core, writtenMs, caughtUpMs, deposed, heal, idleMs, compared } = line.value;
   const nodes = Array.isArray(core) ? core.join(", ") : "the cluster";
   const isMet = isWithin(writtenMs, withinMs) && isWithin(caughtUpMs, withinMs);
   const stats = { withinMs, writtenMs, caughtUpMs };
@@ -78,18 +78,17 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     ? deposition(line, nodes)
     : missed(ops, line, { nodes, withinMs });
   const anomalies: Anomaly[] = [{ kind: "stuck", ...seen }];
-  const hasStalled = ops.some(
-    ({ process, f, time }) => process === "nemesis" && f === "stall" && time >= line.time - 2e10,
-  );
+  const hasStalled = checkedLines.named(ops, "stall").some(({ time }) => time >= line.time - 2e10);
   return { verdict: hasStalled ? "unknown" : "invalid", summary, anomalies, stats };
 }
 
+type Line = LineOf<CheckedValues, "liveness">;
 /** The nodes that had to recover, and their deadline. */
 type Demand = { readonly nodes: string; readonly withinMs: number };
 type Finding = Omit<Anomaly, "kind"> & { readonly summary: string };
 
-function deposition(line: Op, nodes: string): Finding {
-  const { deposed, core, leader, term } = fieldsOf(line.value);
+function deposition(line: Line, nodes: string): Finding {
+  const { deposed, core, leader, term } = line.value;
   // Older histories have only the text description.
   const hasFields = typeof leader === "string" && typeof term === "number" && Array.isArray(core);
   return {
@@ -106,8 +105,8 @@ function deposition(line: Op, nodes: string): Finding {
 }
 
 /** Reports either an outage that began before the heal, or what was missing after the heal. */
-function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Finding {
-  const { writtenMs, caughtUpMs, tookMs, missing, others, idleMs } = fieldsOf(line.value);
+function missed(ops: readonly Op[], line: Line, { nodes, withinMs }: Demand): Finding {
+  const { writtenMs, caughtUpMs, tookMs, missing, others, idleMs } = line.value;
   const since = line.time - (typeof tookMs === "number" ? tookMs : withinMs) * 1e6;
   const expected = `a leader, an acknowledged write and every live node caught up within ${formatLimit(withinMs)}${othersOf(line, " while ")}`;
   const away = typeof others === "string" ? { away: others } : {};
@@ -134,8 +133,8 @@ function missed(ops: readonly Op[], line: Op, { nodes, withinMs }: Demand): Find
 }
 
 /** How the nodes outside the core were kept away, wrapped in `before` and `after`; empty if there were none. */
-function othersOf(line: Op, before: string, after = ""): string {
-  const { others } = fieldsOf(line.value);
+function othersOf(line: Line, before: string, after = ""): string {
+  const { others } = line.value;
   return typeof others === "string" ? `${before}${others}${after}` : "";
 }
 

@@ -2,7 +2,7 @@ import { type Op, pairOperations } from "porcupine-ts";
 import t from "tap";
 import { createVirtualClock } from "../../../nemesis/testing/virtual-clock.ts";
 import { createInterpreter } from "../../../workloads/clients/interpreter.ts";
-import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
+import { type JournalLine, newLine } from "../../../workloads/clients/recorder.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { CustomOperation } from "../../interfaces/custom-operations.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
@@ -53,7 +53,7 @@ function run(
     for (const [f, ms] of Object.entries({ inject: 1000, heal: 1990, healed: 2000 })) {
       clock.setTimer(id * 3000 + ms, () => {
         fault = f === "inject" ? id : null;
-        record(nemesisLine(f, { id }));
+        record(newLine("nemesis", "info", f, undefined, { value: { id } }));
       });
     }
   }

@@ -4,7 +4,8 @@ import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
 import { createRecorder } from "../../../workloads/clients/recorder.ts";
-import { checkCommands, commandErrors, type DrainLine } from "../verdict/checks/check-commands.ts";
+import type { DrainLine } from "../../../workloads/clients/run-lines.ts";
+import { checkCommands, commandErrors } from "../verdict/checks/check-commands.ts";
 import { type DrainOptions, drainAndCheck } from "./drain.ts";
 
 /** The output at a second of the drain. Null stands for an error. */

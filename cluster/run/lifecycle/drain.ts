@@ -2,15 +2,11 @@ import assert from "node:assert/strict";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { plural, printable, truncated } from "../../../reports/wording/describe.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { CommandRecord, DrainLine } from "../../../workloads/clients/run-lines.ts";
 import type { CommandCheck, CommandOutcome } from "../../interfaces/command-checks.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { drainDefaultMs, durationText } from "../../interfaces/timeouts.ts";
-import {
-  type CommandRecord,
-  type DrainLine,
-  describeCommand,
-  holds,
-} from "../verdict/checks/check-commands.ts";
+import { describeCommand, holds } from "../verdict/checks/check-commands.ts";
 import { Backlog } from "./backlog.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import type { StagesOptions } from "./stages-options.ts";

@@ -4,12 +4,11 @@ import {
   resultOf,
 } from "../../../nemesis/actor/interpreter.ts";
 import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
-import type { FinalReadsOutcome } from "../../../workloads/clients/final-reads.ts";
 import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
-import type { Demand } from "../../../workloads/clients/serve-each.ts";
+import type { Demand, EndOfRun, FinalReadsOutcome } from "../../../workloads/clients/run-lines.ts";
 import { topologyOf } from "../planning/node-names.ts";
-import { type EndOfRun, owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
+import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
 import { drainAndCheck } from "./drain.ts";
 import type { StagesOptions } from "./stages-options.ts";

@@ -1,8 +1,8 @@
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
-import type { Demand, ServeEachPlan } from "../../../workloads/clients/serve-each.ts";
+import type { Demand, ServedLine } from "../../../workloads/clients/run-lines.ts";
+import type { ServeEachPlan } from "../../../workloads/clients/serve-each.ts";
 import { topologyOf } from "../planning/node-names.ts";
-import type { ServedLine, WarmUpLine } from "../verdict/checks/check-phases.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -43,7 +43,7 @@ export function* warmUp(options: StagesOptions): Routine<readonly Demand[] | nul
   }
   if (hasPassed && checkWarmUp) hasPassed = yield* resultOf(checkWarmUp);
   hasPassed &&= !isOver();
-  recorder.record(nemesisLine("warm-up", { ...line, hasPassed } satisfies WarmUpLine));
+  recorder.record(nemesisLine("warm-up", { ...line, hasPassed }));
   return hasPassed ? served : null;
 }
 

@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { promisify } from "node:util";
 import { overloadSentence, shortageFigures } from "../../../reports/wording/overload.ts";
+import type { RunValues } from "../../../workloads/clients/run-lines.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { projectRoot, projectVersion } from "../../interfaces/project.ts";
@@ -61,8 +62,7 @@ const stallMsMin = 500;
 /** Nodes that saturate two cores occasionally wait half a second, and still recover. */
 const waitMsMin = 800;
 
-/** CPU time lost by the orchestrator, or by a node in the last second. */
-export type Stall = { readonly ms: number; readonly node?: NodeName };
+export type Stall = RunValues["stall"];
 
 /**
  * Watches the host, because stalls and CPU starvation make every node look slow. `onStall` receives the milliseconds by which

@@ -1,15 +1,8 @@
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
+import type { RunValues } from "../../../workloads/clients/run-lines.ts";
 import type { LoadPhase } from "../../../workloads/groups-and-phases.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
-
-/** The value of a `phase` line in the history. */
-export type PhaseLine = {
-  /** The phase that starts. Null at the end of the last phase. */
-  readonly name: string | null;
-  /** The previous phase, if it reached its time limit before its `until` event. */
-  readonly timedOut?: string;
-};
 
 export type WorkloadPhasesOptions = {
   readonly actors: ClientsAndNemesis;
@@ -29,7 +22,7 @@ export function runWorkloadPhases(options: WorkloadPhasesOptions): () => void {
   /** Stops waiting for the end of the current phase. Null after the last phase. */
   let cancel: (() => void) | null = null;
 
-  function enter(at: number, ended: Omit<PhaseLine, "name"> = {}): void {
+  function enter(at: number, ended: Omit<RunValues["phase"], "name"> = {}): void {
     cancel?.();
     cancel = null;
     const phase = phases[at];

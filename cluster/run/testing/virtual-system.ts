@@ -104,16 +104,16 @@ export function runVirtualSystem(
     env,
     journal: { append: (op) => ops.push(op) },
   });
-  const record = (f: string, value: unknown) => actors.recorder.record(nemesisLine(f, value));
+  const record = actors.recorder.record;
   watchRoles({
     isPaused: () => actors.nemesis.needsQuiet(),
     nodes: fiveNodes,
     clock,
-    onChange: (report) => record("role", report),
+    onChange: (report) => record(nemesisLine("role", report)),
     status: (node, done) => subject.status(env, node, 500, done),
   });
   if (behavior.stallAtMs !== undefined) {
-    clock.setTimer(behavior.stallAtMs, () => record("stall", { ms: 2000 }));
+    clock.setTimer(behavior.stallAtMs, () => record(nemesisLine("stall", { ms: 2000 })));
   }
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;

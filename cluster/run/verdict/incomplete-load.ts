@@ -1,9 +1,9 @@
 import { checkers, isServed, type Op } from "porcupine-ts";
+import type { RunValues } from "../../../workloads/clients/run-lines.ts";
 import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { formatCount } from "../../interfaces/format-count.ts";
-import type { PhaseLine } from "../lifecycle/workload-phases.ts";
 import type { Load } from "../run-request.ts";
 import type { VacuousReason } from "./vacuous-reasons.ts";
 
@@ -34,7 +34,7 @@ function valuesOf<Value>(ops: readonly Op[], name: string): Value[] {
 
 function missedPhases({ phases }: Workload, ops: readonly Op[]): VacuousReason[] {
   if (phases === undefined) return [];
-  const lines = valuesOf<PhaseLine>(ops, "phase");
+  const lines = valuesOf<RunValues["phase"]>(ops, "phase");
   return phases.flatMap(({ name, durationMs }) => {
     const code = `phase:${name}`;
     if (!lines.some((line) => line.name === name)) {

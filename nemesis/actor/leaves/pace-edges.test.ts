@@ -72,7 +72,7 @@ t.test("no restart follows a fault after which an edge stays silent", async (t) 
   t.same(hits(run), ["refuse-requests worker → queue"]);
   run.cluster.traffic.busy.add("n1>n5");
   run.nemesis.calls?.record("end", () => undefined);
-  t.match(run.lines.at(-1)?.value["edges"], [
+  t.match(Object(run.lines.at(-1)?.value).edges, [
     { caller: "api", callee: "db", perSecond: 2000, silentAfter: undefined },
     { caller: "worker", callee: "db" },
     { caller: "worker", callee: "queue", silentAfter: "refuse-requests-1" },

@@ -1,22 +1,8 @@
-import { canonicalJson, fieldsOf } from "../../../base/json.ts";
+import { canonicalJson } from "../../../base/json.ts";
 import type { Op } from "../../../history/history.ts";
+import { checkedLines, type Round } from "../../../history/nemesis-lines.ts";
 import { type Operations, valueAt } from "../../../history/operations.ts";
 import { hasAnswer } from "../reads.ts";
-
-/** The value of the nemesis line `round`, which ends one round of reads through every node. */
-export type Round = {
-  /** The node that each process of the round sent its reads to. */
-  readonly readers: Readonly<Record<number, string>>;
-};
-
-/** The value of the nemesis line `last-round`: the run has stopped waiting for the replicas. */
-export type EndOfRounds = {
-  /** When the load had ended and all faults were healed, in nanoseconds. */
-  readonly healedAt: number;
-  readonly withinMs: number;
-  /** Why the system is not to blame if its replicas lag, as a clause. */
-  readonly excuse?: string;
-};
 
 export type ReplicaRead = {
   readonly row: number;
@@ -28,12 +14,9 @@ export type ReplicaRead = {
 
 /** The lines `round` of a history. */
 export function roundsIn(ops: readonly Op[]): (Round & { readonly index: number })[] {
-  return ops
-    .filter(({ process, f }) => process === "nemesis" && f === "round")
-    .map(({ index, value }) => ({
-      index,
-      readers: fieldsOf(fieldsOf(value)["readers"]) as Round["readers"],
-    }));
+  return checkedLines
+    .named(ops, "round")
+    .map(({ index, value }) => ({ index, readers: value.readers ?? {} }));
 }
 
 /** For each key, the last read through each node that got a response in any round. */

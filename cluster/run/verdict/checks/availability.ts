@@ -4,25 +4,12 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
-import type { FinalReadsOutcome } from "../../../../workloads/clients/final-reads.ts";
+import { type EndOfRun, runLines } from "../../../../workloads/clients/run-lines.ts";
 import type { Workload } from "../../../../workloads/workload.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import { hostedOf } from "../../../interfaces/deployment.ts";
 import { topologyOf } from "../../planning/node-names.ts";
 import type { Load, RunRequest } from "../../run-request.ts";
-
-/** The value of the history line `availability`, the last line of a run that owes service at its end. */
-export type EndOfRun = {
-  /** When the load had ended and every fault was healed, in nanoseconds. */
-  readonly healedAt: number;
-  readonly withinMs: number;
-  /** Whether the workload's operations were served after that. Null: the `liveness` check covers this. */
-  readonly isServing: boolean | null;
-  /** Present if other requests were served, but no write of this shard, or of any. `last` is the index of the last one. */
-  readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
-  /** Null: the workload has no final reads. */
-  readonly reads: FinalReadsOutcome | null;
-};
 
 /** Whether the system must serve requests once these faults are healed. */
 export function owesService(
@@ -46,12 +33,12 @@ export function owesService(
 
 /** Checks that the system served requests at the end. Empty for a run that owes no service, or was interrupted. */
 export function checkAvailability(workload: Workload, load: Load): CheckerResult[] {
-  const line = load.ops.findLast(({ process, f }) => process === "nemesis" && f === "availability");
+  const line = runLines.named(load.ops, "availability").at(-1);
   if (line === undefined) {
     if (!load.exits.some(({ isEnvironment }) => isEnvironment)) return [];
     return [result("unknown", "an environment failure ended the run before the final reads")];
   }
-  const end = line.value as EndOfRun;
+  const end = line.value;
   const stats = { withinMs: end.withinMs, finalReads: end.reads };
   const problem = problemOf(end);
   if (problem === null && end.reads?.undrained !== undefined) {

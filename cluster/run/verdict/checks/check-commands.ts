@@ -2,22 +2,12 @@ import type { Anomaly, Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, plural, printable, truncated } from "../../../../reports/wording/describe.ts";
-import type { CommandCheck, CommandOutcome } from "../../../interfaces/command-checks.ts";
+import {
+  type CommandRecord,
+  type DrainLine,
+  runLines,
+} from "../../../../workloads/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
-
-export type CommandRecord = Pick<CommandCheck, "name" | "place" | "expect"> &
-  CommandOutcome & { readonly node: string };
-
-/** The value of a `drain` line in the history, with the last outcome of each command in each of its nodes. */
-export type DrainLine = {
-  readonly stage: "warm-up" | "end";
-  readonly outcome: "drained" | "progressing" | "stuck";
-  readonly limitMs: number;
-  /** Why the outcome is `progressing` whether or not progress was seen. */
-  readonly excuse?: string | undefined;
-  readonly drained: readonly CommandRecord[];
-  readonly invariants: readonly CommandRecord[];
-};
 
 const shownCharsMax = 240;
 
@@ -45,9 +35,10 @@ export function describeCommand({
 
 /** One result for `drained`, and one for each invariant. `stage` is the drain that decides. */
 export function checkCommands(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
-  const op = ops.findLast(({ process, f }) => process === "nemesis" && f === "drain");
+  const op = runLines.named(ops, "drain").at(-1);
   if (op === undefined) return [];
-  const line: DrainLine = { drained: [], invariants: [], ...Object(op.value) };
+  const { drained = [], invariants = [] } = op.value;
+  const line = { ...op.value, drained, invariants };
   return groupBy([...line.drained, ...line.invariants], ({ name }) => name).map((records) => ({
     checker: records[0].name,
     anomalies: [],

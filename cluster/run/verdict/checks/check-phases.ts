@@ -1,28 +1,20 @@
 import { type Anomaly, isServed, type Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { firstFew, formatMoment, printable } from "../../../../reports/wording/describe.ts";
-import type { Demand } from "../../../../workloads/clients/serve-each.ts";
+import {
+  type RunValues,
+  runLines,
+  type ServedLine,
+} from "../../../../workloads/clients/run-lines.ts";
 import { durationText } from "../../../interfaces/timeouts.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { checkCommands } from "./check-commands.ts";
 
-/** The value of the history line `recovered`, which says whether each entry node served its operations after the last heal. */
-export type ServedLine = {
-  readonly withinMs: number;
-  readonly unserved: readonly Demand[];
-  readonly excuse?: string | undefined;
-};
-
-/** The value of the history line `warm-up`. The workload's `duration` and the times of its schedule count from this line. */
-export type WarmUpLine = ServedLine & { readonly hasPassed: boolean };
-
-function lineIn<Value>(ops: readonly Op[], name: string): (Value & { time: number }) | undefined {
-  const op = ops.find(({ process, f }) => process === "nemesis" && f === name);
-  return op && { ...(op.value as Value), time: op.time };
-}
-
-export function warmUpIn(ops: readonly Op[]): (WarmUpLine & { time: number }) | undefined {
-  return lineIn<WarmUpLine>(ops, "warm-up");
+export function warmUpIn(
+  ops: readonly Op[],
+): (RunValues["warm-up"] & { time: number }) | undefined {
+  const [line] = runLines.named(ops, "warm-up");
+  return line && { ...line.value, time: line.time };
 }
 
 export function endedInWarmUp({ topology, load }: RunEvidence): boolean {
@@ -51,9 +43,10 @@ export function checkPhases(ops: readonly Op[]): CheckerResult[] {
 }
 
 function checkRecovered(ops: readonly Op[]): CheckerResult[] {
-  const line = lineIn<ServedLine>(ops, "recovered");
+  const [line] = runLines.named(ops, "recovered");
   if (line === undefined) return [];
-  const { unserved, withinMs, excuse, time } = line;
+  const { unserved, withinMs, excuse } = line.value;
+  const { time } = line;
   const result = { checker: "operations", anomalies: [], stats: { withinMs, unserved }, tookMs: 0 };
   const expected = "each entry node served its operations again after the last fault";
   if (unserved[0] === undefined) return [{ ...result, verdict: "valid", summary: expected }];
@@ -62,7 +55,7 @@ function checkRecovered(ops: readonly Op[]): CheckerResult[] {
     (op) => op.f === f && op.type !== "invoke" && (op.node ?? node) === node && op.time <= time,
   );
   const since = ends[ends.findLastIndex(isServed) + 1]?.time ?? time - withinMs * 1e6;
-  const summary = `${f} has failed since ${formatMoment(since)}: after the last fault, ${describeUnserved(line)}`;
+  const summary = `${f} has failed since ${formatMoment(since)}: after the last fault, ${describeUnserved(line.value)}`;
   if (excuse !== undefined) return [{ ...result, verdict: "unknown", summary }];
   const nodes = [...new Set(unserved.map((one) => one.node))];
   const anomaly: Anomaly = {

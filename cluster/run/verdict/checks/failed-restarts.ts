@@ -3,6 +3,7 @@ import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { lastLinesOfLog, type ProcessExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
@@ -108,10 +109,7 @@ function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<strin
     const observed = `${what}: it exited during startup with ${exit.reason.split("\n", 1)[0]}`;
     return { node, observed, time: exit.atNs, lines: exit.lastLines, excuse: null };
   }
-  const judged = load.ops.find(
-    ({ process, f, value }) =>
-      process === "nemesis" && f === "judge" && (value as FaultRecord).id === record.id,
-  );
+  const judged = runLines.named(load.ops, "judge").find(({ value }) => value.id === record.id);
   const toNs = judged?.time ?? fromNs;
   const advice = "if it needs longer, raise `timeouts.restart` in the system file";
   const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after its restart (${advice})`;

@@ -1,5 +1,6 @@
-import { isReadOnly, isServed, type LookupsLine, type Op } from "porcupine-ts";
+import { isReadOnly, isServed, type Op } from "porcupine-ts";
 import type { WriteAccounting } from "../../../../reports/result.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { uniqueValuesIn } from "../../../../workloads/clients/unique-values.ts";
 import type { ModelEntry } from "../../../../workloads/model-entry.ts";
 
@@ -55,8 +56,8 @@ export function accountForWrites(ops: readonly Op[], model: Model = {}): WriteAc
 /** What the latest lookup of `eventually` showed of each call, by the index of its invocation. */
 function fatesByLookups(ops: readonly Op[]): Map<number, keyof WriteAccounting> {
   const fates = new Map<number, keyof WriteAccounting>();
-  const lines = ops.filter(({ process, f }) => process === "nemesis" && f === "lookups");
-  for (const { calls, holds, error } of lines.flatMap((op) => (op.value as LookupsLine).lookups)) {
+  const lines = runLines.named(ops, "lookups");
+  for (const { calls, holds, error } of lines.flatMap((op) => op.value.lookups)) {
     if (error !== undefined) continue;
     for (const at of calls)
       fates.set(at, at < (holds.at(-1) ?? -1) ? "overwritten" : "undetermined");

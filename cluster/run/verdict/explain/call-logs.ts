@@ -1,5 +1,6 @@
 import type { FailedCall } from "../../../../reports/application-result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { hideSecrets } from "../../../interfaces/secrets.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { type Call, uniqueValue } from "./failed-calls.ts";
@@ -14,9 +15,7 @@ const lineCharsMax = 300;
 export function logSearch({ topology, load: { ops }, logs }: ApplicationRun): LogSearch {
   const all = logs?.(Number.POSITIVE_INFINITY) ?? [];
   const endNs = ops.findLast(({ process }) => process !== "nemesis")?.time ?? 0;
-  const lookups = ops.flatMap(({ f, value }): { request: string }[] =>
-    f === "lookups" ? (Object(value).lookups ?? []) : [],
-  );
+  const lookups = runLines.named(ops, "lookups").flatMap(({ value }) => value.lookups);
   return ({ values }) => {
     const own = lookups.filter(({ request }) => excerpt(request, values) !== null);
     let count = 0;

@@ -7,13 +7,13 @@ import type {
 } from "../../../../reports/application-result.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { clients, edgeOf, placeName } from "../../../../reports/wording/node-list.ts";
-import type { CallsLine, ObservedEdge } from "../../../interfaces/calls.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import type { ObservedEdge } from "../../../interfaces/calls.ts";
 import { labelOf, type Topology } from "../../../interfaces/topology.ts";
 import type { Load } from "../../run-request.ts";
 
 export function observedEdges({ ops }: Load): readonly ObservedEdge[] {
-  const line = ops.findLast(({ process, f }) => process === "nemesis" && f === "calls");
-  return (line?.value as CallsLine | undefined)?.edges ?? [];
+  return runLines.named(ops, "calls").at(-1)?.value.edges ?? [];
 }
 
 function servicesOf(nodes: readonly string[], { roles }: Topology): string[] {

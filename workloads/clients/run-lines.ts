@@ -1,0 +1,59 @@
+import { type CheckedValues, type LineReader, lineReader } from "porcupine-ts";
+import type { CommandCheck, CommandOutcome } from "../../cluster/interfaces/command-checks.ts";
+import type { FaultValues } from "../../nemesis/verdict/fault-records.ts";
+
+/** The value of every line of a run's history that does not come from a client, by its `f`. `nemesisLine` writes them. */
+export type RunValues = FaultValues &
+  Omit<CheckedValues, "drain"> & {
+    readonly "warm-up": ServedLine;
+    readonly recovered: ServedLine;
+    readonly drain: DrainLine;
+    readonly availability: EndOfRun;
+  };
+
+export const runLines: LineReader<RunValues> = lineReader();
+
+/** Whether each entry node served its operations, in the warm-up or after the last heal. */
+export type ServedLine = {
+  readonly withinMs: number;
+  readonly unserved: readonly Demand[];
+  readonly excuse?: string | undefined;
+};
+
+/** Whether the system served requests at the end of a run that owes service. */
+export type EndOfRun = {
+  /** When the load had ended and every fault was healed, in nanoseconds. */
+  readonly healedAt: number;
+  readonly withinMs: number;
+  /** Whether the workload's operations were served after that. Null: the `liveness` check covers this. */
+  readonly isServing: boolean | null;
+  /** Present if other requests were served, but no write of this shard, or of any. `last` is the index of the last one. */
+  readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
+  /** Null: the workload has no final reads. */
+  readonly reads: FinalReadsOutcome | null;
+};
+
+export type CommandRecord = Pick<CommandCheck, "name" | "place" | "expect"> &
+  CommandOutcome & { readonly node: string };
+
+/** With the last outcome of each command in each of its nodes. */
+export type DrainLine = {
+  readonly drained: readonly CommandRecord[];
+  readonly invariants: readonly CommandRecord[];
+} & CheckedValues["drain"];
+
+export type FinalReadsOutcome = {
+  /** The number of final reads, and how many of them never succeeded. */
+  readonly total: number;
+  readonly failed: number;
+  /** How many reads of a queue or a partition were given up before its end. Absent if there were none. */
+  readonly undrained?: number;
+};
+
+/** One operation at one node. `error` is from the latest attempt. */
+export type Demand = {
+  readonly f: string;
+  readonly node: string;
+  isServed: boolean;
+  error?: string | undefined;
+};
