@@ -86,6 +86,8 @@ for (const [name, checker] of Object.entries(checkers)) {
       const total = Object.values(skipped).reduce((sum, count) => sum + count, examined);
       t.equal(total, ops.filter(({ type }) => type === "invoke").length, "accounts for all");
     }
+    const parts = (checker.parts?.(options) ?? []).map((part) => part.name);
+    t.same(Object.keys(first.witnesses ?? {}), parts, "counts its parts, and nothing else");
     t.same(second, first, "deterministic");
     t.same(ops, before, "never mutates its input");
     t.ok(

@@ -34,6 +34,7 @@ export { defineModel } from "./contracts/define-model.ts";
 export type { NondeterministicSpec } from "./contracts/define-nondeterministic.ts";
 export { defineNondeterministic } from "./contracts/define-nondeterministic.ts";
 export type { Explanation, LookAhead, Model } from "./contracts/model.ts";
+export { caveatsOf, part, withParts } from "./contracts/parts.ts";
 export { countedAs, severities, severityOf, worstFirst } from "./contracts/ranking.ts";
 export { refuseForeign } from "./contracts/refuse-foreign.ts";
 export { type Story, type StoryCell, type StoryEvent, storyOf } from "./contracts/story.ts";

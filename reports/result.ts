@@ -1,4 +1,4 @@
-import type { Accounting, Anomaly, CheckPlot, Progress, Verdict } from "porcupine-ts";
+import type { Accounting, Anomaly, CheckPart, CheckPlot, Progress, Verdict } from "porcupine-ts";
 import type { ApplicationResult, Attribution } from "./application-result.ts";
 import type { SettledClaim } from "./claims/claim.ts";
 import type { AnomalyClass } from "./explanation/anomaly-classes.ts";
@@ -103,6 +103,8 @@ export type CheckerResult = {
   readonly accounting?: Accounting;
   /** For each part of the check, the number of operations or keys that show it. */
   readonly witnesses?: Readonly<Record<string, number>>;
+  /** The parts that `witnesses` counts. Each is a claim of the run. */
+  readonly parts?: readonly CheckPart[];
   /** The class of the first anomaly, which names the finding. Absent without an anomaly, and in older files. */
   readonly class?: AnomalyClass;
   /** For a failed check of an application: the suspect edge or service, and the failed calls. */

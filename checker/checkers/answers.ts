@@ -3,6 +3,7 @@ import { formatCount, plural } from "../base/plural.ts";
 import { withSkipped } from "../contracts/accounting.ts";
 import type { Anomaly, AnomalyDetail, AnsweredCopy } from "../contracts/anomaly.ts";
 import type { Checker, CheckResult } from "../contracts/checker.ts";
+import { part, type ShownResult, withParts } from "../contracts/parts.ts";
 import type { Op } from "../history/history.ts";
 import { pairOperations } from "../history/pairing.ts";
 import { Findings } from "./evidence/findings.ts";
@@ -30,8 +31,11 @@ export const checker: Checker = {
   summary: "the outcome reported for a retried operation matches the responses to its attempts",
   options: {},
   required: [],
-  check,
+  parts: () => parts,
+  check: (ops) => withParts(check(ops), parts),
 };
+
+const parts = [part("retries", "the outcomes of retried writes", "no write was retried")];
 
 function check(ops: readonly Op[]): CheckResult {
   pairOperations(ops);
@@ -56,7 +60,7 @@ function check(ops: readonly Op[]): CheckResult {
   }
   const { anomalies, count } = findings;
   const [first] = anomalies;
-  const result: CheckResult = {
+  const result: ShownResult = {
     verdict: first === undefined ? "valid" : "invalid",
     summary:
       first === undefined
@@ -64,6 +68,7 @@ function check(ops: readonly Op[]): CheckResult {
         : `${formatCount(count)} of ${plural(checkedCount, "retried operation")} reported incorrectly, ` +
           `such as op ${first.operation} (${first.expected})`,
     anomalies,
+    shown: { retries: checkedCount },
     stats: { resent: checkedCount },
     accounting: { examined: checkedCount, skipped: {} },
   };

@@ -3,6 +3,7 @@ import { formatLimit, plural } from "../base/plural.ts";
 import type { Accounting } from "../contracts/accounting.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
 import type { Checker, CheckResult } from "../contracts/checker.ts";
+import { part, type ShownResult, withParts } from "../contracts/parts.ts";
 import { worstFirst } from "../contracts/ranking.ts";
 import { exchangesOf } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
@@ -22,6 +23,8 @@ import {
   findReusedId,
   type LookedUp,
 } from "./evidence/unsettled-objects.ts";
+
+const parts = [part("all-calls", "the final state of every call")];
 
 /**
  * Checks that each object ends in the state that one of its last calls expects. The run evaluates the expressions, and records
@@ -54,24 +57,27 @@ export const checker: Checker = {
         "An object fits none of the calls that can be its last. An effect is missing or was applied twice, or the response is stale.",
     },
   },
-  check(ops) {
-    const calls = new Map(
-      exchangesOf(ops).map(({ call, end }) => [call.index, { invocation: call, completion: end }]),
-    );
-    const judgeAt = (stage: CheckedValues["drain"]["stage"]): CheckResult | undefined => {
-      const line = checkedLines.named(ops, "drain").findLast(({ value }) => value.stage === stage);
-      return line && judge(readEvidence(ops.slice(0, line.index), calls), line);
-    };
-    const warmUp = judgeAt("warm-up");
-    if (warmUp?.verdict === "invalid") return warmUp;
-    const end = judgeAt("end");
-    if (end !== undefined) return end;
-    if (warmUp !== undefined && warmUp.verdict !== "valid") return warmUp;
-    const accounting = { examined: 0, skipped: { [notLookedUp]: calls.size } };
-    const summary = "the run ended before the final lookups";
-    return { verdict: "unknown", summary, anomalies: [], accounting };
-  },
+  parts: () => parts,
+  check: (ops) => withParts(check(ops), parts),
 };
+
+function check(ops: readonly Op[]): ShownResult {
+  const calls = new Map(
+    exchangesOf(ops).map(({ call, end }) => [call.index, { invocation: call, completion: end }]),
+  );
+  const judgeAt = (stage: CheckedValues["drain"]["stage"]): CheckResult | undefined => {
+    const line = checkedLines.named(ops, "drain").findLast(({ value }) => value.stage === stage);
+    return line && judge(readEvidence(ops.slice(0, line.index), calls), line);
+  };
+  const warmUp = judgeAt("warm-up");
+  if (warmUp?.verdict === "invalid") return warmUp;
+  const end = judgeAt("end");
+  if (end !== undefined) return end;
+  if (warmUp !== undefined && warmUp.verdict !== "valid") return warmUp;
+  const accounting = { examined: 0, skipped: { [notLookedUp]: calls.size } };
+  const summary = "the run ended before the final lookups";
+  return { verdict: "unknown", summary, anomalies: [], accounting };
+}
 
 type Evidence = {
   readonly unsettled: readonly LookedUp[];
@@ -150,12 +156,14 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
   const { stage, outcome, limitMs, excuse, drained = [] } = line.value;
   const accounting = account(reasons);
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
-  const result = (verdict: CheckResult["verdict"], text: string): CheckResult => {
-    const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>
-      reason in notes ? `Skipped ${plural(count, "call")}, because ${notes[reason]}` : [],
-    );
-    const summary = [when + text, ...skips].join(". ");
-    return { verdict, summary, anomalies: [], accounting, stats: { stage } };
+  const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>
+    reason in notes ? `skipped ${plural(count, "call")}, because ${notes[reason]}` : [],
+  );
+  const result = (verdict: CheckResult["verdict"], text: string): ShownResult => {
+    // The skipped calls may be why nothing was examined.
+    const summary = [when + text, ...(verdict === "vacuous" ? skips : [])].join("; ");
+    const shown = { "all-calls": skips.join("; ") || accounting.examined };
+    return { verdict, summary, anomalies: [], accounting, stats: { stage }, shown };
   };
   const limit = `\`timeouts.drain\` (${formatLimit(limitMs)})`;
   const wrong = unsettled.filter((object) => findDoubt(object, working) === null);

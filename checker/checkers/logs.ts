@@ -1,7 +1,8 @@
 import { messageOf } from "../base/errors.ts";
 import { plural } from "../base/plural.ts";
 import type { Anomaly } from "../contracts/anomaly.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../contracts/checker.ts";
+import type { Budget, Checker, CheckOptions } from "../contracts/checker.ts";
+import { part, type ShownResult, withParts } from "../contracts/parts.ts";
 import type { Op } from "../history/history.ts";
 import { pairOperations } from "../history/pairing.ts";
 import { Findings } from "./evidence/findings.ts";
@@ -21,6 +22,8 @@ const patternList = {
   type: "array",
   items: { title: "a regular expression", type: "string", minLength: 1 },
 };
+
+const parts = [part("whole-logs", "the whole log of every node")];
 
 /** Searches the nodes' logs. `invalid`: a line matches a pattern and is not allowed. `vacuous`: there are no lines. */
 export const checker: Checker = {
@@ -44,14 +47,15 @@ export const checker: Checker = {
   required: [],
   needsLogs: true,
   advice: "List the system's log files under `logs` in its system file, or remove the check",
-  check,
+  parts: () => parts,
+  check: (ops, options, budget) => withParts(check(ops, options, budget), parts),
 };
 
 /** Enough for the start of a stack trace. */
 const excerptLines = 30;
 const lineLengthMax = 500;
 
-function check(ops: readonly Op[], options: CheckOptions, budget?: Budget): CheckResult {
+function check(ops: readonly Op[], options: CheckOptions, budget?: Budget): ShownResult {
   pairOperations(ops);
   const logs = (options["logs"] ?? []) as readonly CheckedLog[];
   const { found, allowed, failure } = search(logs, options, budget?.matchLines);
@@ -71,11 +75,11 @@ function check(ops: readonly Op[], options: CheckOptions, budget?: Budget): Chec
       ? `no errors in ${plural(lines, "log line")} of ${plural(logs.length - silent.length, "node")}`
       : `${plural(stats.matches, "log line")} matched; ${anomalies[0].observed}`,
     ...(allowed > 0 ? [`${plural(allowed, "matching line")} allowed`] : []),
-    ...(silent.length > 0 ? [`no log of ${silent.map(({ node }) => node).join(", ")}`] : []),
-    ...gaps,
     ...(failure === undefined ? [] : [messageOf(failure)]),
   ].join("; ");
-  return { verdict: found.length > 0 ? "invalid" : "valid", summary, anomalies, stats };
+  if (silent.length > 0) gaps.unshift(`no log of ${silent.map(({ node }) => node).join(", ")}`);
+  const shown = { "whole-logs": gaps.join("; ") || logs.length };
+  return { verdict: found.length > 0 ? "invalid" : "valid", summary, anomalies, stats, shown };
 }
 
 type Match = {

@@ -67,6 +67,8 @@ export type CheckResult = {
   readonly accounting?: Accounting;
   /** For each of the checker's `parts`, the number of operations or keys that show it. A missing part was not tested. */
   readonly witnesses?: Readonly<Record<string, number>>;
+  /** The parts that `witnesses` counts. Here, `lacking` may name the keys or nodes that this history did not cover. */
+  readonly parts?: readonly CheckPart[];
   /** Set if `linearizable` returns `unknown` because a limit stopped a search. */
   readonly progress?: Progress;
   readonly plots?: readonly CheckPlot[];

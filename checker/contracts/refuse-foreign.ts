@@ -5,6 +5,7 @@ import { forms, type Operations, operationAt } from "../history/operations.ts";
 import { operationsOf } from "../history/operations-of.ts";
 import type { Checker } from "./checker.ts";
 import type { Model } from "./model.ts";
+import { withParts } from "./parts.ts";
 
 /** The function name of transactions. */
 export const transactionFunction = "txn";
@@ -48,14 +49,14 @@ function refuseNoArgument({ index, f }: Operation): never {
   throw new HistoryError(message, { index });
 }
 
-/** Completes a checker that needs only the operations in columns, and makes it reject unsupported functions and missing arguments. */
+/** Completes a checker of operations in columns. It then rejects unsupported functions and missing arguments, and counts its parts. */
 export function columnChecker(
   spec: Omit<Checker, "check"> & Required<Pick<Checker, "functions" | "checkOperations">>,
 ): Checker {
   const checkOperations: typeof spec.checkOperations = (operations, options, budget) => {
     refuseForeignFunctions(spec, operations);
     refuseMissingArguments(storing, operations);
-    return spec.checkOperations(operations, options, budget);
+    return withParts(spec.checkOperations(operations, options, budget), spec.parts?.(options));
   };
   return {
     ...spec,

@@ -1,7 +1,8 @@
 import { formatCount, plural } from "../base/plural.ts";
 import type { Accounting } from "../contracts/accounting.ts";
-import type { Budget, CheckResult } from "../contracts/checker.ts";
+import type { Budget, CheckPart, CheckResult } from "../contracts/checker.ts";
 import { nothingToCheck } from "../contracts/nothing-to-check.ts";
+import { part, type ShownResult, withParts } from "../contracts/parts.ts";
 import { decidingLevel, LevelDecision } from "./decide-levels.ts";
 import { dependencies, type Graph } from "./graph/graph.ts";
 import { access, endings, type Transactions } from "./history/transactions.ts";
@@ -15,6 +16,10 @@ export type { TransactionOptions };
 
 /** One event of an order that explains a history. `run` is a begin and a commit at once. */
 export type WitnessEvent = { readonly index: number; readonly event: "begin" | "commit" | "run" };
+
+export const transactionParts: readonly CheckPart[] = [
+  part("level-proven", "a proof of the isolation level"),
+];
 
 const defaultBudget: Budget = {
   stepsMax: 1e9,
@@ -31,8 +36,9 @@ export function checkTransactions(
   options: TransactionOptions,
   budget: Budget = defaultBudget,
 ): CheckResult {
-  if (recorded.count === 0) return nothingToCheck;
-  return { ...evaluate(recorded, options, budget), accounting: accountingOf(recorded) };
+  if (recorded.count === 0) return withParts(nothingToCheck, transactionParts);
+  const result = withParts(evaluate(recorded, options, budget), transactionParts);
+  return { ...result, accounting: accountingOf(recorded) };
 }
 
 /** A transaction that did not commit matters only through its writes, which others may have read. */
@@ -53,7 +59,7 @@ function evaluate(
   recorded: Transactions,
   options: TransactionOptions,
   budget: Budget,
-): CheckResult {
+): ShownResult {
   const transactions = withInitial(recorded, options.initial ?? null);
   const decision = new LevelDecision(transactions, options, budget);
   const { tally } = decision;
@@ -98,12 +104,14 @@ function evaluate(
   const among = open === 0 ? checked : `${checked} (${formatCount(open)} with an unknown outcome)`;
   if (!isProven) {
     const limitation = limitationOf(consistency, [...tally.allowed]);
-    const summary = `no violation found in ${among}, but ${consistency} is not proven: ${limitation}`;
-    return { verdict: "valid", summary, anomalies: [], stats: { ...stats, limitation } };
+    const summary = `no violation found in ${among}`;
+    const shown = { "level-proven": `${consistency} is not proven: ${limitation}` };
+    return { verdict: "valid", summary, anomalies: [], stats: { ...stats, limitation }, shown };
   }
   const witness = options.witness === true ? witnessOf(transactions, decision, consistency) : {};
   const summary = `no violations of ${consistency} in ${among}`;
-  return { verdict: "valid", summary, anomalies: [], stats: { ...stats, ...witness } };
+  const shown = { "level-proven": transactions.count };
+  return { verdict: "valid", summary, anomalies: [], stats: { ...stats, ...witness }, shown };
 }
 
 function statsOf(

@@ -157,7 +157,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
   ["an unknown cancel", "book a ok, cancel a info, book b ok, cancel b info", { a: 2 }, /^valid/],
   ["a failed cancel", "book a ok, cancel a fail", {}, /^lost-call/],
   ["absent after an acknowledgement", "book a ok, book a info", {}, /^lost-call/],
-  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^valid.*Skipped 1 call.*absent/],
+  ["never absent", "book a ok, book b info", { a: 2, "*": 0 }, /^valid.*skipped 1 call.*absent/],
   [
     "a custom absent",
     "book b info",
@@ -169,7 +169,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "created by the source",
     "book a ok, book b ok, cancel a info",
     { a: 2, b: 2, "s-a": 2, "s-b": 2 },
-    /^valid.*Skipped 1/,
+    /^valid.*skipped 1/,
     { book, cancel: elsewhere },
   ],
   [
@@ -206,7 +206,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "ids from the server",
     "book a ok, book b info",
     { a: 2, b: 0 },
-    /^valid.*Skipped 1 call.*result/,
+    /^valid.*skipped 1 call.*result/,
     bookWith({ http: "GET /${result.ref}" }),
   ],
   [
@@ -227,7 +227,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "a result in expect",
     "book a ok, book b ok, book b info 3",
     { a: 2, b: 3 },
-    /^valid.*Skipped 2/,
+    /^valid.*skipped 2/,
     bookWith({ expect: "${body.tickets === result.seats}" }),
   ],
   [

@@ -103,10 +103,10 @@ t.test("the summary says which replicas were not compared", async (t) => {
     node === "n2" ? ({ type: "fail" } as const) : { value: all };
 
   t.match(run(down), { verdict: "valid", summary: /^n1, n3 agreed.*n2 served no read of 1 key/ });
-  t.match(
-    run(({ all }) => ({ value: all, node: "n2" })).summary,
-    /not compared, because n2 served/,
-  );
+  t.same(run(down).witnesses, { "replicas-agree": 1, "all-replicas": 0 });
+  const redirected = run(({ all }) => ({ value: all, node: "n2" }));
+  t.match(redirected, { verdict: "valid", summary: /not compared, because n2 served/ });
+  t.same(redirected.witnesses, { "replicas-agree": 0, "all-replicas": 0 });
   t.equal(
     run((read) => (read.seconds < 5 ? down(read) : lagging(["n2"])(read))).verdict,
     "invalid",

@@ -13,6 +13,7 @@ import { whyUnused } from "../evidence/reads.ts";
 import {
   settledAfter,
   settledOption,
+  settledParts,
   settledReads,
   withSettling,
 } from "../evidence/settled-reads.ts";
@@ -33,6 +34,7 @@ export const checker: Checker = columnChecker({
   options: { settledMs: settledOption },
   required: [],
   functions: ["add", "read"],
+  parts: settledParts,
   checkOperations: withSettling(checkCounter),
 });
 

@@ -1,6 +1,7 @@
 import { formatCount, plural } from "../../base/plural.ts";
 import { accountFor, whyNoResult } from "../../contracts/accounting.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import { part, type ShownResult } from "../../contracts/parts.ts";
 import { columnChecker, transactionFunction } from "../../contracts/refuse-foreign.ts";
 import type { Totals } from "../../contracts/totals.ts";
 import { jepsenDebugFunction } from "../../formats/log-lines.ts";
@@ -21,6 +22,12 @@ import { Findings } from "../evidence/findings.ts";
 const queries = ["committed", "offsets", jepsenDebugFunction];
 /** None of these changes the messages of a partition. */
 const reads = ["poll", "assign", "subscribe", "commit", "crash", ...queries];
+
+const retained = part(
+  "retained",
+  "durability of most messages",
+  "retention excused most messages, so their durability was not tested",
+);
 
 /**
  * Checks a log with offsets, partitions and consumer groups, such as Kafka's, in O(n log n). `docs/partitioned-logs.md` has the
@@ -59,6 +66,7 @@ export const checker: Checker = columnChecker({
   reads,
   anomalyClasses: logClasses,
   advice: "Send messages, and assign or subscribe each consumer before it polls",
+  parts: ({ retention }) => (retention === true ? [retained] : []),
   checkOperations,
 });
 
@@ -93,7 +101,7 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   return { ...conclude(log, found), accounting, plots: plotsOf(log, axis) };
 }
 
-function conclude(log: Log, found: Violations): CheckResult {
+function conclude(log: Log, found: Violations): ShownResult {
   const { partitions } = log;
   const stats = { partitions: partitions.size, acknowledged: 0, polled: 0, ...found.notes };
   for (const { messages } of partitions.values()) {
@@ -114,10 +122,10 @@ function conclude(log: Log, found: Violations): CheckResult {
   const notes = Object.entries(found.notes).map(
     ([name, count]) => `; ${noteTexts[name]}: ${formatCount(count)}`,
   );
-  if ((found.notes["expired"] ?? 0) > stats.acknowledged / 2)
-    notes.push("; retention excused most messages, so their durability was not tested");
+  const { expired = 0 } = found.notes;
+  const shown = { retained: expired > stats.acknowledged / 2 ? 0 : stats.polled };
   const summary = `${plural(stats.polled, "message")} in ${plural(partitions.size, "partition")} polled correctly${notes.join("")}`;
-  return { verdict: "valid", summary, ...common };
+  return { verdict: "valid", summary, shown, ...common };
 }
 
 const noteTexts: Readonly<Record<string, string>> = {

@@ -1,7 +1,8 @@
 import { groupBy } from "../../base/group-by.ts";
 import { formatCount, listCounts, plural } from "../../base/plural.ts";
 import { accountFor } from "../../contracts/accounting.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import type { Budget, Checker, CheckOptions } from "../../contracts/checker.ts";
+import { part, type ShownResult } from "../../contracts/parts.ts";
 import { worstFirst } from "../../contracts/ranking.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { type Operations, outcomes } from "../../history/operations.ts";
@@ -38,6 +39,7 @@ export const checker: Checker = columnChecker({
   },
   required: [],
   functions: ["enqueue", "dequeue", "drain"],
+  parts: () => [part("all-delivered", "delivery of every acknowledged element")],
   checkOperations,
   // Such a queue may hide a message for a while.
   awaits: ({ delivery }) =>
@@ -48,7 +50,7 @@ function checkOperations(
   operations: Operations,
   options: CheckOptions,
   budget: Budget,
-): CheckResult {
+): ShownResult {
   const isExact = options["delivery"] !== "at-least-once";
   const guarantee = { isExact, isFifo: options["order"] !== "any" };
   const allowance = new Allowance(budget, 2_000_000 + 5 * operations.count);
@@ -94,6 +96,7 @@ function checkOperations(
     counts.requeued === 0
       ? ""
       : `; ${formatCount(counts.requeued)} arrived late and may have been requeued`;
-  const summary = `${plural(taken, "element")} dequeued correctly; ${left}${late}`;
-  return { verdict: "valid", summary, anomalies, stats, accounting };
+  const summary = `${plural(taken, "element")} dequeued correctly${late}`;
+  const shown = { "all-delivered": remaining + unaccounted === 0 ? taken : left };
+  return { verdict: "valid", summary, anomalies, stats, accounting, shown };
 }

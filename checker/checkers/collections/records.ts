@@ -1,7 +1,8 @@
 import { formatCount, plural } from "../../base/plural.ts";
 import { type Accounting, accountFor, whyNoResult } from "../../contracts/accounting.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import type { Budget, Checker, CheckOptions } from "../../contracts/checker.ts";
+import { part, type ShownResult } from "../../contracts/parts.ts";
 import { worstFirst } from "../../contracts/ranking.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import { failedOf, type Operations, outcomes, splitByKey } from "../../history/operations.ts";
@@ -25,13 +26,16 @@ export const checker: Checker = columnChecker({
   required: [],
   reads: ["read", "read-tail", "stat"],
   functions: namespace.functions,
+  parts: () => [
+    part("replicas-agree", "agreement of the replicas", "no read returned more than one replica"),
+  ],
   checkOperations,
 });
 
 /** The anomaly of one file, and the position at which it showed. */
 type Flaw = { readonly at: number; readonly kind: string; readonly describe: () => Anomaly };
 
-function checkOperations(operations: Operations, _: CheckOptions, budget: Budget): CheckResult {
+function checkOperations(operations: Operations, _: CheckOptions, budget: Budget): ShownResult {
   const { functions, f, call, keys } = operations;
   const flaws: (Flaw & { readonly key: string | undefined })[] = [];
   const duplicates = new Set<Mutation>();
@@ -39,12 +43,13 @@ function checkOperations(operations: Operations, _: CheckOptions, budget: Budget
   const lastMutation =
     call[f.findLastIndex((id) => ["append", "write"].includes(functions[id] ?? ""))] ?? -1;
   const { from, rows } = splitByKey(operations);
-  let mutations = 0;
-  for (let part = 1; part < from.length; part++) {
-    const own = rows.subarray(from[part - 1], from[part]);
+  let [mutations, compared] = [0, 0];
+  for (let at = 1; at < from.length; at++) {
+    const own = rows.subarray(from[at - 1], from[at]);
     const key = keys[operations.key[own[0] as number] as number];
     const file = fileOf(operations, own);
     mutations += countReadBack(file);
+    compared += file.reads.filter(({ regions }) => regions.length > 1).length;
     const flaw = findFlaw(operations, file, key, duplicates);
     if (flaw === undefined) continue;
     flaws.push({ ...flaw, key });
@@ -66,7 +71,8 @@ function checkOperations(operations: Operations, _: CheckOptions, budget: Budget
     return { verdict: "vacuous", summary, anomalies, stats, accounting };
   }
   const summary = `${plural(mutations, "acknowledged write")} intact on every replica that was read (${formatCount(duplicates.size)} duplicated)`;
-  return { verdict: "valid", summary, anomalies, stats, accounting };
+  const shown = { "replicas-agree": compared };
+  return { verdict: "valid", summary, anomalies, stats, accounting, shown };
 }
 
 function findFlaw(

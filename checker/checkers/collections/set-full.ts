@@ -3,7 +3,7 @@ import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
-import { SetAudit } from "../evidence/sets/set-audit.ts";
+import { elementsRead, SetAudit } from "../evidence/sets/set-audit.ts";
 import { SetTimeline } from "../evidence/sets/sets.ts";
 import { timelines } from "../evidence/timelines.ts";
 
@@ -27,6 +27,7 @@ export const checker: Checker = columnChecker({
   },
   required: [],
   functions: ["add", "append", "read"],
+  parts: () => [elementsRead],
   checkOperations,
 });
 
@@ -36,7 +37,7 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
     const set = new SetTimeline(operations, timeline);
     audit.examine(set, set.reads);
   }
-  const { stable, stale, neverRead } = audit.counts;
+  const { stable, stale } = audit.counts;
   const staleMs = quantilesOf(audit.staleMs);
   if (stable === 0) {
     const summary = "no read started after an element was known to be in the set";
@@ -44,6 +45,6 @@ function checkOperations(operations: Operations, options: CheckOptions): CheckRe
   }
   const worst = staleMs === null ? "" : ` for up to ${Math.round(staleMs.max)} ms`;
   const late = stale === 0 ? "none stale" : `${formatCount(stale)} stale${worst}`;
-  const summary = `${plural(stable, "element")} read, none lost, ${late}; ${plural(neverRead, "acknowledged element")} had no later read`;
+  const summary = `${plural(stable, "element")} read, none lost, ${late}`;
   return audit.result("valid", summary, { staleMs });
 }

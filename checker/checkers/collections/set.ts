@@ -2,9 +2,14 @@ import { formatCount, plural } from "../../base/plural.ts";
 import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { columnChecker } from "../../contracts/refuse-foreign.ts";
 import type { Operations } from "../../history/operations.ts";
-import { SetAudit } from "../evidence/sets/set-audit.ts";
+import { elementsRead, SetAudit } from "../evidence/sets/set-audit.ts";
 import { SetTimeline } from "../evidence/sets/sets.ts";
-import { settledOption, settledReads, withSettling } from "../evidence/settled-reads.ts";
+import {
+  settledOption,
+  settledParts,
+  settledReads,
+  withSettling,
+} from "../evidence/settled-reads.ts";
 import { timelines } from "../evidence/timelines.ts";
 
 /**
@@ -20,6 +25,7 @@ export const checker: Checker = columnChecker({
   options: { settledMs: settledOption },
   required: [],
   functions: ["add", "append", "read"],
+  parts: (options) => [elementsRead, ...settledParts(options)],
   checkOperations: withSettling(checkSet),
 });
 

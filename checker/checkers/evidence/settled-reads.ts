@@ -1,5 +1,6 @@
 import { plural } from "../../base/plural.ts";
-import type { Checker } from "../../contracts/checker.ts";
+import type { Checker, CheckOptions, CheckPart } from "../../contracts/checker.ts";
+import { part, type ShownResult } from "../../contracts/parts.ts";
 import { never, type Operations, outcomes } from "../../history/operations.ts";
 import { hasAnswer, isReadAt, isReadFunction } from "./reads.ts";
 
@@ -78,8 +79,15 @@ function withLastKnown(times: Float64Array): Float64Array {
 
 type Check = NonNullable<Checker["checkOperations"]>;
 
+const keysSettled = part("keys-settled", "a settled read of every written key");
+
+/** The parts of a check that has the option `settled`. */
+export function settledParts({ settledMs }: CheckOptions): CheckPart[] {
+  return typeof settledMs === "number" ? [keysSettled] : [];
+}
+
 /** A write to any key restarts the wait, so a key's last read may come too early to count. */
-function unsettledKeys(operations: Operations, settledMs: unknown): string {
+function settledKeys(operations: Operations, settledMs: unknown): number | string {
   const isSettled = settledReads(operations, settledMs);
   const [written, read] = [new Set<number>(), new Set<number>()];
   for (let row = 0; row < operations.count; row++) {
@@ -89,9 +97,9 @@ function unsettledKeys(operations: Operations, settledMs: unknown): string {
     } else if (hasAnswer(operations, row) && isSettled(row)) read.add(key);
   }
   const names = [...written].flatMap((key) => (read.has(key) ? [] : (operations.keys[key] ?? [])));
-  if (names.length === 0) return "";
+  if (names.length === 0) return read.size;
   const shown = `${names.slice(0, 3).join(", ")}${names.length > 3 ? ", ..." : ""}`;
-  return `; ${plural(names.length, "key")} had no settled read, so a loss there would go unnoticed (${shown})`;
+  return `${plural(names.length, "key")} had no settled read, so a loss there would go unnoticed (${shown})`;
 }
 
 /**
@@ -100,17 +108,19 @@ function unsettledKeys(operations: Operations, settledMs: unknown): string {
  */
 export function withSettling(check: Check): Check {
   return (operations, options, budget) => {
-    const result = check(operations, options, budget);
-    if (result.verdict === "valid" && typeof options["settledMs"] === "number")
-      return {
-        ...result,
-        summary: result.summary + unsettledKeys(operations, options["settledMs"]),
-      };
+    const withKeys = (result: ShownResult, settledMs: unknown): ShownResult =>
+      result.verdict === "valid" && typeof settledMs === "number"
+        ? {
+            ...result,
+            shown: { ...result.shown, "keys-settled": settledKeys(operations, settledMs) },
+          }
+        : result;
+    const result = withKeys(check(operations, options, budget), options["settledMs"]);
     const lacksTimes = operations.callTime.subarray(0, operations.count).some(Number.isNaN);
     if (result.verdict !== "vacuous" || !options["settledMs"] || !lacksTimes) return result;
     const { onInvalid: _, ...limits } = budget;
     const atOnce = check(operations, { ...options, settledMs: 0 }, limits);
-    if (atOnce.verdict !== "invalid") return atOnce;
+    if (atOnce.verdict !== "invalid") return withKeys(atOnce, 0);
     const summary = `a read after the last write was stale, but the history lacks the times to show that it came ${options["settledMs"]} ms later; record a time in every line, or set settled=0s`;
     return { ...result, verdict: "unknown", summary };
   };

@@ -1,6 +1,13 @@
 import { HistoryError } from "../../base/errors.ts";
 import { formatCount, plural } from "../../base/plural.ts";
-import type { Budget, Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import type {
+  Budget,
+  Checker,
+  CheckOptions,
+  CheckPart,
+  CheckResult,
+} from "../../contracts/checker.ts";
+import { type ShownResult, withParts } from "../../contracts/parts.ts";
 import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
 import type { Op } from "../../history/history.ts";
 import type { EndOfRounds, Round } from "../../history/nemesis-lines.ts";
@@ -51,6 +58,12 @@ const dataTypes: Readonly<Record<string, DataType>> = {
   },
 };
 
+const lacking = "replicas were not compared";
+const parts: readonly CheckPart[] = [
+  { name: "replicas-agree", text: "agreement of the replicas", lacking, required: "several-nodes" },
+  { name: "all-replicas", text: "a read of every key from every replica", lacking },
+];
+
 /**
  * Checks eventual consistency. After the final heal, a run reads every key through every node, in rounds. In the last round of
  * each key, all replicas must return the same state, and that state must contain all that it must.
@@ -73,14 +86,15 @@ export const checker: Checker = {
   soundOnPrefix: true,
   advice:
     "The rounds need acknowledged writes, final reads that succeed (`after.readEveryKey`), and no fault that ends the checked range",
-  check,
+  parts: () => parts,
+  check: (ops, options, budget) => withParts(check(ops, options, budget), parts),
   awaits:
     () =>
     ({ verdict }) =>
       verdict === "unknown",
 };
 
-function check(ops: readonly Op[], options: CheckOptions, budget: Budget): CheckResult {
+function check(ops: readonly Op[], options: CheckOptions, budget: Budget): ShownResult {
   refuseForeignLines(checker, ops);
   const { model, order = "causal" } = options;
   const type = dataTypeOf(String(model));
@@ -133,8 +147,8 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Check
   const gap = findGap(operations, { keys: latest, rounds }, compare);
   if (gap !== undefined) return undecided(gap);
   if (contents.verdict !== "valid") return result;
-  const summary = describeAgreement(operations, { keys: latest, rounds, when });
-  return { ...result, summary, stats: { ...stats, convergedMs: afterMs } };
+  const agreement = describeAgreement(operations, { keys: latest, rounds, when });
+  return { ...result, ...agreement, stats: { ...stats, convergedMs: afterMs } };
 }
 
 /** Why the reads do not show that all replicas agree, although those of the last rounds do. */
@@ -191,7 +205,10 @@ type Agreement = {
 };
 
 /** Says what was compared, and what was not. */
-function describeAgreement({ node }: Operations, { keys, rounds, when }: Agreement): string {
+function describeAgreement(
+  { node }: Operations,
+  { keys, rounds, when }: Agreement,
+): Pick<ShownResult, "summary" | "shown"> {
   const compared = keys.filter((reads) => nodesOf(reads).length > 1);
   const nodes = nodesOf(keys.flat());
   const silent = askedIn(rounds).flatMap((name) => {
@@ -200,17 +217,22 @@ function describeAgreement({ node }: Operations, { keys, rounds, when }: Agreeme
   });
   if (compared.length === 0) {
     const why = nodes.length === 1 ? `${nodes[0]} served every read` : "one node served each key";
-    const complete = `nothing was missing from ${plural(keys.length, "key")}${when}`;
-    return [complete, `replicas were not compared, because ${why}`, ...silent].join("; ");
+    const summary = `nothing was missing from ${plural(keys.length, "key")}${when}`;
+    const gap = `${[`${lacking}, because ${why}`, ...silent].join("; ")}. Let each node serve reads from its own replica`;
+    return { summary, shown: { "replicas-agree": gap, "all-replicas": gap } };
   }
   const alone = keys.length - compared.length;
   const isUnnamed = compared.flat().some(({ row }) => node[row] === -1);
-  return [
-    `${isUnnamed ? "reads through " : ""}${nodes.join(", ")} agreed on ${plural(compared.length, "key")}${when}`,
+  const summary = `${isUnnamed ? "reads through " : ""}${nodes.join(", ")} agreed on ${plural(compared.length, "key")}${when}`;
+  const gaps = [
     ...(alone > 0 ? [`only one node served each of ${plural(alone, "other key")}`] : []),
     ...(isUnnamed
       ? ["the client did not name the serving node, so one replica may have served them all"]
       : []),
     ...silent,
   ].join("; ");
+  return {
+    summary,
+    shown: { "replicas-agree": compared.length, "all-replicas": gaps || keys.length },
+  };
 }

@@ -17,6 +17,7 @@ import {
 import {
   settledAfter,
   settledOption,
+  settledParts,
   settledReads,
   withSettling,
 } from "../evidence/settled-reads.ts";
@@ -50,6 +51,7 @@ export const checker: Checker = columnChecker({
   },
   required: [],
   functions: versionedFunctions,
+  parts: settledParts,
   checkOperations: withSettling(checkStaleness),
 });
 

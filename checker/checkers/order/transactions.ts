@@ -1,6 +1,6 @@
 import type { Checker, CheckOptions } from "../../contracts/checker.ts";
 import { transactionFunction } from "../../contracts/refuse-foreign.ts";
-import { checkTransactions } from "../../transactions/check-transactions.ts";
+import { checkTransactions, transactionParts } from "../../transactions/check-transactions.ts";
 import { transactionsOf } from "../../transactions/history/transactions-of.ts";
 import { knownOrders, levelAliases, levels } from "../../transactions/levels.ts";
 import { assumptions } from "../../transactions/orders/assumptions.ts";
@@ -51,6 +51,7 @@ export const checker: Checker = {
   required: [],
   soundOnPrefix: true,
   functions: [transactionFunction],
+  parts: () => transactionParts,
   check: (ops, options: CheckOptions, budget) =>
     checkTransactions(transactionsOf(ops), parseOptions(options), budget),
 };

@@ -1,6 +1,7 @@
 import { plural } from "../../base/plural.ts";
 import { type Accounting, accountFor } from "../../contracts/accounting.ts";
-import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import type { Checker, CheckOptions } from "../../contracts/checker.ts";
+import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
 import { worstFirst } from "../../contracts/ranking.ts";
 import { refuseForeignLines } from "../../contracts/refuse-foreign.ts";
 import { type Exchange, exchangesOf } from "../../history/exchanges.ts";
@@ -24,6 +25,8 @@ import {
 import { checkStates } from "../../znodes/states.ts";
 import { Watches } from "../../znodes/watches.ts";
 import { Findings } from "../evidence/findings.ts";
+
+const parts = [part("all-ordered", "the order of every response and event")];
 
 /**
  * Checks any service that numbers its writes against ZooKeeper's guarantees (Hunt et al. 2010): writes have one order, reads
@@ -49,13 +52,14 @@ export const checker: Checker = {
   required: [],
   reads: [...reads, ...sessionFunctions],
   functions: [...reads, ...writes, ...sessionFunctions],
-  check,
+  parts: () => parts,
+  check: (ops, options) => withParts(check(ops, options), parts),
 };
 
 function check(
   ops: readonly Op[],
   { fresh = freshReads[0], expiresWithinMs }: CheckOptions,
-): CheckResult {
+): ShownResult {
   const exchanges = exchangesOf(ops);
   refuseForeignLines(checker, ops);
   const history = readAnswers(exchanges);
@@ -86,23 +90,20 @@ function check(
     return { verdict: "invalid", summary, anomalies, accounting, stats };
   }
   const kept = `${plural(written.length, "write")} in order, ${plural(servers.size, "session")} with ${plural(moves, "server change")}, ${plural(watches.fired, "watch event")}`;
-  const notes = [
-    written.length > 0
-      ? kept
-      : "no write has a zxid and a session, so order, sessions, watches and ephemerals cannot be checked",
+  if (written.length === 0) {
+    const summary =
+      "no write has a zxid and a session, so order, sessions, watches and ephemerals cannot be checked";
+    return { verdict: "vacuous", summary, anomalies, accounting, stats };
+  }
+  const gaps = [
     incomplete > 0 && `ignored ${plural(incomplete, "response")} without a zxid or session`,
     overlaps > 0 &&
       `session order not checked for ${plural(overlaps, "request")} in flight during a server change`,
     watches.unasked > 0 &&
       `ignored ${plural(watches.unasked, "event")} whose watch is not in the history`,
   ];
-  return {
-    verdict: written.length > 0 ? "valid" : "vacuous",
-    summary: notes.filter(Boolean).join("; "),
-    anomalies,
-    accounting,
-    stats,
-  };
+  const shown = { "all-ordered": gaps.filter(Boolean).join("; ") || answers.length };
+  return { verdict: "valid", summary: kept, anomalies, accounting, stats, shown };
 }
 
 function accountingOf(exchanges: readonly Exchange[], { answers }: ZnodeHistory): Accounting {

@@ -1,4 +1,4 @@
-import { type CheckResult, type Op, type StoryEvent, storyOf } from "porcupine-ts";
+import { type CheckResult, type Op, part, type StoryEvent, storyOf, withParts } from "porcupine-ts";
 import type { NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { ProtocolWatch } from "../../interfaces/protocol.ts";
 import { type Breach, healedAt, resultOfWatch } from "../invariant-violations.ts";
@@ -9,6 +9,10 @@ const invariantTexts = {
   "replicas-restored": "every chunk has three intact replicas 4 s after all faults are healed",
   "garbage-collected": "the chunks of deleted files are removed 4 s after all faults are healed",
 } as const;
+const parts = [
+  part("replicas-restored", "re-replication", "every chunk changed in the last 4 s"),
+  part("garbage-collected", "garbage collection", "no file was deleted before the last 4 s"),
+];
 /** A round is a tick in which the master reaches all chunkservers. Counting rounds, not time, tolerates host stalls. */
 const roundsMax = 20;
 /** A master that moves this many chunks in those rounds may have more waiting, because its log limits the moves in flight. */
@@ -134,12 +138,14 @@ export class ChunkWatch implements ProtocolWatch {
     const isBusy = this.#hasBacklog();
     const breaches = [...this.#breaches];
     let lost: number | undefined;
+    const examined = { known: 0, deleted: 0 };
     for (const [id, holders] of isDue ? this.#holders : []) {
       const isKnown = last?.chunks.includes(id) === true;
       // Skip chunks that changed recently, because their repair may still be in progress.
       if (isKnown !== first?.chunks.includes(id) || isChanged(holders)) continue;
       // The file may have been deleted after the last round.
       if (isKnown && (this.#droppedAt.get(id) ?? 0) > last.time) continue;
+      examined[isKnown ? "known" : "deleted"]++;
       const sound = currentOf(holders).filter(({ isSound }) => isSound).length;
       if (isKnown && sound === 0 && this.#wasDestroyed(id)) {
         lost ??= id;
@@ -160,17 +166,15 @@ export class ChunkWatch implements ProtocolWatch {
       const summary = `bit flips corrupted every replica of chunk ${lost}, so no repair was possible; flip bits on fewer nodes, or less often`;
       return { verdict: "unknown", summary, anomalies: [] };
     }
-    const repair = isBusy
-      ? "re-replication was not checked (it was still in progress)"
-      : "replicas were restored (chunks that changed in the last 4 s were not checked)";
-    const restored = isDue
-      ? `${repair} and garbage was collected`
-      : "re-replication and garbage collection were not checked (the master did not reach all nodes for 4 s after the last fault)";
-    return resultOfWatch(
-      invariantTexts,
-      breaches,
-      `${this.#primaries.size} chunks each had one primary at a time; bit flips: ${this.#flips}; ${restored}`,
-    );
+    const kept = `${this.#primaries.size} chunks each had one primary at a time; bit flips: ${this.#flips}`;
+    const busy = "re-replication was not checked (it was still in progress)";
+    const early =
+      "re-replication and garbage collection were not checked (the master did not reach all nodes for 4 s after the last fault)";
+    const shown = {
+      "replicas-restored": isDue ? (isBusy ? busy : examined.known) : early,
+      "garbage-collected": isDue ? examined.deleted : early,
+    };
+    return withParts({ ...resultOfWatch(invariantTexts, breaches, kept), shown }, parts);
   }
 }
 

@@ -61,9 +61,18 @@ export function judgeCalls(run: Recorded): CheckerResult[] {
   ];
   const isAccepted = decisive.every(({ verdict }) => verdict === "valid");
   const lead = isAccepted ? "Maelstrom accepts this, but --strict does not: " : "";
-  const notes = others.map(({ summary }) => outcome("note", "valid", lead + summary));
+  const notes = others.map(({ checker, summary }) =>
+    note(`strict-${checker}`, `the stricter check ${checker}`, lead + summary),
+  );
   const judged = [...decisive, ...(config.strict ? others : notes)];
-  return run.hasLagged ? [...judged.map(excuseLag), outcome("note", "valid", lagNote)] : judged;
+  if (!run.hasLagged) return judged;
+  return [...judged.map(excuseLag), note("no-lag", "delivery of messages on time", lagNote)];
+}
+
+/** A caveat that leaves Maelstrom's verdict alone. Its only claim is a part without witnesses. */
+function note(name: string, text: string, lacking: string): CheckerResult {
+  const parts = [{ name, text, lacking }];
+  return { ...outcome("note", "valid", lacking), parts, witnesses: { [name]: 0 } };
 }
 
 /** Every type of operation must succeed once, and so must the share that the system file asks for. */

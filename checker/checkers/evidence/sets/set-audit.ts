@@ -2,7 +2,8 @@ import { groupBy } from "../../../base/group-by.ts";
 import { countWhile } from "../../../base/numbers.ts";
 import { listCounts, plural } from "../../../base/plural.ts";
 import { accountFor } from "../../../contracts/accounting.ts";
-import type { CheckResult } from "../../../contracts/checker.ts";
+import type { CheckPart } from "../../../contracts/checker.ts";
+import { part, type ShownResult } from "../../../contracts/parts.ts";
 import { worstFirst } from "../../../contracts/ranking.ts";
 import { never, type Operations, outcomes } from "../../../history/operations.ts";
 import { describeRow, Findings } from "../findings.ts";
@@ -42,6 +43,8 @@ class Counts {
   duplicated: number = 0;
   phantom: number = 0;
 }
+
+export const elementsRead: CheckPart = part("elements-read", "a read after every acknowledged add");
 
 type Rules = {
   readonly settledMs?: unknown;
@@ -101,7 +104,7 @@ export class SetAudit {
   }
 
   /** Ends the audit. The verdict and the summary apply only if there is no anomaly. */
-  result(verdict: "valid" | "vacuous", summary: string, figures: object): CheckResult {
+  result(verdict: "valid" | "vacuous", summary: string, figures: object): ShownResult {
     const { judged, acknowledged, lost, stale, duplicated, phantom } = this.counts;
     // Waiting cannot cure an impossible read, so those come first.
     const findings = this.#impossible;
@@ -112,7 +115,9 @@ export class SetAudit {
       this.#unreadAdds.has(row) ? "never-read" : whyUnused(this.#operations, row),
     );
     const [first] = worstFirst(anomalies);
-    if (first === undefined) return { verdict, summary, anomalies, stats, accounting };
+    const unread = `${plural(acknowledged - judged, "acknowledged element")} had no later read that could show a loss`;
+    const shown = { "elements-read": judged === acknowledged ? judged : unread };
+    if (first === undefined) return { verdict, summary, anomalies, stats, accounting, shown };
     const unacknowledged = lost - (stats.totals?.lostWrites?.count ?? 0);
     const counts = listCounts({ lost: lost - unacknowledged, stale, duplicated, phantom });
     const parts = [

@@ -1,4 +1,4 @@
-import type { Anomaly } from "porcupine-ts";
+import { type Anomaly, withParts } from "porcupine-ts";
 import type { CheckedResult } from "porcupine-ts/node";
 import { formatCount } from "../../../interfaces/format-count.ts";
 import { type Moment, traceChecker } from "../../../interfaces/trace-check.ts";
@@ -50,9 +50,12 @@ export function invariantsResult(
   const where =
     untilNs === null
       ? `in ${formatCount(count)} trace records`
-      : `before ${(untilNs / 1e9).toFixed(3)} s; later records were not checked`;
+      : `before ${(untilNs / 1e9).toFixed(3)} s`;
   const summary = `no violations ${where}`;
-  return { ...common, verdict: "valid", summary, anomalies: [] };
+  const lacking = "the trace records after the loss of data were not checked";
+  const shown = { "whole-trace": untilNs === null ? count : 0 };
+  const parts = [{ name: "whole-trace", text: "Raft's invariants until the end", lacking }];
+  return { ...common, ...withParts({ verdict: "valid", summary, anomalies: [], shown }, parts) };
 }
 
 const contextMax = 20;

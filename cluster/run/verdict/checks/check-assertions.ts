@@ -1,4 +1,4 @@
-import type { Anomaly } from "porcupine-ts";
+import { type Anomaly, part, withParts } from "porcupine-ts";
 import { assertionDetails } from "../../../../reports/explanation/nodes/failed-assertion.ts";
 import type { AssertionResult, CheckerResult } from "../../../../reports/result.ts";
 import { formatCount, plural, printable, truncated } from "../../../../reports/wording/describe.ts";
@@ -13,6 +13,8 @@ export type SourcedRecord = AssertionRecord & { readonly source: string };
 type Event = Extract<SourcedRecord, AssertionEvent>;
 
 const statuses = ["failed", "untested", "passed"] as const;
+
+const parts = [part("all-output", "all assertions of every node")];
 
 const noOutput =
   `no node or client program wrote to the file in ${assertionVariable}. Check that the build includes an Antithesis SDK ` +
@@ -39,13 +41,15 @@ export function assertionsResult(
     .flatMap((events) => anomalyOf(events.filter(({ outcome }) => outcome === "failed")) ?? [])
     .sort((a, b) => (a.time ?? 0) - (b.time ?? 0));
   const result = { checker: "assertions", anomalies, assertions, tookMs: 0 };
-  const summary = summaryOf(assertions, records, nodes);
+  const summary = summaryOf(assertions);
+  const gaps = gapsIn(records, nodes);
   const [first] = anomalies;
   if (first !== undefined) {
     // The terminal shows only this summary if another check has the leading anomaly.
     const details = assertionDetails(first);
     const extra = details === null ? "" : `, with details ${truncated(details, 200)}`;
-    return { ...result, verdict: "invalid", summary: `${summary}; ${first.observed}${extra}` };
+    const facts = [summary, gaps, first.observed + extra].filter(Boolean);
+    return { ...result, verdict: "invalid", summary: facts.join("; ") };
   }
   const lost = counted.find(({ kind }) => kind === "lost");
   if (lost !== undefined) {
@@ -56,7 +60,9 @@ export function assertionsResult(
   const isTested =
     counted.some((event) => "outcome" in event && event.outcome !== "declared") ||
     (assertions.length > 0 && assertions.every(({ status }) => status === "passed"));
-  if (isTested) return { ...result, verdict: "valid", summary };
+  const shown = { "all-output": gaps || nodes.length };
+  if (isTested)
+    return { ...result, ...withParts({ verdict: "valid", summary, anomalies, shown }, parts) };
   return { ...result, verdict: "vacuous", summary: records.length === 0 ? noOutput : notReached };
 }
 
@@ -97,18 +103,17 @@ function anomalyOf([first, ...later]: readonly Event[]): Anomaly | null {
   };
 }
 
-function summaryOf(
-  assertions: readonly AssertionResult[],
-  records: readonly SourcedRecord[],
-  nodes: readonly string[],
-): string {
+function summaryOf(assertions: readonly AssertionResult[]): string {
   const counts = statuses.flatMap((status) => {
     const count = assertions.filter((one) => one.status === status).length;
     return count === 0 ? [] : `${formatCount(count)} ${status}`;
   });
+  return `${plural(assertions.length, "assertion")}: ${counts.join(", ")}`;
+}
+
+function gapsIn(records: readonly SourcedRecord[], nodes: readonly string[]): string {
   const silent = nodes.filter((node) => !records.some(({ source }) => source === node));
   return [
-    `${plural(assertions.length, "assertion")}: ${counts.join(", ")}`,
     ...(silent.length === 0 ? [] : [`no SDK output from ${silent.join(", ")}`]),
     ...(records.some(({ kind }) => kind === "dropped")
       ? ["the list is incomplete, but no failure was dropped"]
