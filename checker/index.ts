@@ -40,7 +40,7 @@ export { refuseForeign } from "./contracts/refuse-foreign.ts";
 export { type Story, type StoryCell, type StoryEvent, storyOf } from "./contracts/story.ts";
 export type { Total, Totals } from "./contracts/totals.ts";
 export type { Verdict } from "./contracts/verdict.ts";
-export { mergeVerdicts } from "./contracts/verdict.ts";
+export { mergeVerdicts, verdictsWorstFirst } from "./contracts/verdict.ts";
 export type { Format } from "./formats/detect-format.ts";
 export { detectFormat, formats } from "./formats/detect-format.ts";
 export { ignoredNil, type NilReading } from "./formats/op-lines.ts";

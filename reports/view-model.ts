@@ -1,3 +1,5 @@
+import { claimsOf } from "./claims/claims-of.ts";
+import { type WordedClaims, wordClaims } from "./claims/word-claims.ts";
 import { lookupOf } from "./explanation/anomaly-analysis.ts";
 import { dataSoundIn, insideOf, raftHeldIn } from "./explanation/anomaly-sentence.ts";
 import { type Focus, focuses } from "./explanation/anomaly-view.ts";
@@ -20,6 +22,7 @@ import type { Diagnosis } from "./wording/next-steps.ts";
 /** Everything the page shows, JSON values only. */
 export type ViewModel = LoadStructure & {
   readonly result: RunResult;
+  readonly claims: WordedClaims;
   /** Where the time axis ends, nanoseconds. */
   readonly endNs: number;
   readonly focuses: readonly Focus[];
@@ -56,6 +59,7 @@ export function viewModel(files: RunFiles): ViewModel {
   return {
     ...(files.load ?? plainLoad),
     result,
+    claims: wordClaims(claimsOf(result)),
     endNs,
     focuses: found,
     bands,

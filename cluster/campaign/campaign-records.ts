@@ -1,11 +1,17 @@
+import { messageOf } from "porcupine-ts";
 import { anotherActive } from "../../nemesis/actor/admission.ts";
 import { tooLate } from "../../nemesis/verdict/fault-records.ts";
 import type { CampaignRun, CellName, PlannedCell } from "../../reports/campaign/campaign.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
+import { claimDigest } from "../../reports/campaign/files/claim-digest.ts";
+import { isMissing, type SettledClaim } from "../../reports/claims/claim.ts";
+import { claimsOf } from "../../reports/claims/claims-of.ts";
 import { groupBy } from "../../reports/group-by.ts";
+import { runOutcome } from "../../reports/outcome.ts";
 import type { RunResult } from "../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { effectiveVariant } from "../interfaces/variants.ts";
+import { codeOf } from "../run/execute/error-kind.ts";
 import { isOfService } from "../run/verdict/explain/overload.ts";
 
 /** The campaign's record of a run that has a result. */
@@ -13,6 +19,7 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
   const { verdict, sentence, durationMs, operations, environment, startedAt } = result;
   const { durabilityNotTested, stoppedEarly } = result.exercised ?? {};
   const shortfall = stoppedEarly ? undefined : shortfallOf(result);
+  const claims = claimsOf(result);
   return {
     ...emptyRun(cell, driver),
     verdict,
@@ -20,6 +27,8 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     durationMs,
     operations,
     startedAt,
+    claims: claimDigest(claims),
+    ...(runOutcome(result) !== "valid" && { reasonCode: reasonCodeOf(result, claims) }),
     ...(environment.length === 0 ? {} : { environment: environment.join("; ") }),
     ...(durabilityNotTested !== undefined && { durabilityNotTested }),
     ...(shortfall !== undefined && { shortfall }),
@@ -27,6 +36,17 @@ export function finishedRun(cell: Cell, driver: string, result: RunResult): Camp
     ...(result.overload?.isCause && { overload: true as const }),
     ...(result.interrupted ? { interrupted: true as const } : {}),
   };
+}
+
+function reasonCodeOf(result: RunResult, claims: readonly SettledClaim[]): string {
+  const outcome = runOutcome(result);
+  const codes = claims.flatMap((claim) => {
+    if (outcome === "unknown") return claim.status === "undecided" ? claim.id : [];
+    return outcome === "vacuous" && claim.status === "untested" && isMissing(claim)
+      ? claim.code
+      : [];
+  });
+  return [...new Set(codes)].sort().join(" ") || outcome;
 }
 
 function shortfallOf({ verdict, vacuous, faults }: RunResult): string | undefined {
@@ -57,9 +77,16 @@ export function skippedRun(cell: Cell, driver: string, reason: string): Campaign
 export function failedRun(
   cell: Cell,
   driver: string,
-  { reason, durationMs }: { readonly reason: string; readonly durationMs: number },
+  { error, durationMs }: { readonly error: unknown; readonly durationMs: number },
 ): CampaignRun {
-  return { ...emptyRun(cell, driver), durationMs, sentence: reason, environment: reason };
+  const [reason, reasonCode] = [messageOf(error), codeOf(error)];
+  return {
+    ...emptyRun(cell, driver),
+    durationMs,
+    sentence: reason,
+    environment: reason,
+    reasonCode,
+  };
 }
 
 function emptyRun(cell: Cell, driver: string): CampaignRun {

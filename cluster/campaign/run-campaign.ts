@@ -8,6 +8,7 @@ import {
   skipReasons,
 } from "../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
+import { withoutRepeatedWords } from "../../reports/campaign/files/claim-digest.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { runMany, stopReason } from "../run/execute/run-many.ts";
@@ -144,10 +145,11 @@ async function runJobs(
   const cells = cellsLeft(request, record.earlierCampaigns);
   const left = cells.values();
   let keptCount = 0;
+  const compact = withoutRepeatedWords();
   const keep = async ({ run, error }: JobResult): Promise<void> => {
     if (error !== undefined) runErrors.push(error);
     keptCount++;
-    await record.add(run);
+    await record.add(compact(run));
     request.onRun?.(run);
   };
   const reruns: (() => Promise<void>)[] = [];

@@ -29,7 +29,7 @@ async function executed(verdicts: Readonly<Record<number, CampaignRun["verdict"]
     seen.push(`${cell.bug?.toLowerCase()} ${cell.name} ${cell.seed}`);
     const verdict = verdicts[seen.length] ?? "valid";
     if (verdict === "skipped") return skippedRun(cell, "sim", "no such bug");
-    return { ...failedRun(cell, "sim", { reason: "", durationMs: 1 }), verdict };
+    return { ...failedRun(cell, "sim", { error: "", durationMs: 1 }), verdict };
   });
   return { seen, runs: result?.runs.map(({ verdict }) => verdict) };
 }

@@ -117,9 +117,8 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
       return { run: skippedRun(cell, driver.name, skipReasons.interrupted) };
     }
     onError(error);
-    const reason = messageOf(error);
     const durationMs = Math.round(performance.now() - startMs);
-    return { run: failedRun(cell, driver.name, { reason, durationMs }), error };
+    return { run: failedRun(cell, driver.name, { error, durationMs }), error };
   }
 }
 

@@ -1,12 +1,12 @@
 import { join } from "node:path";
 import type { Op } from "porcupine-ts";
 import t, { type Test } from "tap";
+import { runOutcome } from "../../reports/outcome.ts";
 import { newLine } from "../../workloads/clients/recorder.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { ClusterError } from "../interfaces/errors.ts";
 import { openJournalFile } from "../run/lifecycle/journal-file.ts";
 import { executeSingleRun, prepareSingleRun } from "./single-run.ts";
-import { runExitCode } from "./terminal/exit-code.ts";
 
 /** A run whose disk fills up after one read with this outcome. */
 async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
@@ -41,7 +41,7 @@ async function runUntilFull(t: Test, type: Op["type"], outcome: object) {
 t.test("a violation that was recorded before the disk filled up exits with 1", async (t) => {
   const result = await runUntilFull(t, "ok", { value: { value: "ghost", version: 1 } });
   t.match(result, { verdict: "invalid", environment: [/ENOSPC/] });
-  t.equal(runExitCode(result), 1);
+  t.equal(runOutcome(result), "invalid");
 });
 
 t.test("without a violation, the full disk is the result", async (t) => {

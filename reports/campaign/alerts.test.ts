@@ -24,25 +24,6 @@ const texts = (result: CampaignResult, ...earlier: CampaignResult[]): string[] =
     earlier.map((one) => summaryOf(one, "../")),
   ).map(({ text }) => text);
 
-t.test("a note names a system that lost power in none of its runs", async (t) => {
-  const tested = { ...(runs[0] as CampaignRun), subject: "store" };
-  const untested = { ...tested, durabilityNotTested: "no power loss" };
-
-  t.same(texts(summary(1, { runs: [untested, untested] })), [
-    "Durability was not tested for store: no power loss.",
-  ]);
-  t.same(texts(summary(1, { runs: [untested, tested] })), []);
-});
-
-t.test("a note names the faults that a shortened run left out", async (t) => {
-  const whole = runs[0] as Required<CampaignRun>;
-  const digest = { ...whole.digest, faults: {}, faultsNotTested: ["kill", "kill", "pause"] };
-
-  t.match(texts(summary(1, { runs: [{ ...whole, stoppedEarly: true, digest }, whole] })), [
-    /^1 run of kv on raft-kv .* left out kill, pause\. No other run of this cell tested pause\.$/,
-  ]);
-});
-
 t.test("a missed canary makes a campaign vacuous, unless it found an anomaly", async (t) => {
   const found = { ...(runs[0] as (typeof runs)[0]), verdict: "invalid" as const };
   const missed = { name: "M28", runs };

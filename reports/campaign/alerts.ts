@@ -2,18 +2,15 @@ import { plural } from "../wording/describe.ts";
 import { type CampaignResult, campaignVerdict, type Evidence, isCaught } from "./campaign.ts";
 import type { CampaignSummary } from "./campaign-summary.ts";
 import { canaryInWords } from "./canary-in-words.ts";
+import { claimGaps } from "./claims-in-words.ts";
 import {
   budgetInWords,
-  durabilityInWords,
   incompleteInWords,
   rerunsInWords,
-  shortenedInWords,
-  shortfallsInWords,
   undecidedInWords,
   vacuousInWords,
 } from "./evidence-gaps.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
-import { untestedInWords } from "./untested-assertions.ts";
 import { untestedVariantsInWords } from "./variants.ts";
 
 /** A notice about what a campaign's result does not cover. */
@@ -54,11 +51,8 @@ export function gapsOf(result: Current, earlier: Earlier): Gap[] {
     }),
     ...titled(false, {
       "Inconclusive checks": undecidedInWords(result),
-      "Partly tested": shortfallsInWords(result),
       "Repeated runs": rerunsInWords(result),
-      "Shortened runs": shortenedInWords(result),
-      Durability: durabilityInWords(result),
-      Assertions: untestedInWords(result),
+      ...claimGaps(result),
       Variants: untestedVariantsInWords(result),
     }),
   ];

@@ -17,6 +17,7 @@ import {
   countOutcomes,
   type OutcomeCounts,
 } from "./cells.ts";
+import { heldClaims } from "./claim-tallies.ts";
 import type { RunDigest } from "./files/digest.ts";
 import type { Symptom } from "./findings/name-finding.ts";
 import { type Medians, mediansOf } from "./run-figures.ts";
@@ -38,10 +39,12 @@ export type CampaignSummary = {
     readonly counts: OutcomeCounts;
     /** Absent in files of earlier versions. */
     readonly medians?: Medians;
-    /** The valid runs that were interrupted. Absent if there are none. */
+    /** Only in files of earlier versions: the interrupted runs that they count as valid. */
     readonly shortened?: number;
   }[];
   readonly sightings: readonly Occurrence[];
+  /** By system, the ids of the claims that held. Absent in files of earlier versions. */
+  readonly held?: Readonly<Record<string, readonly string[]>>;
   readonly shrinks?: readonly ShrinkAttempt[];
   /** The tested version as its runs report it, or null if no run does. */
   readonly version: string | null;
@@ -72,13 +75,11 @@ export function summaryOf(result: CampaignResult, base: string): CampaignSummary
     ...(result.canaries?.every(isCaught) === false ? { isBlind: true as const } : {}),
     verdict: campaignVerdict(result),
     counts: countOutcomes(runs),
-    cells: cellsOf(runs).map(({ name, counts, runs: ofCell }) => {
-      const shortened = ofCell.filter(
-        (run) => run.interrupted && outcomeOf(run) === "valid",
-      ).length;
-      return { name, counts, medians: mediansOf(ofCell), ...(shortened > 0 && { shortened }) };
+    cells: cellsOf(runs).map(({ name, counts, runs: own }) => {
+      return { name, counts, medians: mediansOf(own) };
     }),
     sightings: occurrencesOf(runs),
+    held: heldClaims(result),
     ...(result.shrinks && { shrinks: result.shrinks }),
     version: versionOf(runs.find(({ digest }) => digest !== undefined)?.digest),
   };

@@ -1,6 +1,8 @@
 import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import { type RunOutcome, runOutcome, runOutcomes } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
 import type { Tally } from "../wording/rate.ts";
+import type { ClaimDigest } from "./files/claim-digest.ts";
 import type { RunDigest } from "./files/digest.ts";
 
 /** The content of `campaign.json`: every planned run, whether or not it finished. */
@@ -94,9 +96,13 @@ export type CampaignRun = {
   readonly missedLimitBefore?: true;
   /** Set if an overloaded machine explains why the run is vacuous or unknown. */
   readonly overload?: true;
-  /** Present if a real cluster had no effective power loss: why, and how to test durability. */
+  /** Equal for runs that lack a verdict for the same reasons. Absent in files of earlier versions. */
+  readonly reasonCode?: string;
+  /** Absent for a run without a result. */
+  readonly claims?: ClaimDigest;
+  /** Only for `--json`: why a real cluster had no effective power loss. */
   readonly durabilityNotTested?: string;
-  /** What the verdict does not show: faults that never began, or why an invalid run would otherwise be vacuous. */
+  /** Only for `--json`: faults that never began, or why an invalid run would otherwise be vacuous. */
   readonly shortfall?: string;
   /** The live check stopped the run before the end of its schedule. Such a run is never `valid`. */
   readonly stoppedEarly?: true;
@@ -154,23 +160,16 @@ export function isCaught({ runs }: CanaryResult): boolean {
   return runs.some(({ verdict }) => verdict === "invalid");
 }
 
-/** How a run is counted. An anomaly takes precedence over anything else that happened in the run. */
-export type Outcome = Verdict | "environment" | "skipped";
+/** How a run is counted. */
+export type Outcome = RunOutcome | "skipped";
 
 /** Worst first. */
-export const outcomes: readonly Outcome[] = [
-  "invalid",
-  "environment",
-  "unknown",
-  "vacuous",
-  "valid",
-  "skipped",
-];
+export const outcomes: readonly Outcome[] = [...runOutcomes, "skipped"];
 
 export function outcomeOf(run: CampaignRun): Outcome {
   if (run.skipped !== undefined) return "skipped";
-  if (run.verdict === "invalid") return "invalid";
-  return run.environment === undefined ? run.verdict : "environment";
+  const { verdict, interrupted = false, environment = [] } = run;
+  return runOutcome({ verdict, interrupted, environment: [environment].flat() });
 }
 
 export const defaultMaxVacuousPercent = 20;
@@ -226,6 +225,7 @@ export function campaignVerdict(result: Evidence): Verdict {
   const { isTolerated } = vacuousRuns(result);
   const verdicts = runs.map(outcomeOf).flatMap((outcome): Verdict[] => {
     if (outcome === "skipped" || (outcome === "vacuous" && isTolerated)) return [];
+    if (outcome === "interrupted") return ["vacuous"];
     return [outcome === "environment" ? "unknown" : outcome];
   });
   const lacking = [...(merged?.missing ?? []), ...(merged?.unfinished ?? [])];

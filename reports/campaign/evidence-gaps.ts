@@ -1,10 +1,8 @@
-import { groupBy } from "../group-by.ts";
 import { formatCount, plural } from "../wording/describe.ts";
 import {
   type CampaignResult,
   type CampaignRun,
   firstAttemptFolder,
-  outcomeOf,
   skipReasons,
   vacuousRuns,
 } from "./campaign.ts";
@@ -60,32 +58,6 @@ export function vacuousInWords(
   return [{ text: `${count}, within ${limit}: ${some(runs.map(runInWords), 3)}.`, isAlarm: false }];
 }
 
-/** Names the real systems that lost power in none of their runs, one sentence for each reason. */
-export function durabilityInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
-  const finished = runs.filter(
-    ({ skipped, environment }) => (skipped ?? environment) === undefined,
-  );
-  const untested = groupBy(finished, (run) => cellName(run).subject)
-    .filter((own) => own.every(({ durabilityNotTested }) => durabilityNotTested !== undefined))
-    .map(([first]) => first);
-  return groupBy(untested, ({ durabilityNotTested = "" }) => durabilityNotTested).map((same) => {
-    const subjects = same.map((run) => cellName(run).subject).join(", ");
-    return `Durability was not tested for ${subjects}: ${same[0].durabilityNotTested}.`;
-  });
-}
-
-/** Names the faults that shortened runs left out, and those of them that no run of the cell tested. */
-export function shortenedInWords({ runs }: Pick<CampaignResult, "runs">): string[] {
-  return cellsOf(runs).flatMap(({ name, runs: own }) => {
-    const shortened = own.filter(({ stoppedEarly }) => stoppedEarly);
-    const kinds = [...new Set(shortened.flatMap(({ digest }) => digest?.faultsNotTested ?? []))];
-    if (kinds.length === 0) return [];
-    const never = kinds.filter((kind) => !own.some((run) => run.digest?.faults[kind]?.effective));
-    const rest = never.length === 0 ? "" : ` No other run of this cell tested ${never.join(", ")}.`;
-    return `${plural(shortened.length, "run")} of ${cellInWords(name)} stopped at an anomaly and left out ${kinds.join(", ")}.${rest}`;
-  });
-}
-
 /** Identifies a run in JSON: `kv, partitions, raft-kv, seed 3`. People get `runInWords`. */
 export function runTitle(run: CampaignRun): string {
   return `${run.workload}, ${run.schedule}, ${subjectName(cellName(run))}, seed ${run.seed}`;
@@ -116,17 +88,6 @@ export function rerunsInWords({ runs }: Pick<CampaignResult, "runs">): string[] 
 }
 
 type WithBaseline = Pick<CampaignResult, "runs" | "baseline">;
-
-/** Names the cells that pass, although each of their runs fell short of the workload. */
-export function shortfallsInWords({ runs, baseline }: WithBaseline): string[] {
-  const passing = runs.filter((run) => outcomeOf(run) === "valid" || isKnownRun(run, baseline));
-  return cellsOf(passing)
-    .filter((cell) => cell.runs.every(({ shortfall }) => shortfall !== undefined))
-    .map(
-      ({ name, runs: [first] }) =>
-        `No run of ${cellInWords(name)} was a complete test. With seed ${first?.seed}, ${first?.shortfall}.`,
-    );
-}
 
 /** `invalid` outranks `unknown`, so a known finding would hide a check that reached no verdict. */
 export function undecidedInWords({ runs, baseline }: WithBaseline): string[] {

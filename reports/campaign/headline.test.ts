@@ -26,7 +26,8 @@ const stuck = { checker: "recovery", class: "stuck", rule: null } as const;
 const hung = { ...found, digest: { ...digest, symptoms: [...digest.symptoms, stuck] } };
 const checks = [{ checker: "recovery", verdict: "unknown", summary: "stalled" }] as const;
 const undecided = { ...found, digest: { ...digest, checks } };
-const shortfall = "the load ended before kill-2 began";
+const claims = { ids: { required: ["fault/kill"] } };
+const byChance = { ...valid, claims: { ids: { optional: ["fault/pause"] } } };
 const name = "raft-kv with M28, stale read";
 const baseline = { [name]: "ticket 7" };
 const canaries = [{ name: "M1", runs: [valid] }];
@@ -74,9 +75,14 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
     { runs: [valid], canaries: [{ name: "M1", runs: [starved] }] },
   ],
   ["also had an inconclusive check", { runs: [undecided, valid], baseline }],
-  ["1 cell was only partly tested", { runs: [{ ...found, shortfall }], baseline }],
-  ["1 cell was only partly tested", { runs: [{ ...valid, shortfall }] }],
-  ["No action needed", { runs: [{ ...valid, shortfall }, valid] }],
+  ["1 cell was only partly tested", { runs: [{ ...found, claims }], baseline }],
+  ["No action needed", { runs: [{ ...found, claims }, found], baseline }],
+  ["Worth a look: the campaign passed, but no run tested 1 optional claim.", { runs: [byChance] }],
+  [
+    "No action needed",
+    { runs: [byChance, { ...valid, claims: { ids: { held: ["fault/pause"] } } }] },
+  ],
+  ["No action needed", { runs: [{ ...valid, claims: { ids: { excluded: ["fault/pause"] } } }] }],
   ["Not finished: 1 of 99 runs done.", { runs: [valid], planned: sample.planned ?? [] }],
 ];
 

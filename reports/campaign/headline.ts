@@ -10,8 +10,9 @@ import {
 } from "./campaign.ts";
 import { type CampaignSummary, summaryOf } from "./campaign-summary.ts";
 import { cellsOf } from "./cells.ts";
+import { partlyTestedCells, untestedClaims } from "./claims-in-words.ts";
 import { countRuns } from "./count-runs.ts";
-import { shortfallsInWords, undecidedInWords } from "./evidence-gaps.ts";
+import { undecidedInWords } from "./evidence-gaps.ts";
 import { type FindingLists, listFindings } from "./findings/list-findings.ts";
 import { isKnown, isKnownRun } from "./findings/notes.ts";
 import { missedCampaigns } from "./missed-campaigns.ts";
@@ -125,7 +126,7 @@ function changeOf(
     return "the system missed a time limit in a run that was repeated because of overload";
   if (undecidedInWords(result).length > 0)
     return "a run with a known finding also had an inconclusive check";
-  const partial = shortfallsInWords(result).length;
+  const partial = partlyTestedCells(result).length;
   if (partial > 0) return `${plural(partial, "cell was", "cells were")} only partly tested`;
   const [slower] = slowdowns([...earlier, summaryOf(result, "")]);
   if (slower) return `${slower.subject} became slower`;
@@ -133,5 +134,8 @@ function changeOf(
   if (worse) return `${worse.next} performs worse than ${worse.old}`;
   const starts = earlier.map(({ startedAt }) => startedAt);
   const missing = missedCampaigns(starts, result.startedAt).length;
-  return missing > 0 ? `${plural(missing, "scheduled campaign")} did not run` : undefined;
+  if (missing > 0) return `${plural(missing, "scheduled campaign")} did not run`;
+  // This can last for many nights, so it must not hide a change.
+  const untested = untestedClaims(result).length;
+  return untested > 0 ? `no run tested ${plural(untested, "optional claim")}` : undefined;
 }

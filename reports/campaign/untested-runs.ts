@@ -21,12 +21,13 @@ type ReasonOf = (run: CampaignRun, outcome: Outcome) => string | false | undefin
 const reasons: Readonly<Record<string, ReasonOf>> = {
   "Overloaded machine": (run) => !!run.overload && (run.environment ?? run.sentence),
   "Environment failure": (run) => run.environment,
+  Interrupted: (run, outcome) => outcome === "interrupted" && run.sentence,
   Unknown: (run, outcome) => outcome === "unknown" && run.sentence,
   Vacuous: (run, outcome) => outcome === "vacuous" && run.sentence,
   Skipped: (run) => run.skipped,
 };
 
-/** One list for each title, with the most frequent reason first. Reasons that differ only in their numbers are one reason. */
+/** One list for each title, with the most frequent reason first. */
 export function untestedRuns({ runs, stopped }: CampaignResult): UntestedRuns[][] {
   // These two reasons have their own entries in `gapsOf`.
   const general = [skipReasons.budget, stopped];
@@ -37,11 +38,19 @@ export function untestedRuns({ runs, stopped }: CampaignResult): UntestedRuns[][
       return reason ? { title, reason, example } : [];
     });
     for (const { example } of own) left.delete(example);
-    return groupBy(own, ({ reason }) => reason.replaceAll(/\w*\d[\w.,]*/g, "0"))
+    return groupBy(
+      own,
+      ({ example, reason }) => example.skipped ?? example.reasonCode ?? olderCode(reason),
+    )
       .map((same) => {
         const withReport = same.find(({ example }) => example.runDir !== null);
         return { ...(withReport ?? same[0]), count: same.length };
       })
       .sort((a, b) => b.count - a.count);
   });
+}
+
+/** Earlier versions stored no code. Their reasons are the same if they differ only in numbers. */
+function olderCode(reason: string): string {
+  return reason.replaceAll(/\w*\d[\w.,]*/g, "0");
 }

@@ -5,9 +5,11 @@ import {
   type CampaignRun,
   type Outcome,
   outcomeOf,
+  outcomes,
 } from "../campaign/campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign/campaign-summary.ts";
 import { anomalyClassOf, runInWords } from "../campaign/cells.ts";
+import { claimColumns, claimRows, claimsInWords } from "../campaign/claims-in-words.ts";
 import { countsInWords } from "../campaign/count-runs.ts";
 import type { CampaignFinding } from "../campaign/findings/campaign-findings.ts";
 import { isSeen } from "../campaign/findings/findings-over.ts";
@@ -19,7 +21,8 @@ import { eventsInWords } from "../campaign/unreached-events.ts";
 import { type VariantValue, variantsOfFinding, variantValues } from "../campaign/variants.ts";
 import { classNamed } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
-import { verdictMarks } from "../wording/verdict-mark.ts";
+import { plural } from "../wording/describe.ts";
+import { outcomeMarks } from "../wording/verdict-mark.ts";
 import {
   type Block,
   compose,
@@ -33,8 +36,8 @@ import {
   text,
 } from "./markdown.ts";
 
-const worstFirst = ["invalid", "environment", "unknown", "vacuous", "skipped"] as const;
-const marks = { ...verdictMarks, environment: "!", skipped: "–" } satisfies Record<Outcome, string>;
+const claimsMax = 30;
+const listed = outcomes.filter((outcome) => outcome !== "valid");
 
 /**
  * A campaign's `report.md`, within `bytesMax` bytes: the headline, the findings, what was not tested, and every run that was
@@ -51,6 +54,7 @@ export function formatCampaignMarkdown(
   const absent = lists.absent.filter(({ goneSince }) =>
     [null, campaign.startedAt].includes(goneSince),
   );
+  const nights = [...earlier, summaryOf(campaign, "")];
   const values = variantValues(campaign);
   const describe = (finding: CampaignFinding): string => findingInWords(finding, values);
   const counts = `${countsInWords(campaign) || "no runs"}, in ${formatDuration(durationMs)}`;
@@ -64,12 +68,13 @@ export function formatCampaignMarkdown(
     ...section(listTitles.absent, absent.map(describe)),
     ...section("Notes", [
       ...alertsOf(campaign, earlier).map((alert) => alert.text),
-      ...slowdownsInWords(slowdowns([...earlier, summaryOf(campaign, "")])),
+      ...slowdownsInWords(slowdowns(nights)),
       ...buildsInWords(campaign),
       ...eventsInWords(campaign),
     ]),
   ];
-  return compose([head, ...sections, ...worstFirst.flatMap((outcome) => group(outcome, runs))], {
+  const groups = listed.flatMap((outcome) => group(outcome, runs));
+  return compose([head, ...sections, ...claims(campaign, nights), ...groups], {
     bytesMax,
     leftOut: "This report is truncated. See index.html for the rest.",
   });
@@ -77,6 +82,18 @@ export function formatCampaignMarkdown(
 
 function section(title: string, items: readonly string[]): Block[][] {
   return items.length === 0 ? [] : [[heading(2, text(title)), list(items.map(prose))]];
+}
+
+/** The claims that most runs tested come last, so a long table loses those. */
+function claims(campaign: CampaignResult, nights: readonly CampaignSummary[]): Block[][] {
+  const tally = claimsInWords(campaign);
+  if (tally === null) return [];
+  const rows = claimRows(campaign, nights);
+  const cells = [claimColumns, ...rows.slice(0, claimsMax)].map((row) =>
+    row.map((cell) => prose(short(cell, 200))),
+  );
+  const more = paragraph(text(`index.html has ${plural(rows.length - claimsMax, "more claim")}.`));
+  return [[heading(2, text(tally)), table(cells), ...(rows.length > claimsMax ? [more] : [])]];
 }
 
 function findingInWords(finding: CampaignFinding, values: readonly VariantValue[]): string {
@@ -109,7 +126,7 @@ function group(outcome: Outcome, runs: readonly CampaignRun[]): Block[][] {
         digest?.repeat ? shellInCell(digest.repeat) : text("–"),
       ];
     });
-    const title = at === 0 ? [heading(2, text(`${marks[outcome]} ${outcome}`))] : [];
+    const title = at === 0 ? [heading(2, text(`${outcomeMarks[outcome]} ${outcome}`))] : [];
     parts.push([...title, table([head, ...rows])]);
   }
   return parts;

@@ -6,6 +6,7 @@ const statuses = {
   invalid: "failed",
   unknown: "other",
   vacuous: "other",
+  interrupted: "other",
   environment: "other",
   skipped: "skipped",
 } as const satisfies Record<Outcome, string>;

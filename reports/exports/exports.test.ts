@@ -3,7 +3,9 @@ import { validateStrict } from "ctrf";
 import { execa } from "execa";
 import t from "tap";
 import type { CampaignResult, CampaignRun } from "../campaign/campaign.ts";
+import { claimDigest } from "../campaign/files/claim-digest.ts";
 import { digestOf, type RunDigest } from "../campaign/files/digest.ts";
+import type { SettledClaim } from "../claims/claim.ts";
 import { hostileRun, hostileText } from "../testing/hostile-run.ts";
 import { syntheticCampaign } from "../testing/synthetic-campaign.ts";
 import { syntheticRun } from "../testing/synthetic-run.ts";
@@ -211,6 +213,65 @@ t.test("a single run is a suite of one case", async (t) => {
   t.match(formatJUnit(suiteOfRun(failed)), '<error message="n2 stayed cut" type="environment">');
   const both = { ...failed, verdict: "invalid" as const };
   t.match(formatJUnit(suiteOfRun(both)), 'failures="1"', "an anomaly is never hidden");
+});
+
+t.test("every export of a run lists its untested claims", async (t) => {
+  const files = syntheticRun({ verdict: "valid", operations: 200 });
+  const lacking = { status: "untested", code: "none", reason: "no <b> had an effect" } as const;
+  const claims: SettledClaim[] = [
+    {
+      id: "load",
+      text: "load",
+      need: "required",
+      source: "",
+      status: "held",
+      witnesses: 9,
+      evidence: "9 writes",
+    },
+    { id: "fault/kill", text: "kills", need: "required", source: "", ...lacking },
+    {
+      id: "fault/pause",
+      text: "pauses",
+      need: "optional",
+      source: "",
+      ...lacking,
+      reason: "not chosen",
+    },
+    {
+      id: "read-back/durability",
+      text: "durability",
+      need: "excluded",
+      source: "`survives`",
+      ...lacking,
+    },
+  ];
+  const result = { ...files.result, verdict: "vacuous" as const, claims, vacuous: ["stale text"] };
+  const properties = {
+    "untested fault/kill": "required: no <b> had an effect",
+    "untested fault/pause": "optional: not chosen",
+    "untested read-back/durability": "excluded: `survives`",
+  };
+
+  const ofCampaign = suiteOfCampaign(campaign([{ ...run, claims: claimDigest(claims) }]));
+  for (const suite of [suiteOfRun(result), ofCampaign]) {
+    const [{ extra }] = JSON.parse(formatCtrf(suite)).results.tests;
+    t.same(
+      Object.entries(extra).filter(([name]) => name.startsWith("untested")),
+      Object.entries(properties),
+    );
+    t.match(formatJUnit(suite), 'name="untested fault/kill" value="required: no &lt;b&gt; had');
+  }
+  const markdown = formatRunMarkdown(result, viewModel({ ...files, result }));
+  t.match(
+    markdown,
+    `## Claims: 1 of 2 required claims held
+
+- ✓ **load:** 9 writes
+- ○ **faults:** no \\<b> had an effect
+`,
+  );
+  t.match(markdown, "**Excluded:** durability (`survives`)");
+  t.notMatch(markdown, "stale text");
 });
 
 t.test("annotations are limited to ten per kind, and values cannot inject commands", async (t) => {

@@ -15,7 +15,7 @@ const messageMax = 1000;
 export function annotations({ cases }: Suite): string[] {
   const errors = cases.filter(({ outcome, isKnown }) => outcome === "invalid" && !isKnown);
   const warnings = cases.filter(
-    ({ outcome, isKnown }) => isKnown || ["unknown", "vacuous", "environment"].includes(outcome),
+    ({ outcome, isKnown }) => isKnown || !["invalid", "valid", "skipped"].includes(outcome),
   );
   return [...commands("error", errors), ...commands("warning", warnings)];
 }

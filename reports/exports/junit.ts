@@ -4,8 +4,8 @@ import type { Case, Suite } from "./suite.ts";
 
 /**
  * JUnit XML for CI, with one testcase per run. `invalid` is a failure whose type is the anomaly class. Known findings are
- * skipped, as other tools do for expected failures, and so are tolerated vacuous runs. Otherwise, `unknown`, `vacuous` and
- * environment failures are errors. A suite in which nothing ran has one error, so that it is never green.
+ * skipped, as other tools do for expected failures, and so are tolerated vacuous runs. Otherwise, every other
+ * run that is not `valid` is an error. A suite in which nothing ran has one error, so that it is never green.
  */
 export function formatJUnit({ name, startedAt, durationMs, cases }: Suite): string {
   const count = (outcome: Case["outcome"]) => cases.filter((one) => one.outcome === outcome).length;

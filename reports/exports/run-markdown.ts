@@ -1,4 +1,5 @@
 import type { PhrasingContent } from "mdast";
+import { claimMarks, type WordedClaims } from "../claims/word-claims.ts";
 import type { Focus } from "../explanation/anomaly-view.ts";
 import type { Evidence } from "../explanation/missing-evidence.ts";
 import { type LastWords, lastWords } from "../explanation/nodes/last-output.ts";
@@ -36,6 +37,7 @@ import {
 /** Below GitHub's limit of 65,536 characters per comment, with room for a line around the report. */
 const bytesMax = 60_000;
 const faultsMax = 40;
+const claimsMax = 30;
 const reasonsMax = 10;
 const anomaliesMax = 5;
 const gapsMax = 10;
@@ -43,7 +45,7 @@ const gapsMax = 10;
 /** The parts of a run's report, in page order. Each part is a list of sections. */
 type RunBlocks = {
   readonly verdict: readonly Block[];
-  /** Why the run is inconclusive, and which evidence is missing. */
+  /** What went wrong around the run, which evidence is missing, and the claims. */
   readonly limits: readonly Block[];
   readonly repeat: readonly Block[];
   readonly anomalies: readonly (readonly Block[])[];
@@ -63,7 +65,7 @@ export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
 
 export function runBlocks(
   result: RunResult,
-  { focuses, evidence, bands, phases, diagnosis }: ViewModel,
+  { focuses, evidence, bands, phases, diagnosis, claims }: ViewModel,
 ): RunBlocks {
   const groups = alike(focuses);
   const left = groups.slice(anomaliesMax).flat().length;
@@ -71,7 +73,7 @@ export function runBlocks(
   const context = { bands, headline: result.sentence };
   return {
     verdict: verdict(result),
-    limits: [...reasons(result), ...gaps(evidence)],
+    limits: [...troubles(result), ...gaps(evidence), ...claimList(claims)],
     repeat: [
       heading(2, text("Reproduce")),
       ...reproduceCommands(result.repeat, diagnosis).flatMap(({ hint, command }) =>
@@ -136,9 +138,24 @@ function verdict(result: RunResult): Block[] {
   ];
 }
 
-function reasons({ vacuous, environment: troubles }: RunResult): Block[] {
-  const all = [...vacuous, ...troubles].slice(0, reasonsMax);
-  return all.length === 0 ? [] : [list(all.map((reason) => [text(short(reason))]))];
+function claimList({ lines, tally, excluded }: WordedClaims): Block[] {
+  // The claims that held come first, so a long list loses those.
+  const items = lines.slice(-claimsMax).map(({ status, label, text: line }) => {
+    return [
+      text(`${claimMarks[status]} `),
+      strong(`${short(label)}:`),
+      ...prose(` ${short(line)}`),
+    ];
+  });
+  return [
+    heading(2, text(`Claims: ${tally}`)),
+    list(items),
+    ...(excluded === null ? [] : [paragraph(strong("Excluded:"), ...prose(` ${short(excluded)}`))]),
+  ];
+}
+
+function troubles({ environment: all }: RunResult): Block[] {
+  return all.length === 0 ? [] : [list(all.slice(0, reasonsMax).map((one) => [text(short(one))]))];
 }
 
 /** Shown directly below the verdict, so that readers know how incomplete the evidence is. */

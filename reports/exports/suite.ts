@@ -9,9 +9,12 @@ import {
   subjectName,
 } from "../campaign/cells.ts";
 import { incompleteInWords } from "../campaign/evidence-gaps.ts";
+import { type ClaimDigest, claimDigest } from "../campaign/files/claim-digest.ts";
 import { isKnownRun } from "../campaign/findings/notes.ts";
+import { claimsOf } from "../claims/claims-of.ts";
 import type { AnomalyClass } from "../explanation/anomaly-classes.ts";
 import { worstClass } from "../explanation/classify.ts";
+import { runOutcome } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
 import { withVariantName } from "../wording/variant.ts";
 
@@ -54,9 +57,7 @@ export function suiteOfRun(
   anomaly: AnomalyClass | null = worstClass(result.checks),
 ): Suite {
   const { workload, subject, driver, seed, bug, startedAt, durationMs, provenance } = result;
-  const environment = result.environment[0];
-  const outcome =
-    environment !== undefined && result.verdict !== "invalid" ? "environment" : result.verdict;
+  const outcome = runOutcome(result);
   const skipped = result.skippedFaults;
   const planted = bug === null ? "" : ` with ${bug}`;
   return {
@@ -69,18 +70,30 @@ export function suiteOfRun(
         name: `${withVariantName(subject, result.variant)}${planted} on ${driver}, seed ${seed}`,
         outcome,
         anomaly,
-        message: outcome === "environment" ? `${environment}` : result.sentence,
+        message: outcome === "environment" ? `${result.environment[0]}` : result.sentence,
         durationMs,
         properties: {
           seed: String(seed),
           repeat: result.repeat,
           ...(skipped.length > 0 && { "skipped faults": skipped.join(", ") }),
+          ...untestedProperties(claimDigest(claimsOf(result))),
           ...provenance,
         },
         report: "report.html",
       },
     ],
   };
+}
+
+/** `untested fault/kill` is `required: REASON`. Most runs of a campaign store no reasons. */
+function untestedProperties({ ids, words }: ClaimDigest = { ids: {} }): Record<string, string> {
+  const entries = (["required", "optional", "excluded"] as const).flatMap((need) =>
+    (ids[need] ?? []).map((id) => {
+      const reason = words?.[id]?.reason;
+      return [`untested ${id}`, reason === undefined ? need : `${need}: ${reason}`];
+    }),
+  );
+  return Object.fromEntries(entries);
 }
 
 /** A campaign's suite: its canaries, then its runs in order. Cases name their subject unless it is one correct build. */
@@ -143,7 +156,12 @@ function caseOf(campaign: string, run: CampaignRun, isMixed: boolean): Case {
     anomaly: anomalyClassOf(run),
     message: (outcome in messages ? messages[outcome as "skipped"] : undefined) ?? run.sentence,
     durationMs: run.durationMs,
-    properties: { seed: String(run.seed), runDir: run.runDir ?? "", ...repeat },
+    properties: {
+      seed: String(run.seed),
+      runDir: run.runDir ?? "",
+      ...repeat,
+      ...untestedProperties(run.claims),
+    },
     report: run.runDir === null ? null : `${run.runDir}/report.html`,
   };
 }

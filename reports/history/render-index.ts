@@ -1,4 +1,4 @@
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
+import { mergeVerdicts, type Verdict, verdictsWorstFirst } from "porcupine-ts";
 import { bundlePage } from "../html/bundle-page.ts";
 import { pageFrame } from "../html/page-frame.ts";
 import { verdictHeader } from "../html/report-page.ts";
@@ -14,7 +14,8 @@ export type IndexEntry = {
   readonly link: string | null;
 };
 
-const worstFirst = ["invalid", null, "unknown", "vacuous", "valid"] as const;
+/** Unreadable histories follow the invalid ones. */
+const worstFirst = verdictsWorstFirst.flatMap((one) => (one === "invalid" ? [one, null] : one));
 
 /** The page that lists several checked histories, worst first, and links to their reports. */
 export async function renderIndex(entries: readonly IndexEntry[]): Promise<string> {

@@ -9,10 +9,11 @@ import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-se
 import { LinearizationSection } from "./orders/linearization.tsx";
 import { Plots } from "./plots/plots.tsx";
 import { Assertions } from "./sections/assertions.tsx";
+import { Claims } from "./sections/claims.tsx";
 import { Logs } from "./sections/logs.tsx";
 import { DiagnosisResults, NextSteps, Repeat } from "./sections/next-steps.tsx";
 import { Phases } from "./sections/phases.tsx";
-import { Checks, Environment, Exercised, Faults, NothingClaimed } from "./sections/sections.tsx";
+import { Checks, Environment, Exercised, Faults } from "./sections/sections.tsx";
 import { observable, useObserved } from "./shared/observable.ts";
 import type { PageData } from "./shared/page-data.ts";
 import { createTimeline } from "./timeline/model/timeline-model.ts";
@@ -80,9 +81,9 @@ export function App({ data }: { data: PageData }): VNode {
   }
   return (
     <main>
-      <NothingClaimed result={result} />
       {anomaly}
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
+      <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}
       <Services result={result} />
       <Exercised result={result} />

@@ -1,6 +1,8 @@
 import type { Page } from "playwright-core";
 import type { Verdict } from "porcupine-ts";
 import t from "tap";
+import { claimsOf } from "../claims/claims-of.ts";
+import { wordClaims } from "../claims/word-claims.ts";
 import type { RunFiles } from "../run-files.ts";
 import {
   launchBrowser,
@@ -30,13 +32,15 @@ for (const verdict of ["valid", "invalid", "unknown", "vacuous"] as const satisf
     const { page, troubles } = await open(syntheticRun({ verdict, operations: 200 }));
 
     t.equal((await page.textContent(".badge"))?.trim().endsWith(verdict), true);
-    t.equal(
-      await page.locator("#nothing").count(),
-      ["unknown", "vacuous"].includes(verdict) ? 1 : 0,
+    const { lines } = wordClaims(claimsOf(syntheticRun({ verdict, operations: 200 }).result));
+    t.same(
+      await page.locator("#claims li p").allTextContents(),
+      lines.map(({ text }) => text.replaceAll("`", "")),
     );
     t.equal(await page.locator("#anomaly").count(), verdict === "invalid" ? 1 : 0);
     t.equal(await page.locator("#plots figure").count(), 6);
     const sections = await page.$$eval("main > section", (all) => all.map(({ id }) => id));
+    t.equal(sections.indexOf("claims"), verdict === "invalid" ? 1 : 0);
     const always = [
       "timeline",
       "faults",

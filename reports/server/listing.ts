@@ -11,6 +11,7 @@ import { readStatusFile } from "../campaign/files/read-status-file.ts";
 import { type CampaignStatus, statusFile } from "../campaign/files/status-file.ts";
 import type { ListedCampaign, ListedRun, Listing } from "../campaign/page-data.ts";
 import { worstClass } from "../explanation/classify.ts";
+import { runOutcome } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
 import { isName, storeHref } from "./store-path.ts";
 
@@ -136,12 +137,11 @@ function listCampaign(
 }
 
 function listRun(names: readonly string[], result: RunResult): ListedRun {
-  const { verdict, environment, sentence, workload, subject, bug, driver, seed } = result;
-  const isFailed = verdict !== "invalid" && environment.length > 0;
+  const { sentence, workload, subject, bug, driver, seed } = result;
   return {
     path: names.join("/"),
     href: storeHref(...names, "report.html"),
-    outcome: isFailed ? "environment" : verdict,
+    outcome: runOutcome(result),
     anomaly: worstClass(result.checks) ?? symptomsOf(result)[0]?.class ?? null,
     sentence,
     workload,

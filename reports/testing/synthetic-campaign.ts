@@ -1,4 +1,5 @@
-import type { CampaignResult, CampaignRun, Outcome } from "../campaign/campaign.ts";
+import type { Verdict } from "porcupine-ts";
+import type { CampaignResult, CampaignRun } from "../campaign/campaign.ts";
 import type { RunDigest } from "../campaign/files/digest.ts";
 import type { Symptom } from "../campaign/findings/name-finding.ts";
 
@@ -46,7 +47,7 @@ export function syntheticCampaign(options: {
   return { whitewater: 1, name, startedAt, durationMs: 60_000, planned, runs };
 }
 
-function outcomeFor(of: { seed: number; workload: string; bug: string | null }): Outcome {
+function outcomeFor(of: { seed: number; workload: string; bug: string | null }): Verdict {
   if (of.bug !== null) return of.seed % 3 === 1 ? "invalid" : "valid";
   if (of.workload !== "lock") return "valid";
   return of.seed === 2 ? "unknown" : of.seed === 3 ? "vacuous" : "valid";
@@ -54,7 +55,7 @@ function outcomeFor(of: { seed: number; workload: string; bug: string | null }):
 
 function runOf(
   cell: Pick<CampaignRun, "seed" | "workload" | "schedule"> & { bug: string | null },
-  outcome: Outcome,
+  outcome: Verdict,
   text: string | undefined,
 ): CampaignRun {
   const isInvalid = outcome === "invalid";
@@ -64,7 +65,7 @@ function runOf(
     subject: text ?? "raft-kv",
     driver: "sim",
     startedAt: "2026-11-22T01:00:00.000Z",
-    verdict: outcome === "environment" || outcome === "skipped" ? "unknown" : outcome,
+    verdict: outcome,
     sentence: text ?? (isInvalid ? "client 7 read a stale value." : "All is well."),
     runDir: `runs/${cell.workload}-${cell.schedule}-${cell.bug}-${cell.seed}`,
     durationMs: 1000 * cell.seed,

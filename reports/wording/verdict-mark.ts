@@ -1,4 +1,5 @@
 import type { Verdict } from "porcupine-ts";
+import type { Outcome } from "../campaign/campaign.ts";
 
 /** A symbol for each verdict, so that none is identified by colour alone. */
 export const verdictMarks: Readonly<Record<Verdict, string>> = {
@@ -6,4 +7,12 @@ export const verdictMarks: Readonly<Record<Verdict, string>> = {
   invalid: "✕",
   unknown: "?",
   vacuous: "○",
+};
+
+export const outcomeMarks: Readonly<Record<Outcome, string>> = {
+  ...verdictMarks,
+  interrupted: "■",
+  environment: "!",
+  // A dash before a count would read as a minus sign.
+  skipped: "⊘",
 };

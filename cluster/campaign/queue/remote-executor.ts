@@ -121,7 +121,7 @@ async function takeResult(
   if (job.failedReason) {
     const error = queueError(whyFailed(job.failedReason));
     onError(error);
-    const run = failedRun(cell, driver, { reason: error.message, durationMs: 0 });
+    const run = failedRun(cell, driver, { error, durationMs: 0 });
     return { run, error };
   }
   const key = job.returnvalue;

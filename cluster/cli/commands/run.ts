@@ -2,6 +2,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Command } from "commander";
 import { suiteOfRun } from "../../../reports/exports/suite.ts";
+import { runOutcome } from "../../../reports/outcome.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -11,7 +12,7 @@ import { reviewOnTerminal, trustFlag } from "../review-run.ts";
 import { executeSingleRun, prepareSingleRun, type RunFlags, removalOf } from "../single-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { formatError } from "../terminal/errors.ts";
-import { exitCodes, runExitCode } from "../terminal/exit-code.ts";
+import { exitCodes } from "../terminal/exit-code.ts";
 import { writeGitHubAnnotations } from "../terminal/github.ts";
 import { variantFlag } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
@@ -106,7 +107,7 @@ export async function runCommand(
     const { result, outcome } = await executeSingleRun(request, flags, (nodes) =>
       printKept(output, request.run, nodes),
     );
-    const exitCode = runExitCode(result);
+    const exitCode = exitCodes[runOutcome(result)];
     for (const problem of result.environment) output.warn(`error: environment failure: ${problem}`);
     await announceRun(output, request.runDir, result, verdictRow(result.verdict, exitCode));
     output.json(outcome);

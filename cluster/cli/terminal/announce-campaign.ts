@@ -12,6 +12,8 @@ import {
 import type { CampaignSummary } from "../../../reports/campaign/campaign-summary.ts";
 import { canaryInWords } from "../../../reports/campaign/canary-in-words.ts";
 import { cellName, findingsIn, runInWords } from "../../../reports/campaign/cells.ts";
+import { tallyClaims } from "../../../reports/campaign/claim-tallies.ts";
+import { claimsInWords } from "../../../reports/campaign/claims-in-words.ts";
 import { countRuns, countsInWords } from "../../../reports/campaign/count-runs.ts";
 import { runTitle } from "../../../reports/campaign/evidence-gaps.ts";
 import {
@@ -28,10 +30,10 @@ import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnownRun } from "../../../reports/campaign/findings/notes.ts";
 import { campaignHeadline, campaignOutcome } from "../../../reports/campaign/headline.ts";
 import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
-import { untestedAssertions } from "../../../reports/campaign/untested-assertions.ts";
 import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
 import { type Suite, suiteOfCampaign } from "../../../reports/exports/suite.ts";
+import { groupBy } from "../../../reports/group-by.ts";
 import { campaignPlace } from "../../../reports/store/campaign-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
@@ -85,6 +87,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     ...news.map(({ text, isAlarm }) => ({ label: isAlarm ? "WARNING" : "Note", text })),
     verdictRow(verdict, code),
     { label: "Runs", text: `${counts}, in ${formatDuration(durationMs)}` },
+    ...[claimsInWords(result) ?? []].flat().map((text) => ({ label: "Claims", text })),
     ...(canaries ?? []).map((canary) => ({ label: "Canary", text: canaryInWords(canary, "") })),
     ...(seeds === undefined ? [] : [verbatimRow("Seeds", seeds)]),
     ...(index === null ? [] : [verbatimRow("Report", visiblePath(index))]),
@@ -97,15 +100,14 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
   const findings = findingsJson(ended, suite, written);
   const summary = { verdict, counts: countRuns(result), findings, builds: compareBuilds(result) };
   const details = { vacuous: vacuousJson(result), seeds, shard, merged, stopped, nothingRan };
-  const systems = untestedAssertions(result);
-  const assertions = systems.length === 0 ? undefined : systems;
   const simulated = eventsBySystem(result);
   const coverage = simulated.length === 0 ? undefined : simulated;
   output.json({
     headline: headline.text,
     ...summary,
     ...details,
-    assertions,
+    claims: tallyClaims(result),
+    assertions: assertionsJson(result),
     coverage,
     index,
     junit,
@@ -223,4 +225,21 @@ function vacuousJson(result: CampaignResult): object {
     return { run: runTitle(run), sentence: run.sentence, repeat: run.digest?.repeat ?? null };
   });
   return { maxPercent, isTolerated, cells: cells.map(cellName), runs: listed };
+}
+
+/** For each system that reported assertions: those that had to be true or reached at least once, and were in no run. */
+function assertionsJson({ runs }: CampaignResult): object[] | undefined {
+  const reported = runs.flatMap((run) =>
+    run.digest?.assertions ? { subject: cellName(run).subject, ...run.digest.assertions } : [],
+  );
+  if (reported.length === 0) return undefined;
+  return groupBy(reported, ({ subject }) => subject).map((own) => {
+    const tested = new Set(own.flatMap((run) => run.tested));
+    const open = own.flatMap((run) => run.untested).filter(({ id }) => !tested.has(id));
+    const untested = groupBy(open, ({ id }) => id)
+      .map(([{ kind, message, location }]) => ({ kind, message, location }))
+      .sort((a, b) => a.message.localeCompare(b.message, "en"));
+    const total = tested.size + untested.length;
+    return { subject: own[0].subject, runs: own.length, total, untested };
+  });
 }

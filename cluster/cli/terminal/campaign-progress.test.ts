@@ -41,7 +41,7 @@ t.test("a pipe gets one line for each run, and one for all runs beyond the budge
   const { seen, onRun, onProgress } = watch(false);
   onProgress("booting");
   for (const cell of campaign.runs.slice(0, 1)) {
-    onRun(failedRun(cell, "sim", { reason: "no disk\ndetails", durationMs: 1 }));
+    onRun(failedRun(cell, "sim", { error: "no disk\ndetails", durationMs: 1 }));
   }
   // A parallel run can finish after the others were skipped.
   for (const run of runs.slice(1).reverse()) onRun(run);

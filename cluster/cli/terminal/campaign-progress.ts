@@ -86,7 +86,7 @@ export function campaignProgress(
 
 /** `✗ [2/12] kv  system=raft-kv  schedule=own  seed=1  bug=M28  stale read on k1`. */
 export function runLine(run: CampaignRun, place = "", width = 0): string {
-  const mark = { ...marks, environment: "!", skipped: "–" }[outcomeOf(run)];
+  const mark = { ...marks, interrupted: "!", environment: "!", skipped: "–" }[outcomeOf(run)];
   const [result] = resultOf(run).split("\n", 1);
   return `  ${mark} ${place}${runLabel(cellName(run), run.seed, run.variant).padEnd(width)}  ${result}`;
 }

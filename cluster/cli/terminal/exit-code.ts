@@ -1,5 +1,3 @@
-import type { Verdict } from "porcupine-ts";
-
 /** Exit codes of every command (fixed: scripts depend on them). */
 export const exitCodes = {
   valid: 0,
@@ -18,17 +16,4 @@ export const exitCodePrecedence: readonly number[] = [1, 130, 70, 69, 64, 2, 3, 
 /** The exit code to use if several apply: 1 > 130 > 70 > 69 > 64 > 2 > 3 > 0. */
 export function worstExitCode(codes: readonly number[]): number {
   return exitCodePrecedence.find((code) => codes.includes(code)) ?? exitCodes.vacuous;
-}
-
-/** The exit code of a finished run. */
-export function runExitCode(run: {
-  readonly verdict: Verdict;
-  readonly interrupted: boolean;
-  readonly environment: readonly string[];
-}): number {
-  return worstExitCode([
-    exitCodes[run.verdict],
-    ...(run.interrupted ? [exitCodes.interrupted] : []),
-    ...(run.environment.length > 0 ? [exitCodes.environment] : []),
-  ]);
 }

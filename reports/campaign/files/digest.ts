@@ -25,7 +25,7 @@ export type RunDigest = HistoryFigures & {
   readonly key?: string;
   /** By kind of fault. */
   readonly faults: Readonly<Record<string, FaultCounts>>;
-  /** The kinds of fault that were still to come when an anomaly stopped the run. */
+  /** Only for `--json`: the kinds of fault that were still to come when an anomaly stopped the run. */
   readonly faultsNotTested?: readonly string[];
   readonly coverage: readonly CoverageCount[];
   /** Present only for simulated runs. */

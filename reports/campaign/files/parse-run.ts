@@ -1,8 +1,15 @@
+import { verdictsWorstFirst } from "porcupine-ts";
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
 import { fieldsOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { isEventCoverage } from "../event-coverage.ts";
 import { type Symptom, withoutAnomaly } from "../findings/name-finding.ts";
+import {
+  type ClaimDigest,
+  type ClaimEntry,
+  digestOfEntries,
+  isClaimDigest,
+} from "./claim-digest.ts";
 import type { AssertionDigest, RunDigest } from "./digest.ts";
 
 const optionalTexts = [
@@ -12,6 +19,7 @@ const optionalTexts = [
   "disturbedBefore",
   "durabilityNotTested",
   "shortfall",
+  "reasonCode",
   "subject",
   "image",
   "driver",
@@ -29,20 +37,39 @@ export function parseRun(value: unknown): CampaignRun | null {
     [workload, schedule, sentence].every(isText) &&
     [seed, durationMs].every(isNumber) &&
     (runDir === null || isText(runDir)) &&
-    ["valid", "invalid", "unknown", "vacuous"].includes(String(verdict)) &&
+    verdictsWorstFirst.some((known) => known === verdict) &&
     isRecord(operations) &&
     ["ok", "fail", "info"].every((outcome) => isNumber(operations[outcome]));
   if (!isRun) return null;
-  const { digest, bug, ...run } = value;
+  const { digest, bug, claims, ...run } = value;
   for (const name of optionalTexts) if (!isText(run[name])) delete run[name];
   const { variant } = run;
   if (!isRecord(variant) || !Object.values(variant).every(isText)) delete run["variant"];
   const parsed = parseDigest(digest);
-  return {
+  const known = {
     ...(run as CampaignRun),
     ...(bug === null || isText(bug) ? { bug } : {}),
     ...(parsed === null ? {} : { digest: parsed }),
   };
+  const own = isClaimDigest(claims) ? claims : olderClaims(known);
+  return own === undefined ? known : { ...known, claims: own };
+}
+
+/** Earlier versions stored no claims, but some of what a run left untested. */
+function olderClaims(run: CampaignRun): ClaimDigest | undefined {
+  const { shortfall, durabilityNotTested: reason, driver, digest } = run;
+  const { tested = [], untested = [] } = digest?.assertions ?? {};
+  const all: ClaimEntry[] = [];
+  const add = (standing: ClaimEntry["standing"], id: string, text: string, reason = "") =>
+    all.push({ standing, id, text, reason });
+  if (shortfall) add("required", "complete/whole", "the whole workload", shortfall);
+  if (reason || (driver === "docker" && digest?.faults["power-loss"]?.effective))
+    add(reason ? "excluded" : "held", "read-back/durability", "durability", reason);
+  // Only the hash of a tested assertion is known.
+  for (const id of tested) add("held", `check/assertions/${id}`, "");
+  for (const { id, message } of untested)
+    add("optional", `check/assertions/${id}`, message, "never true");
+  return all.length === 0 ? undefined : digestOfEntries(all);
 }
 
 function parseDigest(value: unknown): RunDigest | null {

@@ -46,7 +46,7 @@ t.test("the page of an application shows its graph, suspect and log lines", { sk
   t.equal(await textOf(".graph .untested title"), "test clients → api");
   t.match(await textOf(".failed-call summary"), /Fault: \S+ api → db/);
   t.equal(await textOf(".failed-call pre"), "api | <img src=x> v1");
-  t.equal(await textOf("#exercised code"), "survives: [kill]");
+  t.match(await textOf("#claims .meaning"), "(survives lacks kill)");
   t.same(await findings(page), []);
   await page.emulateMedia({ colorScheme: "dark" });
   t.same(await findings(page, ["color-contrast"]), [], "in dark mode");

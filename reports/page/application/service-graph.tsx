@@ -1,11 +1,9 @@
 import type { VNode } from "preact";
 import type { ApplicationResult, FaultTally, Place } from "../../application-result.ts";
-import { whyNotTested } from "../../claims/application-claims.ts";
 import type { RunResult } from "../../result.ts";
 import { plural } from "../../wording/describe.ts";
 import { clients, placeName } from "../../wording/node-list.ts";
 import { suspectedPlaces, suspectKind } from "../../wording/suspect.ts";
-import { prose } from "../shared/prose.tsx";
 import { Section, Table } from "../shared/table.tsx";
 import { type Cell, layOutGraph } from "./graph-layout.ts";
 
@@ -22,7 +20,7 @@ type StateOf = (part: Part) => string;
 export function Services({ result }: { result: RunResult }): VNode | null {
   const application = result.exercised?.application;
   if (application === undefined) return null;
-  const { edges, services, notTested } = application;
+  const { edges, services } = application;
   const attributions = result.checks.flatMap((one) => one.attribution ?? []);
   const stateOf: StateOf = (part) => {
     const own = attributions.find((one) =>
@@ -33,7 +31,7 @@ export function Services({ result }: { result: RunResult }): VNode | null {
   return (
     <Section id="services" title="Services" note="Arrows point from the caller to the callee.">
       <Graph application={application} stateOf={stateOf} />
-      <Table head={["Edge or service", "Faults that took effect", "Not tested"]}>
+      <Table head={["Edge or service", "Faults that took effect"]}>
         {[...edges, ...services].map((part) => (
           <tr key={placeName(part)} class={stateOf(part)}>
             <th scope="row">
@@ -45,13 +43,6 @@ export function Services({ result }: { result: RunResult }): VNode | null {
                   <i class={`swatch fault ${kind}`} /> {count} {kind}
                 </span>
               ))}
-            </td>
-            <td>
-              {notTested
-                .filter(({ place }) => placeName(place) === placeName(part))
-                .map(({ reason }) => (
-                  <p key={reason}>{prose(whyNotTested[reason])}</p>
-                ))}
             </td>
           </tr>
         ))}

@@ -4,15 +4,7 @@ import type { OutcomeCounts } from "../../campaign/cells.ts";
 import { type Finding, isSeen } from "../../campaign/findings/findings-over.ts";
 import { stateNames } from "../../campaign/findings/list-findings.ts";
 import { capitalized, formatCount } from "../../wording/describe.ts";
-import { verdictMarks } from "../../wording/verdict-mark.ts";
-
-/** A symbol for each outcome, so that none is identified by colour alone. */
-export const outcomeMarks: Readonly<Record<Outcome, string>> = {
-  ...verdictMarks,
-  environment: "!",
-  // A dash before a count would read as a minus sign.
-  skipped: "⊘",
-};
+import { outcomeMarks } from "../../wording/verdict-mark.ts";
 
 /** Mark and word. */
 export function OutcomeChip({ outcome }: { outcome: Outcome }): VNode {

@@ -20,9 +20,10 @@ import {
 import { fileHref, formatRunDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
 import { withVariantName } from "../../wording/variant.ts";
+import { outcomeMarks } from "../../wording/verdict-mark.ts";
 import { prose } from "../shared/prose.tsx";
 import type { HashProps, HashState } from "./hash-state.ts";
-import { OutcomeChip, outcomeMarks } from "./marks.tsx";
+import { OutcomeChip } from "./marks.tsx";
 import { type Column, SortedTable, sortRows } from "./sorted-table.tsx";
 
 /** A run with its position in the campaign. */

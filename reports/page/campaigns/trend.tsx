@@ -3,8 +3,9 @@ import { type CampaignSummary, cellsOverCampaigns } from "../../campaign/campaig
 import { cellKey, scheduleName, subjectName } from "../../campaign/cells.ts";
 import { formatDay, formatDuration } from "../../wording/campaign-format.ts";
 import { formatCount, plural } from "../../wording/describe.ts";
+import { outcomeMarks } from "../../wording/verdict-mark.ts";
 import { numeric, Section, Table } from "../shared/table.tsx";
-import { CampaignBar, Counts, countsInWords, outcomeMarks, present, total } from "./marks.tsx";
+import { CampaignBar, Counts, countsInWords, present, total } from "./marks.tsx";
 
 const barsMax = 30;
 const columnsMax = 14;

@@ -7,42 +7,12 @@ import { formatCount, formatMoment, plural, withClients } from "../../wording/de
 import { exercisedLines } from "../../wording/exercised.ts";
 import { faultEvidence } from "../../wording/fault-evidence.ts";
 import { describeTargets } from "../../wording/node-list.ts";
-import { overloadFirst } from "../../wording/overload.ts";
 import { CopyButton } from "../shared/copy-button.tsx";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Section, Table } from "../shared/table.tsx";
 import { Figures } from "./figures.tsx";
 
 // The non-interactive sections of the page.
-
-const meanings = {
-  vacuous:
-    "No anomaly was found, but the run tested too little to count as a pass. " +
-    "It is not evidence for or against the system.",
-  unknown:
-    "The checks could not reach a verdict. This is not a failure of the system, " +
-    "but it is not a pass either.",
-};
-
-/** Explains why a run proves nothing about the subject, which is the first thing that its reader must know. */
-export function NothingClaimed({ result }: { result: RunResult }): VNode | null {
-  if (result.verdict !== "vacuous" && result.verdict !== "unknown") return null;
-  const undecided = result.checks
-    .filter(({ verdict }) => verdict === "unknown")
-    .map((check) => `${checkName(check)}: ${withClients(check.summary)}`);
-  const isVacuous = result.verdict === "vacuous";
-  const reasons = isVacuous ? result.vacuous : undecided;
-  return (
-    <Section id="nothing" title="Why this run is inconclusive">
-      <p class="meaning">{isVacuous ? meanings.vacuous : meanings.unknown}</p>
-      <ul>
-        {[...overloadFirst(result), ...reasons, ...result.environment].map((reason) => (
-          <li key={reason}>{prose(reason)}</li>
-        ))}
-      </ul>
-    </Section>
-  );
-}
 
 /** Shows how hard the system was exercised, which limits what the verdict is worth. */
 export function Exercised({ result }: { result: RunResult }): VNode | null {
@@ -225,7 +195,6 @@ export function Environment({ result }: { result: RunResult }): VNode {
   ];
   return (
     <Section id="environment" title="Environment">
-      {result.interrupted && <p>The run was interrupted.</p>}
       {lasting > 0 && (
         <p>
           {plural(lasting, "fault")} in the table above {lasting === 1 ? "was" : "were"} still

@@ -1,9 +1,10 @@
-import type { Verdict } from "porcupine-ts";
+import { type Verdict, verdictsWorstFirst } from "porcupine-ts";
 import { firstFew } from "../../../../reports/campaign/unreached-events.ts";
+import { runOutcome } from "../../../../reports/outcome.ts";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { excerptOf } from "../../../labs/seeds/judge-test.ts";
 import type { TestResult, TestTotals } from "../../../labs/seeds/sweep-tests.ts";
-import { exitCodes, worstExitCode } from "../../terminal/exit-code.ts";
+import { exitCodes } from "../../terminal/exit-code.ts";
 import { type Row, verbatimRow, verdictRow } from "../../terminal/layout.ts";
 import { type Output, visible, visiblePath } from "../../terminal/output.ts";
 
@@ -18,7 +19,6 @@ type Summary = {
   readonly interrupted: boolean;
 };
 
-const worstFirst = ["invalid", "unknown", "vacuous", "valid"] as const;
 const words = { invalid: "failed", unknown: "undecided", vacuous: "skipped", valid: "passed" };
 const seedsShownMax = 10;
 
@@ -37,7 +37,7 @@ export function printFailure(output: Output, failure: Failure, text: string): vo
 export function printSummary(output: Output, summary: Summary): number {
   const { tests, interrupted } = summary;
   const verdict = verdictOf(tests);
-  const code = worstExitCode([exitCodes[verdict], interrupted ? exitCodes.interrupted : 0]);
+  const code = exitCodes[runOutcome({ verdict, interrupted, environment: [] })];
   const total = `${plural(tests.length, "test")} with ${plural(summary.seeds, "seed")}: ${countsOf(tests, summary.seeds)}`;
   if (output.isTerse) output.verdict(verdict, total);
   output.rows(tests.map((totals) => rowOf(totals, summary)));
@@ -64,14 +64,16 @@ function rowOf(totals: TestTotals, { failures, seeds }: Summary): Row {
 
 /** A test that never ran is `unknown`. */
 function verdictOf(tests: readonly TestTotals[]): Verdict {
-  const each = tests.map(({ verdicts }) => worstFirst.find((one) => verdicts[one]) ?? "unknown");
-  return worstFirst.find((one) => each.includes(one)) ?? "unknown";
+  const each = tests.map(
+    ({ verdicts }) => verdictsWorstFirst.find((one) => verdicts[one]) ?? "unknown",
+  );
+  return verdictsWorstFirst.find((one) => each.includes(one)) ?? "unknown";
 }
 
 function countsOf(tests: readonly TestTotals[], seeds: number): string {
   const parts: string[] = [];
   let left = tests.length * seeds;
-  for (const verdict of worstFirst) {
+  for (const verdict of verdictsWorstFirst) {
     const count = tests.reduce((sum, { verdicts }) => sum + verdicts[verdict], 0);
     if (count > 0) parts.push(`${formatCount(count)} ${words[verdict]}`);
     left -= count;

@@ -5,13 +5,13 @@ import { compareBuilds } from "../../../campaign/builds/compare-builds.ts";
 import type { CampaignResult } from "../../../campaign/campaign.ts";
 import { cellsOverCampaigns, summaryOf } from "../../../campaign/campaign-summary.ts";
 import { cellsOf, gridOf } from "../../../campaign/cells.ts";
+import { claimRows, claimsInWords } from "../../../campaign/claims-in-words.ts";
 import { coverageGrid } from "../../../campaign/coverage-grid.ts";
 import type { CampaignStatus } from "../../../campaign/files/status-file.ts";
 import { findingsByCampaign } from "../../../campaign/findings/findings-over.ts";
 import { listFindings } from "../../../campaign/findings/list-findings.ts";
 import type { CampaignData, CampaignNews } from "../../../campaign/page-data.ts";
 import { eventsBySystem } from "../../../campaign/unreached-events.ts";
-import { untestedAssertions } from "../../../campaign/untested-assertions.ts";
 import { untestedRuns } from "../../../campaign/untested-runs.ts";
 import { variantValues } from "../../../campaign/variants.ts";
 import { campaignHead } from "../../../html/campaign-header.ts";
@@ -22,9 +22,9 @@ import { ConnectionMark, StatusPanel } from "../live.tsx";
 import { type Connection, useNews } from "../news.ts";
 import { comparedRuns, RunsSection } from "../runs.tsx";
 import { TrendSection } from "../trend.tsx";
-import { AssertionsSection } from "./assertions.tsx";
 import { BuildsSection } from "./builds.tsx";
 import { FlakySection, SlowSection } from "./cells.tsx";
+import { ClaimsFold } from "./claims.tsx";
 import { CoverageSection, EventsSection } from "./coverage.tsx";
 import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
@@ -81,6 +81,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       ))}
       <NotTestedSection runs={analysis.untested} gaps={analysis.gaps} />
       <GridSection grid={analysis.grid} chosen={state["cell"] ?? null} onChoose={chooseCell} />
+      {analysis.tally && <ClaimsFold tally={analysis.tally} rows={analysis.claims} />}
       <details class="fold" id="all-runs" ref={runsFold}>
         <summary>List of runs</summary>
         <RunsSection runs={runs} state={state} onChange={change} />
@@ -97,7 +98,6 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
           <FlakySection cells={analysis.overNights} onChoose={chooseCell} />
           <SlowSection cells={analysis.cells} onChoose={chooseCell} />
         </div>
-        <AssertionsSection systems={analysis.assertions} />
         <EventsSection systems={analysis.events} />
         <CoverageSection grid={analysis.coverage} />
       </details>
@@ -119,7 +119,8 @@ function analyse(result: CampaignResult, earlier: CampaignData["earlier"]) {
     overNights: [...cellsOverCampaigns(nights).values()],
     coverage: coverageGrid(runs),
     events: eventsBySystem(result),
-    assertions: untestedAssertions(result),
+    tally: claimsInWords(result),
+    claims: claimRows(result, nights),
     variants: variantValues(result),
     builds: compareBuilds(result),
   };

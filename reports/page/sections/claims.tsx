@@ -1,0 +1,70 @@
+import type { VNode } from "preact";
+import { claimsOf } from "../../claims/claims-of.ts";
+import { claimMarks } from "../../claims/word-claims.ts";
+import type { RunResult } from "../../result.ts";
+import type { ViewModel } from "../../view-model.ts";
+import { plural } from "../../wording/describe.ts";
+import { overloadFirst } from "../../wording/overload.ts";
+import { prose } from "../shared/prose.tsx";
+import { Section, Table } from "../shared/table.tsx";
+
+const meanings: Partial<Record<RunResult["verdict"], string>> = {
+  vacuous:
+    "No anomaly was found, but the run tested too little to count as a pass. " +
+    "It is not evidence for or against the system.",
+  unknown:
+    "The checks could not reach a verdict. This is not a failure of the system, " +
+    "but it is not a pass either.",
+};
+
+const tones = {
+  held: "valid",
+  violated: "invalid",
+  undecided: "unknown",
+  untested: "vacuous",
+  optional: "vacuous",
+};
+
+/** What the run showed and what it did not, in the words of the terminal. */
+export function Claims({ view }: { view: ViewModel }): VNode {
+  const { result } = view;
+  const claims = claimsOf(result);
+  const { lines, tally, excluded } = view.claims;
+  const meaning = meanings[result.verdict];
+  const causes = meaning ? [meaning, ...overloadFirst(result), ...result.environment] : [];
+  return (
+    <Section id="claims" title="Claims" note={tally}>
+      {causes.map((cause) => (
+        <p key={cause}>{prose(cause)}</p>
+      ))}
+      <ul>
+        {lines.map(({ status, label, text }) => (
+          <li key={label + text} class={`claim ${tones[status]}`}>
+            <b class="chip">
+              <span role="img" aria-label={status}>
+                {claimMarks[status]}
+              </span>{" "}
+              {label}
+            </b>
+            <p>{prose(text)}</p>
+          </li>
+        ))}
+      </ul>
+      {excluded !== null && <p class="meaning">Excluded: {prose(excluded)}</p>}
+      <details>
+        <summary>Show {plural(claims.length, "claim")} in detail</summary>
+        <Table head={["Status", "Claim", "Need", "Source", "Evidence or reason"]}>
+          {claims.map((claim, at) => (
+            <tr key={at}>
+              <td class={`chip ${tones[claim.status]}`}>{claim.status}</td>
+              <td title={claim.id}>{prose(claim.text)}</td>
+              <td class="need">{claim.need}</td>
+              <td>{prose(claim.source)}</td>
+              <td>{prose(claim.status === "held" ? claim.evidence : claim.reason)}</td>
+            </tr>
+          ))}
+        </Table>
+      </details>
+    </Section>
+  );
+}
