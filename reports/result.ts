@@ -82,6 +82,8 @@ export type FaultResult = {
   };
   /** Why the fault was not injected. Null if it was. */
   readonly skipped: string | null;
+  /** Present if the load had no time for the fault: the load ended first, or another fault was still active. */
+  readonly skipCode?: "too-late" | "another-active";
 };
 
 /** An assertion inside the system under test, and what a run saw of it. */

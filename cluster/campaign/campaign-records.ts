@@ -1,6 +1,4 @@
 import { messageOf } from "porcupine-ts";
-import { anotherActive } from "../../nemesis/actor/admission.ts";
-import { tooLate } from "../../nemesis/verdict/fault-records.ts";
 import type { CampaignRun, CellName, PlannedCell } from "../../reports/campaign/campaign.ts";
 import { cellKey } from "../../reports/campaign/cells.ts";
 import { claimDigest } from "../../reports/campaign/files/claim-digest.ts";
@@ -51,9 +49,7 @@ function reasonCodeOf(result: RunResult, claims: readonly SettledClaim[]): strin
 
 function shortfallOf({ verdict, vacuous, faults }: RunResult): string | undefined {
   if (verdict === "invalid" && vacuous.length > 0) return vacuous[0];
-  const late = faults.flatMap(({ id, skipped }) =>
-    skipped === tooLate || skipped === anotherActive ? id : [],
-  );
+  const late = faults.flatMap(({ id, skipCode }) => (skipCode === undefined ? [] : id));
   return late.length === 0
     ? undefined
     : `the load had no time left for ${late.join(", ")}. Set a longer \`duration\``;

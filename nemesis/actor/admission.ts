@@ -8,6 +8,7 @@ import type { FaultCall, FaultSpec } from "../plan/nemesis-spec.ts";
 import { type Known, wholeView } from "../probes/view-cluster.ts";
 import { subsetsIn } from "../targets/roles.ts";
 import { subsetName } from "../targets/subsets.ts";
+import { anotherActive } from "../verdict/fault-records.ts";
 import { hasQuorums, withShards } from "../verdict/quorums.ts";
 import { whyNotRestarted, whyNotSurvivable } from "../verdict/survivable.ts";
 import type { ActiveFaults } from "./active-faults.ts";
@@ -16,8 +17,6 @@ import { SubsetMatches } from "./subset-matches.ts";
 
 /** A restart that takes longer than this no longer holds up every other fault. */
 const slowRestartMs = 10_000;
-
-export const anotherActive = "another fault was active";
 
 export type Draw = FaultCall & Pick<FaultSpec, "unless"> & { readonly rng: Rng };
 export type Target = { readonly fault: Fault; readonly instance: Instance };

@@ -3,7 +3,7 @@ import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../cluster/interfaces/calls.ts";
 import type { Effect } from "../effect.ts";
 import { traitsOf } from "../known-faults.ts";
-import { type FaultLine, idOf, type Triggered, tooLate } from "../verdict/fault-records.ts";
+import { type FaultLine, idOf, skipCodeOf, type Triggered } from "../verdict/fault-records.ts";
 
 /** The progress message for a nemesis line, or null if the line is not worth showing. `lines` holds the fault's injection. */
 export function progressText(line: FaultLine, lines: readonly FaultLine[]): string | null {
@@ -14,8 +14,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
     const isRepeated =
       previous?.f === "skip" &&
       previous.value.fault === value.fault &&
-      previous.value.reason === tooLate &&
-      value.reason === tooLate;
+      [previous.value, value].every(({ reason }) => skipCodeOf(reason) === "too-late");
     return isRepeated
       ? null
       : oneLine(`skip ${currentName("faults", value.fault)}: ${value.reason}`);

@@ -81,3 +81,15 @@ t.test("a heal that waited for one more probe is recorded as due before that pro
   ];
   t.match(faultRecords(lines), [{ healDueAt: 4.7e9, healBeganAt: 5e9 }]);
 });
+
+t.test("a skip has a code if the load had no time for the fault", async (t) => {
+  // Stored histories contain these sentences.
+  const reasons = ["the run ended before it began", "another fault was active", "no leader known"];
+  const records = faultRecords(
+    reasons.map((reason, at) => line(at, "skip", { id: `kill-${at}`, fault: "kill", reason })),
+  );
+  t.strictSame(
+    records.map(({ skipCode }) => skipCode),
+    ["too-late", "another-active", undefined],
+  );
+});

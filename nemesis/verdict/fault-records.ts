@@ -47,6 +47,8 @@ export type FaultRecord = {
   readonly looks: Partial<Observations>;
   /** The reason why the instance was skipped, or null. */
   readonly skipped: string | null;
+  /** Set if the instance was skipped only because the load had no time for it. */
+  readonly skipCode?: SkipCode;
 };
 
 /** A trigger never fired, `each` missed some nodes, a phase ended without one of its faults, or a subset never matched. */
@@ -67,6 +69,16 @@ export type Triggered = {
 
 /** Why a fault is skipped when the load ends first. */
 export const tooLate = "the run ended before it began";
+/** Why a fault is skipped when the one before it outlasts the load. */
+export const anotherActive = "another fault was active";
+
+type SkipCode = "too-late" | "another-active";
+
+/** A history has only the sentence, so these sentences must not change. */
+export function skipCodeOf(reason: string): SkipCode | undefined {
+  if (reason === tooLate) return "too-late";
+  return reason === anotherActive ? "another-active" : undefined;
+}
 
 type Fields<Name extends keyof FaultRecord> = Pick<FaultRecord, "id" | Name>;
 
@@ -156,11 +168,14 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
     case "judge":
       Object.assign(record, value);
       break;
-    case "skip":
+    case "skip": {
+      const skipCode = skipCodeOf(value.reason);
+      if (skipCode !== undefined) record.skipCode = skipCode;
       record.fault = value.fault ?? record.fault;
       record.skipped = value.reason ?? "";
       if (value.unmet) record.unmet = value.unmet;
       break;
+    }
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
-import { type FaultRecord, tooLate } from "../../../../nemesis/verdict/fault-records.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../../reports/explanation/anomaly-sentence.ts";
 import { classified } from "../../../../reports/explanation/classify.ts";
@@ -125,7 +125,7 @@ function leftOut(run: Evaluation["run"], unpromisedFaults: readonly string[]) {
   const { records, stoppedEarly } = run.load;
   // The durability of its data stores is not what the test of an application is about.
   const whyNoPowerLoss = run.topology.application ? undefined : run.whyNoPowerLoss;
-  const remaining = stoppedEarly ? records.filter(({ skipped }) => skipped === tooLate) : [];
+  const remaining = stoppedEarly ? records.filter(({ skipCode }) => skipCode === "too-late") : [];
   const notTested = remaining.map(({ fault }) => currentName("faults", fault));
   const skipped = [
     ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
@@ -198,6 +198,7 @@ function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): 
     effective,
     evidence,
     skipped,
+    ...(record.skipCode !== undefined && { skipCode: record.skipCode }),
     ...(record.leads !== undefined && { leads: record.leads }),
     ...(record.trigger !== undefined && { trigger: record.trigger }),
     ...(record.display !== undefined && { display: record.display }),
