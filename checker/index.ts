@@ -4,6 +4,7 @@ export { decodeText } from "./base/to-utf8.ts";
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 export type { Lookup, LookupRule, LookupsLine, RecordedCall } from "./checkers/evidence/lookups.ts";
 export { standingOf } from "./checkers/evidence/lookups.ts";
+export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
@@ -48,6 +49,7 @@ export { type ColumnNames, type RecordField, recordFields } from "./formats/reco
 export { checkWithoutCustom, skipCustom } from "./history/custom.ts";
 export { type Exchange, exchangesIn } from "./history/exchanges.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
+export { clientNotReady } from "./history/lanes.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
 export { Names } from "./history/names.ts";
 export type { Electorate, EndOfRounds, RoleReport, Round } from "./history/nemesis-lines.ts";
@@ -70,7 +72,7 @@ export type {
 export type { Operations } from "./history/operations.ts";
 export { forms, outcomes } from "./history/operations.ts";
 export { operationsOf, toColumns } from "./history/operations-of.ts";
-export { clientNotReady, type Outage, Outages } from "./history/outages.ts";
+export { askedNs, type Outage, Outages, type Stretch } from "./history/outages.ts";
 export { pairOperations } from "./history/pairing.ts";
 export { partitionSides } from "./history/partition-sides.ts";
 // `onlyLooks` is the former name, which released programs use.

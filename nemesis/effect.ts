@@ -78,8 +78,8 @@ export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bea
 }
 
 /** A leader that still sends its heartbeats is not replaced, so one such node or link can stop the whole cluster. */
-export function suspendsService({ impaired, degraded }: Effect): boolean {
-  return (impaired ?? degraded) !== undefined;
+export function suspendsService({ impaired, degraded, throttled }: Effect): boolean {
+  return (impaired ?? degraded ?? throttled) !== undefined;
 }
 
 /** The links under any mark. Null if the effect has no mark for links. */

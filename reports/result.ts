@@ -140,11 +140,13 @@ export type LongestOutage = {
   readonly shard?: string;
   readonly fromNs: number;
   readonly toNs: number;
+  /** Present if it spans a phase without such requests: its length without that phase. */
+  readonly askedNs?: number;
   /** The id of the overlapping fault that began closest to the start. */
   readonly fault?: string;
   /** Set if no later request was served. */
   readonly unended?: boolean;
-  /** Present if enough nodes were connected for longer than the limit of the `recovery` check. */
+  /** Present if service was owed for longer than the limit of the `recovery` check. */
   readonly overLimit?: { readonly owedMs: number; readonly limitMs: number };
 };
 

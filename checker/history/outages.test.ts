@@ -1,5 +1,6 @@
 import t from "tap";
-import { clientNotReady, Outages } from "./outages.ts";
+import { clientNotReady } from "./lanes.ts";
+import { Outages } from "./outages.ts";
 
 t.test("a client that is still starting is not the system's outage", async (t) => {
   const request = { index: 0, time: 0, process: 0, type: "invoke", f: "write" } as const;

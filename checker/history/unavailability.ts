@@ -1,6 +1,6 @@
 import type { Op } from "./history.ts";
+import type { Unserved, Wait } from "./lanes.ts";
 import type { Operation } from "./operation.ts";
-import type { Outage } from "./outages.ts";
 import { pairOperations } from "./pairing.ts";
 
 /** The period around a position in a history during which no client operation was acknowledged. */
@@ -31,17 +31,14 @@ export function silenceAt(ops: readonly Op[], place: number): Silence {
   return { last, next, startNs, text: textOf(from, to) };
 }
 
-/** The same for reads or writes alone. `last` and `next` are invocations. `runTimeOf` converts the outage's times. */
-export function silenceOf(
-  { of, shard, last, next }: Outage,
-  runTimeOf: (ns: number) => number,
-): {
+/** The same for reads or writes alone. `last` and `next` are invocations. */
+export function silenceOf({ of, shard, last, next }: Unserved): {
   last: Op | undefined;
   next: Op | undefined;
   text: string;
 } {
   const what = `${of === "reads" ? "read" : "write"}${shard === undefined ? "" : ` in shard ${shard}`}`;
-  const endOf = (one: Outage["last"]): string => (one ? formatTime(runTimeOf(one.endNs)) : "");
+  const endOf = (one: Wait | undefined): string => (one ? formatTime(one.endNs) : "");
   const text = textOf(endOf(last), endOf(next), what);
   return { last: last?.request, next: next?.request, text };
 }

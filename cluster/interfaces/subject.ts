@@ -182,6 +182,8 @@ type Guarantees = {
   readonly survivesDataLoss: boolean;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
+  /** Whether another node takes over when the leader fails. Default: true. */
+  readonly hasFailover?: boolean;
 };
 
 /** The system file that describes a subject. Each run saves a copy. */

@@ -52,6 +52,7 @@ export function systemSubject(system: System): Subject {
       unpromisedFaults: unpromisedFaults(system),
       survivesDataLoss: promises(system, "data-loss"),
       allowsRestartAll: system.allowsRestartAll,
+      hasFailover: system.hasFailover,
     },
     topology: system.topology,
     source: sourceOf(system),

@@ -10,6 +10,7 @@ import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
+import { excusesService } from "../verdict/excusing-faults.ts";
 import {
   type FaultLine,
   type FaultValues,
@@ -67,6 +68,8 @@ export class Injector {
   isGivenUp = false;
   readonly #options: NemesisOptions;
   readonly #sharedControl: SharedControl;
+  /** The instances under which no service is owed, whatever the quorums. */
+  readonly #excusing = new Set<FaultRun>();
   #hasMajority = true;
 
   constructor(options: NemesisOptions) {
@@ -128,8 +131,10 @@ export class Injector {
       failing: () => this.active.failing(),
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
-      emit: (line) =>
-        this.emit(line.f === "inject" ? this.#withLeadsAndGroups(line.value, given) : line),
+      emit: (line) => {
+        if (line.f === "inject" && this.#excusesService(given)) this.#excusing.add(run);
+        this.emit(line.f === "inject" ? this.#withLeadsAndGroups(line.value, given) : line);
+      },
       onPhase: () => {
         if (run.phase !== "finished") return this.#onEffect(run);
         this.#noteLength(run, plannedMs);
@@ -188,6 +193,13 @@ export class Injector {
     return withShards(roster?.topology() ?? topology, electorates?.());
   }
 
+  #excusesService({ instance: { targets, effect } }: Target): boolean {
+    const { sequence, clock, hasFailover = true } = this.#options;
+    const leaders = sequence?.leadership.leadersAt(clock.now()) ?? [null];
+    const effects = [...this.begun(), effect];
+    return excusesService({ ...this.#topology(), targets, effects, leaders, hasFailover });
+  }
+
   #leadsOf({ instance }: Target): Pick<FaultValues["inject"], "leads"> {
     const all = this.known.electorates?.() ?? [];
     const leads = all
@@ -227,7 +239,10 @@ export class Injector {
     const effects = [...this.begun(), ...restarting.map(({ instance }) => instance.effect)];
     const { operationMs } = this.#options;
     if (operationMs !== undefined) effects.push(...this.active.tooSlow(operationMs));
-    const majority = !this.known.roster?.isChanging && hasQuorums(this.#topology(), effects);
+    for (const run of this.#excusing)
+      if (run.phase !== "active" && !restarting.includes(run)) this.#excusing.delete(run);
+    const isExcused = this.#excusing.size > 0 || this.known.roster?.isChanging;
+    const majority = !isExcused && hasQuorums(this.#topology(), effects);
     if (majority !== this.#hasMajority) this.emit({ f: "quorum", value: { majority } });
     this.#hasMajority = majority;
   }

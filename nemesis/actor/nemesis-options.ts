@@ -45,6 +45,8 @@ export type NemesisOptions = Requests & {
   readonly electorates?: () => readonly ElectorateView[];
   /** Whether the system promises to survive a minority of nodes that forget what they acknowledged. */
   readonly survivesDataLoss?: boolean | undefined;
+  /** Whether another node takes over when the leader fails. Default: true. */
+  readonly hasFailover?: boolean | undefined;
   readonly clock: Clock;
   readonly simulated?: Simulated | undefined;
   /** Appends a line to the history, which adds `index` and `time`. */

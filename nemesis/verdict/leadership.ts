@@ -154,6 +154,11 @@ export class Leadership {
     return other === undefined ? only : null;
   }
 
+  /** The leader of each seat, or the only one. Null stands for one that is not known. */
+  leadersAt(nowNs: number): (NodeName | null)[] {
+    return this.isDivided ? this.seats().map(({ leader }) => leader) : [this.leaderAt(nowNs)];
+  }
+
   /** Whether a write that was invoked after this moment has been acknowledged, by a node other than `but`. */
   hasWrittenSince(sinceNs: number, but?: NodeName): boolean {
     return [...this.#writes].some(([node, { invokedAt }]) => node !== but && invokedAt >= sinceNs);

@@ -17,6 +17,7 @@ const cases: readonly {
 }[] = [
   { name: "nothing active", nodes: five, effects: [], expected: true },
   { name: "two of five down", nodes: five, effects: [{ down: ["n1", "n2"] }], expected: true },
+  { name: "one is throttled", nodes: five, effects: [{ throttled: ["n1"] }], expected: false },
   { name: "three of five down", nodes: five, effects: [{ down: three }], expected: false },
   {
     name: "down, paused and isolated add up",

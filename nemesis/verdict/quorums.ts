@@ -12,7 +12,7 @@ import { type Effect, marked, suspendsService } from "../effect.ts";
 import type { ElectorateView } from "../fault.ts";
 
 /** A node with one of these marks cannot be part of a quorum. */
-const missingMarks = ["down", "paused", "retired", "damaged", "away", "throttled"] as const;
+const missingMarks = ["down", "paused", "retired", "damaged", "away"] as const;
 
 /** Enough for any cuts among 15 nodes, and for the partition shapes among 50. */
 const searchStepsMax = 5000;

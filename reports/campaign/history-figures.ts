@@ -65,7 +65,7 @@ export function createFigureReader(): FigureReader {
 }
 
 function longestMs(times: ReturnType<UnservedTimes["end"]>): number {
-  return times.reduce((longest, { fromNs, toNs }) => Math.max(longest, (toNs - fromNs) / 1e6), 0);
+  return times.reduce((longest, { askedNs }) => Math.max(longest, askedNs / 1e6), 0);
 }
 
 function latencyOf(tookMs: readonly number[]): Quantiles | null {

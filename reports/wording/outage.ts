@@ -1,9 +1,10 @@
 import type { LongestOutage } from "../result.ts";
 import { formatMoment } from "./describe.ts";
 
-export function describeOutage({ of, shard, fromNs, toNs, fault, unended }: LongestOutage): string {
+export function describeOutage(outage: LongestOutage): string {
+  const { of, shard, fromNs, toNs, askedNs = toNs - fromNs, fault, unended } = outage;
   const what = shard === undefined ? of : `${of} in shard ${shard}`;
-  const length = `${unended ? "at least " : ""}${formatMoment(toNs - fromNs, 1)}`;
+  const length = `${unended ? "at least " : ""}${formatMoment(askedNs, 1)}`;
   return `no ${what} for ${length} (from ${formatMoment(fromNs, 1)}, ${fault ?? "while no fault was active"})`;
 }
 

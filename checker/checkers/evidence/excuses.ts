@@ -1,8 +1,6 @@
 import type { Op } from "../../history/history.ts";
 import { checkedLines } from "../../history/nemesis-lines.ts";
-
-/** A time range in a run, in nanoseconds, including both ends. */
-export type Stretch = { readonly fromNs: number; readonly toNs: number };
+import type { Stretch } from "../../history/outages.ts";
 
 /** A longer machine stall may explain a delay. */
 const stallMsMax = 500;

@@ -1,101 +1,71 @@
-import { fieldsOf } from "../../base/json.ts";
 import type { Op } from "../../history/history.ts";
+import { checkedLines } from "../../history/nemesis-lines.ts";
+import { askedNs, type Period, type Stretch } from "../../history/outages.ts";
 import { majorityIn } from "./excuses.ts";
-import type { LoadClock } from "./load-clock.ts";
 
-/** Ops `from` (included) to `to` (excluded): the system owed service again. Times are those of the `LoadClock`. */
-export type OwedStretch = {
-  readonly from: number;
-  to: number;
-  readonly startNs: number;
-  /** When that ended, or the history did. */
-  endNs: number;
-  /** The first op at which a fault was active. */
-  healthyTo: number;
+/** The times that no excuse covers. */
+export function owedBetween(excused: readonly Stretch[]): Stretch[] {
+  return [0, ...excused.map(({ toNs }) => toNs)].flatMap((fromNs) => {
+    const toNs = Math.min(...excused.flatMap((one) => (one.toNs > fromNs ? one.fromNs : [])));
+    return toNs > fromNs ? { fromNs, toNs } : [];
+  });
+}
+
+/** The longest time for which the outage was owed without a break. A request that was sent earlier may have been lost. */
+export function owedNs(outage: Period, owed: readonly Stretch[]): number {
+  const endNs = outage.waits.reduce((ns, wait) => Math.max(ns, wait.endNs), 0);
+  return owed.reduce((longestNs, { fromNs, toNs: owedToNs }) => {
+    const toNs = Math.min(endNs, owedToNs);
+    const first = outage.waits.find(({ request }) => request.time >= fromNs);
+    return Math.max(longestNs, askedNs(outage, { fromNs: first?.request.time ?? toNs, toNs }));
+  }, 0);
+}
+
+/** From the line `start` until `toNs`, the system owed service again. */
+export type Recovery = {
+  readonly start: Op;
+  toNs: number;
+  /** The lines from which no fault was active, up to the next injection. */
+  readonly calms: Op[];
   /** Whether the system has roles, shards or `needs`. */
   readonly hasGroups: boolean;
 };
 
-export function findStretches(ops: readonly Op[]): OwedStretch[] {
-  const stretches: OwedStretch[] = [];
-  const active = new Set<unknown>();
-  let hasQuorums = true;
-  let hasGroups = false;
-  let healedIndex = 0;
-  /** The first lasts until the quorums are lost, and the second until the next fault. */
-  let sinceQuorums: OwedStretch | undefined;
-  let sinceFaults: OwedStretch | undefined;
+/** A recovery starts when the quorums return. With groups, one also starts when the last fault ends, and lasts until the next. */
+export function recoveriesIn(ops: readonly Op[]): Recovery[] {
+  const recoveries: Recovery[] = [];
+  const [unhealed, unready] = [new Set<unknown>(), new Set<unknown>()];
+  let [hasQuorums, hasGroups, healedIndex] = [true, false, 0];
+  let sinceQuorums: Recovery | undefined;
+  let sinceFaults: Recovery | undefined;
 
-  function begin({ index, time }: Op): OwedStretch | undefined {
-    const healthyTo = active.size === 0 ? ops.length : index;
-    const endNs = ops.at(-1)?.time ?? time;
-    stretches.push({
-      from: index,
-      to: ops.length,
-      startNs: time,
-      endNs,
-      healthyTo,
-      hasGroups,
-    });
-    return stretches.at(-1);
+  function begin(start: Op): Recovery | undefined {
+    const calms = unhealed.size === 0 ? [start] : [];
+    recoveries.push({ start, toNs: ops.at(-1)?.time ?? 0, calms, hasGroups });
+    return recoveries.at(-1);
   }
-  function end(stretch: OwedStretch | undefined, { index, time }: Op): void {
-    if (stretch?.to === ops.length) Object.assign(stretch, { to: index, endNs: time });
+  function end(recovery: Recovery | undefined, { time }: Op): undefined {
+    if (recovery !== undefined) recovery.toNs = time;
   }
 
   for (const op of ops) {
-    if (op.process !== "nemesis") continue;
-    const { id, groups, error, healed } = fieldsOf(op.value);
+    const line = checkedLines.read(op);
     if (majorityIn(op) === !hasQuorums) {
       hasQuorums = !hasQuorums;
-      if (hasQuorums) sinceQuorums = begin(op);
-      else end(sinceQuorums, op);
-    } else if (op.f === "inject") {
-      active.add(id);
-      hasGroups ||= groups !== undefined;
-      end(sinceFaults, op);
-      if (sinceQuorums?.healthyTo === ops.length) sinceQuorums.healthyTo = op.index;
-    } else if (op.f === "healed" && error === undefined) {
-      active.delete(id);
+      sinceQuorums = hasQuorums ? begin(op) : end(sinceQuorums, op);
+    } else if (line?.f === "inject") {
+      for (const active of [unhealed, unready]) active.add(line.value.id);
+      hasGroups ||= line.value.groups !== undefined;
+      sinceFaults = end(sinceFaults, op);
+    } else if (line?.f === "healed" && line.value.error === undefined) {
+      unhealed.delete(line.value.id);
       healedIndex = op.index;
-    } else if (op.f === "judge" && healed === true && hasGroups && hasQuorums) {
-      const isCovered = (stretches.at(-1)?.from ?? 0) > healedIndex;
-      if (active.size === 0 && !isCovered) sinceFaults = begin(op);
-    }
-  }
-  return stretches;
-}
-
-/**
- * Service may return unseen while the clock is stopped, and later faults may end it again. Returns the part of the stretch
- * that follows such faults: the stretch itself if there are none, and `undefined` if they outlast it.
- */
-export function afterLaterFaults(
-  ops: readonly Op[],
-  stretch: OwedStretch,
-  withinNs: number,
-  clock: LoadClock,
-): OwedStretch | undefined {
-  const since = ops[stretch.from]?.time ?? 0;
-  const active = new Set<unknown>();
-  let rest = stretch;
-  let seenNs = since;
-  for (const { index, process, type, f, time, value } of ops.slice(stretch.from, stretch.to)) {
-    const nowNs = clock.at(time);
-    if (active.size === 0 && nowNs >= rest.startNs + withinNs) break;
-    if (process !== "nemesis") {
-      if (type !== "invoke") seenNs = time;
-      continue;
-    }
-    const { id } = fieldsOf(value);
-    if (f === "inject") {
-      const unseenNs = time - seenNs - (nowNs - clock.at(seenNs));
-      // A phase that ends at once also stops the clock, but it hides no recovery.
-      if (active.size > 0 || time > since + withinNs || unseenNs >= withinNs / 10) active.add(id);
-    } else if (f === "judge" && active.delete(id)) {
+    } else if (line?.f === "judge" && unready.delete(line.value.id) && line.value.healed) {
       // At the earlier `healed` line, a restarted node may not be ready yet.
-      rest = { ...stretch, from: index, startNs: nowNs };
+      if (unhealed.size + unready.size > 0 || !hasQuorums) continue;
+      sinceQuorums?.calms.push(op);
+      if (hasGroups && (recoveries.at(-1)?.start.index ?? 0) < healedIndex) sinceFaults = begin(op);
     }
   }
-  return active.size === 0 ? rest : undefined;
+  return recoveries;
 }

@@ -1,68 +1,36 @@
 import type { Op } from "../../history/history.ts";
-import { isServed } from "../../history/served.ts";
-import { majorityIn, type Stretch } from "./excuses.ts";
+import { Lanes } from "../../history/lanes.ts";
+import { askedNs, outagesOf, type Stretch } from "../../history/outages.ts";
+import { majorityIn, quorumLossesIn } from "./excuses.ts";
+import { owedBetween } from "./owed-stretches.ts";
 
 /** Reads a history line by line. */
 export type UnservedTimes = {
   push(op: Op): void;
-  /** Called once, after the last line. */
-  end(): readonly Stretch[];
+  /** Called once, after the last line. `askedNs` leaves out the phases without requests. */
+  end(): readonly (Stretch & { readonly askedNs: number })[];
 };
 
-/**
- * Finds the periods in which clients were waiting and none was served, in time order. A period ends when an operation is
- * served or, if clients pause before that, with the last unserved one. Time without a connected majority is excluded.
- */
+/** Finds the outages of all requests together, however short, in time order. Time in which no service was owed is excluded. */
 export function unservedTimes(): UnservedTimes {
-  const times: Stretch[] = [];
-  let lastNs = 0;
-  let hasMajority = true;
-  let inFlight = 0;
-  /** When the period began; null while no client is waiting. */
-  let sinceNs: number | null = null;
-  /** When the period's last operation ended without being served. */
-  let failedNs: number | null = null;
-  /** When clients resumed after a pause; null once one of the new operations also went unserved. */
-  let resumedNs: number | null = null;
-
-  function end(atNs: number | null): void {
-    if (sinceNs !== null && resumedNs !== null && failedNs !== null) {
-      times.push({ fromNs: sinceNs, toNs: failedNs });
-      sinceNs = resumedNs;
-    }
-    if (sinceNs !== null && atNs !== null) times.push({ fromNs: sinceNs, toNs: atNs });
-    [sinceNs, failedNs, resumedNs] = [null, null, null];
-  }
-
-  function push(op: Op): void {
-    const { process, type, time } = op;
-    lastNs = time;
-    const majority = majorityIn(op);
-    if (majority !== null && majority !== hasMajority) {
-      hasMajority = majority;
-      end(time);
-      if (majority && inFlight > 0) sinceNs = time;
-    }
-    if (process === "nemesis") return;
-    if (type === "invoke") {
-      if (sinceNs !== null && inFlight === 0) resumedNs ??= time;
-      if (hasMajority) sinceNs ??= time;
-      inFlight++;
-      return;
-    }
-    inFlight--;
-    if (isServed(op)) {
-      end(time);
-      if (hasMajority && inFlight > 0) sinceNs = time;
-    } else if (sinceNs !== null) {
-      [failedNs, resumedNs] = [time, null];
-    }
-  }
+  const lanes = new Lanes(undefined, 0);
+  const quorumLines: Op[] = [];
   return {
-    push,
-    end: () => {
-      end(inFlight > 0 ? lastNs : failedNs);
-      return times;
+    push(op) {
+      lanes.push(op);
+      if (majorityIn(op) !== null) quorumLines.push(op);
+    },
+    end() {
+      const owed = owedBetween(quorumLossesIn(quorumLines));
+      const outages = lanes.unserved.flatMap((unserved) => outagesOf(unserved, lanes));
+      return outages.flatMap((outage) =>
+        owed.flatMap((within) => {
+          const first = outage.waits.find(({ endNs }) => endNs >= within.fromNs);
+          const fromNs = Math.max(outage.fromNs, within.fromNs, first?.request.time ?? Infinity);
+          const toNs = Math.min(outage.toNs, within.toNs);
+          return fromNs > toNs ? [] : { fromNs, toNs, askedNs: askedNs(outage, { fromNs, toNs }) };
+        }),
+      );
     },
   };
 }

@@ -45,9 +45,15 @@ t.test("the first response after a majority returns decides the verdict", async 
     },
     {
       name: "refused for other reasons",
-      ops: history([1, lost], [2, back], [3, invoke], [4, refused("not-leader")], [30, end]),
+      ops: history([1, lost], [2, back], [3, invoke], [13, refused("not-leader")], [30, end]),
       verdict: "invalid",
       counted: { missed: 1 },
+    },
+    {
+      name: "nobody asked after one early failure",
+      ops: history([1, lost], [2, back], [3, invoke], [4, refused("not-leader")], [30, end]),
+      verdict: "valid",
+      counted: { undecided: 1 },
     },
     {
       name: "answered too late",
@@ -318,7 +324,8 @@ t.test(
     t.equal(verdictOf(4, 60, ...fault(3.2, 3.3), ...fault(11, 60)), "invalid", "seen down between");
     t.equal(verdictOf(20, 29, ...fault(20, 28)), "valid", "within the first limit");
     const read = ask(20.5, 20.5, ok, "get");
-    t.equal(verdictOf(20, 80, ...read, ...fault(24, 25)), "vacuous", "only reads return");
+    t.equal(verdictOf(20, 34, ...read, ...fault(24, 25)), "vacuous", "reads return first");
+    t.equal(verdictOf(20, 80, ...read, ...fault(24, 25)), "invalid", "only reads return");
     const stall: Line = [34, { f: "stall", value: { ms: 2000 } }];
     t.equal(verdictOf(20, 36, ...fault(24, 25), stall), "unknown", "a stall after the heal");
 

@@ -2,13 +2,13 @@ import { formatLimit, formatMs, plural, times } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
-import { type Outage, Outages } from "../../history/outages.ts";
+import { Lanes, type Unserved } from "../../history/lanes.ts";
+import { askedNs, endOf, outagesOf, type Period } from "../../history/outages.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.ts";
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
-import { LoadClock } from "../evidence/load-clock.ts";
-import { afterLaterFaults, findStretches, type OwedStretch } from "../evidence/owed-stretches.ts";
+import { type Recovery, recoveriesIn } from "../evidence/owed-stretches.ts";
 
 const nsPerMs = 1_000_000;
 
@@ -17,16 +17,13 @@ type Outcome = "met" | "missed" | "stalled" | "masked" | "undecided";
 type IsReadOnly = (op: Op) => boolean;
 
 /**
- * Checks that the system serves requests again within a bound after its quorums return.
+ * Checks that an outage ends within a limit once the system owes service again.
  *
- * The nemesis line `quorum` with `{"majority": boolean}` reports whether there are quorums (initially true). `stall`
- * with `{"ms": n}` ends a period in which the machine stalled or had no CPU for a node. A bound that was missed while the
- * machine stalled for more than 500 ms gives `unknown`. A period with quorums is ignored if it ended before the bound or if
- * no client sent a request during it. Phases without requests do not count towards the bound. If one may have hidden a timely
- * recovery before another fault, a missed bound gives `vacuous`.
+ * The nemesis line `quorum` with `{"majority": boolean}` reports whether it does (initially true). `stall` with `{"ms": n}` ends
+ * a period in which the machine stalled or had no CPU for a node. A limit that was missed during a stall gives `unknown`.
  *
- * If `inject` lines list `groups`, each shard owes reads and writes, and the bound also applies whenever the last fault ends.
- * Otherwise the majority is only an assumption, so the system owes some response under faults, and writes without faults.
+ * If `inject` lines list `groups`, each shard owes reads and writes. Otherwise the majority is only an assumption, so the system
+ * owes some response under faults, and writes without faults.
  */
 export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
   name: "recovery",
@@ -50,14 +47,13 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
 function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly): CheckResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
-  const clock = new LoadClock(ops);
-  const load = clock.retime(ops);
-  const stretches = findStretches(load);
-  const outages = stretches.length === 0 ? [] : new Outages(isReadOnly, withinMs / 2).read(load);
-  const evidence = { clock, outages, stretches };
-  const checked = stretches.map((stretch) => evaluate(ops, stretch, withinMs, evidence));
+  const limitNs = withinMs * nsPerMs;
+  const all = recoveriesIn(ops);
+  const lanes = new Lanes(isReadOnly).read(all.length === 0 ? [] : ops);
+  const evidence = { ops, lanes, unserved: lanes.unserved, limitNs };
+  const checked = all.map((recovery) => evaluate(recovery, evidence));
   const count = (outcome: Outcome): number =>
-    checked.filter((stretch) => stretch.outcome === outcome).length;
+    checked.filter((one) => one.outcome === outcome).length;
   const recoveriesMs = checked.flatMap(({ tookMs }) => tookMs ?? []);
   const slowestMs = recoveriesMs.reduce((top, ms) => (ms > withinMs ? top : Math.max(top, ms)), 0);
 
@@ -68,15 +64,14 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
     missed > 0 ? "invalid" : stalled > 0 ? "unknown" : masked > 0 ? "vacuous" : "valid";
   const recoveries = plural(checked.length, "recovery", "recoveries");
   const limit = formatLimit(withinMs);
-  const timeAt = (index: number): number => (ops[index] ?? ops.at(-1))?.time ?? 0;
-  const untested = stretches
-    .filter((_, at) => checked[at]?.outcome === "undecided")
-    .filter(({ from, to }) => timeAt(to) - timeAt(from) >= withinMs * nsPerMs).length;
+  const untested = all.filter(
+    ({ start, toNs }, at) => checked[at]?.outcome === "undecided" && toNs - start.time >= limitNs,
+  ).length;
   const rest = untested === 0 ? "" : `; ${untested} not measured`;
   const summaries = {
     invalid: `${missed} of ${recoveries} took longer than ${limit}`,
     unknown: `${stalled} of ${recoveries} took longer than ${limit}, but the host had stalled`,
-    vacuous: `${masked} of ${recoveries} took longer than ${limit}, or ended unseen in a phase without requests before another fault`,
+    vacuous: `${masked} of ${recoveries} took longer than ${limit}, or ended unseen while no client asked, before another fault`,
     valid:
       met === 0
         ? whyNoneMet(ops, checked.length, untested)
@@ -103,120 +98,89 @@ function whyNoneMet(ops: readonly Op[], returns: number, untested: number): stri
     : "not needed: enough nodes were always connected";
 }
 
-type Evaluation = {
-  readonly outcome: Outcome;
-  readonly tookMs: number | null;
-  readonly anomaly?: Anomaly;
-};
+type Evaluation = { readonly outcome: Outcome; readonly anomaly?: Anomaly };
 
 type Evidence = {
-  readonly clock: LoadClock;
-  readonly outages: readonly Outage[];
-  readonly stretches: readonly OwedStretch[];
+  readonly ops: readonly Op[];
+  readonly lanes: Lanes;
+  readonly unserved: readonly Unserved[];
+  readonly limitNs: number;
 };
 
-/** If a quiet phase may have hidden a timely recovery, a late one is an anomaly only if it also misses a second limit. */
-function evaluate(
-  ops: readonly Op[],
-  stretch: OwedStretch,
-  withinMs: number,
-  evidence: Evidence,
-): Evaluation {
-  const first = measure(ops, stretch, withinMs, evidence);
-  const staysDown = first.tookMs === null && stretch.to === ops.length;
-  if (!isLate(first) || staysDown) return first;
-  const rest = afterLaterFaults(ops, stretch, withinMs * nsPerMs, evidence.clock);
-  if (rest === stretch) return first;
-  const masked: Evaluation = { outcome: "masked", tookMs: null };
-  if (rest === undefined) return masked;
-
-  const skippedNs = (ops[rest.from]?.time ?? 0) - (ops[stretch.from]?.time ?? 0);
-  const hadReturned = first.tookMs !== null && first.tookMs * nsPerMs <= skippedNs;
-  const isCovered = evidence.stretches.some(({ from }) => from === rest.from);
-  if (hadReturned || isCovered) return masked;
-  const second = measure(ops, rest, withinMs, evidence);
-  return isLate(second) ? second : masked;
+function evaluate(recovery: Recovery, evidence: Evidence): Evaluation & { tookMs?: number } {
+  const { start, toNs } = recovery;
+  const { ops, unserved, limitNs } = evidence;
+  // A kind of request that never worked has nothing to recover from.
+  const down = unserved.filter(
+    ({ of, last, next }) =>
+      (last ? last.endNs <= start.time : of === "requests") &&
+      (next?.endNs ?? Infinity) > start.time,
+  );
+  const returnsNs = down.flatMap((lane) => {
+    const last = outageFrom(start, lane, evidence).at(-1);
+    if (last === undefined || last.toNs === start.time) return [];
+    return lane.next ? endOf(last, lane.next) : Infinity;
+  });
+  const first = ops.find((op) => op.index > start.index && isServed(op));
+  const servedNs = Math.max(first?.time ?? Infinity, ...returnsNs);
+  const took = servedNs <= toNs && { tookMs: (servedNs - start.time) / nsPerMs };
+  if (took && servedNs - start.time <= limitNs) return { outcome: "met", ...took };
+  // The lane of all requests describes a total outage best, and that of a shard a partial one.
+  const rank = ({ of, shard }: Unserved): number => (of === "requests" ? 0 : shard ? 1 : 2);
+  const late = down
+    .sort((one, other) => rank(one) - rank(other))
+    .flatMap((lane) => lateness(recovery, lane, evidence) ?? []);
+  const proven = late.find(({ outcome }) => outcome !== "masked");
+  return proven ? { ...proven, ...took } : (late[0] ?? { outcome: "undecided" });
 }
 
-function isLate({ outcome }: Evaluation): boolean {
-  return outcome === "missed" || outcome === "stalled";
+/** The outage that lasts from the line `start`, followed by those that may continue it. Earlier requests may have been lost. */
+function outageFrom(start: Op, lane: Unserved, { lanes, limitNs }: Evidence): Period[] {
+  const later = lane.waits.filter(({ request }) => request.index > start.index);
+  const waits = [{ request: start, endNs: start.time }, ...later];
+  const all = outagesOf({ ...lane, waits }, lanes, limitNs / (lane.of === "requests" ? 1 : 2));
+  const unrelated = all.findIndex(({ mayContinue }, at) => at > 0 && !mayContinue);
+  return unrelated < 0 ? all : all.slice(0, unrelated);
 }
 
-function measure(
-  ops: readonly Op[],
-  stretch: OwedStretch,
-  withinMs: number,
-  { clock, outages }: Evidence,
-): Evaluation {
-  const { startNs, endNs } = stretch;
-  const since = ops[stretch.from]?.time ?? 0;
-  const deadlineNs = startNs + withinMs * nsPerMs;
-  const halfwayNs = (startNs + deadlineNs) / 2;
-  // A kind of request that never worked has nothing to recover from, and neither has a shard that was idle until later.
-  const lasting = outages.filter(
-    ({ last, failed, fromNs, toNs }) =>
-      last !== undefined &&
-      last.endNs <= startNs &&
-      toNs > startNs &&
-      fromNs <= (failed ? halfwayNs : startNs),
-  );
-  const firstNs = clock.at(findOfClients(ops, stretch, isServed)?.time ?? Infinity);
-  const servedNs = Math.max(firstNs, ...lasting.map(({ next, toNs }) => (next ? toNs : Infinity)));
-  const tookMs = servedNs > endNs ? null : (clock.runTimeOf(servedNs) - since) / nsPerMs;
-  if (tookMs !== null && tookMs <= withinMs) return { outcome: "met", tookMs };
-  // Service may have returned at any time while the clock was stopped.
-  if (tookMs !== null && servedNs <= deadlineNs) return { outcome: "undecided", tookMs: null };
-
-  const failing = lasting.filter(
-    ({ failed }) => failed && failed.request.time >= halfwayNs && failed.endNs >= deadlineNs,
-  );
-  const writes = failing.find(({ of }) => of === "writes");
-  const nextFaultNs = ops[stretch.healthyTo]?.time ?? Infinity;
-  const owesWrites = clock.at(nextFaultNs) >= deadlineNs;
-  const overdue = stretch.hasGroups ? failing[0] : owesWrites ? writes : undefined;
-  const isSilent = firstNs > deadlineNs;
-  const request = isSilent
-    ? findOfClients(
-        ops,
-        stretch,
-        ({ type, time }) => type === "invoke" && clock.at(time) <= deadlineNs,
-      )
-    : overdue?.failed?.request;
-  if (endNs < deadlineNs) return { outcome: "undecided", tookMs };
-  // Without the quiet phase, writes would have been due before the next fault.
-  if (writes && !isSilent && !overdue && nextFaultNs >= since + withinMs * nsPerMs)
-    return { outcome: "masked", tookMs: null };
-  if (request === undefined) return { outcome: "undecided", tookMs };
-  if (hasStalled(ops, since, clock.runTimeOf(deadlineNs))) return { outcome: "stalled", tookMs };
-  const { last, next, text } =
-    overdue && !isSilent
-      ? silenceOf(overdue, (ns) => clock.runTimeOf(ns))
-      : silenceAt(ops, stretch.from);
-  const event = ops[stretch.from]?.f === "judge" ? "a fault ended" : "enough nodes reconnected";
-  const anomaly: Anomaly = {
-    kind: "stuck",
-    since,
-    operation: request.index,
-    related: [last, next].flatMap((operation) => operation?.index ?? []),
-    expected: `service within ${formatLimit(withinMs)} after ${event} at ${formatTime(since)}`,
-    observed: text,
-    detail: { kind: "silence" },
+/** Undefined if the lane missed no limit. If a later fault may be the cause, the limit runs again when the faults have ended. */
+function lateness(recovery: Recovery, lane: Unserved, evidence: Evidence): Evaluation | undefined {
+  const { start, toNs, calms, hasGroups } = recovery;
+  const { ops, lanes, limitNs } = evidence;
+  const deadlineNs = start.time + limitNs;
+  const isTotal = lane.of === "requests";
+  const isOwedUnderFaults = hasGroups || isTotal;
+  const staysDown = isTotal && lane.next === undefined && toNs === ops.at(-1)?.time;
+  // Only a quiet phase lets the limit run past `deadlineNs`, and the system may have recovered in it.
+  const dueUntil = (from: Op): number => {
+    const endsLimit = ({ f, index, time }: Op): boolean =>
+      f === "inject" && index > from.index && (!isOwedUnderFaults || time > deadlineNs);
+    return Math.min(toNs, lanes.changes.find(endsLimit)?.time ?? Infinity);
   };
-  return { outcome: "missed", tookMs, anomaly };
-}
+  const isDue = isOwedUnderFaults || (lane.of === "writes" && calms.includes(start));
+  const parts = outageFrom(start, lane, evidence);
+  const totalNs = parts.reduce((ns, part) => ns + askedNs(part, { fromNs: 0, toNs }), 0);
+  if (!isDue || dueUntil(start) < deadlineNs || totalNs <= limitNs) return undefined;
 
-function findOfClients(
-  ops: readonly Op[],
-  { from, to }: OwedStretch,
-  isWanted: (op: Op) => boolean,
-): Op | undefined {
-  for (let at = from; at < to; at++) {
-    const op = ops[at] as Op;
-    if (op.process !== "nemesis" && isWanted(op)) return op;
+  for (const from of [start, ...calms]) {
+    const [outage] = outageFrom(from, lane, evidence) as [Period];
+    const isInLimit = (ns: number): boolean => askedNs(outage, { fromNs: 0, toNs: ns }) <= limitNs;
+    if (isInLimit(dueUntil(from)) && !staysDown) continue;
+    if (stallsIn(ops).some((stall) => stall.toNs >= from.time && isInLimit(stall.fromNs)))
+      return { outcome: "stalled" };
+    const { last, next, text } = isTotal ? silenceAt(ops, from.index) : silenceOf(lane);
+    const failed = isTotal ? undefined : outage.waits.findLast(({ hasFailed }) => hasFailed);
+    const event = from.f === "judge" ? "a fault ended" : "enough nodes reconnected";
+    const anomaly: Anomaly = {
+      kind: "stuck",
+      since: from.time,
+      operation: ((failed ?? outage.waits[1])?.request ?? from).index,
+      related: [last, next].flatMap((operation) => operation?.index ?? []),
+      expected: `service within ${formatLimit(limitNs / nsPerMs)} after ${event} at ${formatTime(from.time)}`,
+      observed: text,
+      detail: { kind: "silence" },
+    };
+    return { outcome: "missed", anomaly };
   }
-  return undefined;
-}
-
-function hasStalled(ops: readonly Op[], fromNs: number, toNs: number): boolean {
-  return stallsIn(ops).some((stall) => stall.toNs >= fromNs && stall.fromNs <= toNs);
+  return { outcome: "masked" };
 }

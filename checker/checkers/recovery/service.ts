@@ -2,12 +2,13 @@ import { formatCount, formatLimit, formatMs, plural } from "../../base/plural.ts
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import { mergeVerdicts, type Verdict } from "../../contracts/verdict.ts";
+import { exchangesIn } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
+import { askedNs, outagesOf } from "../../history/outages.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
 import { formatTime } from "../../history/unavailability.ts";
-import { quorumLossesIn, type Stretch, stallsIn } from "../evidence/excuses.ts";
-import { LoadClock } from "../evidence/load-clock.ts";
+import { quorumLossesIn, stallsIn } from "../evidence/excuses.ts";
 import { opsOfPhase } from "../evidence/phases.ts";
 import { quantilesOf } from "../evidence/quantiles.ts";
 import { roundsIn } from "../evidence/replicas/replica-reads.ts";
@@ -108,11 +109,10 @@ function checkLimits(
   options: CheckOptions,
 ): CheckResult {
   const { p99BelowMs, errorsBelow, goneAtMostMs } = options;
-  const stalls = stallsIn(ops);
   const checked = [
     ...(typeof p99BelowMs === "number" ? [checkLatency(calls, p99BelowMs)] : []),
     ...(typeof errorsBelow === "string" ? [checkErrors(calls, errorsBelow)] : []),
-    ...(typeof goneAtMostMs === "number" ? [checkOutages(ops, stalls, goneAtMostMs)] : []),
+    ...(typeof goneAtMostMs === "number" ? [checkOutages(ops, goneAtMostMs)] : []),
   ];
   if (checked.length === 0) {
     const summary = "no limit is set: set p99Below, errorsBelow or maxOutage";
@@ -200,23 +200,17 @@ function checkErrors(calls: readonly Call[], below: string): Evaluation {
   };
 }
 
-function checkOutages(
-  ops: readonly Op[],
-  stalls: readonly Stretch[],
-  atMostMs: number,
-): Evaluation {
-  const clock = new LoadClock(ops);
-  const lengthMs = ({ fromNs, toNs }: Stretch): number =>
-    (clock.at(toNs) - clock.at(fromNs)) / nsPerMs;
+function checkOutages(ops: readonly Op[], atMostMs: number): Evaluation {
+  const stalls = stallsIn(ops);
   const unserved = unservedTimes();
   for (const op of ops) unserved.push(op);
-  const times = [...unserved.end()].sort((a, b) => lengthMs(b) - lengthMs(a));
-  const tooLong = times.filter((time) => lengthMs(time) > atMostMs);
+  const times = [...unserved.end()].sort((a, b) => b.askedNs - a.askedNs);
+  const tooLong = times.filter((time) => time.askedNs > atMostMs * nsPerMs);
   const blamed = tooLong.find(
     ({ fromNs, toNs }) => !stalls.some((stall) => stall.fromNs <= toNs && stall.toNs >= fromNs),
   );
   const worst = blamed ?? times[0];
-  const goneMs = worst === undefined ? 0 : lengthMs(worst);
+  const goneMs = (worst?.askedNs ?? 0) / nsPerMs;
   const stats = { goneMs };
   const under = worst && goneMs < (worst.toNs - worst.fromNs) / nsPerMs ? " under load" : "";
   const limit = formatLimit(atMostMs);
@@ -239,11 +233,20 @@ function checkOutages(
   if (tooLong.length > 0) {
     return { verdict: "unknown", text: `${text}, but the host had stalled`, stats };
   }
-  const ofClients = ops.filter(({ process }) => process !== "nemesis");
-  const spanMs = lengthMs({ fromNs: ofClients[0]?.time ?? 0, toNs: ofClients.at(-1)?.time ?? 0 });
+  const spanMs = longestPossibleMs(ops);
   if (spanMs <= atMostMs) {
     const short = `the load lasted only ${formatMs(spanMs)}, too short to test an outage limit of ${limit}`;
     return { verdict: "vacuous", text: short, stats };
   }
   return { verdict: "valid", text: `longest outage ${formatMs(goneMs)} (limit ${limit})`, stats };
+}
+
+/** The outage that the load would have shown if no request had been served. */
+function longestPossibleMs(ops: readonly Op[]): number {
+  const waits = exchangesIn(ops).map(
+    ({ call, end }) => ({ request: call, endNs: (end ?? call).time, hasFailed: true }) as const,
+  );
+  const phases = ops.filter(({ process, f }) => process === "nemesis" && f === "phase");
+  const [whole] = outagesOf({ waits, last: undefined }, { phases, changes: [] });
+  return whole === undefined ? 0 : askedNs(whole) / nsPerMs;
 }

@@ -171,6 +171,7 @@ function faultLimits({ workload, subject }: RunContext) {
     operationMs: subject.source === null ? undefined : workload.timeoutMs,
     restartMs: subject.timeouts?.restartMs,
     survivesDataLoss: subject.guarantees.survivesDataLoss,
+    hasFailover: subject.guarantees.hasFailover,
   };
 }
 

@@ -9,6 +9,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Demand, EndOfRun, FinalReadsOutcome } from "../../../workloads/clients/run-lines.ts";
 import { topologyOf } from "../planning/node-names.ts";
 import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
+import { subjectTermsOf } from "../verdict/run-terms.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
 import { drainAndCheck } from "./drain.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -73,7 +74,7 @@ function runFromLoad(
     actors.events.stop();
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
-    const isOwed = owesService(options, records);
+    const isOwed = owesService({ ...subjectTermsOf(options), workload }, records);
     const excuse = isOwed
       ? (whatIsUnhealed(records) ?? undefined)
       : "the faults exceeded what it promises to survive";

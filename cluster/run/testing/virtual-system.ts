@@ -28,6 +28,7 @@ import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
 import { longestOutages } from "../verdict/explain/longest-outages.ts";
+import { subjectTermsOf } from "../verdict/run-terms.ts";
 
 const registries = await loadRegistries();
 
@@ -142,7 +143,10 @@ export function runVirtualSystem(
   const durationMs = clock.now() / 1e6;
   const judged = explainRun(
     evaluateRunNow({ topology: subject.topology(fiveNodes, {}), workload, load, checks }),
-    { durationMs, outages: longestOutages({ workload, load }) },
+    {
+      durationMs,
+      outages: longestOutages({ ...subjectTermsOf({ subject, workload }), workload, load }),
+    },
   );
   return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };
 }

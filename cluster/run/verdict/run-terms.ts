@@ -12,6 +12,8 @@ export type RunTerms = {
   readonly unpromisedFaults?: readonly string[];
   /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */
   readonly survivesDataLoss?: boolean;
+  /** The `timeouts.failover` of a system file. */
+  readonly failoverMs?: number | undefined;
   /** Whether commands of the system file check the final state. */
   readonly hasInvariants?: boolean;
   /** Whether the checks alone decide the verdict, as for a user's program. Reasons for `vacuous` are then only notes. */
@@ -27,7 +29,8 @@ type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
 /** The terms that hold on every driver. */
 export function subjectTermsOf(plan: Omit<Plan, "driver">): RunTerms {
   const own = hostedOf(plan.subject) && { hasOwnChecks: true };
-  return { ...plan.subject.guarantees, ...own, topology: topologyOf(plan) };
+  const { guarantees, timeouts } = plan.subject;
+  return { ...guarantees, ...own, failoverMs: timeouts?.failoverMs, topology: topologyOf(plan) };
 }
 
 export function termsOf(plan: Plan): RunTerms {

@@ -7,25 +7,22 @@ import { firstFew, formatMoment, plural } from "../../../../reports/wording/desc
 import { type EndOfRun, runLines } from "../../../../workloads/clients/run-lines.ts";
 import type { Workload } from "../../../../workloads/workload.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
-import { hostedOf } from "../../../interfaces/deployment.ts";
-import { topologyOf } from "../../planning/node-names.ts";
 import type { Load, RunRequest } from "../../run-request.ts";
+import type { RunTerms } from "../run-terms.ts";
 
 /** Whether the system must serve requests once these faults are healed. */
 export function owesService(
-  run: Pick<RunRequest, "subject" | "workload">,
+  { workload, topology, hasOwnChecks, survivesDataLoss }: RunTerms & Pick<RunRequest, "workload">,
   records: readonly FaultRecord[],
 ): boolean {
-  const { workload, subject } = run;
-  const topology = topologyOf(run);
   const lost = new Set(
     records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
   );
   return (
     // The host of a user's program has its own rule for availability.
-    hostedOf(subject) === undefined &&
+    !hasOwnChecks &&
     schedulesOf(workload.nemesis).every(({ atlas }) => atlas !== "beyond") &&
-    expectationsOf(topology, records, subject.guarantees.survivesDataLoss).liveness &&
+    expectationsOf(topology, records, survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.
     [...lost].filter((node) => topology.entry?.includes(node) ?? true).length < workload.clients
   );

@@ -1,40 +1,44 @@
-import { isReadOnly, type Outage, Outages, quorumLossesIn, stallsIn } from "porcupine-ts";
+import { askedNs, isReadOnly, type Outage, Outages, owedBetween, owedNs } from "porcupine-ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import type { Load } from "../../run-request.ts";
-import type { RunEvidence } from "../run-evidence.ts";
+import { type Excusable, excusesIn } from "./outage-excuses.ts";
 
-const shownNsMin = 1e8;
+/** Under a fault, a few requests in a row may all have come from clients of the affected node. */
+const requestsMin = 10;
 
-const lengthOf = ({ fromNs, toNs }: Outage): number => toNs - fromNs;
-
-/** The longest outage of writes and of reads, in each shard and in the whole system, longest first. They decide no verdict. */
-export function longestOutages({
-  workload,
-  load,
-}: Pick<RunEvidence, "workload" | "load">): LongestOutage[] {
+/** The worst outage of writes and of reads, in each shard and in the whole system, longest first. One over the limit is worse than any other. */
+export function longestOutages(run: Excusable): LongestOutage[] {
+  const { workload, load } = run;
   const hasLimit = workload.check.some(({ checker }) => checker === "recovery");
   const limitMs = hasLimit ? checkOption(workload, "recovery", "withinMs", 10_000) : Infinity;
-  const all = new Outages(isReadOnly).read(load.ops).filter((one) => lengthOf(one) >= shownNsMin);
-  const excused = [...quorumLossesIn(load.ops), ...stallsIn(load.ops)];
-  const longest = new Map<string, LongestOutage>();
-  for (const outage of all.sort((a, b) => lengthOf(b) - lengthOf(a))) {
-    const { of, shard, fromNs, toNs } = outage;
-    const lane = JSON.stringify([of, shard]);
-    if (longest.has(lane)) continue;
+  const all = new Outages(isReadOnly, hasLimit ? limitMs / 2 : undefined).read(load.ops);
+  const shown = all.filter((one) => askedNs(one) >= 1e8).sort((a, b) => askedNs(b) - askedNs(a));
+  // Most runs have no outage that needs an excuse.
+  const long = shown.filter((one) => askedNs(one) > limitMs * 1e6);
+  const owed = long.length === 0 ? [] : owedBetween(excusesIn(run, limitMs));
+  const owedMs = (outage: Outage): number => Math.floor(owedNs(outage, owed) / 1e6);
+  const late = long.filter(
+    (one) => owedMs(one) > limitMs && (one.waits.length >= requestsMin || !faultAt(one, load)),
+  );
+  const worst = new Map(
+    [...late, ...shown].reverse().map((one) => [`${one.of} ${one.shard}`, one]),
+  );
+  return shown.flatMap((outage) => {
+    const { of, shard, fromNs, toNs, quiet, next } = outage;
+    if (worst.get(`${of} ${shard}`) !== outage) return [];
     const fault = faultAt(outage, load);
-    const owedMs = Math.round(longestOwedNs(outage, excused) / 1e6);
-    longest.set(lane, {
+    return {
       of,
       ...(shard !== undefined && { shard }),
       fromNs,
       toNs,
+      ...(quiet.length > 0 && { askedNs: askedNs(outage) }),
       ...(fault !== undefined && { fault }),
-      ...(outage.next === undefined && { unended: true }),
-      ...(owedMs > limitMs && { overLimit: { owedMs, limitMs } }),
-    });
-  }
-  return [...longest.values()];
+      ...(next === undefined && { unended: true }),
+      ...(late.includes(outage) && { overLimit: { owedMs: owedMs(outage), limitMs } }),
+    };
+  });
 }
 
 /** The fault that overlaps the outage and began closest to its start. A request may be sent just before the fault that stops it. */
@@ -45,12 +49,4 @@ function faultAt({ fromNs, toNs }: Outage, { records }: Load): string | undefine
       : [],
   );
   return during.sort((a, b) => a.distanceNs - b.distanceNs)[0]?.id;
-}
-
-/** The longest part of the outage that no excuse interrupts. */
-function longestOwedNs({ fromNs, toNs }: Outage, excused: ReturnType<typeof stallsIn>): number {
-  const starts = [fromNs, ...excused.map((one) => Math.max(fromNs, one.toNs))];
-  const endAfter = (startNs: number): number =>
-    Math.min(toNs, ...excused.filter((one) => one.toNs > startNs).map((one) => one.fromNs));
-  return Math.max(...starts.map((startNs) => endAfter(startNs) - startNs));
 }

@@ -1,0 +1,188 @@
+import type { Op } from "./history.ts";
+import { isServed } from "./served.ts";
+import { ShardMap } from "./shards.ts";
+
+/** The error of an operation whose own client was not ready. It says nothing about the system. */
+export const clientNotReady = "not sent: the client program is still starting";
+
+/** A request that is served within this time shows only latency. */
+export const latencyNsMax = 1e8;
+
+/** A request, and until when its client waited. Times are nanoseconds of the run. */
+export type Wait = { readonly request: Op; readonly endNs: number; readonly hasFailed?: true };
+
+/** What clients asked of a lane between two served requests. */
+export type Unserved = {
+  readonly of: "writes" | "reads" | "requests";
+  /** The function of the requests that had to wait. Empty in the lane of all requests. */
+  readonly f: string;
+  /** Undefined for the whole system. */
+  readonly shard: string | undefined;
+  /** The served requests before and after. */
+  readonly last: Wait | undefined;
+  readonly next: Wait | undefined;
+  /** In the order of their invocations. */
+  readonly waits: readonly Wait[];
+};
+
+type Lane = Pick<Unserved, "of" | "shard"> & {
+  acknowledged: Wait | undefined;
+  /** These two are by function. */
+  readonly rejected: Map<string, Wait>;
+  readonly failed: Map<string, Wait[]>;
+};
+
+/**
+ * Follows a history line by line, and finds the requests that had to wait in each lane: all requests together and, with
+ * `isReadOnly`, the reads and the writes of each shard and of the whole system.
+ *
+ * An acknowledgement serves its whole lane. Among reads or writes, a rejection serves only its own function, because a store that
+ * cannot write can still reject a compare-and-set.
+ */
+export class Lanes {
+  /** The nemesis lines that start a phase, and those that begin or end a fault. */
+  readonly phases: Op[] = [];
+  readonly changes: Op[] = [];
+  readonly #isReadOnly: ((op: Op) => boolean) | undefined;
+  readonly #ignoredNs: number;
+  readonly #ended: Unserved[] = [];
+  readonly #shards = new ShardMap();
+  readonly #inFlight = new Map<Op["process"], Op>();
+  readonly #requests = newLane("requests", undefined);
+  readonly #reads = new Map<string | undefined, Lane>();
+  readonly #writes = new Map<string | undefined, Lane>();
+  #hindsight: ShardMap | undefined;
+  #nowNs = 0;
+
+  /** A wait of up to `ignoredNs` is left out, unless a request failed. */
+  constructor(isReadOnly?: (op: Op) => boolean, ignoredNs: number = latencyNsMax) {
+    this.#isReadOnly = isReadOnly;
+    this.#ignoredNs = ignoredNs;
+  }
+
+  /** The requests that are still in flight have waited until the latest line. */
+  get unserved(): Unserved[] {
+    const lanes = [this.#requests, ...this.#reads.values(), ...this.#writes.values()];
+    return [...this.#ended, ...lanes.flatMap((lane) => this.#unservedIn(lane))];
+  }
+
+  /** Reads a whole history. A key that is first used during an outage reveals its shard only afterwards. */
+  read(ops: readonly Op[]): this {
+    if (ops.some(({ shard, f }) => shard !== undefined || f === "role")) {
+      this.#hindsight = new ShardMap();
+      for (const op of ops) this.#hindsight.push(op);
+    }
+    for (const op of ops) this.push(op);
+    return this;
+  }
+
+  push(op: Op): void {
+    const former = this.#shards.shardOfKey(op.key);
+    this.#shards.push(op);
+    this.#nowNs = op.time;
+    if (op.process === "nemesis") {
+      if (op.f === "phase") this.phases.push(op);
+      else if (op.f === "inject" || op.f === "healed") this.changes.push(op);
+    } else if (op.type === "invoke") this.#inFlight.set(op.process, op);
+    else {
+      const request = this.#inFlight.get(op.process);
+      this.#inFlight.delete(op.process);
+      if (request !== undefined && op.error !== clientNotReady) this.#route(request, op, former);
+    }
+  }
+
+  #route(request: Op, response: Op, former: string | undefined): void {
+    const endNs = response.time;
+    const wait: Wait = isServed(response)
+      ? { request, endNs }
+      : { request, endNs, hasFailed: true };
+    const isOk = response.type === "ok";
+    this.#complete(this.#requests, wait, true);
+    if (this.#isReadOnly === undefined) return;
+    const of = this.#isReadOnly(request) ? "reads" : "writes";
+    const shard = this.#shardOf(response);
+    if (shard !== undefined) this.#complete(this.#laneOf(of, shard), wait, isOk);
+    // The key has moved. A failure would have counted against its former shard, so the success counts for it too.
+    if (former !== undefined && former !== shard && !wait.hasFailed)
+      this.#complete(this.#laneOf(of, former), wait, isOk);
+    this.#complete(this.#laneOf(of, undefined), wait, isOk);
+  }
+
+  #shardOf(op: Op): string | undefined {
+    return this.#shards.shardOf(op) ?? this.#hindsight?.shardOf(op);
+  }
+
+  #laneOf(of: "reads" | "writes", shard: string | undefined): Lane {
+    const lanes = of === "reads" ? this.#reads : this.#writes;
+    const known = lanes.get(shard);
+    if (known !== undefined) return known;
+    const lane = newLane(of, shard);
+    lanes.set(shard, lane);
+    return lane;
+  }
+
+  #complete(lane: Lane, wait: Wait, servesAll: boolean): void {
+    const f = functionIn(lane, wait.request);
+    if (wait.hasFailed) {
+      if (!lane.failed.get(f)?.push(wait)) lane.failed.set(f, [wait]);
+      return;
+    }
+    const last = servesAll ? lane.acknowledged : lastServed(lane, f);
+    if (lane.failed.size > 0 || wait.endNs - (last?.endNs ?? 0) > this.#ignoredNs) {
+      const ended = this.#unservedIn(lane, wait).filter((one) => servesAll || one.f === f);
+      for (const one of ended) lane.failed.delete(one.f);
+      this.#ended.push(...ended);
+    }
+    if (servesAll) lane.acknowledged = wait;
+    else lane.rejected.set(f, wait);
+  }
+
+  #unservedIn(lane: Lane, next?: Wait): Unserved[] {
+    const { of, shard, failed, acknowledged } = lane;
+    const endNs = this.#nowNs;
+    const open = next ? [next] : [];
+    for (const request of this.#inFlight.values()) {
+      if (!this.#isIn(lane, request)) continue;
+      open.push({ request, endNs });
+      // The oldest request covers the others. In a busy lane, listing them all for each response would be slow.
+      if (failed.size === 0 && endNs - (acknowledged?.endNs ?? 0) <= latencyNsMax) break;
+    }
+    const functions = new Set([
+      ...failed.keys(),
+      ...open.map((one) => functionIn(lane, one.request)),
+    ]);
+    return [...functions].flatMap((f) => {
+      const last = lastServed(lane, f);
+      const waits = open.filter(({ request }) => functionIn(lane, request) === f);
+      const isLong = (one: Wait): boolean => endNs - waitingSince(one, last) > this.#ignoredNs;
+      if (!failed.has(f) && !waits.some(isLong)) return [];
+      const all = waits.concat(failed.get(f) ?? []);
+      all.sort((one, other) => one.request.index - other.request.index);
+      return { of, f, shard, last, next, waits: all };
+    });
+  }
+
+  #isIn({ of, shard }: Lane, request: Op): boolean {
+    if (of === "requests") return true;
+    const isOfKind = this.#isReadOnly?.(request) === (of === "reads");
+    return isOfKind && (shard === undefined || this.#shardOf(request) === shard);
+  }
+}
+
+/** A request that was sent before the last service has been waiting only since then. */
+export function waitingSince({ request }: Wait, last: Wait | undefined): number {
+  return Math.max(request.time, last?.endNs ?? 0);
+}
+
+function newLane(of: Lane["of"], shard: string | undefined): Lane {
+  return { of, shard, acknowledged: undefined, rejected: new Map(), failed: new Map() };
+}
+
+function functionIn({ of }: Lane, { f }: Op): string {
+  return of === "requests" ? "" : f;
+}
+
+function lastServed({ acknowledged, rejected }: Lane, f: string): Wait | undefined {
+  const own = rejected.get(f);
+  return own !== undefined && own.endNs > (acknowledged?.endNs ?? 0) ? own : acknowledged;
+}

@@ -1,0 +1,74 @@
+import { quorumLossesIn, type Stretch, stallsIn } from "porcupine-ts";
+import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
+import { hitsAll, hitsLeader, type Strike } from "../../../../nemesis/verdict/excusing-faults.ts";
+import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
+import { lastingOf } from "../../../../nemesis/verdict/survivable.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { followsRole, groupsOf } from "../../../../workloads/groups-and-phases.ts";
+import { owesService } from "../checks/availability.ts";
+import type { RunEvidence } from "../run-evidence.ts";
+import type { RunTerms } from "../run-terms.ts";
+
+export type Excusable = RunTerms & Pick<RunEvidence, "workload" | "load">;
+
+/** A fault that waits for a failover lasts a little longer than its limit, because injecting and healing take time. */
+const slackMs = 5000;
+
+/** The times at which an outage does not count towards `limitMs`. */
+export function excusesIn(run: Excusable, limitMs: number): Stretch[] {
+  const { ops, records } = run.load;
+  if (!owesService(run, records)) return [{ fromNs: 0, toNs: Infinity }];
+  const timeOf = (f: "warm-up" | "round") => runLines.named(ops, f)[0]?.time;
+  return [
+    ...quorumLossesIn(ops),
+    ...stallsIn(ops),
+    ...excusesOfFaults(run, limitMs),
+    { fromNs: 0, toNs: timeOf("warm-up") ?? 0 },
+    // The reads that compare replicas go to every node, also to a standby that no client would use.
+    { fromNs: timeOf("round") ?? Infinity, toNs: Infinity },
+  ];
+}
+
+/** A fault that cuts a group of clients off excuses an outage while it lasts. One on a leader does until the failover is due. */
+function excusesOfFaults(run: Excusable, limitMs: number): Stretch[] {
+  const { workload, topology, load } = run;
+  const failoverMs = Math.max(run.failoverMs ?? 0, failoverLimitMs(workload.nemesis) ?? 0);
+  const leadership = new Leadership(load.nodes.length, topology);
+  const leadersAt = new Map<number, Strike["leaders"]>();
+  for (const op of load.ops) {
+    if (op.f === "inject") leadersAt.set(op.time, leadership.leadersAt(op.time));
+    leadership.push(op);
+  }
+  // At the end of the heal, a restarted node may not be ready yet.
+  const judged = runLines.named(load.ops, "judge").filter(({ value }) => value.healed !== false);
+  const faults = load.records.flatMap(({ injectedAt: fromNs, ...record }) => {
+    const ended = judged.find(({ value }) => value.id === record.id)?.time ?? Infinity;
+    const toNs = lastingOf(record.effect) === null ? ended : Infinity;
+    return fromNs === null ? [] : { ...record, fromNs, toNs, ended };
+  });
+  return faults.flatMap(
+    ({ fromNs, toNs, ended, targets, healBeganAt, groups = topology.groups }) => {
+      const effects = faults.flatMap((one) =>
+        one.fromNs < toNs && one.toNs > fromNs ? one.effect : [],
+      );
+      const strike = { groups, targets, effects, leaders: leadersAt.get(fromNs) ?? [] };
+      if (ended === Infinity || homesOf(run).some((nodes) => hitsAll(strike, nodes)))
+        return { fromNs, toNs };
+      if (!hitsLeader(strike)) return [];
+      const isInTime = (healBeganAt ?? Infinity) - fromNs <= (failoverMs + slackMs) * 1e6;
+      const dueNs = fromNs + Math.max(0, failoverMs - limitMs) * 1e6;
+      return { fromNs, toNs: isInTime ? ended : dueNs };
+    },
+  );
+}
+
+/** For each group of clients, the nodes that it may use. A group that follows a role has none that it can rely on. */
+function homesOf({ workload, topology, load }: Excusable): (readonly string[])[] {
+  const { entry = load.nodes } = topology;
+  let thread = 0;
+  return groupsOf(workload).map((group) => {
+    const own = Array.from({ length: group.clients }, () => entry[thread++ % entry.length] ?? "");
+    if (group.node !== undefined) return followsRole(group) ? [] : [group.node];
+    return group.route === "pinned" ? [...new Set(own)] : entry;
+  });
+}
