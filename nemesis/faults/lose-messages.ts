@@ -24,6 +24,7 @@ export const fault: Fault = {
   summary: "Drop client requests and responses",
   examples: ["{ fault: lose-messages, requests: 10%, replies: 10%, every: 10s, for: 3s }"],
   needs: "lose-messages",
+  onClientTraffic: true,
   parameters: {
     nodes: {
       ...nodesSchema,

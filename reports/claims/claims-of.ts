@@ -1,9 +1,9 @@
 import type { CheckerResult, RunResult } from "../result.ts";
 import { checkName } from "../wording/check-name.ts";
-import { plural, withClients } from "../wording/describe.ts";
+import { formatMoment, plural, withClients } from "../wording/describe.ts";
 import { describeLateOutage } from "../wording/outage.ts";
 import { placeClaims } from "./application-claims.ts";
-import type { Claim, Need, SettledClaim } from "./claim.ts";
+import type { Need, SettledClaim } from "./claim.ts";
 
 export type WithClaims = Pick<RunResult, "verdict" | "checks" | "faults" | "vacuous"> &
   Partial<RunResult>;
@@ -24,10 +24,10 @@ export function claimsOf(result: WithClaims): readonly SettledClaim[] {
 }
 
 /** The claim that the result of a check settles. */
-export function claimOfCheck(result: CheckerResult, listed?: Claim): SettledClaim {
+export function claimOfCheck(result: CheckerResult): SettledClaim {
   const check = checkName(result);
   const own = { id: `check/${check}`, text: `the ${check} check`, source: "`check`", check };
-  const claim = { ...own, ...listed, need: "required" as const };
+  const claim = { ...own, need: "required" as const };
   const reason = withClients(result.summary);
   if (result.verdict === "vacuous")
     return { ...claim, status: "untested", code: `check:${result.checker}`, reason };
@@ -59,6 +59,7 @@ function caveatsOf(result: WithClaims): SettledClaim[] {
   const { durabilityNotTested: why, stoppedEarly, outages = [], stayedDown = [] } = exercised ?? {};
   const late = outages.find(({ overLimit }) => overLimit !== undefined);
   const isCut = result.interrupted || stoppedEarly || typeof checkedUntilNs === "number";
+  const cut = `responses after ${checkedUntilNs ? formatMoment(checkedUntilNs) : "an early end"} were not checked`;
   return [
     ...skipped.map(({ fault, reason }) => untested(`fault/skipped:${fault}`, fault, reason)),
     ...Object.values(exercised?.shardsLeftOut ?? {})
@@ -68,8 +69,8 @@ function caveatsOf(result: WithClaims): SettledClaim[] {
     ...stayedDown.map((node) =>
       untested("recovery/rejoin", `the return of ${node}`, "it lost data"),
     ),
-    ...(why ? [untested("read-back/durability", "durability", why, "excluded")] : []),
-    ...(isCut ? [untested("complete/whole", "the end of the run", "it was not checked")] : []),
+    ...(why ? [untested("durability", "durability", why, "excluded")] : []),
+    ...(isCut ? [untested("complete/whole", "the end of the run", cut)] : []),
     ...(result.notJudged ?? []).map((text) => untested("check/scope", "other results", text)),
   ];
 }

@@ -1,6 +1,6 @@
 import { checkers } from "porcupine-ts";
 import { groupBy } from "../group-by.ts";
-import { firstFew, formatCount, plural, printable } from "../wording/describe.ts";
+import { capitalized, firstFew, formatCount, plural, printable } from "../wording/describe.ts";
 import { type ClaimStatus, familyOf, isMissing, type SettledClaim } from "./claim.ts";
 
 /** One line of the list of claims. `optional` is an optional claim that was not tested. */
@@ -55,10 +55,13 @@ export function wordClaims(claims: readonly SettledClaim[]): WordedClaims {
   };
 }
 
-/** The names of the claims that were not tested, for a one-line summary. Null if there are none. */
-export function untestedInWords(claims: readonly SettledClaim[]): string | null {
-  const untested = claims.filter(({ status }) => status === "untested");
-  return untested.length === 0 ? null : namesOf(untested);
+/** Sentences for a one-line summary, without their periods: what limits the whole run, and the other untested claims. */
+export function untestedInWords(claims: readonly SettledClaim[]): string[] {
+  const untested = claims.filter((claim) => claim.status === "untested");
+  const limits = untested.filter((claim) => familyOf(claim) === "complete");
+  const others = untested.filter((claim) => !limits.some(({ reason }) => reason === claim.reason));
+  const names = others.length === 0 ? [] : [`Not tested: ${namesOf(others)}`];
+  return [...limits.map(({ reason }) => capitalized(reason)), ...names];
 }
 
 function namesOf(claims: readonly SettledClaim[]): string {
@@ -88,7 +91,14 @@ function labelOf(claim: SettledClaim): string {
 /** Claims about one of many, such as `failover/shard:b`, are counted. */
 function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim[]): string {
   const [first] = held;
-  const main = held.filter((claim) => claim.check !== undefined || !claim.id.includes(":"));
+  // The main claim of a family speaks for its details.
+  const whole = held.filter(
+    (claim) => claim.id === familyOf(claim) || claim.id === `check/${claim.check}`,
+  );
+  const kinds = held.flatMap(({ id, witnesses }) => {
+    const [, kind] = /^fault\/([^/:]+)$/.exec(id) ?? [];
+    return kind === undefined ? [] : `${witnesses} ${kind}`;
+  });
   const sorts = groupBy(
     all.filter((claim) => familyOf(claim) === familyOf(first) && claim.need !== "excluded"),
     sortOf,
@@ -97,13 +107,10 @@ function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim
     const sort = sortOf(same[0]);
     return sort === null || count === 0 ? [] : `${count} of ${plural(same.length, sort)}`;
   });
-  const label = heldLabelOf(first);
-  if (label === "service") return `${main.map(labelOf).join(", ")} passed`;
-  const counts = main.map(({ id, witnesses }) => `${witnesses} ${id.slice("fault/".length)}`);
+  if (heldLabelOf(first) === "service")
+    return `${[...new Set(held.map(labelOf))].join(", ")} passed`;
   const texts =
-    label === "faults" && main.length > 0
-      ? [`${counts.join(", ")} took effect`]
-      : main.map(({ evidence }) => evidence);
+    kinds.length > 0 ? [`${kinds.join(", ")} took effect`] : whole.map(({ evidence }) => evidence);
   return [...texts, sorts.join(", ")].filter(Boolean).join("; ") || namesOf(held);
 }
 
@@ -140,7 +147,10 @@ function advised(untested: readonly Untested[]): ClaimLine[] {
 /** A run with a finding needs no advice on how to find more. */
 function brief(untested: readonly Untested[]): ClaimLine[] {
   const isEnd = (claim: Untested) => familyOf(claim) === "complete";
-  const others = untested.filter((claim) => !isEnd(claim) && isMissing(claim));
+  const others = untested.filter((claim) => !isEnd(claim) && isMissing(claim) && !claim.check);
   const line = { status: "untested" as const, label: "not tested", text: namesOf(others) };
-  return [...advised(untested.filter(isEnd)), ...(others.length === 0 ? [] : [line])];
+  return [
+    ...advised(untested.filter(({ id }) => id === "complete")),
+    ...(others.length === 0 ? [] : [line]),
+  ];
 }

@@ -93,8 +93,22 @@ t.test("the other verdicts give their figures or their reason", async (t) => {
       "1 fault took effect (partition).",
   );
   t.match(
-    sentenceFor({ ...pieces, verdict: "valid", unpromisedFaults: ["pause"] }),
-    "(partition). Not tested: pause, which the system does not claim to survive.",
+    sentenceFor({
+      ...pieces,
+      verdict: "valid",
+      claims: [
+        {
+          id: "fault/pause",
+          text: "pause faults",
+          need: "excluded",
+          source: "",
+          status: "untested",
+          code: "",
+          reason: "",
+        },
+      ],
+    }),
+    "(partition). Not tested: pause faults.",
   );
   t.match(
     sentenceFor({ ...pieces, verdict: "valid", arrivals: 30_000, droppedArrivals: 16_263 }),
@@ -113,11 +127,6 @@ t.test("the other verdicts give their figures or their reason", async (t) => {
   t.equal(
     sentenceFor({ ...pieces, verdict: "vacuous", vacuous: ["too few reads", "no fault"] }),
     "The run proved nothing: too few reads (and 1 more reason).",
-  );
-  const idle = { ...undecided, checker: "stats", verdict: "vacuous", summary: "too slow" } as const;
-  t.equal(
-    sentenceFor({ ...pieces, verdict: "vacuous", vacuous: [], checks: [idle] }),
-    "The run proved nothing: stats: too slow.",
   );
 });
 

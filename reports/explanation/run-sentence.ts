@@ -1,4 +1,6 @@
 import type { Op } from "porcupine-ts";
+import { claimsOf } from "../claims/claims-of.ts";
+import { untestedInWords } from "../claims/word-claims.ts";
 import { faultBands } from "../nodes/fault-bands.ts";
 import { asFelt, type Lives } from "../nodes/fault-holds.ts";
 import { reportedRoles } from "../nodes/reported-roles.ts";
@@ -9,14 +11,7 @@ import { type Attempts, attemptsIn } from "../operations/request-attempts.ts";
 import { tableOf } from "../operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../result.ts";
 import { checkName, phaseOf } from "../wording/check-name.ts";
-import {
-  capitalized,
-  formatCount,
-  formatMoment,
-  plural,
-  printable,
-  withClients,
-} from "../wording/describe.ts";
+import { formatCount, plural, printable, withClients } from "../wording/describe.ts";
 import type { ClusterShape } from "../wording/node-list.ts";
 import { overloadSentence } from "../wording/overload.ts";
 import { suspectClause } from "../wording/suspect.ts";
@@ -63,17 +58,7 @@ type ResultPieces = Pick<
   "verdict" | "checks" | "faults" | "vacuous" | "operations" | "durationMs" | "environment"
 > &
   Partial<
-    Pick<
-      RunResult,
-      | "loadMs"
-      | "arrivals"
-      | "droppedArrivals"
-      | "unpromisedFaults"
-      | "notJudged"
-      | "exercised"
-      | "checkedUntilNs"
-      | "overload"
-    >
+    Pick<RunResult, "loadMs" | "arrivals" | "droppedArrivals" | "claims" | "exercised" | "overload">
   >;
 
 /** A run's one-line summary. It names the anomaly, client, key, values, times and fault, or gives the statistics. */
@@ -119,70 +104,24 @@ function summaryOf(pieces: ResultPieces, facts: () => RunFacts): string {
   }
 }
 
-function validSentence(pieces: ResultPieces): string {
+/** The summary of a pass. It names the claims that the verdict does not cover. */
+export function validSentence(pieces: ResultPieces): string {
   const { ok, fail, info } = pieces.operations;
   const seconds = `${((pieces.loadMs ?? pieces.durationMs) / 1000).toFixed(0)} s`;
   const outcomes = `${formatCount(ok)} ok, ${formatCount(fail)} failed, ${formatCount(info)} unknown`;
-  const total = `${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`;
-  const forgetting = firstForgetting(pieces);
-  const sentences =
-    forgetting === null
-      ? [
-          `No anomalies in ${total}`,
-          faultFigures(pieces.faults),
-          leftOut(pieces),
-          pieces.exercised?.durabilityNotTested === undefined ? "" : "Durability was not tested",
-          unsentFigures(pieces),
-          ...(pieces.notJudged ?? []).map(capitalized),
-        ]
-      : [
-          ...untilForgotten(pieces.faults, forgetting),
-          `The run had ${total}`,
-          unsentFigures(pieces),
-        ];
-  return `${sentences.filter((sentence) => sentence !== "").join(". ")}.`;
-}
-
-/** Names the faults that were left out, because the verdict does not cover them. */
-function leftOut({ unpromisedFaults: kinds = [] }: ResultPieces): string {
-  if (kinds.length === 0) return "";
-  return `Not tested: ${kinds.join(" and ")}, which the system does not claim to survive`;
+  const sentences = [
+    `No anomalies in ${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`,
+    faultFigures(pieces.faults),
+    unsentFigures(pieces),
+    ...untestedInWords(claimsOf(pieces)),
+  ];
+  return printable(`${sentences.filter((sentence) => sentence !== "").join(". ")}.`);
 }
 
 /** A load that was lighter than requested proves less. */
 function unsentFigures({ arrivals, droppedArrivals = 0 }: ResultPieces): string {
   if (arrivals === undefined || droppedArrivals === 0) return "";
   return `${formatCount(droppedArrivals)} of ${formatCount(arrivals)} scheduled operations were never sent, because all clients were busy`;
-}
-
-/** The first fault after which nodes rejoined without state that they had promised to keep. */
-function firstForgetting({ faults, checkedUntilNs }: ResultPieces): FaultResult | null {
-  if (checkedUntilNs === null) return null;
-  const forgetting = faults.filter(
-    ({ injectedAt, effect }) =>
-      injectedAt !== null &&
-      (checkedUntilNs === undefined
-        ? (effect?.forgets ?? []).length > 0
-        : injectedAt === checkedUntilNs && lostBy(effect).length > 0),
-  );
-  return forgetting.sort((a, b) => (a.injectedAt ?? 0) - (b.injectedAt ?? 0))[0] ?? null;
-}
-
-function lostBy(effect: FaultResult["effect"]): readonly string[] {
-  return effect?.forgets ?? effect?.retired ?? [];
-}
-
-function untilForgotten(
-  faults: readonly FaultResult[],
-  { injectedAt, effect }: FaultResult,
-): string[] {
-  const until = injectedAt ?? 0;
-  const nodes = lostBy(effect).join(" and ");
-  return [
-    `No anomalies before ${formatMoment(until)}`,
-    `${faultFigures(faults.filter((fault) => (fault.injectedAt ?? until) < until))} by then`,
-    `Later responses were not checked, because ${nodes} lost durable state, which Raft does not tolerate`,
-  ];
 }
 
 function faultFigures(faults: readonly FaultResult[]): string {
@@ -193,9 +132,7 @@ function faultFigures(faults: readonly FaultResult[]): string {
 }
 
 function vacuousSentence(pieces: ResultPieces): string {
-  const checks = pieces.checks.filter(({ verdict }) => verdict === "vacuous");
-  const summaries = checks.map((check) => `${checkName(check)}: ${withClients(check.summary)}`);
-  const [first, ...rest] = pieces.vacuous.length > 0 ? pieces.vacuous : summaries;
+  const [first, ...rest] = pieces.vacuous;
   if (first === undefined) return "The run proved nothing.";
   const more = rest.length === 0 ? "" : ` (and ${plural(rest.length, "more reason")})`;
   return `The run proved nothing: ${withoutStop(first)}${more}.`;

@@ -57,10 +57,8 @@ export function plural(count: number, noun: string, many = `${noun}s`): string {
   return `${formatCount(count)} ${count === 1 ? noun : many}`;
 }
 
-const shownMax = 6;
-
 /** `a, b, c, d, e, f, …`. */
-export function firstFew(texts: readonly string[]): string {
+export function firstFew(texts: readonly string[], shownMax = 6): string {
   return texts.slice(0, shownMax).join(", ") + (texts.length > shownMax ? ", …" : "");
 }
 

@@ -1,5 +1,6 @@
 import { join } from "node:path";
-import { readHistory } from "porcupine-ts/node";
+import { claimsOf } from "../../../reports/claims/claims-of.ts";
+import { type ClaimLine, wordClaims } from "../../../reports/claims/word-claims.ts";
 import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.ts";
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
@@ -11,39 +12,30 @@ import {
 } from "../../../reports/explanation/nodes/logged-error.ts";
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
 import { keysClause, totalsAside } from "../../../reports/explanation/totals.ts";
-import { outcomes } from "../../../reports/operations/operation.ts";
-import { readTable } from "../../../reports/operations/read-table.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { readFocuses, writtenPage } from "../../../reports/store/run-folder.ts";
-import { shownHistory } from "../../../reports/store/shown-history.ts";
-import { checkName } from "../../../reports/wording/check-name.ts";
 import {
   asSentence,
-  capitalized,
-  formatCount,
   formatMoment,
   plural,
   printable,
   truncated,
-  withClients,
 } from "../../../reports/wording/describe.ts";
-import { exercisedLines } from "../../../reports/wording/exercised.ts";
+import { describeOverload } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
-import { models } from "../../../workloads/models.ts";
-import { currentName } from "../../interfaces/aliases.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
-import { marks, type Row, verbatimRow } from "./layout.ts";
+import { type Row, verbatimRow } from "./layout.ts";
 import { printNextSteps } from "./next-steps.ts";
 import { type Output, visiblePath } from "./output.ts";
 
 /** The report shows the rest of a larger anomaly. */
 export const operationsShownMax = 3;
 
-/** Prints a finished run: its checks, its first anomaly, the totals, which start with the `verdict` row, and the next steps. */
+/** Prints a finished run: its claims, its first anomaly, the totals, which start with the `verdict` row, and the next steps. */
 export async function announceRun(
   output: Output,
   runDir: string,
@@ -60,22 +52,24 @@ export async function announceRun(
   for (const text of overloadFirst(result)) output.paragraph(`\n${text}`, "  ");
   // After a disk error the files may be incomplete, and that must not hide the verdict.
   const focus = await firstAnomaly(runDir, result).catch(() => undefined);
-  const rejections = await expectedRejections(runDir, result).catch(() => "");
+  const { lines, tally, excluded } = wordClaims(claimsOf(result));
   output.say("");
-  output.rows(checks.map((check) => checkRow(check, focus)));
+  output.rows(lines.map((line) => claimRow(line, checks, focus)));
   if (focus !== undefined) printAnomaly(output, focus, checks);
-  else printCaveats(output, runDir, result);
+  else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
+  const settings = visiblePath(join(runDir, "workload.yaml"));
   const [page, logs] = [writtenPage(runDir), findSavedLogs(runDir)];
   output.say("");
   output.rows([
-    verdict,
-    { label: "Operations", text: describeOperations(result, rejections) },
-    { label: "Faults", text: describeFaults(result) },
-    ...exercisedLines(result).map(([label, text]) => ({ label, text })),
-    ...(result.notJudged ?? []).map((text) => ({ label: "Not checked", text })),
+    result.verdict === "invalid" ? verdict : { ...verdict, text: `${verdict.text}: ${tally}` },
+    ...(excluded === null ? [] : [{ label: "Excluded", text: excluded }]),
+    ...describeOverload(result).map(([label, text]) => ({ label, text })),
+    ...(result.verdict === "vacuous"
+      ? [{ label: "Settings", text: `edit \`${settings}\` and run that file` }]
+      : []),
     ...(logs === null ? [] : [verbatimRow("Logs", visiblePath(logs))]),
     // If there is no report, `environment` gives the reason.
     ...(page === null ? [] : [verbatimRow("Report", visiblePath(page))]),
@@ -94,15 +88,25 @@ async function firstAnomaly(runDir: string, result: RunResult): Promise<Focus | 
 }
 
 /** The summary of a transaction check stays, because it lists the isolation levels that still hold. */
-function checkRow(check: CheckerResult, focus?: Focus): Row {
-  const { verdict, summary, anomalies } = check;
-  const checker = checkName(check);
-  const isExplained = focus?.checker === checker && anomalies[0]?.isolation === undefined;
-  const text = isExplained
-    ? headlineOf(focus.title, focus.key, undefined, focus.shards)
-    : withClients(summary);
-  return { mark: verdict, label: checker, text };
+function claimRow(
+  { status, label, text }: ClaimLine,
+  checks: readonly CheckerResult[],
+  focus?: Focus,
+): Row {
+  const isExplained =
+    status === "violated" &&
+    focus?.checker === label &&
+    worstCheck(checks)?.anomalies[0]?.isolation === undefined;
+  const shown = isExplained ? headlineOf(focus.title, focus.key, undefined, focus.shards) : text;
+  return { mark: status === "optional" ? status : verdictsByStatus[status], label, text: shown };
 }
+
+const verdictsByStatus = {
+  held: "valid",
+  violated: "invalid",
+  undecided: "unknown",
+  untested: "vacuous",
+} as const;
 
 /** `Stale read on k2 (12 cases; anomalies were found on 5 keys)`. `check` is the one of `checks` that found the anomaly. */
 export function anomalyHeading(
@@ -160,67 +164,4 @@ function printSuspect(output: Output, { title, reason, calls }: SuspectView): vo
 export function logExcerpt(logged: LoggedError): string[] {
   const lines = logged.lines.slice(0, 8).map((line) => line.replaceAll("\t", "  "));
   return [aboutLoggedError(logged), ...lines.map((line) => `  ${printable(line)}`)];
-}
-
-/** Prints what limits the verdict, if no check row says it. */
-function printCaveats(output: Output, runDir: string, result: RunResult): void {
-  const { verdict, vacuous, checks, faults } = result;
-  // A run with a finding needs no advice on how to find more.
-  if (vacuous.length > 0 && verdict !== "invalid") {
-    const file = visiblePath(join(runDir, "workload.yaml"));
-    output.say("\n  The run did not test enough to count as a pass");
-    for (const reason of vacuous)
-      output.paragraph(`${capitalized(reason)}.`, `    ${marks.vacuous} `);
-    output.paragraph(`To change a setting, edit \`${file}\` and run that file.`, "    ");
-  } else if (
-    verdict === "invalid" ||
-    checks.length === 0 ||
-    (result.checkedUntilNs !== null && faults.some(({ effect }) => effect?.forgets?.length))
-  ) {
-    output.say("");
-    output.paragraph(result.sentence, "  ");
-  }
-}
-
-/** For a pass: how many failures are results that a model defines, such as version conflicts. */
-async function expectedRejections(
-  runDir: string,
-  { verdict, operations }: RunResult,
-): Promise<string> {
-  if (verdict !== "valid" || operations.fail === 0) return "";
-  const defined = Object.values(models).flatMap((model) => Object.values(model.operations));
-  const names = new Set(defined.flatMap(({ refusals }) => Object.keys(refusals)));
-  const file = shownHistory(runDir);
-  const table = await readTable(file);
-  // Only the history says which errors of custom operations are rejections.
-  const ops = table.custom.length === 0 ? [] : (await readHistory(file)).ops;
-  for (const op of ops) if (op.rejected === true) names.add(op.error ?? "");
-  const rejected = table.error.filter(
-    (code, row) =>
-      table.outcome[row] === outcomes.indexOf("fail") && names.has(table.word(code) ?? ""),
-  );
-  if (rejected.length === 0) return "";
-  return ` (${plural(rejected.length, "expected rejection")}: ${table.words(rejected).join(", ")})`;
-}
-
-function describeOperations(result: RunResult, rejections: string): string {
-  const { ok, fail, info } = result.operations;
-  const total = `${formatCount(ok + fail + info)} in ${Math.round((result.loadMs ?? result.durationMs) / 1000)} s`;
-  const dropped =
-    result.droppedArrivals > 0
-      ? `. ${formatCount(result.droppedArrivals)} more were not sent, because all clients were busy.`
-      : "";
-  return `${total}: ${formatCount(ok)} ok, ${formatCount(fail)} failed${rejections}, ${formatCount(info)} unknown${dropped}`;
-}
-
-/** `9 of 9 took effect: 3 partition, 3 pause, 2 kill, 1 clock`. */
-function describeFaults({ faults }: RunResult): string {
-  const injected = faults.filter(({ injectedAt }) => injectedAt !== null);
-  if (injected.length === 0) return "none injected";
-  const kinds = injected.flatMap(({ fault, effective }) => (effective === true ? [fault] : []));
-  const count = (kind: string): number => kinds.filter((other) => other === kind).length;
-  const counts = [...new Set(kinds)]
-    .sort((a, b) => count(b) - count(a))
-    .map((kind) => `${count(kind)} ${currentName("faults", kind)}`);
-  return `${kinds.length} of ${injected.length} took effect${kinds.length === 0 ? "" : ": "}${counts.join(", ")}`;
 }

@@ -1,16 +1,17 @@
 import type { Verdict } from "porcupine-ts";
 
 /** Each verdict has its own mark, so that a log without colour can be read too. */
-export const marks: Readonly<Record<Verdict, string>> = {
+export const marks: Readonly<Record<Verdict | "optional", string>> = {
   valid: "✓",
   invalid: "✗",
   unknown: "?",
   vacuous: "○",
+  optional: "-",
 };
 
 /** One line of a labelled block, such as `✓ recovery  2 recoveries` or `Report  runs/7/report.html`. */
 export type Row = {
-  readonly mark?: Verdict;
+  readonly mark?: keyof typeof marks;
   readonly label: string;
   readonly text: string;
   /** The text is a path or a command. It is never wrapped, so that it can be copied. */

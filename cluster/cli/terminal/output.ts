@@ -131,7 +131,13 @@ export function createOutput(options: OutputFlags & { stdout?: Stream; stderr?: 
       }));
       for (const [index, lines] of alignRows(safe, width()).entries()) {
         const mark = rows[index]?.mark;
-        say(lines, mark && ((text) => text.replace(marks[mark], paint(stdout, mark, marks[mark]))));
+        const isPlain = mark === undefined || mark === "optional";
+        say(
+          lines,
+          isPlain
+            ? undefined
+            : (text) => text.replace(marks[mark], paint(stdout, mark, marks[mark])),
+        );
       }
     },
     json: (value) => {

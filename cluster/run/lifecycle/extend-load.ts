@@ -5,11 +5,9 @@ import { lastingOf, staysImpaired } from "../../../nemesis/verdict/survivable.ts
 import type { Workload } from "../../../workloads/workload.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { Load } from "../run-request.ts";
-import { exercisedIn } from "../verdict/exercised.ts";
+import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
-import { checkedRange } from "../verdict/run-evidence.ts";
 import type { RunTerms } from "../verdict/run-terms.ts";
-import { vacuityInput, vacuousReasons } from "../verdict/vacuity-rules.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 
 /** No round starts after this many, or after the extension has lasted this long. */
@@ -113,8 +111,7 @@ function lacksOnlyEvidence(options: Options, load: Load): boolean {
   if (load.records.some(({ effect }) => lastingOf(effect) !== null)) return false;
   // A fault that is still active at this point is healed next.
   const records = load.records.filter((record) => !staysImpaired(record));
-  const input = vacuityInput({ ...options, load, ...checkedRange(options, { ...load, records }) });
-  const { vacuous: noFailover } = exercisedIn(options, load);
-  const speeds = vacuousReasons({ ...input, noFailover }).map(({ speed }) => speed);
+  const { gaps } = evaluateRunNow({ ...options, load: { ...load, records }, checks: [] });
+  const speeds = gaps.map(({ speed }) => speed);
   return speeds.includes("too-little") && !speeds.includes("missed");
 }

@@ -1,11 +1,12 @@
-import type { Exercised, RunResult } from "../../../reports/result.ts";
+import type { SettledClaim } from "../../../reports/claims/claim.ts";
+import { validSentence } from "../../../reports/explanation/run-sentence.ts";
+import type { RunResult } from "../../../reports/result.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
 import { labelsOf, topologyOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
-import { uncovered } from "../verdict/uncovered.ts";
 import { hostProvenance } from "./watch-host.ts";
 
 type Plan = Pick<
@@ -20,6 +21,7 @@ type Plan = Pick<
   | "faults"
   | "skippedFaults"
   | "skipReasons"
+  | "notJudged"
 >;
 
 /** Builds `result.json`: what ran, in which environment, and with which verdict. Every run ends here, so this masks the secrets. */
@@ -40,14 +42,14 @@ export async function resultOf(
   return {
     whitewater: 1,
     run: plan.run,
-    ...judged,
-    ...(judged.exercised && {
-      exercised: withPlannedSkips(
-        judged.exercised,
-        plan,
-        uncovered(roles ?? {}, workload.nemesis, judged.faults),
-      ),
-    }),
+    ...withPlannedSkips(
+      {
+        ...judged,
+        durationMs: of.durationMs,
+        ...(of.loadMs !== undefined && { loadMs: of.loadMs }),
+      },
+      plan,
+    ),
     workload: workload.name,
     subject: subject.name,
     ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
@@ -59,8 +61,6 @@ export async function resultOf(
     seed: plan.seed,
     bug: plan.bug?.id ?? null,
     startedAt: of.startedAt.toISOString(),
-    durationMs: of.durationMs,
-    ...(of.loadMs !== undefined && { loadMs: of.loadMs }),
     repeat: plan.repeat,
     skippedFaults: plan.skippedFaults,
     interrupted: of.interrupted,
@@ -76,24 +76,40 @@ export async function resultOf(
   };
 }
 
-/** Adds the faults that were left out before the boot. */
-function withPlannedSkips(
-  exercised: Exercised,
+/** Adds what was left out before the boot. Those claims are excluded, so the verdict stays. */
+function withPlannedSkips<Run extends Judged & Pick<RunResult, "durationMs">>(
+  run: Run,
   plan: Plan,
-  others: Exercised["skipped"],
-): Exercised {
-  const { subject, workload, faults, skippedFaults } = plan;
+): Run {
+  const { faults, skippedFaults, notJudged = [] } = plan;
+  if (skippedFaults.length + notJudged.length === 0 || run.exercised === undefined) return run;
   const skipped = skippedFaults.map((fault) => ({
     fault,
     reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
   }));
-  // An application lists its untested services itself, and is never stopped as a whole.
-  if (exercised.application) return { ...exercised, skipped: [...skipped, ...exercised.skipped] };
-  const isOptedOut = !subject.guarantees.allowsRestartAll && workload.nodes > 1;
-  if (isOptedOut && workload.nemesis.sequential === true && exercised.fullRestarts === 0) {
-    skipped.push({ fault: "kill of all nodes", reason: "`restartAll` is false for this system" });
-  }
-  return { ...exercised, skipped: [...skipped, ...exercised.skipped, ...others] };
+  const excluded = (id: string, text: string, source: string): SettledClaim => {
+    return {
+      id,
+      text,
+      need: "excluded",
+      source,
+      status: "untested",
+      code: "excluded",
+      reason: source,
+    };
+  };
+  const claims = [
+    ...(run.claims ?? []),
+    ...skipped.map(({ fault, reason }) => excluded(`fault/${fault}`, `${fault} faults`, reason)),
+    ...notJudged.map((clause, at) => excluded(`check/scope/${at + 1}`, "other code", clause)),
+  ];
+  const whole = {
+    ...run,
+    claims: [...new Map(claims.map((claim) => [claim.id, claim])).values()],
+    ...(notJudged.length > 0 && { notJudged: [...notJudged, ...(run.notJudged ?? [])] }),
+    exercised: { ...run.exercised, skipped: [...skipped, ...run.exercised.skipped] },
+  };
+  return run.verdict === "valid" ? { ...whole, sentence: validSentence(whole) } : whole;
 }
 
 function wallClockWords(readsWallClock: boolean | null): string {

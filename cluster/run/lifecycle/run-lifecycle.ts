@@ -26,7 +26,6 @@ import { startsAgain } from "../verdict/checks/node-exits.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { accountForWrites } from "../verdict/explain/account-writes.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
-import { longestOutages } from "../verdict/explain/longest-outages.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";
 import { type Copies, scheduleWithCopies, withCopies, withCustomFaults } from "./custom-faults.ts";
@@ -73,12 +72,10 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   const traces = await tracesForAnomaly(runDir, evaluation.checks);
   const { clockErrorNs = 0, loadAtMs, collectedNs = 0 } = driverResult;
   const times = { durationMs, ...(loadAtMs && { loadMs: Math.round(collectedNs / 1e6) }) };
-  const { notJudged = [] } = request;
-  const circumstances = { ...times, environment, clockErrorNs, notJudged, ...traces };
+  const circumstances = { ...times, environment, clockErrorNs, ...traces };
   // Sweeps show no figures for single runs, so only a run with a folder pays for these.
   const writes = accountForWrites(evaluation.run.ops, models[request.model as ModelName]);
-  const outages = longestOutages(evaluation.run);
-  const explained = explainRun(evaluation, { ...circumstances, outages });
+  const explained = explainRun(evaluation, circumstances);
   // The accounting follows unique strings, which the load of a user's program does not write.
   const judged = hostedOf(request.subject) ? explained : { ...explained, writes };
   const result = await resultOf(request, {

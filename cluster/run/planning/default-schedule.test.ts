@@ -1,6 +1,4 @@
 import t from "tap";
-import type { RunResult } from "../../../reports/result.ts";
-import { exercisedLines } from "../../../reports/wording/exercised.ts";
 import { parseTimeouts } from "../../system-files/timeouts.ts";
 import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
 
@@ -138,7 +136,10 @@ t.test("a slow restart delays the next fault, and does not count against recover
 
   t.equal(run.verdict, "valid", run.sentence);
   t.equal(injected(run).length, 7);
-  t.match(run.checks, [{ checker: "recovery", stats: { met: 1 } }]);
+  t.match(
+    run.checks.find(({ checker }) => checker === "recovery"),
+    { stats: { met: 1 } },
+  );
 });
 
 t.test("a restart that takes too long names its key", async (t) => {
@@ -179,7 +180,7 @@ t.test("lost messages do not count if the clients bypass the proxy", async (t) =
   const asked = runVirtualSystem({ bypassesProxy: true }, {}, { nemesis: { faults } });
 
   t.equal(byDefault.verdict, "valid");
-  t.notMatch(byDefault.sentence, "lose-messages");
+  t.match(byDefault.sentence, /Not tested: .*lose-messages faults/);
   t.match(byDefault.exercised?.skipped[0], {
     fault: "lose-messages",
     reason: /^no client request/,
@@ -198,10 +199,11 @@ t.test("an anomaly skips the remaining faults, but not the heal or the final rea
     /final reads succeeded/,
   );
   t.match(run.schedule, /^end: 10\d{3}ms/, "a replay is as short");
-  t.match(exercisedLines({ ...run, nodes: [] } as Partial<RunResult> as RunResult), [
-    ["Stopped", /at 5.0 s.*--keep-going/],
-    ["Not tested", /^6 remaining faults \(kill, pause, /],
-  ]);
+  t.match(
+    run.claims?.find(({ id }) => id === "fault/kill"),
+    { status: "untested", reason: /at 5.0 s.*--keep-going/ },
+  );
+  t.equal(run.exercised?.stoppedEarly?.notTested.length, 6);
   t.same([run.vacuous, run.exercised?.skipped], [[], []]);
   t.match(run, { verdict: "unknown", sentence: /the final check did not confirm/ });
 });
@@ -210,25 +212,26 @@ t.test("an anomaly near the end of the load never cuts the final reads short", a
   for (const anomalyAtMs of [38_500, 39_900, 41_000]) {
     const { checks, exercised } = runVirtualSystem({ anomalyAtMs }, {}, { duration: "40s" });
 
-    t.match(checks[1], { verdict: "valid", summary: /final reads succeeded/ });
+    t.match(
+      checks.find(({ checker }) => checker === "availability"),
+      { verdict: "valid", summary: /final reads succeeded/ },
+    );
     t.equal(exercised?.stoppedEarly !== undefined, anomalyAtMs < 40_000);
   }
 });
 
 t.test("a fault that starts late keeps its length, or is reported as shortened", async (t) => {
   const fault = { fault: "partition", shape: "halves", for: "4s" };
-  const linesOf = (cutMs: number, nemesis: object) => {
-    const run = runVirtualSystem({ cutMs }, {}, { duration: "20s", nemesis });
-    return new Map(exercisedLines({ ...run, nodes: [] } as Partial<RunResult> as RunResult));
+  const evidenceOf = (cutMs: number, nemesis: object) => {
+    const { claims = [] } = runVirtualSystem({ cutMs }, {}, { duration: "20s", nemesis });
+    const claim = claims.find(({ id }) => id === "fault/partition");
+    return claim?.status === "held" ? claim.evidence : claim?.reason;
   };
 
   for (const when of [{ at: "1s" }, { every: "10s" }]) {
     const faults = [{ ...fault, ...when }];
-    t.match(linesOf(3000, { faults }).get("Shortened"), /partition-1 lasted (0.9|1.0) s of 4.0 s/);
-    t.notOk(linesOf(100, { faults }).has("Shortened"));
+    t.match(evidenceOf(3000, { faults }), /partition-1 lasted (0.9|1.0) s of 4.0 s/);
+    t.match(evidenceOf(100, { faults }), /took effect$/);
   }
-  t.notMatch(
-    linesOf(3000, { sequential: true, faults: [fault] }).get("Shortened") ?? "",
-    "partition-1",
-  );
+  t.match(evidenceOf(3000, { sequential: true, faults: [fault] }), /took effect$/);
 });

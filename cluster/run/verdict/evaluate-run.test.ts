@@ -16,8 +16,8 @@ const checkHistory: RunEvidence["checkHistory"] = (checks, ops) =>
   checks.map(({ checker }) => ({ ...finding, checker, summary: `${ops.length} lines` }));
 
 t.test("a transaction of reads does not count as a write", async (t) => {
-  const { vacuous } = await evaluateRun({ workload, topology, load });
-  t.match(vacuous, [{ code: "too-few-writes", text: /: 99 / }]);
+  const { gaps } = await evaluateRun({ workload, topology, load });
+  t.match(gaps, [{ code: "too-few-writes", text: /: 99 / }]);
 });
 
 t.test("a prefix gets only the checkers that are sound on it", async (t) => {
@@ -75,13 +75,13 @@ t.test(
         load: { ...load, records, exits: [{ ...exit, atNs }] },
       });
 
-    const { checks, vacuous } = await withExitAt(9e6);
+    const { checks, gaps } = await withExitAt(9e6);
 
     t.same(
       checks.map(({ checker }) => checker),
       ["linearizable", "answers", "stats"],
     );
-    t.equal(vacuous[0]?.code, "not-healed:a.mjs");
+    t.equal(gaps[0]?.code, "not-healed:a.mjs");
     t.equal((await withExitAt(1e6)).checks.at(-1)?.checker, "exits");
   },
 );

@@ -1,23 +1,23 @@
 import assert from "node:assert/strict";
-import { mergeVerdicts, type Verdict } from "porcupine-ts";
-import type { CheckerResult, Exercised } from "../../../reports/result.ts";
+import type { Verdict } from "porcupine-ts";
+import { verdictOf } from "../../../reports/claims/claim.ts";
+import type { CheckerResult } from "../../../reports/result.ts";
 import { endedInWarmUp, isOfWarmUp } from "./checks/check-phases.ts";
 import { selectChecks } from "./checks/select-checks.ts";
-import { exercisedIn } from "./exercised.ts";
+import type { ClaimRun } from "./claims/family.ts";
+import { type Claims, settleClaims } from "./claims/settle-claims.ts";
+import { exercisedIn, leadershipIn } from "./exercised.ts";
+import { longestOutages } from "./explain/longest-outages.ts";
 import { type CheckedRange, checkedRange, type RunEvidence } from "./run-evidence.ts";
-import { vacuityInput, vacuousReasons } from "./vacuity-rules.ts";
-import type { VacuousReason } from "./vacuous-reasons.ts";
 
 /** A run's verdict and what decided it. `explainRun` adds the words. */
-export type Evaluation = {
-  readonly run: RunEvidence & CheckedRange;
+export type Evaluation = Claims & {
+  readonly run: ClaimRun;
   readonly verdict: Verdict;
   readonly checks: readonly CheckerResult[];
-  readonly vacuous: readonly VacuousReason[];
-  readonly exercised: Omit<Exercised, "skipped">;
 };
 
-/** Decides the verdict of any run: derives the checked range, and applies the checks and then the vacuity rules. */
+/** Decides the verdict of any run: derives the checked range, runs the checks, and settles the claims. */
 export async function evaluateRun(evidence: RunEvidence): Promise<Evaluation> {
   const run = withRange(evidence);
   const checks: CheckerResult[] = [];
@@ -37,23 +37,22 @@ export function evaluateRunNow(evidence: RunEvidence): Evaluation {
   return conclude(run, checks);
 }
 
-function withRange(evidence: RunEvidence): Evaluation["run"] {
+function withRange(evidence: RunEvidence): RunEvidence & CheckedRange {
   return { ...evidence, ...checkedRange(evidence, evidence.load) };
 }
 
-function conclude(run: Evaluation["run"], all: readonly CheckerResult[]): Evaluation {
-  const checks = run.isPrefix
+function conclude(range: RunEvidence & CheckedRange, all: readonly CheckerResult[]): Evaluation {
+  const checks = range.isPrefix
     ? all.filter(({ verdict }) => verdict === "invalid")
-    : [...(endedInWarmUp(run) ? all.filter(isOfWarmUp) : all), ...unconfirmedStop(run.load, all)];
-  const { exercised, vacuous: noFailover } = exercisedIn(run, run.load);
-  // Advice to run longer would be wrong for a run that stopped on purpose, which is `invalid` or `unknown` anyway.
-  const vacuous = run.load.stoppedEarly
-    ? []
-    : vacuousReasons({ ...vacuityInput(run), checks, noFailover });
-  const verdicts = checks.map(({ verdict }) => verdict);
-  if (vacuous.length > 0) verdicts.push("vacuous");
-  if (checks.length === 0) verdicts.push("unknown");
-  return { run, verdict: mergeVerdicts(verdicts), checks, vacuous, exercised };
+    : [
+        ...(endedInWarmUp(range) ? all.filter(isOfWarmUp) : all),
+        ...unconfirmedStop(range.load, all),
+      ];
+  const leadership = leadershipIn(range.load.ops, range);
+  const exercised = exercisedIn(range, leadership);
+  const run = { ...range, checks, leadership, exercised, outages: longestOutages(range) };
+  const settled = settleClaims(run);
+  return { ...settled, run, verdict: verdictOf(settled.claims), checks };
 }
 
 /** A run that skipped faults because of an anomaly is never valid, so it never counts as evidence that a finding is gone. */

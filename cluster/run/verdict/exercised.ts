@@ -1,30 +1,38 @@
+import type { Op } from "porcupine-ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
+import { schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
+import { leaderUseOf } from "../../../nemesis/plan/leader-use.ts";
+import type { FaultSpec } from "../../../nemesis/plan/nemesis-spec.ts";
 import {
   failoverLimitMs,
   failoverNeedsMs,
   hasRoomForFailover,
 } from "../../../nemesis/plan/sequence.ts";
-import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
-import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
 import type { Exercised } from "../../../reports/result.ts";
+import { firstFew } from "../../../reports/wording/describe.ts";
 import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
-import { formatDuration } from "../../../workloads/yaml/units.ts";
-import type { Topology } from "../../interfaces/topology.ts";
 import type { Load } from "../run-request.ts";
 import { silentIn } from "./checks/failed-restarts.ts";
 import { applicationCoverage } from "./explain/coverage.ts";
-import { missedSeats, seatsIn } from "./missed-seats.ts";
+import type { RunEvidence } from "./run-evidence.ts";
 
-/** What the run put the system through, and why the run is vacuous if an expected failover did not happen. */
-export function exercisedIn(
-  { workload, topology }: { readonly workload: Workload; readonly topology: Topology },
-  load: Load,
-): { readonly exercised: Omit<Exercised, "skipped">; readonly vacuous: readonly string[] } {
-  const { ops, records, nodes } = load;
-  const members = nodes.filter((node) => !topology.spares?.includes(node));
-  const leadership = new Leadership(members.length, topology);
+type Run = Pick<RunEvidence, "workload" | "topology" | "load">;
+
+function membersOf({ topology, load }: Run): string[] {
+  return load.nodes.filter((node) => !topology.spares?.includes(node));
+}
+
+export function leadershipIn(ops: readonly Op[], run: Run): Leadership {
+  const leadership = new Leadership(membersOf(run).length, run.topology);
   for (const op of ops) leadership.push(op);
+  return leadership;
+}
+
+/** What the run put the system through. These figures decide no verdict. */
+export function exercisedIn(run: Run, leadership: Leadership): Omit<Exercised, "skipped"> {
+  const { workload, topology, load } = run;
+  const { records, nodes } = load;
   const stayedDown = nodes.filter((node) => hasStayedDown(node, load));
   const restarted = records.flatMap(({ fault, targets, effect, effective, healed, looks }) => {
     const { down, stalled, upgraded = [] } = effect;
@@ -37,26 +45,16 @@ export function exercisedIn(
     return [down.filter((node) => !silent.includes(node))];
   });
   const needsMs = tooShortForFailover(workload);
-  const exercised = {
+  return {
     ...(topology.application && { application: applicationCoverage(topology, load) }),
     leader: leadership.source,
     failovers: leadership.knowsLeader ? leadership.failovers : [],
     ...seatsIn(leadership, workload),
     restarts: restarted.flat().length,
-    fullRestarts: restarted.filter(({ length }) => length >= members.length).length,
+    fullRestarts: restarted.filter(({ length }) => length >= membersOf(run).length).length,
     ...(stayedDown.length > 0 && { stayedDown }),
     ...(needsMs !== null && { failoverNeedsMs: needsMs }),
   };
-  const limitMs = failoverLimitMs(workload.nemesis);
-  if (limitMs === null || members.length === 1 || needsMs !== null)
-    return { exercised, vacuous: [] };
-  const problem = missedFailover(leadership, load, limitMs, topology);
-  const advice =
-    `If the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(limitMs)}). ` +
-    "If it has no automatic failover, set `failover: false`";
-  const missed = load.stoppedEarly ? [] : missedSeats(leadership, workload, advice);
-  if (missed.length > 0 || problem === null) return { exercised, vacuous: missed };
-  return { exercised, vacuous: [`no failover happened: ${problem}. ${advice}`] };
 }
 
 /** Whether the node was silent after its files were damaged, and it served no client later. */
@@ -74,45 +72,35 @@ export function tooShortForFailover(workload: Workload): number | null {
   return hasRoomForFailover(nemesis, loadLimitMs(workload)) ? null : failoverNeedsMs(nemesis);
 }
 
-function missedFailover(
+/** What a result says about a cluster with several leaders, besides its failovers. */
+function seatsIn(
   leadership: Leadership,
-  load: Load,
-  limitMs: number,
-  topology: Topology,
-): string | null {
-  const held = load.records.filter(
-    (record) => record.effective === true && heldNs(record) >= limitMs * 1e6,
+  workload: Workload,
+): Pick<Exercised, "claimants" | "shardsLeftOut" | "shardsUnknown"> {
+  const { claimants, goneShards: gone } = leadership;
+  const targets = leadership.targets().map(({ name }) => name);
+  const left = leadership
+    .seats()
+    .filter(({ name, wasForced }) => !targets.includes(name) && !wasForced);
+  const [idle = [], overLimit = []] = [false, true].map((serves) =>
+    left.flatMap(({ shard, isServing }) => (isServing === serves ? (shard ?? []) : [])).sort(),
   );
-  const [first] = held;
-  if (first === undefined || leadership.source === "several") return null;
-  if (leadership.knowsLeader) {
-    if (leadership.failovers.length > 0) return null;
-    return `no other node became the leader and served writes during ${held.map(describe).join(", ")}`;
-  }
-  // Without a known leader, a missing failover only shows as an outage that lasts as long as the fault.
-  // Nothing can replace a whole role, or more nodes than `needs` allows to lose. A missing `needs` is no such statement.
-  const isOwed = ({ effect, groups = topology.groups }: FaultRecord): boolean => {
-    const least = groups.map(({ isDefault, ...group }) =>
-      isDefault ? { ...group, quorum: 1 } : group,
-    );
-    return groups.length === 1 || hasQuorums({ groups: least }, [effect]);
+  const hasShards = leadership.seats().some(({ shard }) => shard !== undefined);
+  const hasLeftOut =
+    idle.length + gone.length + overLimit.length > 0 && entriesOnEachLeader(workload).length > 0;
+  return {
+    ...(claimants.length > 0 && { claimants }),
+    ...(hasShards && !leadership.knowsShards && { shardsUnknown: true }),
+    ...(hasLeftOut && { shardsLeftOut: { idle, gone, overLimit } }),
   };
-  const outage = held.find((record) => isOwed(record) && !wasWritten(load, record));
-  return outage === undefined ? null : `no write succeeded during ${describe(outage)}`;
 }
 
-function heldNs({ injectedAt, healBeganAt }: FaultRecord): number {
-  return (healBeganAt ?? 0) - (injectedAt ?? Number.POSITIVE_INFINITY);
+export function entriesOnEachLeader({ nemesis }: Workload): FaultSpec[] {
+  return schedulesOf(nemesis)
+    .flatMap(({ sequential, faults }) => (sequential === true ? faults : []))
+    .filter((entry) => leaderUseOf(entry) === "target");
 }
 
-/** Whether a write succeeded in the second half of the fault. */
-function wasWritten({ ops, nodes }: Load, record: FaultRecord): boolean {
-  const untilNs = record.healBeganAt ?? 0;
-  const leadership = new Leadership(nodes.length);
-  for (const op of ops) if (op.time < untilNs) leadership.push(op);
-  return leadership.hasWrittenSince(untilNs - heldNs(record) / 2);
-}
-
-function describe({ id, targets }: FaultRecord): string {
-  return `${id} on ${targets.join(" and ")}`;
+export function declareShards(claimants: readonly string[]): string {
+  return `${firstFew(claimants)} claim to lead at the same time. If they lead different shards, report the \`shards\` in \`leader\` or in the client's \`status\``;
 }

@@ -14,6 +14,10 @@ export type RunTerms = {
   readonly survivesDataLoss?: boolean;
   /** The `timeouts.failover` of a system file. */
   readonly failoverMs?: number | undefined;
+  /** Whether the default schedule may kill all nodes at once. Default: true. */
+  readonly allowsRestartAll?: boolean;
+  /** Whether another node takes over from a leader. Default: true. */
+  readonly hasFailover?: boolean;
   /** Whether commands of the system file check the final state. */
   readonly hasInvariants?: boolean;
   /** Whether the checks alone decide the verdict, as for a user's program. Reasons for `vacuous` are then only notes. */

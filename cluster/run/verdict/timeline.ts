@@ -66,6 +66,10 @@ export class Timeline {
   }
 }
 
+export function isOk(exchange: Exchange): exchange is Exchange & { readonly end: Op } {
+  return exchange.end?.type === "ok";
+}
+
 export function isWithin(at: number, { from, to }: Span): boolean {
   return at >= from && at <= to;
 }

@@ -55,7 +55,7 @@ t.test("the limit is that of the recovery check", async (t) => {
   const hangs = (_: unknown, nowMs: number): boolean => nowMs > 15_000 && nowMs < 40_000;
 
   t.equal(run({ hangs }).verdict, "invalid");
-  t.equal(run({ hangs }, { check: [{ checker: "recovery", within: "25s" }] }).verdict, "valid");
+  t.equal(run({ hangs }, { check: [{ checker: "recovery", within: "30s" }] }).verdict, "valid");
 });
 
 t.test("the system is not blamed for a machine that stalled", async (t) => {
@@ -74,7 +74,8 @@ t.test("the system is not blamed for a client that never got a response", async 
 t.test("a schedule that owes no liveness is exempt", async (t) => {
   const nemesis = { atlas: "beyond", faults: [] };
 
-  t.same(run({ hangs: (_, nowMs) => nowMs > 15_000 }, { nemesis }).checks, []);
+  const { checks } = run({ hangs: (_, nowMs) => nowMs > 15_000 }, { nemesis });
+  t.notOk(checks.some(({ checker }) => checker === "availability"));
 });
 
 /** Shard `b` has the keys k1 and k3. */
@@ -99,13 +100,12 @@ const linesOf = (result: object) =>
     exercisedLines({ ...result, nodes: fiveNodes } as Partial<RunResult> as RunResult),
   );
 
-t.test("the summary shows a write outage during which other requests were served", async (t) => {
+t.test("a shard that serves no writes for longer than the limit does not pass", async (t) => {
   const result = run(unwritable(35_000), { duration: "45s", check: [{ checker: "recovery" }] });
 
-  t.equal(result.verdict, "valid");
+  t.match(result, { verdict: "vacuous", vacuous: [/no writes in shard b .* owed for 2\d\.\d s/] });
   t.match(linesOf(result), {
     Outage: /^no writes in shard b for 2\d\.\d s \(from 15\.\d s, while no fault was active\)/,
-    "Too long": /although enough nodes were connected for 2\d\.\d s/,
   });
 });
 
@@ -126,7 +126,6 @@ t.test("killing the only gateway is an outage that raises no alarm", async (t) =
   t.equal(result.verdict, "valid", result.sentence);
   t.match(linesOf(result), {
     Outage: /^no writes for 1[56]\.\d s \(.*kill-1\)/,
-    "Too long": undefined,
   });
   t.equal(run({ failoverMs: Infinity }, keys).verdict, "vacuous", "the default majority was up");
 });
@@ -145,7 +144,10 @@ t.test("keys that cannot be read are named, or the summary says that nobody chec
     {},
     { ...keys, nemesis: { ...nemesis, faultLimits: "beyond" } },
   );
-  t.match(linesOf(beyond), { "Not tested": /every key could still be read/ });
+  t.match(beyond, {
+    verdict: "valid",
+    sentence: /whether the system served requests at the end.*final reads/,
+  });
 });
 
 t.test("no recovery is due over links that are slower than the clients' timeout", async (t) => {

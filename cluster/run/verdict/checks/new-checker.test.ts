@@ -28,7 +28,14 @@ const { evaluateRunNow } = await import("../evaluate-run.ts");
 const { explainRun } = await import("../explain/explain-run.ts");
 
 const base = loadBuiltIn("quickstart", { overrides: { nemesis: "none" } });
-const workload = { ...base, model: "versioned-kv", check: [{ checker: "topic", options: {} }] };
+// These histories have no final stages, which a schedule beyond the limits does not need.
+const nemesis = { ...base.nemesis, atlas: "beyond" as const };
+const workload = {
+  ...base,
+  nemesis,
+  model: "versioned-kv",
+  check: [{ checker: "topic", options: {} }],
+};
 const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };
 
 function resultOf(steps: readonly Step[]) {
@@ -45,7 +52,7 @@ function resultOf(steps: readonly Step[]) {
   return explainRun(evaluation, { durationMs: 1000 });
 }
 
-t.test("the vacuity rules use a new checker's reads and its advice", async (t) => {
+t.test("the claims use a new checker's reads and its advice", async (t) => {
   const sends = (count: number): Step[] => Array(count).fill(["send", "m1"]);
   t.equal(resultOf([...sends(100), ["poll", null, ["m1"]]]).verdict, "valid");
   t.same(resultOf([...sends(99), ["poll", null, ["m1"]]]).vacuousCodes, ["too-few-writes"]);

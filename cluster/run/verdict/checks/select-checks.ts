@@ -55,19 +55,13 @@ const table: readonly Entry[] = [
       ? []
       : checkRestarts(load, await logTails()),
   ),
-  entry(["isWhole"], ({ workload, load }, earlier) =>
-    besides(earlier, checkAvailability(workload, load)),
-  ),
-  entry(["ops"], ({ topology, ops }, earlier) =>
-    topology.application
-      ? checkPhases(ops).filter((one) => earlier.length > 0 || one.verdict !== "valid")
-      : [],
-  ),
-  entry(["assertions"], ({ assertions, load: { nodes }, safeUntilNs: untilNs }, earlier) =>
-    besides(earlier, [assertionsResult(assertions, { nodes, untilNs })]),
-  ),
-  entry(["ops"], ({ workload, ops }, earlier) =>
-    hasTokens(workload.operations) ? besides(earlier, [checkIntegrity(ops)]) : [],
+  entry(["isWhole"], ({ workload, load }) => checkAvailability(workload, load)),
+  entry(["ops"], ({ ops }) => checkPhases(ops)),
+  entry(["assertions"], ({ assertions, load: { nodes }, safeUntilNs: untilNs }) => [
+    assertionsResult(assertions, { nodes, untilNs }),
+  ]),
+  entry(["ops"], ({ workload, ops }) =>
+    hasTokens(workload.operations) ? [checkIntegrity(ops)] : [],
   ),
 ];
 
@@ -89,9 +83,4 @@ function workloadChecks(run: Run): CheckSpec[] {
     if (!needsLogs) return check;
     return { ...check, options: { ...check.options, logs: logs?.(safeUntilNs) ?? [] } };
   });
-}
-
-/** A run whose own checks were abandoned must not become valid through an additional check. */
-function besides(earlier: Earlier, results: Earlier): Earlier {
-  return results.filter(({ verdict }) => earlier.length > 0 || verdict === "invalid");
 }

@@ -1,12 +1,12 @@
 import t from "tap";
-import { whyNotTested } from "../../../../reports/claims/application-claims.ts";
+import { placeClaims } from "../../../../reports/claims/application-claims.ts";
 import type { RunResult } from "../../../../reports/result.ts";
 import { exercisedLines } from "../../../../reports/wording/exercised.ts";
 import type { ProcessExit } from "../../../interfaces/exits.ts";
 import { applicationRun } from "../../testing/application-run.ts";
 import { applicationCoverage } from "./coverage.ts";
 
-t.test("an application's summary says what was not tested, and why", async (t) => {
+t.test("an application's claims say what was not tested, and why", async (t) => {
   const edge = (caller: string, callee: string, perSecond = 9) => ({ caller, callee, perSecond });
   const busy = [edge("api", "db"), edge("api", "queue"), edge("worker", "db"), edge("ui", "db")];
   const { topology, load } = applicationRun(
@@ -32,12 +32,26 @@ t.test("an application's summary says what was not tested, and why", async (t) =
   const exercised = { application, skipped: [], failovers: [], restarts: 2 };
   const result = { exercised, nodes: load.nodes, checks: [], faults: [] };
   t.same(exercisedLines(result as unknown as RunResult), [
-    ["Tested", "2 of 5 services and 3 of 6 edges got faults"],
-    ["Not tested", "worker, queue, api → queue: no fault took effect"],
-    ["Not tested", `db: ${whyNotTested["not-killed"]}`],
-    ["Not tested", `ui, ui → db: ${whyNotTested.excluded}`],
-    ["Not tested", `api → db: ${whyNotTested["timeout-not-reached"]}`],
-    ["Not tested", `worker → api: ${whyNotTested["seen-late"]}`],
     ["Exits", "1 of api, covered by a restart policy"],
   ]);
+  t.same(
+    placeClaims(application).map(
+      ({ id, need, status }) => `${id} ${status === "held" ? status : need}`,
+    ),
+    [
+      "fault/service:api held",
+      "fault/service:db held",
+      "fault/edge:test clients → api held",
+      "fault/edge:api → db held",
+      "fault/edge:worker → db held",
+      "fault/service:worker optional",
+      "fault/kill/service:db excluded",
+      "fault/service:queue optional",
+      "fault/service:ui excluded",
+      "fault/timeout/edge:api → db optional",
+      "fault/edge:api → queue optional",
+      "fault/edge:ui → db excluded",
+      "fault/edge:worker → api optional",
+    ],
+  );
 });

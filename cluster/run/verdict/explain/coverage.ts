@@ -12,7 +12,7 @@ import type { ObservedEdge } from "../../../interfaces/calls.ts";
 import { labelOf, type Topology } from "../../../interfaces/topology.ts";
 import type { Load } from "../../run-request.ts";
 
-export function observedEdges({ ops }: Load): readonly ObservedEdge[] {
+export function observedEdges({ ops }: Pick<Load, "ops">): readonly ObservedEdge[] {
   return runLines.named(ops, "calls").at(-1)?.value.edges ?? [];
 }
 

@@ -1,6 +1,5 @@
 import type { Op } from "porcupine-ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
-import { faultKinds } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { lookupOf } from "../../../../reports/explanation/anomaly-analysis.ts";
 import { anomalyKeys } from "../../../../reports/explanation/anomaly-sentence.ts";
@@ -13,26 +12,19 @@ import type { Lives } from "../../../../reports/nodes/fault-holds.ts";
 import { locatorFor } from "../../../../reports/operations/locate.ts";
 import { attemptsIn } from "../../../../reports/operations/request-attempts.ts";
 import { tableOf } from "../../../../reports/operations/table-builder.ts";
-import type {
-  CheckerResult,
-  FaultResult,
-  LongestOutage,
-  RunResult,
-} from "../../../../reports/result.ts";
+import type { CheckerResult, FaultResult, RunResult } from "../../../../reports/result.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
-import { currentName } from "../../../interfaces/aliases.ts";
 import { labelsOf } from "../../planning/node-names.ts";
 import type { Load } from "../../run-request.ts";
 import { commandErrors } from "../checks/check-commands.ts";
 import { warmUpIn } from "../checks/check-phases.ts";
 import { damagedNodes, silentIn } from "../checks/failed-restarts.ts";
-import { testsDurability, unsyncedLostIn } from "../durability.ts";
 import type { Evaluation } from "../evaluate-run.ts";
-import { uncheckedResults } from "../unchecked.ts";
-import { untestedFaults, vacuityInput } from "../vacuity-rules.ts";
+import { unsyncedLostIn } from "../power-losses.ts";
 import { attributed } from "./attribute.ts";
 import type { Judged } from "./judged.ts";
+import { leftOut } from "./left-out.ts";
 import { overloadOf } from "./overload.ts";
 import { describeWhichCameFirst } from "./which-came-first.ts";
 
@@ -41,8 +33,6 @@ type Circumstances = {
   readonly loadMs?: number;
   /** Environment problems, such as a failed cleanup. */
   readonly environment?: readonly string[];
-  readonly outages?: readonly LongestOutage[];
-  readonly notJudged?: readonly string[];
   /** The nodes' traces, for an anomaly's summary. Without them, the summary names no roles. */
   readonly traces?: RunFiles["trace"];
   /** When each node was up, also for that summary. */
@@ -53,13 +43,8 @@ type Circumstances = {
 
 /** Describes an evaluated run: its figures, the classes of its anomalies, and its summary. It never changes the verdict. */
 export function explainRun(evaluation: Evaluation, options: Circumstances): Judged {
-  const { run, verdict, vacuous, exercised } = evaluation;
-  const { workload, load } = run;
-  const notJudged = [
-    ...(options.notJudged ?? []),
-    ...(run.hasInvariants || run.hasOwnChecks ? [] : uncheckedResults(workload)),
-    ...(run.hasOwnChecks && verdict === "valid" ? untestedFaults(vacuityInput(run)) : []),
-  ];
+  const { run, verdict, claims, gaps } = evaluation;
+  const { load } = run;
   const { ops, records } = load;
   const { roles, zones } = labelsOf(run.topology);
   const checks = evaluation.checks.map((check) =>
@@ -67,8 +52,6 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
   );
   const checkedUntilNs = run.isWhole ? null : run.safeUntilNs;
   const hasForgotten = records.some(({ effect }) => effect.forgets !== undefined);
-  const executed = faultKinds(workload.nemesis);
-  const unpromisedFaults = (run.unpromisedFaults ?? []).filter((kind) => !executed.includes(kind));
   const known =
     verdict === "invalid"
       ? { table: tableOf(ops), copies: attemptsIn(ops, anomalyKeys(checks)) }
@@ -94,10 +77,10 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
           ).map((check) => withRolledBack(check, known.table, bands)),
     faults,
     ...(hasForgotten && { checkedUntilNs }),
-    vacuous: vacuous.map(({ text }) => text),
-    vacuousCodes: vacuous.map(({ code }) => code),
-    ...(unpromisedFaults.length > 0 && { unpromisedFaults }),
-    ...(notJudged.length > 0 && { notJudged }),
+    claims,
+    vacuous: gaps.map(({ text }) => text),
+    vacuousCodes: gaps.map(({ code }) => code),
+    ...leftOut(evaluation),
     operations: countOutcomes(ops),
     ...countArrivals(load),
     ...overloadOf(evaluation),
@@ -110,37 +93,10 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       ...(options.environment ?? []),
     ],
   };
-  const { durationMs, outages, traces = {}, lives = {}, clockErrorNs = 0 } = options;
+  const { durationMs, traces = {}, lives = {}, clockErrorNs = 0 } = options;
   const facts = { ops, durationMs, traces, lives, clockErrorNs, nodes: load.nodes, ...known };
-  const result = {
-    ...pieces,
-    exercised: { ...exercised, ...leftOut(run, unpromisedFaults), ...(outages && { outages }) },
-  };
   const loadMs = options.loadMs ?? durationMs;
-  return { ...result, sentence: sentenceFor({ ...result, ...facts, loadMs, roles, zones }) };
-}
-
-/** What the run did not test, and why. */
-function leftOut(run: Evaluation["run"], unpromisedFaults: readonly string[]) {
-  const { records, stoppedEarly } = run.load;
-  // The durability of its data stores is not what the test of an application is about.
-  const whyNoPowerLoss = run.topology.application ? undefined : run.whyNoPowerLoss;
-  const remaining = stoppedEarly ? records.filter(({ skipCode }) => skipCode === "too-late") : [];
-  const notTested = remaining.map(({ fault }) => currentName("faults", fault));
-  const skipped = [
-    ...unpromisedFaults.map((fault) => ({ fault, reason: "not in `survives` of the system file" })),
-    ...records
-      .filter((record) => !remaining.includes(record))
-      .flatMap(({ fault, skipped, missed: reason = skipped }) =>
-        reason === null ? [] : { fault, reason },
-      ),
-  ];
-  const why = notTested.includes("power-loss") ? "the run stopped early" : whyNoPowerLoss;
-  return {
-    skipped,
-    ...(why !== undefined && !records.some(testsDurability) && { durabilityNotTested: why }),
-    ...(stoppedEarly && { stoppedEarly: { atNs: stoppedEarly.atNs, notTested } }),
-  };
+  return { ...pieces, sentence: sentenceFor({ ...pieces, ...facts, loadMs, roles, zones }) };
 }
 
 /** It is unknown whether a node that the host killed would have kept running. */

@@ -12,6 +12,7 @@ export type Judged = Pick<
   | "warmUpMs"
   | "faults"
   | "exercised"
+  | "claims"
   | "vacuous"
   | "unpromisedFaults"
   | "notJudged"

@@ -20,7 +20,7 @@ t.test("overload explains only what a faster machine would change, and no anomal
   const ops = [{ process: "nemesis", f: "stall", time: 2e9, value: { ms: 900 } }];
   const isCause = (verdict: string, load: object, rest = {}) => {
     const run = { load: { ops: [], shortage: starved, ...load } };
-    const evaluation = { run, verdict, checks: [], vacuous: [], ...rest };
+    const evaluation = { run, verdict, checks: [], gaps: [], ...rest };
     return overloadOf(evaluation as never).overload?.isCause;
   };
   const timedOut = { checks: [{ verdict: "unknown", tookMs: 60_000, anomalies: [] }] };
@@ -31,6 +31,6 @@ t.test("overload explains only what a faster machine would change, and no anomal
   t.ok(isCause("unknown", {}, timedOut));
   t.notOk(isCause("unknown", { ops }, undecided("throws.mjs")));
   t.notOk(isCause("unknown", { ops, hasLiveAnomaly: true }, timedOut));
-  t.notOk(isCause("invalid", { ops }, { vacuous: [{ speed: "too-little" }] }));
-  t.notOk(isCause("vacuous", { ops }, { vacuous: [{ code: "no-check" }] }));
+  t.notOk(isCause("invalid", { ops }, { gaps: [{ speed: "too-little" }] }));
+  t.notOk(isCause("vacuous", { ops }, { gaps: [{ code: "no-check" }] }));
 });

@@ -27,10 +27,10 @@ export function overloadOf(evaluation: Evaluation): Pick<RunResult, "overload"> 
   return { overload: { ...shortage, ...(extendedMs !== undefined && { extendedMs }), isCause } };
 }
 
-function explains({ run, verdict, vacuous, checks }: Evaluation, wasStarved: boolean): boolean {
+function explains({ run, verdict, gaps, checks }: Evaluation, wasStarved: boolean): boolean {
   // A campaign repeats a run that overload explains, which would discard the anomaly.
   if (run.load.hasLiveAnomaly || run.isInterrupted) return false;
-  if (verdict === "vacuous") return wasStarved && vacuous.some(({ speed }) => speed !== undefined);
+  if (verdict === "vacuous") return wasStarved && gaps.some(({ speed }) => speed !== undefined);
   if (verdict !== "unknown") return false;
   const hasStalled = stallsIn(run.load.ops).length > 0;
   return checks.some((check) => {

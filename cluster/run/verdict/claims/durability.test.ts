@@ -1,24 +1,25 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
-import type { Effect } from "../../../nemesis/effect.ts";
-import type { CheckerResult } from "../../../reports/result.ts";
-import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
-import type { Driver } from "../../interfaces/control.ts";
-import { endingOf, type ProcessExit, processExit } from "../../interfaces/exits.ts";
-import type { Subject } from "../../interfaces/subject.ts";
-import { oneGroup } from "../../interfaces/topology.ts";
-import { loadRegistries } from "../../registry/registry.ts";
-import { type Load, loadOf } from "../run-request.ts";
-import { checkRestarts, withPowerLoss } from "./checks/failed-restarts.ts";
-import { evaluateRunNow } from "./evaluate-run.ts";
-import { explainRun } from "./explain/explain-run.ts";
-import { type RunTerms, termsOf } from "./run-terms.ts";
+import type { Effect } from "../../../../nemesis/effect.ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
+import type { Driver } from "../../../interfaces/control.ts";
+import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exits.ts";
+import type { Subject } from "../../../interfaces/subject.ts";
+import { oneGroup } from "../../../interfaces/topology.ts";
+import { loadRegistries } from "../../../registry/registry.ts";
+import { type Load, loadOf } from "../../run-request.ts";
+import { checkRestarts, withPowerLoss } from "../checks/failed-restarts.ts";
+import { evaluateRunNow } from "../evaluate-run.ts";
+import { explainRun } from "../explain/explain-run.ts";
+import { type RunTerms, termsOf } from "../run-terms.ts";
 
 const text = `
 name: durable
 subject: raft-kv
 nodes: 3
 duration: 20s
+nemesis: { faultLimits: beyond, faults: [{ fault: power-loss, nodes: all, every: 5s, for: 1s }] }
 operations: [{ f: get }]
 check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 0 }]
 `;
@@ -75,8 +76,17 @@ function loadFrom(lines: readonly Line[][], exits: readonly ProcessExit[] = []):
 }
 
 function verdictOf(load: Load, checks: readonly CheckerResult[], terms: Partial<RunTerms> = {}) {
+  const others = ["linearizable", "stats"].filter(
+    (name) => !checks.some(({ checker }) => checker === name),
+  );
+  const all = [
+    ...others.map((checker) => ({ ...(passed[0] as CheckerResult), checker })),
+    ...checks,
+  ];
+  const isUsed = load.records.some(({ fault }) => fault === "power-loss");
+  const own = isUsed ? workload : { ...workload, nemesis: { ...workload.nemesis, faults: [] } };
   return explainRun(
-    evaluateRunNow({ topology: oneGroup(load.nodes), workload, load, checks, ...terms }),
+    evaluateRunNow({ topology: oneGroup(load.nodes), workload: own, load, checks: all, ...terms }),
     { durationMs: 20_000 },
   );
 }
@@ -188,8 +198,8 @@ t.test("a real run without a power loss says that durability was not tested", as
     judged(driver, faults).exercised?.durabilityNotTested;
   const docker = { name: "docker", hasContainers: true, capabilities: new Set(["power-loss"]) };
 
-  t.match(judged(docker).sentence, /\. Durability was not tested\.$/);
-  t.match(why(docker), /the schedule has no power loss.*--nemesis durability/);
+  t.match(judged(docker).sentence, /\. Not tested: .*durability\.$/);
+  t.match(why(docker), /no power loss .*--nemesis durability/);
   t.match(why({ ...docker, missing: new Map([["power-loss", "rootless"]]) }), /rootless.*doctor/);
   t.match(why({ name: "process" }), "Docker");
   t.equal(why(docker, powerLoss), undefined);
@@ -204,9 +214,13 @@ t.test("a wipe limits the verdict, unless the system promises to survive it", as
   });
   const load = loadFrom([put(1, 0), wipe]);
 
-  t.match(verdictOf(load, passed), { checkedUntilNs: 5e9, sentence: /^No anomalies before 5/ });
+  t.match(verdictOf(load, passed), {
+    checkedUntilNs: 5e9,
+    sentence: /Responses after 5.00 s were not checked/,
+  });
   const promised = verdictOf(load, passed, { survivesDataLoss: true });
-  t.match(promised, { checkedUntilNs: null, sentence: /^No anomalies in/ });
+  t.match(promised, { checkedUntilNs: null, verdict: "valid" });
+  t.notMatch(promised.sentence, "Responses after");
   t.same(promised.environment, [], "the node may stay away");
 });
 

@@ -1,13 +1,11 @@
 import type { Op } from "porcupine-ts";
 import t from "tap";
-import type { Effect } from "../../../nemesis/effect.ts";
-import { isolate } from "../../../nemesis/targets/partition-shapes.ts";
-import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
-import { oneGroup } from "../../interfaces/topology.ts";
-import { loadBuiltIn } from "../../simulator/testing/shipped-workload.ts";
-import { loadOf } from "../run-request.ts";
-import { vacuousReasons } from "./vacuity-rules.ts";
-import type { VacuousOptions } from "./vacuous-reasons.ts";
+import type { Effect } from "../../../../nemesis/effect.ts";
+import { isolate } from "../../../../nemesis/targets/partition-shapes.ts";
+import { entry } from "../../../../nemesis/testing/begin-run.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { loadOf } from "../../run-request.ts";
+import { settleRun } from "../../testing/settle-run.ts";
 
 const nodes = ["n1", "n2", "n3"];
 const secondNs = 1e9;
@@ -377,20 +375,12 @@ const cases: readonly {
   },
 ];
 
-const workload = loadBuiltIn("quickstart");
-
 for (const { name, stretches = busy, records = [], kinds = [], reasons } of cases) {
   t.test(name, async (t) => {
-    const options: VacuousOptions = {
-      ops: opsOf(stretches),
-      records: recordsOf(records),
-      kinds,
-      topology: oneGroup(nodes),
-      okAtLeast: 100,
-      withinMs: 10_000,
-    };
-    const run = { ...options, workload, load: loadOf([], nodes), isWhole: true };
-    const found = vacuousReasons(run).map(({ code, text }) => `${code} ${text}`);
+    const load = { ...loadOf(opsOf(stretches), nodes), records: recordsOf(records) };
+    const faults = kinds.map((kind) => entry(kind, {}, [1, 1]));
+    const { gaps } = settleRun(load, { nemesis: { faults } });
+    const found = gaps.map(({ code, text }) => `${code} ${text}`);
     t.equal(found.length, reasons.length, found.join("; "));
     for (const [at, reason] of reasons.entries()) t.match(found[at], reason);
   });

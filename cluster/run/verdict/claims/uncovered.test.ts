@@ -1,8 +1,6 @@
 import t from "tap";
-import { entry } from "../../../nemesis/testing/begin-run.ts";
-import type { Topology } from "../../interfaces/topology.ts";
-import { runVirtualSystem } from "../testing/virtual-system.ts";
-import { uncovered } from "./uncovered.ts";
+import type { Topology } from "../../../interfaces/topology.ts";
+import { runVirtualSystem } from "../../testing/virtual-system.ts";
 
 const roles = { store: ["n1", "n2", "n3"], worker: ["n4"], gateway: ["n5"] };
 const topology: Topology = {
@@ -31,7 +29,6 @@ t.test(
     t.match(exercised?.skipped, [
       { reason: /^zone c was left out, .* 1 of 1 nodes of gateway, which would lose n5/ },
     ]);
-    t.same(uncovered(roles, { faults: [] }, faults), []);
   },
 );
 
@@ -45,19 +42,20 @@ t.test("the default run leaves out a zone that holds a whole shard", async (t) =
   );
 });
 
-t.test("the summary names the roles and zones that a run missed", async (t) => {
-  const missed = uncovered(roles, { faults: [] }, run(only({ role: "worker" })).faults);
+t.test("the roles and zones that a run missed are optional claims", async (t) => {
+  const { verdict, sentence, exercised } = run(only({ role: "worker" }));
+  t.equal(verdict, "valid");
+  t.match(sentence, "faults on the role store, faults on the role gateway");
   t.same(
-    missed.map(({ fault }) => fault),
+    exercised?.skipped.map(({ fault }) => fault),
     ["role store", "role gateway"],
   );
-  const loss = {
-    ...entry("kill", { nodes: { zone: "c" } }, [1, 1]),
-    unless: "unavailable",
-  } as const;
-  t.match(uncovered({}, { faults: [loss] }, run({ duration: "5s" }).faults), [
-    { fault: "loss of zone c" },
-  ]);
+  const short = run({ duration: "5s" });
+  t.match(
+    short.claims?.find(({ id }) => id === "fault/kill/zone:c"),
+    { need: "optional", status: "untested" },
+  );
+  t.ok(short.exercised?.skipped.some(({ fault }) => fault === "loss of zone c"));
 });
 
 t.test("a wrong selector is refused with its line, or makes the run vacuous", async (t) => {

@@ -1,6 +1,5 @@
 import t from "tap";
 import { createRng } from "../../../interfaces/rng.ts";
-import type { RunEvidence } from "../run-evidence.ts";
 import { onlyRejected } from "./only-rejected.ts";
 
 /** One call per second, to two nodes in turn. The warm-up ends after 20. */
@@ -9,11 +8,14 @@ function reasons(isRejected: (second: number) => boolean, rules = {}): string {
     { process: "nemesis", f: "warm-up", time: 20e9 },
     { process: "nemesis", f: "lookups", value: { rules } },
     ...Array.from({ length: 300 }, (_, at) => ({
-      ...{ f: "pay", node: `api-${1 + (at % 2)}`, time: at * 1e9, type: "ok" },
+      ...{ index: at, f: "pay", node: `api-${1 + (at % 2)}`, time: at * 1e9, type: "ok" },
       ...(isRejected(at) && { type: "fail", rejected: true, error: "busy" }),
     })),
   ];
-  return onlyRejected({ load: { ops } } as unknown as RunEvidence)
+  return onlyRejected(
+    ops.slice(2) as never,
+    { ops, isWhole: true, topology: { application: {} } } as never,
+  )
     .map(({ text }) => text)
     .join();
 }

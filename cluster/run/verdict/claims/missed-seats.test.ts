@@ -1,5 +1,5 @@
 import t from "tap";
-import { runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
+import { runVirtualSystem, type VirtualRun } from "../../testing/virtual-system.ts";
 
 const shards = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
 const firstTargets = ({ records }: VirtualRun, count: number) =>

@@ -1,0 +1,124 @@
+import { type CheckPart, caveatsOf, checkers } from "porcupine-ts";
+import { claimOfCheck } from "../../../../reports/claims/claims-of.ts";
+import type { AssertionResult, CheckerResult } from "../../../../reports/result.ts";
+import { checkName } from "../../../../reports/wording/check-name.ts";
+import { formatCount } from "../../../../reports/wording/describe.ts";
+import { customCheckOf } from "../../../../workloads/custom-check.ts";
+import type { CheckSpec } from "../../../../workloads/workload.ts";
+import { type ClaimPlan, type ClaimRun, type Entry, type Family, requiredIf } from "./family.ts";
+import { uncheckedClaims } from "./unchecked.ts";
+
+/** One claim for each check, and for each part of one. */
+export const checkClaims: Family = {
+  list(plan) {
+    const specs = plan.workload.check;
+    const own = numbered(specs.map(nameOf)).flatMap((name, at) => {
+      const { checker, options } = specs[at] as CheckSpec;
+      const { needsLiveness, parts } = checkers[checker] ?? {};
+      const isCertain = !(needsLiveness && plan.mayExceedLimits);
+      const ofParts = (parts?.(options) ?? []).map((part) =>
+        partEntry(name, part, isAsked(part, plan)),
+      );
+      return [checkEntry(name, isCertain), ...ofParts];
+    });
+    return [...own, ...uncheckedClaims(plan)];
+  },
+  // The system and the run bring further checks, such as those of traces and exits.
+  discover: ({ checks }) => [
+    ...(checks.length === 0 ? [noCheck] : []),
+    ...numbered(checks.map(checkName)).flatMap((name, at) => [
+      checkEntry(name, true),
+      ...(checks[at]?.parts ?? []).map((part) => partEntry(name, part, part.required === "always")),
+    ]),
+    ...checks.flatMap(({ assertions = [] }) => assertions.flatMap(assertionEntry)),
+  ],
+};
+
+function nameOf(spec: CheckSpec): string {
+  return customCheckOf(spec)?.name ?? checkName({ checker: spec.checker, stats: spec.options });
+}
+
+/** A workload may use a checker twice. */
+function numbered(names: readonly string[]): string[] {
+  return names.map((name, at) => {
+    const earlier = names.slice(0, at).filter((other) => other === name).length;
+    return earlier === 0 ? name : `${name} #${earlier + 1}`;
+  });
+}
+
+function resultOf(name: string, { checks }: ClaimRun): CheckerResult | undefined {
+  return checks[numbered(checks.map(checkName)).indexOf(name)];
+}
+
+function checkEntry(check: string, isCertain: boolean): Entry {
+  const claim = { id: `check/${check}`, text: `the ${check} check`, source: "`check`", check };
+  const none = { witnesses: 0, shown: "", lacking: "the faults exceeded what the system survives" };
+  return {
+    ...claim,
+    need: requiredIf(isCertain),
+    settle(run) {
+      const result = resultOf(check, run);
+      if (result === undefined)
+        return run.liveness ? { ...none, lacking: `${claim.text} did not run` } : none;
+      // The parts have their own claims.
+      const own = result.summary.slice(0, result.summary.length - caveatsOf(result).length);
+      if (result.verdict !== "vacuous") return claimOfCheck({ ...result, summary: own });
+      const { checker, summary, assertions } = result;
+      const advice = checkers[checker]?.advice ?? "Set a longer `duration`, or add `clients`";
+      // The summary of the assertions already says what to change.
+      const text = `${check}: ${assertions ? summary : `${summary}. ${advice}`}`;
+      const gap = { code: `check:${checker}`, text, speed: "too-little", isEcho: true } as const;
+      return { ...none, gaps: [gap] };
+    },
+  };
+}
+
+function isAsked(
+  { required }: CheckPart,
+  { topology, workload, mayExceedLimits }: ClaimPlan,
+): boolean {
+  const entryCount = topology.entry?.length ?? workload.nodes;
+  return (
+    !mayExceedLimits && (required === "always" || (required === "several-nodes" && entryCount > 1))
+  );
+}
+
+function partEntry(check: string, part: CheckPart, isRequired: boolean): Entry {
+  const { name, text } = part;
+  return {
+    id: `check/${check}/${name}`,
+    text,
+    need: requiredIf(isRequired),
+    source: "`check`",
+    check,
+    settle(run) {
+      const result = resultOf(check, run);
+      const witnesses = result?.witnesses?.[name] ?? 0;
+      const { lacking } = result?.parts?.find((one) => one.name === name) ?? part;
+      return { witnesses, shown: `${text} (${formatCount(witnesses)})`, lacking };
+    },
+  };
+}
+
+/** A failed assertion violates the claim of the whole check. */
+function assertionEntry({ kind, message, status }: AssertionResult): Entry[] {
+  if (status === "failed") return [];
+  const witnesses = status === "passed" ? 1 : 0;
+  const lacking = kind === "sometimes" ? "never true" : "never reached";
+  return [
+    {
+      id: `check/assertions/${kind}:${message}`,
+      text: `the assertion "${message}"`,
+      need: "optional",
+      source: "an assertion of the system",
+      check: "assertions",
+      settle: () => ({ witnesses, shown: "passed", lacking }),
+    },
+  ];
+}
+
+const anyCheck = { id: "check", text: "the checks", need: "required", source: "`check`" } as const;
+const noCheck: Entry = {
+  ...anyCheck,
+  settle: () => ({ ...anyCheck, status: "undecided", reason: "no check reached a verdict" }),
+};

@@ -1,0 +1,220 @@
+import { electorateName } from "porcupine-ts";
+import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
+import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
+import { isSubset } from "../../../../nemesis/targets/subsets.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
+import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
+import type { Seat } from "../../../../nemesis/verdict/seat.ts";
+import { firstFew, plural } from "../../../../reports/wording/describe.ts";
+import { describeFailovers, tooShortNote } from "../../../../reports/wording/exercised.ts";
+import type { Workload } from "../../../../workloads/workload.ts";
+import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import type { Load } from "../../run-request.ts";
+import { declareShards, entriesOnEachLeader, tooShortForFailover } from "../exercised.ts";
+import {
+  type ClaimRun,
+  type Entry,
+  type Evidence,
+  type Family,
+  type Gap,
+  requiredIf,
+} from "./family.ts";
+
+/** That another node took over from a leader: one claim for the system, and one for each shard or role with its own leader. */
+export const failoverClaims: Family = {
+  list({ workload, topology, leadership, hasOwnChecks, hasFailover, mayExceedLimits }) {
+    if (hasOwnChecks || topology.application || workload.nodes === 1) return [];
+    const claim = { id: "failover", text: "failover" };
+    if (hasFailover === false && !isAwaited(workload))
+      return [{ ...claim, need: "excluded", source: "`failover: false`" }];
+    const isPossible = leadership.isDivided
+      ? leadership.targets().some(({ canFailOver }) => canFailOver)
+      : leadership.knowsLeader && workload.nodes - (topology.spares?.length ?? 0) > 1;
+    const isArranged =
+      isAwaited(workload) && isPossible && !mayExceedLimits && !workload.nemesis.swarm;
+    const whole = {
+      ...claim,
+      need: requiredIf(isArranged),
+      source: "`until: failover`",
+      settle: ofSystem,
+    };
+    return [whole, ...seatEntries(leadership)];
+  },
+  discover: ({ leadership, workload, hasFailover }) =>
+    hasFailover === false && !isAwaited(workload) ? [] : seatEntries(leadership),
+};
+
+function isAwaited(workload: Workload): boolean {
+  return failoverLimitMs(workload.nemesis) !== null && tooShortForFailover(workload) === null;
+}
+
+function ofSystem(run: ClaimRun): Evidence {
+  const { workload, exercised, leadership, load } = run;
+  const { failovers, failoverNeedsMs } = exercised;
+  const limitMs = failoverLimitMs(workload.nemesis) ?? Number.POSITIVE_INFINITY;
+  const held = load.records.filter(
+    (record) => record.effective === true && heldNs(record) >= limitMs * 1e6,
+  );
+  // Without a known leader, only the writes during a long fault show that the other nodes took over.
+  const survived = leadership.knowsLeader ? [] : held.filter((record) => wasWritten(load, record));
+  const isOwed = isAwaited(workload) && load.nodes.length - (run.topology.spares?.length ?? 0) > 1;
+  const unshown = isOwed ? unshownSeats(run) : null;
+  const problem =
+    isOwed && missedSeats(run).length === 0 ? missedFailover(held, survived, run) : null;
+  const text = unshown ?? (problem && `no failover happened: ${problem}. ${adviceOf(workload)}`);
+  const idle = isOwed
+    ? "no other node took over during a fault on the leader. Set a longer `duration`"
+    : "none observed";
+  return {
+    witnesses: failovers.length + survived.length,
+    shown: leadership.knowsLeader
+      ? describeFailovers(exercised, 2)
+      : `writes succeeded during ${plural(survived.length, "long fault")}; the leader is not known`,
+    lacking: failoverNeedsMs
+      ? tooShortNote(failoverNeedsMs)
+      : leadership.knowsLeader
+        ? idle
+        : describeFailovers(exercised),
+    gaps: text === null ? [] : [noFailover(text)],
+  };
+}
+
+/** The faults decide which seats are due, because a shard can appear, disappear or fall idle. */
+function seatEntries(leadership: Leadership): Entry[] {
+  return leadership.seats().map((seat) => {
+    const { name, shard, nodes } = seat;
+    return {
+      id: shard === undefined ? `failover/leader:${name}` : `failover/shard:${shard}`,
+      text: `failover in ${name || `the group of ${firstFew(nodes)}`}`,
+      need: "optional",
+      source: "`shards.failovers`",
+      settle: (run) => ofSeat(name, run),
+    };
+  });
+}
+
+function ofSeat(name: string, run: ClaimRun): Evidence {
+  const seat = run.leadership.seats().find((one) => one.name === name);
+  const witnesses = seat?.wasForced ? seat.failovers.length : 0;
+  const missed = missedSeats(run);
+  const gaps = missed.some((one) => one.name === name)
+    ? [noFailover(describeMissed(missed, run))]
+    : [];
+  return { witnesses, shown: plural(witnesses, "failover"), lacking: whyLeftOut(seat, run), gaps };
+}
+
+function whyLeftOut(seat: Seat | undefined, { workload }: ClaimRun): string {
+  if (seat === undefined) return "it disappeared during the run";
+  if (!seat.canFailOver) return "no other node can take over";
+  if (!seat.isServing) return "it served no writes";
+  const isOnEach = entriesOnEachLeader(workload).length > 0 && isAwaited(workload);
+  return isOnEach ? "over the limit `shards.failovers`" : "no fault on its leader caused one";
+}
+
+function noFailover(text: string): Gap {
+  return { code: "no-failover", text, speed: "missed" };
+}
+
+function adviceOf({ nemesis }: Workload): string {
+  return (
+    `If the system needs more time, raise \`timeouts.failover\` in the system file (now ${formatDuration(failoverLimitMs(nemesis) ?? 0)}). ` +
+    "If it has no automatic failover, set `failover: false`"
+  );
+}
+
+function awaitsEach(workload: Workload): boolean {
+  return entriesOnEachLeader(workload).some(({ until }) => until === "failover");
+}
+
+/** The seats whose failover the schedule waited for in vain. */
+function missedSeats({ leadership, workload }: ClaimRun): Seat[] {
+  if (!isAwaited(workload)) return [];
+  const due = [
+    ...(awaitsEach(workload) ? leadership.targets() : []),
+    ...namedSeats(leadership, workload),
+  ];
+  return due.filter(({ canFailOver, wasForced }) => canFailOver && !wasForced);
+}
+
+function describeMissed(
+  missed: readonly Seat[],
+  { leadership: { claimants }, workload }: ClaimRun,
+): string {
+  const names = missed.map(({ name, nodes }) => name || `the group of ${firstFew(nodes)}`);
+  const hasIdle = awaitsEach(workload) && missed.some(({ isServing }) => !isServing);
+  const sentences = [
+    `no failover happened in ${firstFew([...new Set(names)].sort())}: no other node took over and served writes during a fault on the leader`,
+    claimants.length > 0 ? `The nodes ${declareShards(claimants)}` : [],
+    hasIdle ? "To leave out idle shards, name the `shard` in each response" : [],
+    workload.endsWithSchedule
+      ? []
+      : "Each leader needs its own fault, so the `duration` may be too short",
+    adviceOf(workload),
+  ];
+  return sentences.flat().join(". ");
+}
+
+/** Why the failovers of the known seats may say nothing about the shards that served the writes, or null. */
+function unshownSeats(run: ClaimRun): string | null {
+  const { leadership, workload, exercised } = run;
+  const { unreportedShards } = leadership;
+  if (!awaitsEach(workload)) return null;
+  if (leadership.knowsLeader && unreportedShards.length > 0)
+    return `responses name shards that no node claims to lead (${firstFew(unreportedShards)}), so their failovers are unknown. Report the same names in the \`shards\` of \`leader\` or \`status\``;
+  const { overLimit = [] } = exercised.shardsLeftOut ?? {};
+  if (leadership.knowsShards || overLimit.length === 0 || missedSeats(run).length > 0) return null;
+  return `the writes may all have gone to shards without a failover (${firstFew(overLimit)}). Name the \`shard\` in each response, or raise \`shards.failovers\``;
+}
+
+/** The seats that an entry with `until: failover` selects, such as `{ shard: a, pick: leader }`. */
+function namedSeats(leadership: Leadership, { nemesis }: Workload): Seat[] {
+  const names = schedulesOf(nemesis)
+    .flatMap(({ faults }) => faults)
+    // A list is a choice, which may never fall on this seat.
+    .flatMap(({ until, parameters: { nodes } }) =>
+      until === "failover" && isSubset(nodes) && nodes.pick === "leader" ? [nodes] : [],
+    )
+    .map(({ shard, role }) =>
+      shard === undefined ? role : electorateName({ shard: String(shard) }),
+    );
+  return leadership.seats().filter(({ name }) => names.includes(name));
+}
+
+/** `held` are the faults that lasted for the whole limit. */
+function missedFailover(
+  held: readonly FaultRecord[],
+  survived: readonly FaultRecord[],
+  { leadership, topology }: ClaimRun,
+): string | null {
+  if (held.length === 0 || leadership.source === "several") return null;
+  if (leadership.knowsLeader) {
+    if (leadership.failovers.length > 0) return null;
+    return `no other node became the leader and served writes during ${held.map(describe).join(", ")}`;
+  }
+  // Nothing can replace a whole role, or more nodes than `needs` allows to lose. A missing `needs` is no such statement.
+  const isOwed = ({ effect, groups = topology.groups }: FaultRecord): boolean => {
+    const least = groups.map(({ isDefault, ...group }) =>
+      isDefault ? { ...group, quorum: 1 } : group,
+    );
+    return groups.length === 1 || hasQuorums({ groups: least }, [effect]);
+  };
+  const outage = held.find((record) => isOwed(record) && !survived.includes(record));
+  return outage === undefined ? null : `no write succeeded during ${describe(outage)}`;
+}
+
+function heldNs({ injectedAt, healBeganAt }: FaultRecord): number {
+  return (healBeganAt ?? 0) - (injectedAt ?? Number.POSITIVE_INFINITY);
+}
+
+/** Whether a write succeeded in the second half of the fault. */
+function wasWritten({ ops, nodes }: Load, record: FaultRecord): boolean {
+  const untilNs = record.healBeganAt ?? 0;
+  const leadership = new Leadership(nodes.length);
+  for (const op of ops) if (op.time < untilNs) leadership.push(op);
+  return leadership.hasWrittenSince(untilNs - heldNs(record) / 2);
+}
+
+function describe({ id, targets }: FaultRecord): string {
+  return `${id} on ${targets.join(" and ")}`;
+}

@@ -1,0 +1,164 @@
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
+import { isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { placeClaims } from "../../../../reports/claims/application-claims.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import { plural } from "../../../../reports/wording/describe.ts";
+import { currentName } from "../../../interfaces/aliases.ts";
+import { type Edge, edgeName } from "../../../interfaces/calls.ts";
+import { observedEdges } from "../explain/coverage.ts";
+import {
+  type ClaimPlan,
+  type ClaimRun,
+  type Entry,
+  type Family,
+  type Gap,
+  requiredIf,
+} from "./family.ts";
+
+/** One claim for each role, zone and edge that the schedule names. A fault on one does not stand in for the same fault on another. */
+export const targetClaims: Family = {
+  list(plan) {
+    if (plan.hasOwnChecks) return [];
+    const { workload, topology, allowsRestartAll } = plan;
+    const { faults, sequential } = workload.nemesis;
+    const isOptedOut = sequential && allowsRestartAll === false && workload.nodes > 1;
+    return [
+      ...(sequential ? [scheduleEntry(plan)] : []),
+      ...faults.flatMap((entry) => [...subsetEntries(entry, plan), ...edgeEntries(entry, plan)]),
+      ...(topology.application ? [] : Object.entries(topology.roles ?? {}).map(roleEntry)),
+      ...(isOptedOut && !topology.application ? [noRestart] : []),
+    ];
+  },
+  discover: ({ exercised: { application } }) =>
+    (application ? placeClaims(application) : []).map((claim) => ({
+      ...claim,
+      settle: () => claim,
+    })),
+};
+
+const noRestart: Entry = {
+  id: "fault/all-nodes/restart",
+  text: "a restart of all nodes at once",
+  need: "excluded",
+  source: "`restartAll: false`",
+};
+
+/** The witnesses are the effective faults that `hits`. If there is none, `gap` applies to a required claim. */
+function hitEntry(
+  claim: Omit<Entry, "source">,
+  hits: (record: FaultRecord) => boolean,
+  gap: Gap,
+): Entry {
+  const settle = ({ records, isWhole }: ClaimRun) => {
+    const witnesses = records.filter((record) => record.effective && hits(record)).length;
+    const gaps = witnesses === 0 && isWhole && claim.need === "required" ? [gap] : [];
+    const shown = `${plural(witnesses, "fault")} took effect`;
+    return {
+      witnesses,
+      shown,
+      lacking: claim.need === "required" ? gap.text : "no such fault took effect",
+      gaps,
+    };
+  };
+  return { ...claim, source: "`nemesis`", settle };
+}
+
+/** A fault without marks only affects client traffic, which most roles never see. */
+function roleEntry([role, nodes]: [string, readonly string[]]): Entry {
+  return hitEntry(
+    { id: `fault/role:${role}`, text: `faults on the role ${role}`, need: "optional" },
+    ({ targets, effect }) =>
+      Object.keys(effect).length > 0 && targets.some((node) => nodes.includes(node)),
+    { code: "role-not-hit", text: "no fault took effect" },
+  );
+}
+
+/** A list of selectors is a choice, and only the nodes know the members of a shard. */
+function subsetEntries({ fault, unless, parameters }: FaultSpec, plan: ClaimPlan): Entry[] {
+  const { topology, workload, mayExceedLimits } = plan;
+  const subset = parameters["nodes"];
+  if (!isSubset(subset) || subset.shard !== undefined) return [];
+  const { role, zone } = subset;
+  const isInside = (node: string): boolean =>
+    (role === undefined || topology.roles?.[role]?.includes(node) === true) &&
+    (zone === undefined || topology.zones?.[zone]?.includes(node) === true);
+  const [kind, name] = [currentName("faults", fault), subsetName(subset)];
+  const isCertain = unless !== "unavailable" && !workload.nemesis.swarm && !mayExceedLimits;
+  const advice = workload.endsWithSchedule ? "" : ". Set a longer `duration`";
+  const id = `fault/${kind}/${name.replace(" ", ":")}`;
+  return [
+    hitEntry(
+      { id, text: `${kind} faults on the ${name}`, need: requiredIf(isCertain) },
+      // An entry with `unless: covered` promises its fault to the role alone, from that entry or from an earlier one.
+      (record) =>
+        record.fault === fault && record.targets[unless === "covered" ? "every" : "some"](isInside),
+      {
+        code: `role-not-hit:${fault}`,
+        text: `no ${kind} fault targeted the ${name}${advice}`,
+        speed: "too-little",
+      },
+    ),
+  ];
+}
+
+/** In a sequential schedule, an entry without a caller and a callee names every edge that had traffic in the warm-up. */
+function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[] {
+  const { workload, topology, beforeFaults } = plan;
+  if (!traitsOf(fault).onEdge || workload.nemesis.swarm) return [];
+  const { caller, callee } = parameters as Partial<Edge>;
+  const entryOn = (edge: Partial<Edge>, kind: string | null): Entry => {
+    const name = edgeName({
+      caller: edge.caller ?? "any service",
+      callee: edge.callee ?? "any service",
+    });
+    const [prefix, words] = kind === null ? ["", ""] : [`${kind}/`, `${kind} `];
+    const text = `no ${words}fault affected a call ${name}. Add an operation that causes such calls, or set a longer \`for\``;
+    return hitEntry(
+      { id: `fault/${prefix}edge:${name}`, text: `${words}faults on ${name}`, need: "required" },
+      ({ fault, detail }) =>
+        fault === (kind ?? fault) &&
+        detail["caller"] === (edge.caller ?? detail["caller"]) &&
+        detail["callee"] === (edge.callee ?? detail["callee"]),
+      { code: `no-effect:${fault}`, text, speed: "missed", isEcho: kind === null },
+    );
+  };
+  const isOpen = workload.nemesis.sequential && (caller ?? callee) === undefined;
+  const excluded = topology.application?.excluded ?? [];
+  const busy = (isOpen ? observedEdges({ ops: beforeFaults }) : []).filter(
+    (edge) =>
+      edge.perSecond > 0 && !excluded.includes(edge.caller) && !excluded.includes(edge.callee),
+  );
+  return [entryOn(parameters, fault), ...busy.map((edge) => entryOn(edge, null))];
+}
+
+/** A sequential schedule promises each of its entries, unless a `duration` cuts it short. */
+function scheduleEntry({ workload, topology }: ClaimPlan): Entry {
+  const isWhole = workload.endsWithSchedule === true || topology.application !== undefined;
+  const advice = workload.endsWithSchedule
+    ? "The system did not recover from the previous fault within `timeouts.recovery`"
+    : "Set a longer `duration`, or none";
+  return {
+    id: "fault/schedule/whole",
+    text: "the whole schedule",
+    need: "optional",
+    source: "`nemesis`",
+    settle({ records, isWhole: isChecked }) {
+      const left = records.filter(({ skipped, missed }) => (missed ?? skipped) !== null);
+      const lacking = groupBy(left, ({ skipped, missed }) => missed ?? skipped).map((all) => {
+        const kinds = new Set(all.map(({ fault }) => currentName("faults", fault)));
+        return `${[...kinds].join(", ")} (${all[0].missed ?? all[0].skipped})`;
+      });
+      const lateCount = records.filter(({ skipCode }) => skipCode === "too-late").length;
+      const text = `the load ended before ${lateCount} of the faults began. ${advice}`;
+      const gap = { code: "cut-short", text, speed: "missed" } as const;
+      return {
+        witnesses: left.length === 0 ? records.length : 0,
+        shown: `all ${plural(records.length, "fault")} were injected`,
+        lacking: `it left out ${lacking.join("; ") || "every fault"}`,
+        gaps: isWhole && isChecked && lateCount > 0 ? [gap] : [],
+      };
+    },
+  };
+}

@@ -1,0 +1,74 @@
+// Why a fault does not count as evidence, although it took effect: the clients did too little meanwhile.
+import type { Exchange } from "porcupine-ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
+import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import { currentName } from "../../../interfaces/aliases.ts";
+import { type FaultWindow, isOk, isWithin, type Span } from "../timeline.ts";
+import type { ClaimRun, Gap } from "./family.ts";
+
+/** A shorter window may pass without an operation, or without one that could succeed. */
+const windowMinNs = 1e9;
+const okPerKindMin = 10;
+
+/** No operation was invoked during a fault that lasted at least a second. */
+export function noOperations(window: FaultWindow, { timeline, topology }: ClaimRun): Gap[] {
+  const { record, from, to } = window;
+  // A fault on an edge is proven by the calls that it affected.
+  if (traitsOf(record.fault).onEdge || to - from < windowMinNs) return [];
+  // All clients of an application may be waiting for the service that the fault has hit.
+  const counts = ({ call, end }: Exchange): boolean =>
+    isWithin(call.time, window) ||
+    (topology.application !== undefined &&
+      isWithin(from, { from: call.time, to: (end ?? call).time }));
+  if (timeline.exchanges.some(counts)) return [];
+  const text =
+    `no operation was invoked during ${record.id}, which lasted ${formatMoment(to - from, 1)}. ` +
+    "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s";
+  return [{ code: `no-operations:${record.fault}`, text }];
+}
+
+/**
+ * Too few operations succeeded under the faults of one kind. Checked only if some window kept the quorums throughout. Successes
+ * in other windows also count while those had the quorums.
+ */
+export function tooFewUnder(kind: string, own: readonly FaultWindow[], run: ClaimRun): Gap[] {
+  const { exchanges, quorumLosses } = run.timeline;
+  // A sequential schedule assesses faults on the leader by the failover.
+  const isSequential = hasSequence(run.workload.nemesis);
+  const isChecked = own.some(
+    ({ from, to, record: { targets, leader = "" } }) =>
+      !(isSequential && targets.includes(leader)) &&
+      to - from >= windowMinNs &&
+      !quorumLosses.some((loss) => loss.from < to && from < loss.to),
+  );
+  // No fault is to blame if nothing ever succeeded.
+  if (!isChecked || !exchanges.some(isOk)) return [];
+  const count = (counts: (exchange: Exchange) => boolean): number => {
+    let found = 0;
+    for (const exchange of exchanges) {
+      const isIn = (span: Span): boolean => isWithin(exchange.call.time, span);
+      if (counts(exchange) && own.some(isIn) && !quorumLosses.some(isIn)) found += 1;
+      if (found === okPerKindMin) break;
+    }
+    return found;
+  };
+  const okCount = count(isOk);
+  if (okCount >= okPerKindMin) return [];
+  const hasEnoughCalls = count(() => true) >= okPerKindMin;
+  const text =
+    `too few operations succeeded during ${currentName("faults", kind)} faults that left enough nodes connected: ` +
+    `${okCount} (minimum ${okPerKindMin}). ${hasEnoughCalls ? longerFault(own) : "Add `clients` to send more requests"}`;
+  return [{ code: `too-few-ok:${kind}`, text }];
+}
+
+/** A store must detect a lost node before it can continue, and some take longer than the fault lasted. */
+function longerFault(windows: readonly FaultWindow[]): string {
+  const longestNs = Math.max(...windows.map(({ from, to }) => to - from));
+  const longer = formatDuration(Math.ceil((3 * longestNs) / 1e9) * 1000);
+  return (
+    `The longest fault lasted ${formatMoment(longestNs, 1)}, and the system may need longer to recover. ` +
+    `Try \`for: ${longer}\``
+  );
+}

@@ -1,0 +1,148 @@
+import { stallsIn } from "porcupine-ts";
+import { linksIn } from "../../../../nemesis/effect.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { faultKinds, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
+import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
+import { currentName } from "../../../interfaces/aliases.ts";
+import type { FaultWindow } from "../timeline.ts";
+import {
+  atSpeed,
+  type ClaimRun,
+  type Entry,
+  type Evidence,
+  type Family,
+  type Gap,
+  requiredIf,
+} from "./family.ts";
+import { neverHappened, notSeen, triggeredInVain, whyNoEffect } from "./fault-effects.ts";
+import { noOperations, tooFewUnder } from "./fault-traffic.ts";
+
+/** One claim for each kind of fault: it took effect, and clients used the system meanwhile. */
+export const faultClaims: Family = {
+  list({ workload: { nemesis }, unpromisedFaults = [], hasOwnChecks, mayExceedLimits }) {
+    const scheduled = faultKinds(nemesis);
+    const certain = hasOwnChecks || mayExceedLimits ? [] : kindsRequested(nemesis, []);
+    // A sequential schedule adapts to the system, whose traffic may not pass the place of the fault.
+    const mayMiss = (kind: string): boolean => {
+      const { onEdge, onClientTraffic } = traitsOf(kind);
+      return hasSequence(nemesis) && Boolean(onEdge ?? onClientTraffic);
+    };
+    const source = "not in `survives` of the system file";
+    return [
+      ...scheduled.map((kind) => entryOf(kind, certain.includes(kind) && !mayMiss(kind))),
+      ...unpromisedFaults.map(
+        (kind): Entry => ({ ...entryOf(kind, false), need: "excluded", source }),
+      ),
+    ];
+  },
+  // A step that only waits leaves a record too.
+  discover: ({ records }) => records.map(({ fault }) => entryOf(fault, false)),
+};
+
+function entryOf(kind: string, isCertain: boolean): Entry {
+  const name = currentName("faults", kind);
+  return {
+    id: `fault/${name}`,
+    text: `${name} faults`,
+    need: requiredIf(isCertain),
+    source: "`nemesis`",
+    settle: (run) => evidenceOf(kind, run),
+  };
+}
+
+function evidenceOf(kind: string, run: ClaimRun): Evidence {
+  const own = run.records.filter(({ fault }) => fault === kind);
+  const witnesses = own.filter(({ effective }) => effective === true).length;
+  const absence = witnesses > 0 ? [] : [whyAbsent(kind, own, run)];
+  const shortened = own.flatMap(({ id }) => {
+    const { heldMs = 0, plannedMs } = run.load.shortened?.[id] ?? {};
+    const seconds = (ms: number): string => formatMoment(ms * 1e6, 1);
+    return plannedMs === undefined
+      ? []
+      : `${id} lasted ${seconds(heldMs)} of ${seconds(plannedMs)}`;
+  });
+  const count = `${witnesses} of ${plural(own.length, `${currentName("faults", kind)} fault`)} took effect`;
+  const evidence = {
+    witnesses,
+    shown: [count, ...shortened].join("; "),
+    lacking: absence[0]?.text ?? "",
+  };
+  if (run.hasOwnChecks) return evidence;
+  const windows = run.timeline.windows.filter(({ record }) => record.fault === kind);
+  const isEachPromised = promisesEachFault(run);
+  const unmet = neverHappened(own.filter(({ unmet }) => isEachPromised || unmet !== "trigger"));
+  const gaps = [
+    ...atSpeed("missed", unmet),
+    ...atSpeed("too-little", isEachPromised && isOwed(kind, own, run) ? absence : []),
+    ...windows.flatMap((window) => spoiled(window, run)),
+    ...atSpeed("too-little", isEachPromised ? triggeredInVain(own) : []),
+    ...atSpeed("too-little", tooFewUnder(kind, windows, run)),
+  ];
+  return { ...evidence, gaps };
+}
+
+/** A swarm that follows events cannot plan for each entry to find a target. */
+function promisesEachFault({ workload: { nemesis }, records }: ClaimRun): boolean {
+  const isSwarm = nemesis.swarm === true && nemesis.phases === undefined;
+  return !(isSwarm && records.some(({ trigger, effective }) => trigger?.kind && effective));
+}
+
+/** Whether the run has to show this kind, now that the swarm is drawn and the checked range is known. */
+function isOwed(kind: string, own: readonly FaultRecord[], run: ClaimRun): boolean {
+  const { workload, records, isWhole } = run;
+  if (!(isWhole ? kindsRequested(workload.nemesis, records).includes(kind) : own.length > 0))
+    return false;
+  // `neverHappened` gives the reason.
+  if (own.some(({ unmet }) => unmet) && own.every(({ skipped }) => skipped !== null)) return false;
+  const idle = own.find(({ missed }) => missed !== undefined);
+  const hasAdapted = hasSequence(workload.nemesis) && records.some(({ effective }) => effective);
+  return !(idle && linksIn(idle.effect) === null && hasAdapted);
+}
+
+function whyAbsent(kind: string, own: readonly FaultRecord[], run: ClaimRun): Gap {
+  if (!own.every(({ skipCode }) => skipCode === "too-late")) return whyNoEffect(kind, own);
+  const requested = kindsRequested(run.workload.nemesis, run.records);
+  if (!requested.includes(kind)) return { code: "not-drawn", text: "the seed left them out" };
+  if (!run.isWhole)
+    return { code: "not-started", text: "the checks ended before such a fault started" };
+  const late = requested.filter((one) =>
+    run.records.every(({ fault, skipCode }) => fault !== one || skipCode === "too-late"),
+  );
+  const text = `the load ended before any ${late.join(" or ")} fault started. Set a longer \`duration\``;
+  // The schedule of an application has its own claim, which knows why it ended.
+  return {
+    code: "not-started",
+    text,
+    isEcho: run.topology.application !== undefined && hasSequence(run.workload.nemesis),
+  };
+}
+
+function gapsIn(window: FaultWindow, run: ClaimRun): Gap[] {
+  return [...notSeen(window, run.timeline), ...noOperations(window, run)];
+}
+
+/** In an extended run, a fault that a stall spoiled is made up for by another round in which every fault of the same entry worked. */
+function spoiled(window: FaultWindow, run: ClaimRun): Gap[] {
+  const { record, from, to } = window;
+  const { roundStarts, origins } = run.load;
+  const gaps = gapsIn(window, run);
+  if (gaps.length === 0 || roundStarts === undefined || record.failure !== undefined)
+    return atSpeed("missed", gaps);
+  if (!stallsIn(run.ops).some(({ fromNs, toNs }) => fromNs <= to && from <= toNs))
+    return atSpeed("missed", gaps);
+  const originOf = ({ id }: FaultRecord): string => JSON.stringify(origins?.get(id) ?? id);
+  const rounds = [0, ...roundStarts].map((start, at) => {
+    const alike = run.records
+      .slice(start, roundStarts[at])
+      .filter((one) => originOf(one) === originOf(record));
+    return run.timeline.windows.filter((one) => alike.includes(one.record));
+  });
+  // A round with fewer faults than the planned one may lack the very fault that was spoiled.
+  const isComplete = (round: readonly FaultWindow[]): boolean =>
+    round.length >= (rounds[0]?.length ?? 0) &&
+    round.every((one) => one.record.effective !== null && gapsIn(one, run).length === 0) &&
+    round.some((one) => one.record.effective);
+  return rounds.some(isComplete) ? [] : atSpeed("too-little", gaps);
+}

@@ -1,0 +1,115 @@
+import { type Exchange, isReadOnly, isServed, type Op } from "porcupine-ts";
+import { formatCount, plural } from "../../../../reports/wording/describe.ts";
+import { checkOption } from "../../../../workloads/check-option.ts";
+import { isOk } from "../timeline.ts";
+import {
+  type ClaimRun,
+  type Entry,
+  type Evidence,
+  type Family,
+  type Gap,
+  requiredIf,
+} from "./family.ts";
+import { onlyRejected } from "./only-rejected.ts";
+import { customFunctions } from "./unchecked.ts";
+
+/** With this many failures and no success, chance is not the cause. */
+const attemptsMin = 10;
+const errorLengthMax = 100;
+
+/** One claim for the amount of load, and one for each operation. */
+export const operationClaims: Family = {
+  list({ workload, hasOwnChecks }) {
+    const load: Entry = {
+      id: "load",
+      text: "enough load",
+      need: requiredIf(!hasOwnChecks),
+      source: "`okAtLeast`",
+      settle: ofLoad,
+    };
+    if (hasOwnChecks) return [load];
+    const custom = customFunctions(workload);
+    const ofEach = workload.operations.map(
+      ({ f }): Entry => ({
+        id: `load/operation/${f}`,
+        text: `${f} operations`,
+        need: requiredIf(custom.includes(f)),
+        source: "`operations`",
+        settle: (run) => ofOperation(f, custom.includes(f), run),
+      }),
+    );
+    return [load, ...ofEach];
+  },
+};
+
+function ofLoad(run: ClaimRun): Evidence {
+  const { exchanges } = run.timeline;
+  const counts = { ok: 0, rejected: 0, failed: 0, unknown: 0 };
+  for (const { end } of exchanges) {
+    if (end?.type === "fail") counts[isServed(end) ? "rejected" : "failed"] += 1;
+    else counts[end?.type === "ok" ? "ok" : "unknown"] += 1;
+  }
+  const outcomes = Object.entries(counts).flatMap(([outcome, count]) =>
+    count > 0 ? `${formatCount(count)} ${outcome}` : [],
+  );
+  const { droppedArrivals } = run.load;
+  const unsent = droppedArrivals > 0 ? `; ${formatCount(droppedArrivals)} not sent` : "";
+  return {
+    witnesses: counts.ok + counts.rejected,
+    shown: `${plural(exchanges.length, "operation")}: ${outcomes.join(", ")}${unsent}`,
+    lacking: "no request was served",
+    gaps: run.hasOwnChecks ? [] : tooFewOk(run),
+  };
+}
+
+/** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
+function tooFewOk({ workload, timeline: { exchanges, windows } }: ClaimRun): Gap[] {
+  const okAtLeast = checkOption(workload, "stats", "okAtLeast", 100);
+  const writes = exchanges.filter(({ call }) => !isReadOnly(call));
+  const reads = exchanges.filter(({ call }) => isReadOnly(call));
+  const written = writes.filter(isOk).length;
+  const firstNs = Math.min(...windows.map(({ from }) => from));
+  const gap = (code: string, text: string, own: readonly Exchange[]): Gap => {
+    const early = own.filter(({ call }) => call.time < firstNs);
+    // Then no fault is the cause.
+    const isFirst = early.length >= attemptsMin && !early.some(isOk);
+    return { code, text: `${text}. ${moreOk(own)}`, speed: "too-little", isFirst };
+  };
+  const few = `too few writes were acknowledged: ${formatCount(written)} (minimum ${formatCount(okAtLeast)})`;
+  return [
+    ...(written < okAtLeast ? [gap("too-few-writes", few, writes)] : []),
+    ...(reads.length > 0 && !reads.some(isOk) ? [gap("no-reads", "no read succeeded", reads)] : []),
+  ];
+}
+
+/** Advice for getting more successful calls: run longer, unless most calls end with an error. */
+function moreOk(exchanges: readonly Exchange[]): string {
+  const counts = new Map<string, number>();
+  for (const { end } of exchanges) {
+    if (end?.error !== undefined && end.type !== "ok")
+      counts.set(end.error, (counts.get(end.error) ?? 0) + 1);
+  }
+  const [error = "", count = 0] = [...counts].sort(([, a], [, b]) => b - a)[0] ?? [];
+  if (count * 2 <= exchanges.length) {
+    return "Set a longer `duration`, or lower `okAtLeast` in the `stats` check";
+  }
+  const text = `${formatCount(count)} of ${formatCount(exchanges.length)} ended with "${error.slice(0, errorLengthMax)}"`;
+  return error === "timeout" ? `${text}. Set a longer \`timeout\`` : text;
+}
+
+function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
+  const ends = run.timeline.exchanges.filter(({ call }) => call.f === f).map(({ end }) => end);
+  const served = ends.filter((end) => end !== null && isServed(end));
+  const witnesses = served.length;
+  const error = ends.findLast((end) => end?.error !== undefined)?.error;
+  const why =
+    error === undefined
+      ? "It was never sent. Raise its `weight`, and check that the values that it takes `from` other operations exist"
+      : `The last error was "${error.slice(0, errorLengthMax)}"`;
+  const text = `no ${f} operation was served. ${why}`;
+  // The claim on the load explains a built-in operation that fails together with all others.
+  const never: Gap = { code: `never-served:${f}`, text, speed: "too-little", isEcho: !isCustom };
+  const isOwed = isCustom || (ends.length >= attemptsMin && run.isWhole);
+  const gaps = witnesses > 0 ? onlyRejected(served as Op[], run) : isOwed ? [never] : [];
+  return { witnesses, shown: `${formatCount(witnesses)} served`, lacking: text, gaps };
+}

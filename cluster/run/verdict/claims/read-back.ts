@@ -1,0 +1,127 @@
+import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { type ModelName, models } from "../../../../workloads/models.ts";
+import { finalFunctionOf, modelOf } from "../../../../workloads/workload-model.ts";
+import { accountForWrites } from "../explain/account-writes.ts";
+import { testsDurability, unsyncedLostIn } from "../power-losses.ts";
+import {
+  type ClaimPlan,
+  type ClaimRun,
+  type Entry,
+  type Evidence,
+  type Family,
+  type Gap,
+  requiredIf,
+} from "./family.ts";
+
+/** That the data was read after the faults, and after a power loss. */
+export const readBackClaims: Family = {
+  list(plan) {
+    const { workload, topology, hasOwnChecks, mayExceedLimits } = plan;
+    const { readEveryKey } = workload.after;
+    if (hasOwnChecks) return [];
+    const entry: Entry = {
+      id: "read-back",
+      text: "final reads",
+      need: readEveryKey ? requiredIf(!mayExceedLimits) : "excluded",
+      source: readEveryKey ? "`after.readEveryKey`" : "the workload has none",
+      settle: ofFinalReads,
+    };
+    // Lookups and commands examine the data of an application.
+    return [...(topology.application && !readEveryKey ? [] : [entry]), ...durabilityEntries(plan)];
+  },
+};
+
+function ofFinalReads({ workload, ops, isRealCluster, liveness }: ClaimRun): Evidence {
+  const { total = 0, failed = 0 } = runLines.named(ops, "availability").at(-1)?.value.reads ?? {};
+  const witnesses = failed > 0 ? 0 : total;
+  // Sweeps would pay for this with every seed, and the clients of built-in systems name the keys that they write.
+  const builtIn = isRealCluster && liveness ? ops.filter(({ custom }) => custom === undefined) : [];
+  const { neverRead } = accountForWrites(builtIn, models[modelOf(workload) as ModelName]);
+  const text = `no read of their keys succeeded after ${plural(neverRead, "acknowledged write")}, so a loss could not show`;
+  return {
+    witnesses,
+    shown: `${plural(witnesses, "final read")} succeeded`,
+    lacking: "the final reads were not completed",
+    gaps: witnesses > 0 && neverRead > 0 ? [{ code: "never-read", text }] : [],
+  };
+}
+
+function durabilityEntries(plan: ClaimPlan): Entry[] {
+  const { workload, topology, whyNoPowerLoss, mayExceedLimits } = plan;
+  const { nemesis } = workload;
+  const losses = entriesOf(nemesis).filter(({ fault, given }) =>
+    traitsOf(fault).losesUnsynced?.(given),
+  );
+  const claim = { id: "durability", text: "durability" };
+  // The durability of its data stores is not what the test of an application is about.
+  if (losses.length === 0)
+    return whyNoPowerLoss && !topology.application
+      ? [{ ...claim, need: "excluded", source: whyNoPowerLoss }]
+      : [];
+  // In the simulator, chance decides which writes survive.
+  const isCertain =
+    plan.isRealCluster === true &&
+    losses.some(({ fault }) => kindsRequested(nemesis, []).includes(fault));
+  return [
+    {
+      ...claim,
+      need: requiredIf(isCertain && !mayExceedLimits),
+      source: "`nemesis`",
+      settle: ofDurability,
+    },
+  ];
+}
+
+function ofDurability(run: ClaimRun): Evidence {
+  const losses = run.records.filter(testsDurability);
+  const lostMs = losses.flatMap((record) =>
+    Object.values(unsyncedLostIn(record).unsyncedLostMs ?? {}),
+  );
+  const times = firstFew(losses.map(({ injectedAt }) => formatMoment(injectedAt ?? 0, 1)));
+  const lost =
+    lostMs.length === 0
+      ? ""
+      : ` (up to ${formatMoment(Math.max(...lostMs) * 1e6, 1)} of unsynced writes lost)`;
+  const last = losses.at(-1);
+  const isRead = last === undefined || isReadAfter(last, run);
+  return {
+    witnesses: isRead ? losses.length : 0,
+    shown: `data was read after ${plural(losses.length, "power loss", "power losses")} at ${times}${lost}`,
+    lacking: isRead
+      ? "no power loss discarded unsynced writes. Run longer, or with `--nemesis durability`"
+      : "the checks ended before data was read",
+    gaps: isRead || !run.isWhole ? [] : [unreadAfter(last, run)],
+  };
+}
+
+/** A lost write shows only if a client reads its key after the nodes have restarted. */
+function isReadAfter({ healBeganAt }: FaultRecord, { workload, timeline }: ClaimRun): boolean {
+  const read = finalFunctionOf(modelOf(workload));
+  const hasReads = read !== undefined || timeline.ops.some(({ custom }) => custom === "read");
+  const written = new Set<Op["key"]>();
+  return timeline.exchanges.some(({ call, end }) => {
+    if (end === null || !isServed(end)) return false;
+    if (call.time < (healBeganAt ?? Number.POSITIVE_INFINITY)) {
+      if (end.type === "ok" && !isReadOnly(call)) written.add(call.key);
+      return false;
+    }
+    // In a model without reads, such as a lock, every response reveals the state.
+    if (!hasReads) return true;
+    // The keys of custom operations may mean anything, and a built-in checker skips these operations.
+    if (call.custom !== undefined) return read === undefined && call.custom === "read";
+    return (call.f === read || isReadOnly(call)) && (written.size === 0 || written.has(call.key));
+  });
+}
+
+function unreadAfter({ id, injectedAt }: FaultRecord, { workload }: ClaimRun): Gap {
+  const advice = workload.after.readEveryKey
+    ? "If the system needs more time to recover, raise `within` in the `recovery` check"
+    : "Set `after: { readEveryKey: true }`";
+  const text = `no earlier write was read back after the last power loss (${id} at ${formatMoment(injectedAt ?? 0, 1)}). ${advice}`;
+  return { code: "unread-after-power-loss", text };
+}

@@ -1,0 +1,84 @@
+import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
+import { isMissing, type SettledClaim, verdictOf } from "../../../../reports/claims/claim.ts";
+import { leadershipIn } from "../exercised.ts";
+import { checkClaims } from "./checks.ts";
+import { completeClaims, earlyEnd } from "./complete.ts";
+import { failoverClaims } from "./failover.ts";
+import type { ClaimPlan, ClaimRun, Entry, Family, Gap } from "./family.ts";
+import { targetClaims } from "./fault-targets.ts";
+import { faultClaims } from "./faults.ts";
+import { loadClaims } from "./load.ts";
+import { operationClaims } from "./operations.ts";
+import { readBackClaims } from "./read-back.ts";
+import { recoveryClaims } from "./recovery.ts";
+
+/** The first gap is printed with the verdict, so causes go before their consequences. */
+const families: readonly Family[] = [
+  checkClaims,
+  completeClaims,
+  loadClaims,
+  failoverClaims,
+  targetClaims,
+  faultClaims,
+  recoveryClaims,
+  operationClaims,
+  readBackClaims,
+];
+
+export type Claims = {
+  readonly claims: readonly SettledClaim[];
+  /** What kept the required claims from holding, each once. */
+  readonly gaps: readonly Gap[];
+};
+
+type Settled = { readonly claim: SettledClaim; readonly gaps: readonly Gap[] };
+
+/** Lists the claims from what was known before the first fault, and settles each by the evidence. */
+export function settleClaims(run: ClaimRun): Claims {
+  const plan = planOf(run);
+  const entries = new Map<string, Entry>();
+  for (const family of families) {
+    for (const entry of [...family.list(plan), ...(family.discover?.(run) ?? [])]) {
+      if (!entries.has(entry.id)) entries.set(entry.id, entry);
+    }
+  }
+  const end = earlyEnd(run);
+  const settled = [...entries.values()].map((entry) => settle(entry, run, end));
+  const claims = settled.map(({ claim }) => claim);
+  const all = settled.flatMap(({ claim, gaps }) => (isMissing(claim) ? gaps : []));
+  const causes = [...all.filter(({ isFirst }) => isFirst), ...all.filter(({ isEcho }) => !isEcho)];
+  const gaps = causes.length === 0 && verdictOf(claims) === "vacuous" ? all : causes;
+  return { claims, gaps: [...new Map(gaps.map((gap) => [gap.text, gap])).values()] };
+}
+
+function planOf(run: ClaimRun): ClaimPlan {
+  const { ops, records } = run.load;
+  const firstNs = Math.min(...records.map(({ injectedAt }) => injectedAt ?? Infinity));
+  const count = ops.findIndex(({ time }) => time >= firstNs);
+  const beforeFaults = count < 0 ? ops : ops.slice(0, count);
+  return {
+    ...run,
+    beforeFaults,
+    leadership: leadershipIn(beforeFaults, run),
+    mayExceedLimits: schedulesOf(run.workload.nemesis).some(({ atlas }) => atlas === "beyond"),
+  };
+}
+
+/** `end` says why the run ended early. Any other advice would then be wrong. */
+function settle({ settle: count, ...claim }: Entry, run: ClaimRun, end: Gap | null): Settled {
+  if (count === undefined || claim.need === "excluded")
+    return untested(claim, [{ code: "excluded", text: claim.source }]);
+  const evidence = count(run);
+  if ("status" in evidence) return { claim: { ...evidence, ...claim }, gaps: [] };
+  const { witnesses, shown, lacking, gaps = [] } = evidence;
+  if (witnesses > 0 && gaps.length === 0)
+    return { claim: { ...claim, status: "held", witnesses, evidence: shown }, gaps };
+  if (end !== null) return untested(claim, [end]);
+  if (gaps.length > 0) return untested({ ...claim, need: "required" }, gaps);
+  return untested(claim, [{ code: `no-witness:${claim.id}`, text: lacking, isEcho: true }]);
+}
+
+function untested(claim: Omit<Entry, "settle">, gaps: readonly Gap[]): Settled {
+  const reason = [...new Set(gaps.map(({ text }) => text))].slice(0, 3).join(". Also, ");
+  return { claim: { ...claim, status: "untested", code: gaps[0]?.code ?? "", reason }, gaps };
+}

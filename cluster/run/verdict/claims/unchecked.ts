@@ -1,0 +1,57 @@
+import { checkers } from "porcupine-ts";
+import { isCustomCheck } from "../../../../workloads/custom-check.ts";
+import { models } from "../../../../workloads/models.ts";
+import type { CheckSpec, Workload } from "../../../../workloads/workload.ts";
+import { customModel, modelOf } from "../../../../workloads/workload-model.ts";
+import type { ClaimPlan, Entry } from "./family.ts";
+
+/** The claim that a check examines the results of the operations, if the workload has no such check for some of them. */
+export function uncheckedClaims(plan: ClaimPlan): Entry[] {
+  const { workload } = plan;
+  const lacking = uncheckedResults(plan);
+  if (lacking === null) return [];
+  const text =
+    "no check examined the results of the operations. Add `eventually` to a write, or add a custom model, checker or program to `check`";
+  const hasNone =
+    modelOf(workload) === customModel &&
+    workload.check.every((one) => checkers[one.checker]?.onlyCounts);
+  const gaps = hasNone ? [{ code: "no-check", text }] : [];
+  return [
+    {
+      id: "check/results",
+      text: "the results of some operations",
+      need: hasNone ? "required" : "excluded",
+      source: lacking,
+      settle: () => ({ witnesses: 0, shown: "", lacking, gaps }),
+    },
+  ];
+}
+
+/** What no check of the workload examines, or null. */
+export function uncheckedResults(
+  plan: Pick<ClaimPlan, "workload" | "hasInvariants" | "hasOwnChecks">,
+): string | null {
+  const { workload, hasInvariants, hasOwnChecks } = plan;
+  const { check } = workload;
+  if (hasInvariants || hasOwnChecks) return null;
+  // Such a checker counts the operations that it skips itself.
+  if (check.some(({ checker }) => checkers[checker]?.examinesCustom)) return null;
+  if (!check.some(examinesResults)) return "no check examined consistency";
+  if (check.some(isCustomCheck)) return null;
+  const examined = check.flatMap(({ checker }) => checkers[checker]?.functions ?? []);
+  const isBuiltIn = modelOf(workload) !== customModel;
+  const others = customFunctions(workload).filter((f) => isBuiltIn || !examined.includes(f));
+  return others.length === 0 ? null : `no check examined the results of ${others.join(", ")}`;
+}
+
+function examinesResults(check: CheckSpec): boolean {
+  const hasModel = "model" in check.options || checkers[check.checker]?.functions !== undefined;
+  return hasModel || isCustomCheck(check);
+}
+
+/** The operations that no built-in model defines. */
+export function customFunctions(workload: Workload): string[] {
+  const builtIn = Object.entries(models).find(([name]) => name === modelOf(workload))?.[1];
+  const all = new Set(workload.operations.map(({ f }) => f));
+  return [...all].filter((f) => !Object.hasOwn(builtIn?.operations ?? {}, f));
+}
