@@ -11,6 +11,7 @@ import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import type { Op } from "porcupine-ts";
 import t from "tap";
+import { readRunLog } from "../../reports/campaign/files/run-log.ts";
 import { nemesisLine, newLine } from "../../workloads/clients/recorder.ts";
 import { loadCampaign } from "../../workloads/reader/load-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
@@ -111,6 +112,35 @@ t.test("a run is retried once after an environment failure, which is not a findi
     "attempt 1",
   );
   t.match(readFileSync(join(folder, "junit.xml"), "utf8"), /failures="0"/);
+});
+
+t.test("a run without a folder keeps its claims and the code of its reason", async (t) => {
+  const claim = { id: "fault/kill", text: "kill faults", need: "required", source: "" } as const;
+  const claims = [{ ...claim, status: "untested", code: "no-effect", reason: "no kill" }] as const;
+  const { details } = summaryOf("vacuous");
+  const summary = { details: { ...details, judged: { ...details?.judged, claims } } };
+  const simulate = () => Promise.resolve(summary as unknown as SimSummary);
+  const drive = () => Promise.reject(new ClusterError("E_DISK", "no room is left"));
+  const folder = t.testdir({ runs: {} });
+  const signal = new AbortController().signal;
+  const ignore = (): void => undefined;
+
+  await runCampaign({
+    ...{ campaign: campaignOf("seeds: [1, 2]"), folder, before: null, notes: {}, registries },
+    ...{ driver: { ...fake, drive, simulate }, flags: {}, jobs: 1 },
+    ...{ budgetMs: Number.POSITIVE_INFINITY, drainSignal: signal, abortSignal: signal },
+    ...{ onNote: ignore, onProgress: ignore, onError: ignore },
+  });
+
+  const ids = { required: ["fault/kill"] };
+  const words = { "fault/kill": { text: "kill faults", reason: "no kill" } };
+  t.same(
+    (await readRunLog(folder)).map((run) => [run.runDir, run.reasonCode, run.claims]),
+    [
+      [null, "no-effect", { ids, words }],
+      [null, "no-effect", { ids }],
+    ],
+  );
 });
 
 t.test("a finding is reported even if the disk is too full for its files", async (t) => {
