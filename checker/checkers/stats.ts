@@ -4,6 +4,8 @@ import type { Op } from "../history/history.ts";
 import { checkedLines } from "../history/nemesis-lines.ts";
 import { pairOperations } from "../history/pairing.ts";
 
+const okAtLeastDefault = 100;
+
 /** The registry passes this in, because it depends on what all other checkers declare. */
 type IsReadOnly = (op: Op) => boolean;
 type Count = { invoke: number; ok: number; fail: number; info: number };
@@ -20,7 +22,7 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
     okAtLeast: {
       type: "integer",
       minimum: 0,
-      default: 100,
+      default: okAtLeastDefault,
       description: "The minimum number of acknowledged writes. With fewer, the run is `vacuous`.",
     },
     rateAtLeastPerSecond: {
@@ -58,7 +60,8 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
     byFunction[f] ??= { invoke: 0, ok: 0, fail: 0, info: 0 };
     byFunction[f][type] += 1;
   }
-  const okAtLeast = typeof options["okAtLeast"] === "number" ? options["okAtLeast"] : 100;
+  const okAtLeast =
+    typeof options["okAtLeast"] === "number" ? options["okAtLeast"] : okAtLeastDefault;
   const entries = Object.entries(byFunction);
   const readCounts = entries.filter(([f]) => reads.has(f)).map(([, count]) => count);
   const isBlind = readCounts.length > 0 && readCounts.every(({ ok }) => ok === 0);

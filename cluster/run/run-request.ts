@@ -9,6 +9,7 @@ import type { ProcessExit } from "../interfaces/exits.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import type { SimOptions, SimSummary } from "./execute/sim-summary.ts";
+import type { PlanTerms } from "./verdict/run-terms.ts";
 
 /** A fully resolved run. */
 export type RunRequest = {
@@ -18,6 +19,7 @@ export type RunRequest = {
   readonly model: string;
   readonly subject: Subject;
   readonly driver: AnyDriver;
+  readonly terms: PlanTerms;
   readonly needs: ReadonlySet<Capability>;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;

@@ -10,7 +10,6 @@ import { logsToCheck } from "../run/verdict/checks/logs-to-check.ts";
 import { type Evaluation, evaluateRunNow } from "../run/verdict/evaluate-run.ts";
 import { explainRun } from "../run/verdict/explain/explain-run.ts";
 import type { Judged } from "../run/verdict/explain/judged.ts";
-import { subjectTermsOf } from "../run/verdict/run-terms.ts";
 import { drawSimulation, type SimPlan } from "./sim-plan.ts";
 import { type Simulated, simulate } from "./simulate.ts";
 
@@ -30,14 +29,14 @@ export function simulateAndCheck(
 
 /** Decides the verdict of a simulated run, by the same rules as for any other run. */
 export function evaluateSimulated(
-  { workload, subject }: SimPlan,
+  { workload, subject, terms }: SimPlan,
   simulated: Simulated,
 ): Evaluation {
   const { load, unhealthy, invariants, watch, exits, logs, stats, hosted } = simulated;
   const stop = hosted?.stoppedBy();
   const { protocol, checkTraces } = subject;
   return evaluateRunNow({
-    ...subjectTermsOf({ workload, subject }),
+    ...terms,
     workload,
     load,
     ...(stop && { checks: [stop] }),

@@ -3,7 +3,6 @@ import type { Clock, NodeName } from "../interfaces/node-env.ts";
 import type { NodeProgram } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { ClientsAndNemesis, RunContext } from "../run/lifecycle/clients-and-nemesis.ts";
-import { topologyOf } from "../run/planning/node-names.ts";
 import { type CorePlan, drawEarlyCore } from "./liveness-core.ts";
 
 /**
@@ -55,11 +54,11 @@ export class MajorityAlone {
   /** Chooses the core and cuts it off. Later calls only return the same core. */
   isolate(): CorePlan {
     if (this.#plan !== null) return this.#plan;
-    const { seed } = this.#context;
+    const { seed, terms } = this.#context;
     // A later fault could remove a node that the core needs, or destroy its data.
     this.#nemesis?.stop(() => undefined);
     const records = this.#nemesis?.records() ?? [];
-    this.#plan = drawEarlyCore(topologyOf(this.#context), records, createRng(seed).fork("core"));
+    this.#plan = drawEarlyCore(terms.topology, records, createRng(seed).fork("core"));
     this.#inside = new Set(this.#plan.core);
     return this.#plan;
   }

@@ -6,6 +6,7 @@ import { type NodeProgram, plantBug } from "../interfaces/program.ts";
 import { createRng } from "../interfaces/rng.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import type { RunContext } from "../run/lifecycle/clients-and-nemesis.ts";
+import { subjectTermsOf } from "../run/planning/resolve-terms.ts";
 import { drawBackgroundFaults } from "./draw-background-faults.ts";
 import type { ProgramHost } from "./hosted.ts";
 import type { Simulation } from "./simulate.ts";
@@ -28,7 +29,8 @@ export function createPlan(
   const bug = subject.bugs.find((one) => one.id === id) ?? null;
   const { program: correct } = subject.deployment;
   const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
-  return { workload, model: modelOf(workload), subject, bug, faults, program };
+  const terms = subjectTermsOf({ subject, workload });
+  return { workload, model: modelOf(workload), subject, terms, bug, faults, program };
 }
 
 /** What a thread simulates, as plain JSON. */
@@ -47,10 +49,12 @@ export function createPlans(
   { workload, bug }: Omit<SimTask, "module">,
   registries: FullRegistries,
 ): (seed: number) => SimPlan {
+  if (workload.search !== undefined) {
+    return (seed) =>
+      createPlan({ workload: workloadOfSeed(workload, seed, registries), bug }, registries);
+  }
   const plan = createPlan({ workload, bug }, registries);
-  if (workload.search === undefined) return () => plan;
-  return (seed) =>
-    createPlan({ workload: workloadOfSeed(workload, seed, registries), bug }, registries);
+  return () => plan;
 }
 
 /** Creates one run of the plan. The seed determines all random choices that are made before the run starts. */

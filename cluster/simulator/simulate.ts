@@ -22,9 +22,9 @@ import {
   createClientsAndNemesis,
   type RunContext,
 } from "../run/lifecycle/clients-and-nemesis.ts";
-import { demandLiveness, healsMajority, livenessTerms } from "../run/lifecycle/demand-liveness.ts";
+import { demandLiveness, livenessTerms } from "../run/lifecycle/demand-liveness.ts";
 import { runStages } from "../run/lifecycle/run-stages.ts";
-import { topologyOf } from "../run/planning/node-names.ts";
+import { healsMajority } from "../run/planning/resolve-terms.ts";
 import type { Load } from "../run/run-request.ts";
 import { followEvents } from "./follow-events.ts";
 import type { HostedRun, ProgramHost } from "./hosted.ts";
@@ -224,7 +224,7 @@ function execute(
   ops: Op[],
   alone: MajorityAlone | null,
 ): Executed {
-  const { workload, subject, isInterrupted, onProgress } = simulation;
+  const { workload, subject, terms, isInterrupted, onProgress } = simulation;
   const { control, clientEnv: env } = world;
   const actors = createClientsAndNemesis({
     context: alone?.context ?? simulation,
@@ -244,6 +244,7 @@ function execute(
       actors,
       workload,
       subject,
+      terms,
       clock: env.clock,
       onLoadEnd: () => alone?.isolate(),
       demandLiveness: (done) =>
@@ -313,7 +314,7 @@ function demandOfCore(
   const { control, clientEnv: env } = of.world;
   const { interpreter, recorder, nemesis } = of.actors;
   const lost = neverBack(nemesis.records());
-  const topology = topologyOf(of.simulation);
+  const { topology } = of.simulation.terms;
   const plan = of.alone?.isolate() ?? drawCore(topology, lost, createRng(seed).fork("core"));
   const demand = {
     // A node that could not be made a voter again may still be needed for its vote, but it need not catch up.

@@ -6,6 +6,8 @@ import { type CheckedValues, checkedLines, type LineOf } from "../../history/nem
 import { pairOperations } from "../../history/pairing.ts";
 import { formatTime, silenceAt } from "../../history/unavailability.ts";
 
+const withinMsDefault = 10_000;
+
 /**
  * Checks that a core of the cluster serves requests again within a bound once it is permanently healed.
  *
@@ -26,7 +28,7 @@ export const checker: Checker = {
     withinMs: {
       type: "number",
       exclusiveMinimum: 0,
-      default: 10_000,
+      default: withinMsDefault,
       description:
         "The time limit from healing a core of the nodes until every live node has caught up. Default: `10s`.",
     },
@@ -49,7 +51,7 @@ export const checker: Checker = {
 
 function check(ops: readonly Op[], options: CheckOptions): CheckResult {
   pairOperations(ops);
-  const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
+  const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : withinMsDefault;
   const line = checkedLines.named(ops, "liveness").at(-1);
   if (line === undefined) {
     return { verdict: "unknown", summary: "the run ended before the final heal", anomalies: [] };

@@ -10,6 +10,8 @@ import { formatTime, silenceAt, silenceOf } from "../../history/unavailability.t
 import { majorityIn, stallsIn } from "../evidence/excuses.ts";
 import { type Recovery, recoveriesIn } from "../evidence/owed-stretches.ts";
 
+const withinMsDefault = 10_000;
+
 const nsPerMs = 1_000_000;
 
 /** `masked`: the limit was exceeded, but a later fault may be the cause. */
@@ -32,7 +34,7 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
     withinMs: {
       type: "number",
       exclusiveMinimum: 0,
-      default: 10_000,
+      default: withinMsDefault,
       description:
         "The time limit until the system serves requests again, after a majority of the nodes, or what it `needs`, is back. Default: `10s`, or `timeouts.recovery` of the system file.",
     },
@@ -46,7 +48,7 @@ export const createChecker = (isReadOnly: IsReadOnly): Checker => ({
 
 function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly): CheckResult {
   pairOperations(ops);
-  const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : 10_000;
+  const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : withinMsDefault;
   const limitNs = withinMs * nsPerMs;
   const all = recoveriesIn(ops);
   const lanes = new Lanes(isReadOnly).read(all.length === 0 ? [] : ops);

@@ -103,7 +103,11 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
   });
   const network = `whitewater-${id}`;
   const labels = { [runLabel]: boot.run, [bootLabel]: id, ...ownerLabels(currentOwner()) };
-  const publishOn = await createNetwork(engine, { name: network, labels, ...topologyOf(boot) });
+  const publishOn = await createNetwork(engine, {
+    name: network,
+    labels,
+    ...composeTopologyOf(boot),
+  });
   const leftOut = trackLeftOut(onProgress);
   const plan = {
     boot: id,
@@ -120,7 +124,7 @@ async function preparePods(boot: BootOptions, choice: ImageChoice, { cleanUps }:
     },
     ...wantsOf(boot),
     hasAssertions: containersOf(boot)?.hasAssertions === true,
-    topology: topologyOf(boot),
+    topology: composeTopologyOf(boot),
     onLeftOut: leftOut.add,
   };
   return { engine, image, software, images, leftOut, plan };
@@ -299,7 +303,7 @@ function wantsOf({ needs, ...boot }: BootOptions): Pick<PodPlan, Wants> {
   };
 }
 
-function topologyOf(boot: BootOptions): ComposeTopology {
+function composeTopologyOf(boot: BootOptions): ComposeTopology {
   const plain = { subnet: null, sidecars: [], places: {}, startsAfter: {} };
   return containersOf(boot)?.topology ?? plain;
 }

@@ -12,7 +12,6 @@ import type { RunPlan } from "../planning/plan-run.ts";
 import { loadOf } from "../run-request.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
-import { termsOf } from "../verdict/run-terms.ts";
 
 // A run on a real cluster does not repeat, so what it found must survive a full disk.
 
@@ -29,7 +28,7 @@ export async function findingInPrefix(
   const evaluation = await evaluateRun({
     workload,
     load: loadOf(history.ops, nodes),
-    ...termsOf(plan),
+    ...plan.terms,
     isPrefix: true,
     checkHistory: (checks, ops) => runChecks({ ops, checks, ...checkLimits }),
   });

@@ -6,7 +6,6 @@ import type { Fault } from "../../../nemesis/fault.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
-import { checkOption } from "../../../workloads/check-option.ts";
 import type { Generator } from "../../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
@@ -24,8 +23,8 @@ import type { Control, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { BugInfo, Subject } from "../../interfaces/subject.ts";
-import { topologyOf } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
+import type { PlanTerms } from "../verdict/run-terms.ts";
 import { createCustomCalls } from "./custom-calls.ts";
 import { openObserved } from "./observe-client.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
@@ -36,6 +35,7 @@ export type RunContext = {
   /** The model that the clients implement. */
   readonly model: string;
   readonly subject: Subject;
+  readonly terms: PlanTerms;
   readonly bug: Pick<BugInfo, "openClient"> | null;
   readonly faults: ReadonlyMap<string, Fault>;
   readonly seed: number;
@@ -84,20 +84,18 @@ export function createClientsAndNemesis(options: {
   readonly journal: Journal;
 }): ClientsAndNemesis {
   const { context, control, env, nemesisEnv = env, journal } = options;
-  const { workload, subject, seed } = context;
+  const { workload, subject, seed, terms } = context;
+  const { topology, recoveryMs } = terms;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
-  const recoveryMs = recoveryLimitMs(context);
-  // Not in the simulator, where a longer load would change the run of a seed.
-  const isSimulated = options.eventsEnv !== undefined;
-  const writesMin = isSimulated ? 0 : checkOption(workload, "stats", "okAtLeast", 100);
+  const isSimulated = !terms.isRealCluster;
   const isPolled = subject.leaderFrom !== "traces";
-  const leadership = new Leadership(control.nodes.length, topologyOf(context));
+  const leadership = new Leadership(control.nodes.length, topology);
   const onFailure = (error: Error): void => {
     failure.error = error;
     interpreter.stop();
   };
-  const roster = control.members && new Roster(control.nodes, topologyOf(context));
+  const roster = control.members && new Roster(control.nodes, topology);
   const { status } = requestsOf(subject, options.eventsEnv ?? env);
   const events = watchEvents({
     triggers: triggersOf(workload),
@@ -110,7 +108,7 @@ export function createClientsAndNemesis(options: {
     needsQuiet: () => nemesis.needsQuiet(),
     onFailure,
   });
-  const { entry = control.nodes } = topologyOf(context);
+  const { entry = control.nodes } = topology;
   const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
   const outages = new Outages(isReadOnly);
   const observed = alsoTo(events, isSimulated ? journal : alsoTo(outages, alsoTo(custom, journal)));
@@ -133,7 +131,7 @@ export function createClientsAndNemesis(options: {
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
   roster?.onServingChange(entry, interpreter.reopenClients);
   const nemesis = new Nemesis({
-    isHeld: topologyOf(context).application !== undefined,
+    isHeld: terms.hasWarmUp,
     roster,
     events,
     spec: workload.nemesis,
@@ -141,7 +139,8 @@ export function createClientsAndNemesis(options: {
     sequence: {
       leadership,
       recoveryMs,
-      writesMin,
+      // Not in the simulator, where a longer load would change the run of a seed.
+      writesMin: isSimulated ? 0 : terms.writesMin,
       // A system that traces its roles elects one leader, and its nodes need no time to rejoin.
       waitsForWriters: isPolled,
       onEnd: interpreter.stop,
@@ -149,7 +148,7 @@ export function createClientsAndNemesis(options: {
     rng: rng.fork("nemesis"),
     faults: context.faults,
     control,
-    topology: topologyOf(context),
+    topology,
     electorates: () => roster?.electorates(leadership.seats()) ?? leadership.seats(),
     clock: env.clock,
     ...requestsOf(subject, nemesisEnv, options.runOrder),
@@ -159,10 +158,6 @@ export function createClientsAndNemesis(options: {
   });
   const observers = { events, leadership, outages, lookups: custom.lookups };
   return { interpreter, nemesis, recorder, ...observers, recoveryMs, failure };
-}
-
-function recoveryLimitMs({ workload, subject }: RunContext): number {
-  return checkOption(workload, "recovery", "withinMs", subject.timeouts?.recoveryMs ?? 10_000);
 }
 
 function faultLimits({ workload, subject }: RunContext) {

@@ -43,7 +43,7 @@ function run(
   };
   const env = { clock } as unknown as ClientEnv;
   const { generator, push } = createCustomCalls(
-    { workload, subject, model: "custom", seed: 1 },
+    { workload, subject, model: "custom", seed: 1, terms: { topology: subject.topology([], {}) } },
     env,
     [],
     record,
@@ -155,7 +155,13 @@ t.test("lookups go to the replicas of the service that acknowledged the operatio
     keys: { count: 1 },
     operations: [{ f: "book" }],
   } as unknown as Workload;
-  const context = { workload, subject, model: "custom", seed: 1 };
+  const context = {
+    workload,
+    subject,
+    model: "custom",
+    seed: 1,
+    terms: { topology: subject.topology([], {}) },
+  };
   const { push, lookups } = createCustomCalls(
     context,
     {} as ClientEnv,

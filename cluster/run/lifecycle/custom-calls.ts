@@ -9,14 +9,14 @@ import { hasLookups } from "../../../workloads/workload-model.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { topologyOf } from "../planning/node-names.ts";
+import type { RunTerms } from "../verdict/run-terms.ts";
 
 /** A healthy system may respond more slowly than a workload with a short timeout allows. */
 const lookupTimeoutMinMs = 2000;
 
 /** A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. */
 export function createCustomCalls(
-  context: { workload: Workload; subject: Subject; model: string; seed: number },
+  context: { workload: Workload; subject: Subject; model: string; seed: number; terms: RunTerms },
   env: ClientEnv,
   nodes: readonly NodeName[],
   record: Recorder["record"],
@@ -25,7 +25,7 @@ export function createCustomCalls(
   const { customOperations: operations } = subject;
   const rng = createRng(seed);
   const generator = createGenerator(workload, model, rng.fork("workload"), operations);
-  const { application, roles = {} } = topologyOf(context);
+  const { application, roles = {} } = context.terms.topology;
   const retiring = application && retireDuringFaults(generator, rng.fork("retire"));
   const timeoutMs = Math.max(workload.timeoutMs, lookupTimeoutMinMs);
   const place = { env, timeoutMs, process: 0, route: "pinned", seed: "" } as const;

@@ -9,15 +9,10 @@ import { leaderless, probeAll } from "./await-health.ts";
 
 const pollMs = 50;
 
-/** Whether the workload's `liveness` check reconnects only a majority when the load ends. */
-export function healsMajority({ check }: Pick<Workload, "check">): boolean {
-  return check.some((one) => one.checker === "liveness" && one.options["heal"] === "majority");
-}
-
 /** The options of the workload's `liveness` check that every driver supports. */
 export function livenessTerms(workload: Workload): Pick<LivenessOptions, "withinMs" | "idle"> {
   return {
-    withinMs: checkOption(workload, "liveness", "withinMs", 10_000),
+    withinMs: checkOption(workload, "liveness", "withinMs"),
     idle: workload.check.some((one) => one.checker === "liveness" && one.options["idle"] === true),
   };
 }

@@ -13,13 +13,11 @@ import { noteSecrets } from "../../interfaces/history-secrets.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
-import { topologyOf } from "../planning/node-names.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { isOfWarmUp } from "../verdict/checks/check-phases.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/checks/failed-restarts.ts";
 import { isCrash } from "../verdict/checks/node-exits.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
-import { termsOf } from "../verdict/run-terms.ts";
 import {
   type ClientsAndNemesis,
   createClientsAndNemesis,
@@ -203,6 +201,7 @@ async function runUntilEnd(
       }),
     workload,
     subject: request.subject,
+    terms: request.terms,
     clock: env.clock,
     isOver,
     onProgress: request.onProgress,
@@ -253,7 +252,7 @@ function extensionOf(
   const { request, env } = options;
   const { workload, isDurationFixed } = request;
   return {
-    ...{ ...termsOf(request), workload, isDurationFixed, actors, clock: env.clock },
+    ...{ ...request.terms, workload, isDurationFixed, actors, clock: env.clock },
     onProgress: withTimestamps(env.clock, request.onProgress),
     isStarved: () => actors.interpreter.hasBackedOff() || isStarved(shortage()),
     readLoad: async (done) => {
@@ -267,28 +266,27 @@ function extensionOf(
 function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAndNemesis): void {
   const { endsWithSchedule, durationMs } = request.workload;
   // The load of an application starts after its warm-up.
-  const isOpen =
-    topologyOf(request).application || endsWithSchedule || env.clock.now() > durationMs * 1e6;
+  const isOpen = request.terms.hasWarmUp || endsWithSchedule || env.clock.now() > durationMs * 1e6;
   const length = isOpen ? "" : ` (load ends at ${durationMs / 1000}s)`;
   withTimestamps(env.clock, request.onProgress)(describeOutcomes(interpreter.counts()) + length);
 }
 
 /** A node with damaged files may stay away, so the liveness check leaves it out. */
 function demandOfIntactNodes(
-  { request: { workload, subject }, env }: Pick<LoadOptions, "request" | "env">,
+  { request: { workload, subject, terms }, env }: Pick<LoadOptions, "request" | "env">,
   { interpreter, recorder, nemesis, leadership }: ClientsAndNemesis,
   isOver: () => boolean,
   done: () => void,
 ): void {
   const damaged = [...damagedNodes(nemesis.records())];
-  const topology = topologyOf({ subject, workload });
+  const { topology } = terms;
   const seats = nemesis.roster?.electorates(leadership.seats()) ?? leadership.seats();
   const excused = tolerates(withShards(topology, seats), damaged) ? damaged : [];
   const core = membersOf(topology).filter((node) => !excused.includes(node));
-  const terms = livenessTerms(workload);
+  const limits = livenessTerms(workload);
   const { record } = recorder;
   const cluster = { core, topology, isDivided: leadership.isDivided };
-  demandLiveness({ ...cluster, ...terms, subject, env, interpreter, record, isOver }, done);
+  demandLiveness({ ...cluster, ...limits, subject, env, interpreter, record, isOver }, done);
 }
 
 function describeOutcomes({ ok, fail, info }: RunResult["operations"]): string {

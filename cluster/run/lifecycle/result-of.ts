@@ -3,7 +3,7 @@ import { validSentence } from "../../../reports/explanation/run-sentence.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import { effectiveVariant } from "../../interfaces/variants.ts";
-import { labelsOf, topologyOf } from "../planning/node-names.ts";
+import { labelsOf } from "../planning/node-names.ts";
 import { whyNot } from "../planning/plan-run.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
@@ -15,6 +15,7 @@ type Plan = Pick<
   | "workload"
   | "subject"
   | "driver"
+  | "terms"
   | "seed"
   | "bug"
   | "repeat"
@@ -36,7 +37,7 @@ export async function resultOf(
 ): Promise<RunResult> {
   const { workload, subject } = plan;
   const { clockErrorNs: errorNs } = of;
-  const { roles, zones } = labelsOf(topologyOf(plan));
+  const { roles, zones } = labelsOf(plan.terms.topology);
   const variant = subject.source?.variant;
   const { vacuousCodes: _, ...judged } = maskResult(of.judged);
   return {

@@ -18,7 +18,6 @@ import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { notStoredAdvice } from "../../system-files/archive/not-stored.ts";
-import { topologyOf } from "../planning/node-names.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { commandErrors } from "../verdict/checks/check-commands.ts";
@@ -166,7 +165,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     ...(request.bug?.openClient === null && { bug: request.bug }),
     runDir: request.runDir,
     needs: request.needs,
-    zoning: topologyOf(request),
+    zoning: request.terms.topology,
     followsLogs: triggersOf(workload).some(({ kind }) => kind === "log"),
     originNs,
     seed: request.seed,

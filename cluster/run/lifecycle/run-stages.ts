@@ -7,9 +7,7 @@ import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
 import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Demand, EndOfRun, FinalReadsOutcome } from "../../../workloads/clients/run-lines.ts";
-import { topologyOf } from "../planning/node-names.ts";
 import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
-import { subjectTermsOf } from "../verdict/run-terms.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
 import { drainAndCheck } from "./drain.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -37,7 +35,7 @@ export function runStages(given: StagesOptions, done: () => void): Stages {
   let current: Stages = { end: actors.interpreter.stop, endLoad: () => undefined };
 
   function* run(): Routine {
-    const served = topologyOf(options).application && (yield* warmUp(options));
+    const served = options.terms.hasWarmUp ? yield* warmUp(options) : undefined;
     if (served === null) return done();
     const { calls } = actors.nemesis;
     current = runFromLoad(options, served, () => (calls ? calls.record("end", done) : done()));
@@ -74,7 +72,7 @@ function runFromLoad(
     actors.events.stop();
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
-    const isOwed = owesService({ ...subjectTermsOf(options), workload }, records);
+    const isOwed = owesService({ ...options.terms, workload }, records);
     const excuse = isOwed
       ? (whatIsUnhealed(records) ?? undefined)
       : "the faults exceeded what it promises to survive";

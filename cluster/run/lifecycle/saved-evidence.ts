@@ -13,7 +13,6 @@ import type { DriverResult, RunRequest } from "../run-request.ts";
 import { checkProtocol } from "../verdict/checks/check-protocol.ts";
 import { isCrash } from "../verdict/checks/node-exits.ts";
 import type { RunEvidence } from "../verdict/run-evidence.ts";
-import { termsOf } from "../verdict/run-terms.ts";
 import { readAssertions } from "./saved-assertions.ts";
 import { readSavedLogs } from "./saved-logs.ts";
 
@@ -26,7 +25,7 @@ export const checkLimits: { timeoutMs: number; memoryBytes: number } = {
 export async function evidenceOf(request: RunRequest, result: DriverResult): Promise<RunEvidence> {
   const { workload, subject, runDir } = request;
   const { load, checks, loadAtMs: startedMs = Number.NaN, collectedNs: endNs = 0 } = result;
-  const run = { workload, load, ...termsOf(request), isInterrupted: request.drainSignal.aborted };
+  const run = { workload, load, ...request.terms, isInterrupted: request.drainSignal.aborted };
   if (checks !== undefined) return { ...run, checks };
   const hasAssertions = containersOf(subject)?.hasAssertions === true;
   return {

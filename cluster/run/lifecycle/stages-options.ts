@@ -2,12 +2,14 @@ import type { Workload } from "../../../workloads/workload.ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Clock } from "../../interfaces/node-env.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import type { PlanTerms } from "../verdict/run-terms.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
 
 export type StagesOptions = {
   readonly actors: ClientsAndNemesis;
   readonly workload: Workload;
   readonly subject: Subject;
+  readonly terms: PlanTerms;
   readonly clock: Clock;
   /** Called at the planned end of the load. It may run more load before it calls back. */
   readonly extendLoad?: (done: () => void) => void;

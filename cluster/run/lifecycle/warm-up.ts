@@ -2,7 +2,6 @@ import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interprete
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Demand, ServedLine } from "../../../workloads/clients/run-lines.ts";
 import type { ServeEachPlan } from "../../../workloads/clients/serve-each.ts";
-import { topologyOf } from "../planning/node-names.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -14,7 +13,7 @@ export function* warmUp(options: StagesOptions): Routine<readonly Demand[] | nul
   const { actors, subject, workload, clock, isOver, onProgress, checkWarmUp } = options;
   const { interpreter, recorder } = actors;
   const { calls } = actors.nemesis;
-  const services = Object.values(topologyOf(options).roles ?? {});
+  const services = Object.values(options.terms.topology.roles ?? {});
   const areReplicas = (one: Demand, other: Demand): boolean =>
     services.some((nodes) => nodes.includes(one.node) && nodes.includes(other.node));
   // With several entry services, an operation may belong to only one of them.

@@ -8,11 +8,10 @@ import { hostedOf } from "../../interfaces/deployment.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
-import { healsMajority } from "../lifecycle/demand-liveness.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
 import { findBug, findByName } from "./find-by-name.ts";
-import { topologyOf } from "./node-names.ts";
 import { type PlanFlags, repeatCommand } from "./repeat-command.ts";
+import { healsMajority, termsOf } from "./resolve-terms.ts";
 import { runId } from "./run-id.ts";
 import { splitFaults, whyUnsupported } from "./supported-faults.ts";
 import { checkTriggers } from "./triggers.ts";
@@ -34,10 +33,7 @@ export type Registries = {
 export type RunPlan = Omit<
   RunRequest,
   "runDir" | "drainSignal" | "abortSignal" | "onProgress" | "onViolation"
-> & {
-  /** Why each of `skippedFaults` was left out. */
-  readonly skipReasons?: Readonly<Record<string, string>>;
-};
+>;
 
 /**
  * Resolves a loaded workload and flags to a run, without booting or writing anything. Throws an `InputError` if the run is not
@@ -77,11 +73,13 @@ export function planRun(options: {
     subject,
     faults,
   });
-  if (topologyOf({ subject, workload }).zoneLatencyMs) {
+  const resolved = { ...workload, nemesis };
+  const terms = termsOf({ subject, driver, workload: resolved });
+  if (terms.topology.zoneLatencyMs) {
     checkZoneLatency(subject, driver);
     needs.add("shape-links");
   }
-  if (topologyOf({ subject, workload }).application) needs.add("calls");
+  if (terms.topology.application) needs.add("calls");
   // The default faults of a system file were not requested by the user.
   const isRequested =
     flags.nemesis !== undefined || registries.systemFiles?.has(resolve(file)) !== true;
@@ -89,7 +87,6 @@ export function planRun(options: {
     throw new InputError(whyUnsupported(unsupported, { source, subject }));
   }
   const bug = flags.bug === undefined ? null : findBug(subject, flags.bug);
-  const resolved = { ...workload, nemesis };
   checkTriggers(resolved, subject, source, driver);
   if (healsMajority(workload)) checkMajorityHeal(subject, driver, source);
   const mayStop = !isRequested || options.repeatsEarlyStop === true;
@@ -100,6 +97,7 @@ export function planRun(options: {
     model: modelOf(workload),
     subject,
     driver,
+    terms,
     needs,
     faults,
     seed,

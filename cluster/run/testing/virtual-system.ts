@@ -21,13 +21,13 @@ import { stopOnAnomaly } from "../lifecycle/live-check.ts";
 import { runStages } from "../lifecycle/run-stages.ts";
 import type { StagesOptions } from "../lifecycle/stages-options.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
+import { subjectTermsOf } from "../planning/resolve-terms.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/checks/availability.ts";
 import { checkPhases } from "../verdict/checks/check-phases.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
-import { subjectTermsOf } from "../verdict/run-terms.ts";
 
 const registries = await loadRegistries();
 
@@ -90,11 +90,13 @@ export function runVirtualSystem(
   const ops: Op[] = [];
   const env = { clock } as Partial<ClientEnv> as ClientEnv;
   const { faults } = registries;
+  const terms = { ...subjectTermsOf({ subject, workload }), isRealCluster: true };
   const actors = createClientsAndNemesis({
     context: {
       workload,
       model: system.model,
       subject,
+      terms,
       bug: null,
       faults,
       seed: 1,
@@ -117,7 +119,7 @@ export function runVirtualSystem(
   }
   const stoppedEarly = plantAnomaly(behavior, clock, actors.nemesis);
   let isDone = false;
-  const phases = { actors, workload, subject, clock, isOver: () => false, onProgress: null };
+  const phases = { actors, workload, subject, terms, clock, isOver: () => false, onProgress: null };
   const { figures, ...host } = createHost(behavior, ops, phases);
   runStages({ ...phases, ...host, demandLiveness: (done) => done() }, () => {
     isDone = true;
@@ -141,16 +143,7 @@ export function runVirtualSystem(
     ...checkPhases(ops),
   ];
   const durationMs = clock.now() / 1e6;
-  const judged = explainRun(
-    evaluateRunNow({
-      ...subjectTermsOf({ workload, subject }),
-      isRealCluster: true,
-      workload,
-      load,
-      checks,
-    }),
-    { durationMs },
-  );
+  const judged = explainRun(evaluateRunNow({ ...terms, workload, load, checks }), { durationMs });
   return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };
 }
 

@@ -1,9 +1,4 @@
-import { faultKinds } from "../../../nemesis/plan/fault-kinds.ts";
-import { hostedOf } from "../../interfaces/deployment.ts";
 import type { Topology } from "../../interfaces/topology.ts";
-import { topologyOf } from "../planning/node-names.ts";
-import { whyNot } from "../planning/supported-faults.ts";
-import type { RunRequest } from "../run-request.ts";
 
 /** What a verdict depends on besides the workload and the history. */
 export type RunTerms = {
@@ -26,41 +21,16 @@ export type RunTerms = {
   readonly isRealCluster?: boolean;
   /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */
   readonly whyNoPowerLoss?: string;
+  /** Whether the system must serve requests after the last heal, unless the faults did lasting damage. Default: true. */
+  readonly owesServiceAtEnd?: boolean;
 };
 
-type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
-
-/** The terms that hold on every driver. */
-export function subjectTermsOf(plan: Omit<Plan, "driver">): RunTerms {
-  const own = hostedOf(plan.subject) && { hasOwnChecks: true };
-  const { guarantees, timeouts } = plan.subject;
-  return { ...guarantees, ...own, failoverMs: timeouts?.failoverMs, topology: topologyOf(plan) };
-}
-
-export function termsOf(plan: Plan): RunTerms {
-  if (plan.driver.isSimulated) return subjectTermsOf(plan);
-  const hasInvariants = (plan.subject.commandChecks?.invariants.length ?? 0) > 0;
-  return {
-    ...subjectTermsOf(plan),
-    hasInvariants,
-    isRealCluster: true,
-    whyNoPowerLoss: whyNoPowerLoss(plan),
-  };
-}
-
-function whyNoPowerLoss(plan: Plan): string {
-  const { subject, driver, workload } = plan;
-  const schedule = "`--nemesis durability`";
-  if (!driver.hasContainers) {
-    return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;
-  }
-  const unsupported = whyNot({ needs: "power-loss" }, plan);
-  if (unsupported !== null) return `power loss is ${unsupported}. See \`npx whitewater doctor\``;
-  if (faultKinds(workload.nemesis).includes("power-loss")) {
-    return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
-  }
-  const inDefaultRun = subject.source
-    ? ", or list `power-loss` under `survives` for the default run"
-    : "";
-  return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;
-}
+/** The terms of a plan, with those that also steer the run. */
+export type PlanTerms = RunTerms & {
+  /** How soon the system must serve requests after all faults are healed. */
+  readonly recoveryMs: number;
+  /** The minimum number of acknowledged writes. */
+  readonly writesMin: number;
+  /** Whether the faults wait until the system has served each operation. The `duration` then counts from that moment. */
+  readonly hasWarmUp: boolean;
+};

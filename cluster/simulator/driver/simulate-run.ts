@@ -3,7 +3,6 @@ import { faultRecords } from "../../../nemesis/verdict/fault-records.ts";
 import { type LiveCheck, watchJournal } from "../../run/lifecycle/live-check.ts";
 import type { DriverResult } from "../../run/run-request.ts";
 import { checkedRange } from "../../run/verdict/run-evidence.ts";
-import { subjectTermsOf } from "../../run/verdict/run-terms.ts";
 import { evaluateSimulated } from "../check-simulated.ts";
 import { type ComparedRun, Comparison, isRepeatable, repeat } from "../compare-runs.ts";
 import type { NodeOutput } from "../observe-nodes.ts";
@@ -120,7 +119,7 @@ function watchRun(
       },
     },
     onAnomaly: (anomaly) => {
-      const { safeUntilNs } = checkedRange(subjectTermsOf(plan), {
+      const { safeUntilNs } = checkedRange(plan.terms, {
         ops: [],
         records: faultRecords(faultLines),
       });

@@ -1,5 +1,4 @@
 import { type Anomaly, isServed, type Op, stallsIn } from "porcupine-ts";
-import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
@@ -12,16 +11,19 @@ import type { RunTerms } from "../run-terms.ts";
 
 /** Whether the system must serve requests once these faults are healed. */
 export function owesService(
-  { workload, topology, hasOwnChecks, survivesDataLoss }: RunTerms & Pick<RunRequest, "workload">,
+  {
+    workload,
+    topology,
+    owesServiceAtEnd = true,
+    survivesDataLoss,
+  }: RunTerms & Pick<RunRequest, "workload">,
   records: readonly FaultRecord[],
 ): boolean {
   const lost = new Set(
     records.flatMap(({ effect: { retired = [], damaged = [] } }) => [...retired, ...damaged]),
   );
   return (
-    // The host of a user's program has its own rule for availability.
-    !hasOwnChecks &&
-    schedulesOf(workload.nemesis).every(({ atlas }) => atlas !== "beyond") &&
+    owesServiceAtEnd &&
     expectationsOf(topology, records, survivesDataLoss).liveness &&
     // Every client may be pinned to a node that is gone for good.
     [...lost].filter((node) => topology.entry?.includes(node) ?? true).length < workload.clients

@@ -17,8 +17,8 @@ export function warmUpIn(
   return line && { ...line.value, time: line.time };
 }
 
-export function endedInWarmUp({ topology, load }: RunEvidence): boolean {
-  return topology.application !== undefined && warmUpIn(load.ops)?.hasPassed === false;
+export function endedInWarmUp({ load }: RunEvidence): boolean {
+  return warmUpIn(load.ops)?.hasPassed === false;
 }
 
 /** Whether a result counts although only the warm-up has run. The other checks still lack their evidence. */

@@ -8,11 +8,12 @@ import { endingOf, type ProcessExit, processExit } from "../../../interfaces/exi
 import type { Subject } from "../../../interfaces/subject.ts";
 import { oneGroup } from "../../../interfaces/topology.ts";
 import { loadRegistries } from "../../../registry/registry.ts";
+import { termsOf } from "../../planning/resolve-terms.ts";
 import { type Load, loadOf } from "../../run-request.ts";
 import { checkRestarts, withPowerLoss } from "../checks/failed-restarts.ts";
 import { evaluateRunNow } from "../evaluate-run.ts";
 import { explainRun } from "../explain/explain-run.ts";
-import { type RunTerms, termsOf } from "../run-terms.ts";
+import type { RunTerms } from "../run-terms.ts";
 
 const text = `
 name: durable

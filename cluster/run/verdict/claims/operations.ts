@@ -64,7 +64,7 @@ function ofLoad(run: ClaimRun): Evidence {
 
 /** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
 function tooFewOk({ workload, timeline: { exchanges, windows } }: ClaimRun): Gap[] {
-  const okAtLeast = checkOption(workload, "stats", "okAtLeast", 100);
+  const okAtLeast = checkOption(workload, "stats", "okAtLeast");
   const writes = exchanges.filter(({ call }) => !isReadOnly(call));
   const reads = exchanges.filter(({ call }) => isReadOnly(call));
   const written = writes.filter(isOk).length;

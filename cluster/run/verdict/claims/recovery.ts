@@ -90,7 +90,7 @@ function withinLimit(served: number, outages: readonly LongestOutage[], run: Cla
 /** The quorums were back for long enough, or for good on a real cluster, and still nothing succeeded. */
 function unmeasured({ workload, timeline, isRealCluster, liveness }: ClaimRun): Gap[] {
   const { quorumLosses, exchanges, endNs } = timeline;
-  const withinNs = checkOption(workload, "recovery", "withinMs", 10_000) * 1e6;
+  const withinNs = checkOption(workload, "recovery", "withinMs") * 1e6;
   const returns = quorumLosses.map(({ to }, at) => {
     const next = quorumLosses[at + 1]?.from ?? endNs;
     const isMeasured = exchanges.some(

@@ -11,7 +11,7 @@ const requestsMin = 10;
 export function longestOutages(run: Excusable): LongestOutage[] {
   const { workload, load } = run;
   const hasLimit = workload.check.some(({ checker }) => checker === "recovery");
-  const limitMs = hasLimit ? checkOption(workload, "recovery", "withinMs", 10_000) : Infinity;
+  const limitMs = hasLimit ? checkOption(workload, "recovery", "withinMs") : Infinity;
   const all = new Outages(isReadOnly, hasLimit ? limitMs / 2 : undefined).read(load.ops);
   const shown = all.filter((one) => askedNs(one) >= 1e8).sort((a, b) => askedNs(b) - askedNs(a));
   // Most runs have no outage that needs an excuse.

@@ -1,0 +1,62 @@
+import { faultKinds, schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
+import { checkOption } from "../../../workloads/check-option.ts";
+import type { Workload } from "../../../workloads/workload.ts";
+import { hostedOf } from "../../interfaces/deployment.ts";
+import type { RunRequest } from "../run-request.ts";
+import type { PlanTerms } from "../verdict/run-terms.ts";
+import { topologyOf } from "./node-names.ts";
+import { whyNot } from "./supported-faults.ts";
+
+type Plan = Pick<RunRequest, "subject" | "driver" | "workload">;
+
+/** The terms that hold on every driver. Only planning calls this: everything else reads the plan's `terms`. */
+export function subjectTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
+  const { subject, workload } = plan;
+  const topology = topologyOf(plan);
+  const hasOwnChecks = hostedOf(subject) !== undefined;
+  const isBeyond = schedulesOf(workload.nemesis).some(({ atlas }) => atlas === "beyond");
+  return {
+    ...subject.guarantees,
+    topology,
+    hasOwnChecks,
+    failoverMs: subject.timeouts?.failoverMs,
+    // The host of a user's program has its own rule for availability.
+    owesServiceAtEnd: !hasOwnChecks && !isBeyond,
+    recoveryMs: checkOption(workload, "recovery", "withinMs", subject.timeouts?.recoveryMs),
+    writesMin: checkOption(workload, "stats", "okAtLeast"),
+    hasWarmUp: topology.application !== undefined,
+  };
+}
+
+export function termsOf(plan: Plan): PlanTerms {
+  if (plan.driver.isSimulated) return subjectTermsOf(plan);
+  const hasInvariants = (plan.subject.commandChecks?.invariants.length ?? 0) > 0;
+  return {
+    ...subjectTermsOf(plan),
+    hasInvariants,
+    isRealCluster: true,
+    whyNoPowerLoss: whyNoPowerLoss(plan),
+  };
+}
+
+function whyNoPowerLoss(plan: Plan): string {
+  const { subject, driver, workload } = plan;
+  const schedule = "`--nemesis durability`";
+  if (!driver.hasContainers) {
+    return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;
+  }
+  const unsupported = whyNot({ needs: "power-loss" }, plan);
+  if (unsupported !== null) return `power loss is ${unsupported}. See \`npx whitewater doctor\``;
+  if (faultKinds(workload.nemesis).includes("power-loss")) {
+    return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
+  }
+  const inDefaultRun = subject.source
+    ? ", or list `power-loss` under `survives` for the default run"
+    : "";
+  return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;
+}
+
+/** Whether the workload's `liveness` check reconnects only a majority when the load ends. */
+export function healsMajority({ check }: Pick<Workload, "check">): boolean {
+  return check.some((one) => one.checker === "liveness" && one.options["heal"] === "majority");
+}
