@@ -16,6 +16,17 @@ export type RunOutcome = {
   readonly arrivals?: number;
   /** How many of those were dropped because no client was free. */
   readonly droppedArrivals: number;
+  /** What the run should show, and what it showed. They decide the verdict. */
+  readonly claims: readonly {
+    readonly id: string;
+    readonly text: string;
+    readonly need: "required" | "optional" | "excluded";
+    readonly status: "held" | "violated" | "undecided" | "untested";
+    /** Present if it held. */
+    readonly evidence?: string;
+    /** Present if it did not. */
+    readonly reason?: string;
+  }[];
   /** Each check's result. A run can be `vacuous` although all its checks are `valid`. */
   readonly checks: readonly {
     readonly checker: string;

@@ -100,6 +100,7 @@ function outcomeOf(
     operations: result.operations,
     ...(result.arrivals === undefined ? {} : { arrivals: result.arrivals }),
     droppedArrivals: result.droppedArrivals,
+    claims: result.claims ?? [],
     checks: result.checks.map((check) => ({
       checker: check.checker,
       verdict: check.verdict,

@@ -2,7 +2,16 @@ import type { Op } from "porcupine-ts";
 import { hideInField, hideSecrets, knowsSecrets, secretForms } from "./secrets.ts";
 
 /** Programs read these fields of a result. They must survive a password that is an ordinary word, such as `register`. */
-const identifiers = new Set(["checker", "verdict", "kind", "class", "model", "fault", "status"]);
+const identifiers = new Set([
+  "checker",
+  "verdict",
+  "kind",
+  "class",
+  "model",
+  "fault",
+  "status",
+  "need",
+]);
 /** A shorter part of a secret would match unrelated text, unless an ellipsis follows it. */
 const partLengthMin = 12;
 const abridgedLengthMin = 4;

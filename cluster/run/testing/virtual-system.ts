@@ -28,6 +28,7 @@ import { checkPhases } from "../verdict/checks/check-phases.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
+import type { RunEvidence } from "../verdict/run-evidence.ts";
 
 const registries = await loadRegistries();
 
@@ -73,7 +74,10 @@ export type Behavior = {
 };
 
 export type VirtualRun = Judged &
-  Pick<Load, "records" | "schedule"> & { readonly durationMs: number };
+  Pick<Load, "records" | "schedule"> & {
+    readonly durationMs: number;
+    readonly evidence: RunEvidence;
+  };
 
 /** Runs the default workload of a system file in virtual time, with `keys` in place of the workload's own. */
 export function runVirtualSystem(
@@ -143,8 +147,10 @@ export function runVirtualSystem(
     ...checkPhases(ops),
   ];
   const durationMs = clock.now() / 1e6;
-  const judged = explainRun(evaluateRunNow({ ...terms, workload, load, checks }), { durationMs });
-  return { ...judged, records: load.records, schedule: actors.nemesis.schedule(), durationMs };
+  const evidence = { ...terms, workload, load, checks };
+  const judged = explainRun(evaluateRunNow(evidence), { durationMs });
+  const schedule = actors.nemesis.schedule();
+  return { ...judged, evidence, records: load.records, schedule, durationMs };
 }
 
 function createHost(

@@ -54,15 +54,19 @@ export class Timeline {
     const ends = this.windows.flatMap(({ from, to }) => [from, to]);
     // A permanent effect remains after the last window has ended.
     const times = [...new Set([...ends, this.endNs])].sort((a, b) => a - b);
-    return times.slice(0, -1).flatMap((from, at) => {
-      const to = times[at + 1] ?? from;
+    const losses: Span[] = [];
+    for (const [at, to] of times.slice(1).entries()) {
+      const from = times[at] ?? to;
       const begun = this.windows.filter((window) => window.from <= from);
       const effects = begun.flatMap(({ record: { effect }, to: healed }) =>
         healed >= to ? [effect] : (lastingOf(effect) ?? []),
       );
       const { groups = this.#topology.groups } = begun.at(-1)?.record ?? {};
-      return hasQuorums({ groups }, effects) ? [] : [{ from, to }];
-    });
+      if (hasQuorums({ groups }, effects)) continue;
+      const earlier = losses.at(-1)?.to === from ? losses.pop() : undefined;
+      losses.push({ from: earlier?.from ?? from, to });
+    }
+    return losses;
   }
 }
 

@@ -36,9 +36,12 @@ export const readBackClaims: Family = {
   },
 };
 
-function ofFinalReads({ workload, ops, isRealCluster, liveness }: ClaimRun): Evidence {
-  const { total = 0, failed = 0 } = runLines.named(ops, "availability").at(-1)?.value.reads ?? {};
-  const witnesses = failed > 0 ? 0 : total;
+function ofFinalReads({ workload, ops, timeline, isRealCluster, liveness }: ClaimRun): Evidence {
+  const { reads, healedAt = 0 } = runLines.named(ops, "availability").at(-1)?.value ?? {};
+  const served = timeline.exchanges.filter(
+    ({ call, end }) => call.time >= healedAt && end !== null && isServed(end),
+  );
+  const witnesses = reads?.failed === 0 ? Math.min(reads.total, served.length) : 0;
   // Sweeps would pay for this with every seed, and the clients of built-in systems name the keys that they write.
   const builtIn = isRealCluster && liveness ? ops.filter(({ custom }) => custom === undefined) : [];
   const { neverRead } = accountForWrites(builtIn, models[modelOf(workload) as ModelName]);

@@ -78,7 +78,7 @@ function ofSystem(run: ClaimRun): Evidence {
 function withinLimit(served: number, outages: readonly LongestOutage[], run: ClaimRun): Evidence {
   const late = outages.find(({ overLimit }) => overLimit !== undefined);
   const lengths = outages.map(
-    ({ of, fromNs, toNs }) => `${formatMoment(toNs - fromNs, 1)} for ${of}`,
+    ({ of, fromNs, toNs, askedNs }) => `${formatMoment(askedNs ?? toNs - fromNs, 1)} for ${of}`,
   );
   const shown = lengths.length === 0 ? "no outage" : `longest outage: ${lengths.join(", ")}`;
   if (late === undefined) return { witnesses: served, shown, lacking: "no request was served" };
