@@ -11,8 +11,6 @@ export type Period = {
   readonly waits: Wait[];
   /** The phases without requests. They do not count towards its length. */
   readonly quiet: Stretch[];
-  /** Set if it may be the previous period, but a fault may also have caused a new one while nobody asked. */
-  readonly mayContinue: boolean;
 };
 
 /** Service may have returned unseen during a longer gap between requests. */
@@ -23,6 +21,7 @@ const retryNsMax = 1e9;
  * A phase in which they sent no request does not count, once earlier requests have ended.
  *
  * A gap ends the outage if it is longer than `idleNs`, or if service may have returned in it and a fault then began or ended.
+ * Without `changes`, the result is therefore how long the outage may have lasted, and with them, what the requests prove.
  */
 export function outagesOf(
   { waits, last }: Pick<Unserved, "waits" | "last">,
@@ -48,8 +47,7 @@ export function outagesOf(
       (quietNs > latencyNsMax || gapNs > retryNsMax) &&
       changes.some(({ time }) => time > sinceNs && time <= endNs);
     if (period === undefined || !isAsked || mayBeNew) {
-      const mayContinue = period !== undefined && isAsked;
-      periods.push({ fromNs, toNs: endNs, waits: [wait], quiet: [], mayContinue });
+      periods.push({ fromNs, toNs: endNs, waits: [wait], quiet: [] });
       continue;
     }
     if (quietNs > 0) period.quiet.push({ fromNs: quietTo - quietNs, toNs: quietTo });

@@ -343,3 +343,38 @@ t.test(
     t.match(anomaliesOf(...ask(20, 49, fails)), [{ expected: "after a fault ended at 35.00 s" }]);
   },
 );
+
+t.test("no outage is proven where clients did not ask", async (t) => {
+  const verdictOf = (...lines: Line[]) => {
+    const all: Line[] = [
+      ...ask(0, 0, ok),
+      [1, withGroups],
+      [1, lost],
+      [2, healed],
+      [2, back],
+      ...lines,
+    ];
+    return checker.check(history(...all.sort(([a], [b]) => a - b)), options, budget).verdict;
+  };
+  const readOnlyPhase = (from: number, to: number): Line[] => [
+    [from, phase],
+    ...ask(from + 0.5, to - 0.5, ok, "get"),
+    [to, phase],
+  ];
+  const kill: Line = [9, { f: "inject", value: { id: "kill-2" } }];
+  const slow = { process: 1, f: "put" };
+  const lostRequest: Line[] = [
+    [2.5, { ...slow, type: "invoke" }],
+    [17.5, { ...slow, type: "info" }],
+  ];
+
+  const early = [...ask(2, 4, fails), ...readOnlyPhase(5, 9)];
+  const again = (until: number) => [...ask(9, until, fails), ...ask(until + 1, 20, ok)];
+  const quiet: Line[] = [[3, phase], [20, phase], ...ask(20, 30, ok)];
+
+  t.equal(verdictOf(...early, kill, ...again(13)), "valid", "two outages around reads");
+  t.equal(verdictOf(...early, ...again(17)), "invalid", "without another fault, they add up");
+  t.equal(verdictOf(...lostRequest, ...quiet), "valid", "a lost request times out in the quiet");
+  t.equal(verdictOf(...lostRequest, ...ask(3, 30, ok, "get")), "valid", "or while others read");
+  t.equal(verdictOf(...quiet, ...ask(3, 3, fails)), "valid", "a phase's only request fails");
+});

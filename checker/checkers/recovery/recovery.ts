@@ -119,9 +119,9 @@ function evaluate(recovery: Recovery, evidence: Evidence): Evaluation & { tookMs
       (next?.endNs ?? Infinity) > start.time,
   );
   const returnsNs = down.flatMap((lane) => {
-    const last = outageFrom(start, lane, evidence).at(-1);
-    if (last === undefined || last.toNs === start.time) return [];
-    return lane.next ? endOf(last, lane.next) : Infinity;
+    const outage = outageFrom(start, lane, evidence);
+    if (outage.waits.length === 1) return [];
+    return lane.next ? endOf(outage, lane.next) : Infinity;
   });
   const first = ops.find((op) => op.index > start.index && isServed(op));
   const servedNs = Math.max(first?.time ?? Infinity, ...returnsNs);
@@ -136,13 +136,13 @@ function evaluate(recovery: Recovery, evidence: Evidence): Evaluation & { tookMs
   return proven ? { ...proven, ...took } : (late[0] ?? { outcome: "undecided" });
 }
 
-/** The outage that lasts from the line `start`, followed by those that may continue it. Earlier requests may have been lost. */
-function outageFrom(start: Op, lane: Unserved, { lanes, limitNs }: Evidence): Period[] {
+/** The outage that lasts from the line `start`, as `changes` limit it. Earlier requests may have been lost. */
+function outageFrom(start: Op, lane: Unserved, evidence: Evidence, changes: Op[] = []): Period {
   const later = lane.waits.filter(({ request }) => request.index > start.index);
   const waits = [{ request: start, endNs: start.time }, ...later];
-  const all = outagesOf({ ...lane, waits }, lanes, limitNs / (lane.of === "requests" ? 1 : 2));
-  const unrelated = all.findIndex(({ mayContinue }, at) => at > 0 && !mayContinue);
-  return unrelated < 0 ? all : all.slice(0, unrelated);
+  const idleNs = evidence.limitNs / (lane.of === "requests" ? 1 : 2);
+  const { phases } = evidence.lanes;
+  return outagesOf({ ...lane, waits }, { phases, changes }, idleNs)[0] as Period;
 }
 
 /** Undefined if the lane missed no limit. If a later fault may be the cause, the limit runs again when the faults have ended. */
@@ -152,24 +152,32 @@ function lateness(recovery: Recovery, lane: Unserved, evidence: Evidence): Evalu
   const deadlineNs = start.time + limitNs;
   const isTotal = lane.of === "requests";
   const isOwedUnderFaults = hasGroups || isTotal;
-  const staysDown = isTotal && lane.next === undefined && toNs === ops.at(-1)?.time;
+  // If nothing is ever served again, it does not matter which fault is the cause.
+  const changes = isTotal && !lane.next && toNs === ops.at(-1)?.time ? [] : lanes.changes;
   // Only a quiet phase lets the limit run past `deadlineNs`, and the system may have recovered in it.
   const dueUntil = (from: Op): number => {
     const endsLimit = ({ f, index, time }: Op): boolean =>
       f === "inject" && index > from.index && (!isOwedUnderFaults || time > deadlineNs);
-    return Math.min(toNs, lanes.changes.find(endsLimit)?.time ?? Infinity);
+    return Math.min(toNs, changes.find(endsLimit)?.time ?? Infinity);
+  };
+  const isLateAt = (ns: number, outage: Period): boolean => {
+    const askedAt = (atNs: number) => askedNs(outage, { fromNs: 0, toNs: Math.min(atNs, ns) });
+    const hasNewPhase = lanes.phases.some(({ time }) => time > outage.fromNs && time < outage.toNs);
+    // An early request may have been lost. That proves an outage only if its client could send nothing else.
+    const sentNsMin = isTotal && !hasNewPhase ? 0 : limitNs / 2;
+    return outage.waits.some(
+      ({ request, endNs }) => askedAt(endNs) > limitNs && askedAt(request.time) >= sentNsMin,
+    );
   };
   const isDue = isOwedUnderFaults || (lane.of === "writes" && calms.includes(start));
-  const parts = outageFrom(start, lane, evidence);
-  const totalNs = parts.reduce((ns, part) => ns + askedNs(part, { fromNs: 0, toNs }), 0);
-  if (!isDue || dueUntil(start) < deadlineNs || totalNs <= limitNs) return undefined;
+  if (!isDue || dueUntil(start) < deadlineNs) return undefined;
+  if (!isLateAt(toNs, outageFrom(start, lane, evidence))) return undefined;
 
   for (const from of [start, ...calms]) {
-    const [outage] = outageFrom(from, lane, evidence) as [Period];
-    const isInLimit = (ns: number): boolean => askedNs(outage, { fromNs: 0, toNs: ns }) <= limitNs;
-    if (isInLimit(dueUntil(from)) && !staysDown) continue;
-    if (stallsIn(ops).some((stall) => stall.toNs >= from.time && isInLimit(stall.fromNs)))
-      return { outcome: "stalled" };
+    const outage = outageFrom(from, lane, evidence, changes);
+    if (!isLateAt(dueUntil(from), outage)) continue;
+    const inLimit = stallsIn(ops).filter(({ fromNs }) => !isLateAt(fromNs, outage));
+    if (inLimit.some((stall) => stall.toNs >= from.time)) return { outcome: "stalled" };
     const { last, next, text } = isTotal ? silenceAt(ops, from.index) : silenceOf(lane);
     const failed = isTotal ? undefined : outage.waits.findLast(({ hasFailed }) => hasFailed);
     const event = from.f === "judge" ? "a fault ended" : "enough nodes reconnected";

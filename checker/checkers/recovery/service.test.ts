@@ -6,7 +6,7 @@ import { checker } from "./service.ts";
 
 /** The start and end in milliseconds, and the outcome. */
 type Call = readonly [from: number, to: number, end?: "ok" | "info" | string];
-type Line = readonly [ms: number, f: "stall" | "quorum" | "phase", value: object];
+type Line = readonly [ms: number, f: "stall" | "quorum" | "phase" | "inject", value: object];
 
 /** A history of nemesis lines and of calls, each by a separate process. */
 function history(calls: readonly Call[], lines: readonly Line[] = []): Op[] {
@@ -154,4 +154,18 @@ t.test("a phase without requests is not part of an outage", async (t) => {
   t.match(within(3000), /^invalid: .* to 19.00 s \(4,000 ms under load\)/, "both sides add up");
   t.match(within(5000, [1000, 18_000, "info"]), /^invalid/, "a client was waiting");
   t.match(within(5000, [9000, 9005, "info"]), /^invalid/, "the phase had a request");
+});
+
+t.test("the outages of two faults around a quiet phase are not one long outage", async (t) => {
+  const load = [
+    ...calls(200, 5, "info"),
+    ...calls(200, 5, "info", 17_005),
+    ...calls(200, 5, "ok", 19_010),
+  ];
+  const phases = [2000, 17_000].map((at): Line => [at, "phase", { name: `${at}` }]);
+  const ops = history(load, [...phases, [17_001, "inject", { id: "kill-2" }]]);
+
+  t.match(verdictOf(ops, { goneAtMostMs: 3000 }), /^vacuous: .* service may have returned/);
+  t.match(verdictOf(ops, { goneAtMostMs: 4500 }), /^valid: longest outage 1,995 ms/);
+  t.match(verdictOf(ops, { goneAtMostMs: 1500 }), /^invalid/);
 });

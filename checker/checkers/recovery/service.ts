@@ -28,7 +28,8 @@ const patienceMs = 1000;
  *
  * `invalid`: a bound is violated. `unknown`: an outage was too long but the machine stalled during it, or no bound is given.
  * `vacuous`: there is too little data, and that data alone does not violate the bound. A p99 or an error rate of 1 % needs 100
- * operations, and `maxOutage` needs a load longer than the bound.
+ * operations, and `maxOutage` needs a load longer than the bound. It is also `vacuous` if only two outages together would exceed
+ * the bound, and no request shows that service returned between them.
  */
 export const checker: Checker = {
   name: "service",
@@ -202,9 +203,7 @@ function checkErrors(calls: readonly Call[], below: string): Evaluation {
 
 function checkOutages(ops: readonly Op[], atMostMs: number): Evaluation {
   const stalls = stallsIn(ops);
-  const unserved = unservedTimes();
-  for (const op of ops) unserved.push(op);
-  const times = [...unserved.end()].sort((a, b) => b.askedNs - a.askedNs);
+  const times = longestFirst(ops);
   const tooLong = times.filter((time) => time.askedNs > atMostMs * nsPerMs);
   const blamed = tooLong.find(
     ({ fromNs, toNs }) => !stalls.some((stall) => stall.fromNs <= toNs && stall.toNs >= fromNs),
@@ -233,12 +232,23 @@ function checkOutages(ops: readonly Op[], atMostMs: number): Evaluation {
   if (tooLong.length > 0) {
     return { verdict: "unknown", text: `${text}, but the host had stalled`, stats };
   }
+  const [joined] = longestFirst(ops.filter(({ f }) => f !== "inject" && f !== "healed"));
+  if (joined !== undefined && joined.askedNs > atMostMs * nsPerMs) {
+    const unclear = `no client was served from ${formatTime(joined.fromNs)} to ${formatTime(joined.toNs)}, but service may have returned while no client asked, before another fault`;
+    return { verdict: "vacuous", text: unclear, stats };
+  }
   const spanMs = longestPossibleMs(ops);
   if (spanMs <= atMostMs) {
     const short = `the load lasted only ${formatMs(spanMs)}, too short to test an outage limit of ${limit}`;
     return { verdict: "vacuous", text: short, stats };
   }
   return { verdict: "valid", text: `longest outage ${formatMs(goneMs)} (limit ${limit})`, stats };
+}
+
+function longestFirst(ops: readonly Op[]) {
+  const unserved = unservedTimes();
+  for (const op of ops) unserved.push(op);
+  return unserved.end().toSorted((a, b) => b.askedNs - a.askedNs);
 }
 
 /** The outage that the load would have shown if no request had been served. */
