@@ -1,22 +1,25 @@
-import type { Op } from "porcupine-ts";
+import { exchangesIn, type Op } from "porcupine-ts";
 import type { ClientOperation } from "./api.ts";
 
 /** The operation of each client line, by the line's index. Unlike `pairOperations`, it keeps failed operations. */
 export function operationsByLine(lines: readonly Op[]): Map<number, ClientOperation> {
   const byLine = new Map<number, ClientOperation>();
-  const pending = new Map<number, ClientOperation>();
-  for (const { index, process, f, key, type, value, error, node, time, callId } of lines) {
-    if (process === "nemesis") continue;
-    if (type === "invoke") {
-      const call = { index, process, f, key, input: value, start: time, ...(callId && { callId }) };
-      pending.set(process, { ...call, type: "info", end: Number.POSITIVE_INFINITY });
-    }
-    const operation = pending.get(process);
-    if (operation === undefined) continue;
-    byLine.set(index, operation);
-    if (type !== "invoke") Object.assign(operation, { type, error, node });
-    if (type === "ok") Object.assign(operation, { output: value });
-    if (type === "ok" || type === "fail") Object.assign(operation, { end: time });
+  for (const { call, end } of exchangesIn(lines)) {
+    const { index, process, f, key, value: input, time: start, callId } = call;
+    const operation = {
+      index,
+      process: Number(process),
+      f,
+      key,
+      input,
+      start,
+      ...(callId && { callId }),
+      type: end?.type ?? "info",
+      end: end === null || end.type === "info" ? Number.POSITIVE_INFINITY : end.time,
+      ...(end && { error: end.error, node: end.node }),
+      ...(end?.type === "ok" && { output: end.value }),
+    } as ClientOperation;
+    for (const line of [call, end ?? call]) byLine.set(line.index, operation);
   }
   return byLine;
 }

@@ -1,4 +1,4 @@
-import { type Op, type UnservedTimes, unservedTimes } from "porcupine-ts";
+import { checkedLines, type Op, type UnservedTimes, unservedTimes } from "porcupine-ts";
 import { quantile } from "../median.ts";
 
 /** Quantiles of a measurement. Null is used if nothing was measured. */
@@ -41,7 +41,7 @@ export function createFigureReader(): FigureReader {
   return {
     push(op) {
       unserved.push(op);
-      hasStalled ||= op.process === "nemesis" && op.f === "stall";
+      hasStalled ||= checkedLines.read(op)?.f === "stall";
       if (op.process === "nemesis") return;
       if (op.type === "invoke") {
         open.set(op.process, op.time);

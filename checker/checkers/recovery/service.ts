@@ -4,6 +4,7 @@ import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker
 import { mergeVerdicts, type Verdict } from "../../contracts/verdict.ts";
 import { exchangesIn } from "../../history/exchanges.ts";
 import type { Op } from "../../history/history.ts";
+import { checkedLines } from "../../history/nemesis-lines.ts";
 import { askedNs, outagesOf } from "../../history/outages.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
@@ -256,7 +257,7 @@ function longestPossibleMs(ops: readonly Op[]): number {
   const waits = exchangesIn(ops).map(
     ({ call, end }) => ({ request: call, endNs: (end ?? call).time, hasFailed: true }) as const,
   );
-  const phases = ops.filter(({ process, f }) => process === "nemesis" && f === "phase");
+  const phases = checkedLines.named(ops, "phase");
   const [whole] = outagesOf({ waits, last: undefined }, { phases, changes: [] });
   return whole === undefined ? 0 : askedNs(whole) / nsPerMs;
 }

@@ -1,17 +1,23 @@
-import type { Anomaly, CheckOptions, Op, Verdict } from "porcupine-ts";
+import {
+  type Anomaly,
+  type CheckOptions,
+  type Exchange,
+  exchangesIn,
+  type Op,
+  type Verdict,
+} from "porcupine-ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import type { Config } from "../config.ts";
 
-/** An operation's invocation and its completion. */
-export type Call = { readonly start: Op; readonly end: Op };
+export type Completed = Exchange & { readonly end: Op };
 
 export type Evidence = {
   readonly config: Config;
   readonly ops: readonly Op[];
   /** In the order of their invocations. */
-  readonly calls: readonly Call[];
+  readonly calls: readonly Completed[];
   /** The successful operations after the time for recovery. */
-  readonly finals: readonly Call[];
+  readonly finals: readonly Completed[];
   /** Runs one of Whitewater's checkers, by default on the whole history. */
   check(checker: string, options?: CheckOptions, ops?: readonly Op[]): CheckerResult;
 };
@@ -22,18 +28,11 @@ export type Judgement = {
   readonly stricter?: readonly CheckerResult[];
 };
 
-export function callsIn(ops: readonly Op[]): Call[] {
-  const open = new Map<Op["process"], Op>();
-  const calls: Call[] = [];
-  for (const op of ops) {
-    const start = open.get(op.process);
-    if (op.type === "invoke") open.set(op.process, op);
-    else if (start !== undefined) calls.push({ start, end: op });
-  }
-  return calls.sort((a, b) => a.start.index - b.start.index);
+export function callsIn(ops: readonly Op[]): Completed[] {
+  return exchangesIn(ops).filter((one): one is Completed => one.end !== null);
 }
 
-export function isOk({ end }: Call): boolean {
+export function isOk({ end }: Completed): boolean {
   return end.type === "ok";
 }
 

@@ -4,7 +4,7 @@ import { formatCount, plural } from "../../../reports/wording/describe.ts";
 import type { CheckHistory } from "../../simulator/hosted.ts";
 import { malformed } from "../client.ts";
 import type { PreparedSystem } from "../config.ts";
-import { type Call, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
+import { type Completed, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
 import { excuseLag, lagNote } from "./lag.ts";
 import { workloadChecks } from "./workload-checks.ts";
 
@@ -46,13 +46,13 @@ export function judgeCalls(run: Recorded): CheckerResult[] {
   // An interruption may have cut the final polls short.
   const finalNs = isInterrupted ? Number.POSITIVE_INFINITY : run.finalNs;
   const calls = callsIn(ops);
-  const finals = calls.filter((call) => call.start.time >= finalNs && isOk(call));
+  const finals = calls.filter((one) => one.call.time >= finalNs && isOk(one));
   const check: Evidence["check"] = (checker, options = {}, checked = ops) =>
     run.checkHistory([{ checker, options }], checked)[0] as CheckerResult;
   const evidence = { config, ops, calls, finals, check };
   const { results, stricter = [] } = workloadChecks[config.workload](evidence);
   const decisive = [...results, availability(calls, run)];
-  const unread = unreadNodes(calls.filter(({ start }) => start.time >= finalNs));
+  const unread = unreadNodes(calls.filter(({ call }) => call.time >= finalNs));
   const isInvalid = ({ verdict }: CheckerResult): boolean => verdict === "invalid";
   // After a finding, the stricter checks would only repeat it.
   const others = [
@@ -77,49 +77,49 @@ function note(name: string, text: string, lacking: string): CheckerResult {
 
 /** Every type of operation must succeed once, and so must the share that the system file asks for. */
 function availability(
-  calls: readonly Call[],
+  calls: readonly Completed[],
   { config, stray, isInterrupted }: Recorded,
 ): CheckerResult {
   const ok = calls.filter(isOk);
   const okFraction = calls.length === 0 ? 1 : ok.length / calls.length;
   const percent = (share: number): string => `${Math.floor(share * 1e4 + 1e-6) / 100}%`;
   const summary = `${formatCount(ok.length)} of ${plural(calls.length, "operation")} succeeded (${percent(okFraction)})`;
-  const served = new Set(ok.map(({ start }) => start.f));
-  const never = calls.find(({ start }) => !served.has(start.f));
+  const served = new Set(ok.map(({ call }) => call.f));
+  const never = calls.find(({ call }) => !served.has(call.f));
   const { availability: required = 0 } = config;
-  const example = never ?? (okFraction < required ? calls.find((call) => !isOk(call)) : undefined);
+  const example = never ?? (okFraction < required ? calls.find((one) => !isOk(one)) : undefined);
   if (example === undefined) return outcome("availability", "valid", summary, { okFraction });
   if (isInterrupted)
     return outcome("availability", "unknown", `${summary} before the interruption`, { okFraction });
-  const { start, end } = example;
-  const problem = never ? `no ${start.f} succeeded` : `${summary}, but ${percent(required)} must`;
+  const { call, end } = example;
+  const problem = never ? `no ${call.f} succeeded` : `${summary}, but ${percent(required)} must`;
   const hint = stray !== undefined && end.error === "timeout" ? `. ${stray}` : "";
-  const reason = `${problem}. One ${start.f} on ${end.node} ended with ${end.error}${hint}`;
+  const reason = `${problem}. One ${call.f} on ${end.node} ended with ${end.error}${hint}`;
   return finding(
     "availability",
-    { class: "unavailable", reason, operation: start.index },
+    { class: "unavailable", reason, operation: call.index },
     { okFraction },
   );
 }
 
 /** One final read satisfies Maelstrom, although it says nothing about the other nodes. */
-function unreadNodes(finals: readonly Call[]): CheckerResult[] {
-  const reads = finals.filter(({ start }) => start.f === "read");
+function unreadNodes(finals: readonly Completed[]): CheckerResult[] {
+  const reads = finals.filter(({ call }) => call.f === "read");
   const answered = new Set(reads.filter(isOk).map(({ end }) => end.node));
   const failed = reads.filter(({ end }) => !answered.has(end.node));
   const [first] = failed;
   if (first === undefined) return [];
   const nodes = [...new Set(failed.map(({ end }) => `${end.node} (${end.error})`))].join(", ");
   const reason = `the final read on ${nodes} did not succeed, so the data there was not checked`;
-  return [finding("final-reads", { class: "unavailable", reason, operation: first.start.index })];
+  return [finding("final-reads", { class: "unavailable", reason, operation: first.call.index })];
 }
 
 /** Maelstrom treats such a response as an unknown outcome. */
-function wrongShapes(calls: readonly Call[]): CheckerResult[] {
+function wrongShapes(calls: readonly Completed[]): CheckerResult[] {
   const wrong = calls.filter(({ end }) => end.error?.startsWith(malformed));
-  return wrong.slice(0, 1).map(({ start, end }) => {
+  return wrong.slice(0, 1).map(({ call, end }) => {
     const reason = `${plural(wrong.length, "response")} had the wrong shape. ${end.node} sent the ${end.error}`;
-    return finding("protocol", { class: "broken-protocol", reason, operation: start.index });
+    return finding("protocol", { class: "broken-protocol", reason, operation: call.index });
   });
 }
 

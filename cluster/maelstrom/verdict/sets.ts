@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { firstFew, formatCount, plural } from "../../../reports/wording/describe.ts";
 import {
-  type Call,
+  type Completed,
   type Evidence,
   finding,
   isOk,
@@ -12,11 +12,11 @@ import {
 } from "./evidence.ts";
 
 type Element = {
-  readonly add: Call;
+  readonly add: Completed;
   /** The first response that proved the element to be in the set. */
   known: Op | undefined;
-  lastPresent?: Call;
-  lastAbsent?: Call;
+  lastPresent?: Completed;
+  lastAbsent?: Completed;
 };
 
 /**
@@ -29,7 +29,7 @@ export function judgeSet({ config, calls, finals, check }: Evidence): Judgement 
   const known = followElements(calls).filter((element) => element.known !== undefined);
   const latencies = known
     .filter(({ lastPresent }) => lastPresent === last)
-    .map(({ known, lastAbsent }) => (lastAbsent?.start.time ?? 0) - (known?.time ?? 0))
+    .map(({ known, lastAbsent }) => (lastAbsent?.call.time ?? 0) - (known?.time ?? 0))
     .map((ns) => Math.floor(Math.max(0, ns) / 1e6))
     .sort((a, b) => a - b);
   const stable = latencies.length;
@@ -53,15 +53,15 @@ export function judgeSet({ config, calls, finals, check }: Evidence): Judgement 
   };
 }
 
-function followElements(calls: readonly Call[]): Element[] {
+function followElements(calls: readonly Completed[]): Element[] {
   const elements = calls
-    .filter(({ start }) => start.f === "add")
+    .filter(({ call }) => call.f === "add")
     .map((add): Element => ({ add, known: isOk(add) ? add.end : undefined }));
-  for (const read of calls.filter((call) => call.start.f === "read" && isOk(call))) {
+  for (const read of calls.filter((one) => one.call.f === "read" && isOk(one))) {
     const values = new Set(read.end.value as unknown[]);
     for (const element of elements) {
-      if (element.add.start.index > read.end.index) break;
-      if (values.has(element.add.start.value)) {
+      if (element.add.call.index > read.end.index) break;
+      if (values.has(element.add.call.value)) {
         element.lastPresent = read;
         if (element.known === undefined || read.end.index < element.known.index)
           element.known = read.end;
@@ -72,20 +72,20 @@ function followElements(calls: readonly Call[]): Element[] {
 }
 
 function lostIn(
-  { start, end }: Call,
+  { call, end }: Completed,
   elements: readonly Element[],
   checker: string,
 ): CheckerResult[] {
   const values = new Set(end.value as unknown[]);
   const lost = elements.filter(
-    ({ add, known }) => Number(known?.index) < start.index && !values.has(add.start.value),
+    ({ add, known }) => Number(known?.index) < call.index && !values.has(add.call.value),
   );
   const first = lost[0]?.add;
   if (first === undefined) return [];
-  const names = firstFew(lost.map(({ add }) => String(add.start.value)));
+  const names = firstFew(lost.map(({ add }) => String(add.call.value)));
   const proof = isOk(first) ? `${first.end.node} had acknowledged` : "an earlier read had returned";
-  const reason = `the final read on ${end.node} lacks ${plural(lost.length, "value")} (${names}), although ${proof} ${first.start.value}`;
-  const operations = { operation: start.index, related: [first.start.index] };
+  const reason = `the final read on ${end.node} lacks ${plural(lost.length, "value")} (${names}), although ${proof} ${first.call.value}`;
+  const operations = { operation: call.index, related: [first.call.index] };
   return [
     finding(
       checker,

@@ -5,7 +5,7 @@ import { firstFew, plural } from "../../../reports/wording/describe.ts";
 import { definiteErrors, excerpt } from "../protocol.ts";
 import type { WorkloadName } from "../workloads.ts";
 import {
-  type Call,
+  type Completed,
   type Evidence,
   finding,
   isOk,
@@ -32,13 +32,13 @@ export const workloadChecks: Readonly<Record<WorkloadName, (evidence: Evidence) 
 function judgeEcho({ calls, ops }: Evidence): Judgement {
   const mayFail = faultRecords(ops).some(({ effect }) => effect.cut === undefined);
   const checked = mayFail ? calls.filter(isOk) : calls;
-  const wrong = checked.find(({ start, end }) => start.value !== end.value);
+  const wrong = checked.find(({ call, end }) => call.value !== end.value);
   if (wrong === undefined)
     return { results: [outcome("echo", "valid", `${plural(checked.length, "request")} echoed`)] };
-  const { start, end } = wrong;
-  const reason = `${end.node} had to echo ${excerpt(start.value)}, but the result was ${end.error ?? excerpt(end.value)}`;
+  const { call, end } = wrong;
+  const reason = `${end.node} had to echo ${excerpt(call.value)}, but the result was ${end.error ?? excerpt(end.value)}`;
   return {
-    results: [finding("echo", { class: "broken-protocol", reason, operation: start.index })],
+    results: [finding("echo", { class: "broken-protocol", reason, operation: call.index })],
   };
 }
 
@@ -47,7 +47,7 @@ function judgeIds({ calls, check }: Evidence): Judgement {
   const result = check("unique-ids");
   const anomalies = result.anomalies.map((anomaly) => {
     if (anomaly.kind !== "duplicate") return anomaly;
-    const end = calls.find(({ start }) => start.index === anomaly.operation)?.end;
+    const end = calls.find(({ call }) => call.index === anomaly.operation)?.end;
     const reason = `${end?.node} returned the ID ${excerpt(end?.value)}, which was already in use`;
     return { ...anomaly, class: "duplicate-id", reason };
   });
@@ -57,9 +57,9 @@ function judgeIds({ calls, check }: Evidence): Judgement {
 /** Only final reads count. Maelstrom lets any unacknowledged add take effect, even after a definite error. */
 function judgeCounter({ config, calls, finals, check }: Evidence): Judgement {
   if (finals.length === 0) return withoutFinalReads(config);
-  const adds = calls.filter(({ start }) => start.f === "add");
-  const certain = adds.filter(isOk).reduce((sum, { start }) => sum + Number(start.value), 0);
-  const open = adds.filter((add) => !isOk(add)).map(({ start }) => Number(start.value));
+  const adds = calls.filter(({ call }) => call.f === "add");
+  const certain = adds.filter(isOk).reduce((sum, { call }) => sum + Number(call.value), 0);
+  const open = adds.filter((add) => !isOk(add)).map(({ call }) => Number(call.value));
   const least = open.reduce((sum, delta) => sum + Math.min(0, delta), certain);
   // Bit i says whether `least + i` is a possible sum. A set would take minutes for many thousands of adds.
   const sums = open.reduce((bits, delta) => bits | (bits << BigInt(Math.abs(delta))), 1n);
@@ -75,7 +75,7 @@ function judgeCounter({ config, calls, finals, check }: Evidence): Judgement {
   }
   const others = sums > 1n ? ", and the other adds cannot explain the difference" : "";
   const reason = `the final read on ${wrong.end.node} returned ${wrong.end.value}, but the acknowledged adds sum to ${certain}${others}`;
-  const anomaly = { class: "wrong-count", reason, operation: wrong.start.index };
+  const anomaly = { class: "wrong-count", reason, operation: wrong.call.index };
   return { results: [finding(config.workload, anomaly, { finalReads })] };
 }
 
@@ -119,19 +119,19 @@ function judgeRegisterTransactions(evidence: Evidence): Judgement {
   const first = evidence.calls.find(({ end }) => stepsOf(end).some(isZero));
   if (first === undefined) return { results, stricter };
   const reason = `a transaction on ${first.end.node} read 0, which nobody wrote. Return null for a missing key`;
-  const anomaly = { class: "broken-protocol", reason, operation: first.start.index };
+  const anomaly = { class: "broken-protocol", reason, operation: first.call.index };
   return { results, stricter: [...stricter, finding("missing-keys", anomaly)] };
 }
 
 /** The weakest isolation levels allow this, and so accept a program whose reads return nothing at all. */
-function missedOwnWrite(calls: readonly Call[]): CheckerResult[] {
-  for (const { start, end } of calls.filter(isOk)) {
+function missedOwnWrite(calls: readonly Completed[]): CheckerResult[] {
+  for (const { call, end } of calls.filter(isOk)) {
     const written = new Set<unknown>();
     for (const [f, key, value] of end.value as MicroOperation[]) {
       if (f !== "r") written.add(key);
       else if (written.has(key) && [value ?? []].flat().length === 0) {
         const reason = `a transaction on ${end.node} wrote key ${key}, and then found it empty`;
-        return [finding("own-writes", { class: "internal", reason, operation: start.index })];
+        return [finding("own-writes", { class: "internal", reason, operation: call.index })];
       }
     }
   }
@@ -170,40 +170,44 @@ function judgeLogs({ config, ops, calls, finals, check }: Evidence): Judgement {
 }
 
 /** The final assignments send no request, so for Maelstrom this type of operation has always succeeded. */
-function neverListed(calls: readonly Call[], finals: readonly Call[]): CheckerResult[] {
-  const assigns = calls.filter((call) => call.start.f === "assign" && !finals.includes(call));
+function neverListed(calls: readonly Completed[], finals: readonly Completed[]): CheckerResult[] {
+  const assigns = calls.filter((one) => one.call.f === "assign" && !finals.includes(one));
   const [first] = assigns;
   if (first === undefined || assigns.some(isOk)) return [];
   const reason = `no list_committed_offsets succeeded. The first ended with ${first.end.error}`;
-  return [finding("kafka", { class: "unavailable", reason, operation: first.start.index })];
+  return [finding("kafka", { class: "unavailable", reason, operation: first.call.index })];
 }
 
 /** Whether the very last poll still made progress on every key that has an unseen message. */
-function wereCutShort(calls: readonly Call[], finals: readonly Call[]): boolean {
-  const last = finals.findLast(({ start }) => start.f === "poll");
+function wereCutShort(calls: readonly Completed[], finals: readonly Completed[]): boolean {
+  const last = finals.findLast(({ call }) => call.f === "poll");
   if (last === undefined || !calls.slice(calls.indexOf(last)).every(isOk)) return false;
   const polled = last.end.value as Record<string, [number][]>;
-  return unseenSends(calls, calls).every(({ start: { key = "" }, end }) =>
+  return unseenSends(calls, calls).every(({ call: { key = "" }, end }) =>
     polled[key]?.every(([offset]) => offset < Number(end.value)),
   );
 }
 
-function unseenSends(calls: readonly Call[], reads: readonly Call[]): Call[] {
-  const polls = reads.filter((call) => call.start.f === "poll" && isOk(call));
+function unseenSends(calls: readonly Completed[], reads: readonly Completed[]): Completed[] {
+  const polls = reads.filter((one) => one.call.f === "poll" && isOk(one));
   const logs = polls.flatMap(({ end }) => Object.entries(end.value as Record<string, unknown[][]>));
   const polled = new Set(logs.flatMap(([key, pairs]) => pairs.map((pair) => `${key} ${pair[1]}`)));
-  const sends = calls.filter((call) => call.start.f === "send" && isOk(call));
-  return sends.filter(({ start }) => !polled.has(`${start.key} ${start.value}`));
+  const sends = calls.filter((one) => one.call.f === "send" && isOk(one));
+  return sends.filter(({ call }) => !polled.has(`${call.key} ${call.value}`));
 }
 
 /** A finding, if none of the polls among `reads` received some acknowledged message. */
-function unpolled(calls: readonly Call[], reads: readonly Call[], noun: string): CheckerResult[] {
+function unpolled(
+  calls: readonly Completed[],
+  reads: readonly Completed[],
+  noun: string,
+): CheckerResult[] {
   const unseen = unseenSends(calls, reads);
-  const failed = calls.filter((call) => call.start.f === "poll" && !isOk(call));
+  const failed = calls.filter((one) => one.call.f === "poll" && !isOk(one));
   const hint = failed[0]
     ? `. ${plural(failed.length, "poll")} failed, the first with ${failed[0].end.error}`
     : "";
-  return unseen.slice(0, 1).map(({ start: { key = "", value, index: operation }, end }) => {
+  return unseen.slice(0, 1).map(({ call: { key = "", value, index: operation }, end }) => {
     const reason = `no ${noun} received ${plural(unseen.length, "acknowledged message")}, such as ${value} at offset ${end.value} of key ${key}${hint}`;
     return finding("kafka", { class: "unseen-message", reason, key, operation });
   });

@@ -1,4 +1,4 @@
-import { type Anomaly, type Op, type StoryEvent, storyOf } from "porcupine-ts";
+import { type Anomaly, type Exchange, type Op, type StoryEvent, storyOf } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import type { OperationSpec } from "../../../../workloads/operation-spec.ts";
@@ -20,25 +20,23 @@ export function hasTokens(operations: readonly OperationSpec[]): boolean {
 }
 
 /** Checks that each value behind a token came back intact. */
-export function checkIntegrity(ops: readonly Op[]): CheckerResult {
-  const calls = new Map<Op["process"], Op>();
+export function checkIntegrity(exchanges: readonly Exchange[]): CheckerResult {
   const writes = new Map<string | undefined, Op>();
   const anomalies: Anomaly[] = [];
   let [intact, corrupt] = [0, 0];
-  for (const op of ops) {
-    const text = JSON.stringify(op.value) ?? "";
+  for (const { call } of exchanges) {
+    for (const token of JSON.stringify(call.value)?.match(tokens) ?? [])
+      if (!writes.has(token)) writes.set(token, call);
+  }
+  for (const { call, end } of exchanges) {
+    if (end?.type !== "ok") continue;
+    const text = JSON.stringify(end.value) ?? "";
     const named = text.match(tokens) ?? [];
-    if (op.type === "invoke") {
-      calls.set(op.process, op);
-      for (const token of named) if (!writes.has(token)) writes.set(token, op);
-    }
-    const call = calls.get(op.process);
-    if (op.type !== "ok" || call === undefined) continue;
     const found = corruptionIn(text);
     // A write's completion repeats its own value, which proves nothing.
     if (found === null) intact += named.filter((token) => writes.get(token) !== call).length;
     else if (corrupt++ < anomaliesMax)
-      anomalies.push(anomalyOf(found, [call, op], writes.get(found.token)));
+      anomalies.push(anomalyOf(found, [call, end], writes.get(found.token)));
   }
   const result = { checker: "integrity", anomalies, stats: { intact, corrupt }, tookMs: 0 };
   const [first] = anomalies;

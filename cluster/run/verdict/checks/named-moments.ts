@@ -1,4 +1,4 @@
-import { type Op, worstFirst } from "porcupine-ts";
+import { exchangesIn, type Op, worstFirst } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Moment } from "../../../interfaces/trace-check.ts";
 
@@ -12,17 +12,9 @@ export function namedMoments(checks: readonly CheckerResult[], ops: readonly Op[
       ),
   );
   if (named.size === 0) return [];
-  const called = new Map<Op["process"], number>();
-  const moments: Moment[] = [];
-  for (const { index, process, type, time, node } of ops) {
-    if (type === "invoke") {
-      if (named.has(index)) called.set(process, time);
-      continue;
-    }
-    const from = called.get(process);
-    if (from === undefined) continue;
-    called.delete(process);
-    if (node !== undefined) moments.push({ node, from, to: time });
-  }
-  return moments;
+  return exchangesIn(ops).flatMap(({ call, end }) =>
+    named.has(call.index) && end?.node !== undefined
+      ? { node: end.node, from: call.time, to: end.time }
+      : [],
+  );
 }

@@ -60,8 +60,8 @@ const table: readonly Entry[] = [
   entry(["assertions"], ({ assertions, load: { nodes }, safeUntilNs: untilNs }) => [
     assertionsResult(assertions, { nodes, untilNs }),
   ]),
-  entry(["ops"], ({ workload, ops }) =>
-    hasTokens(workload.operations) ? [checkIntegrity(ops)] : [],
+  entry(["ops"], ({ workload, timeline }) =>
+    hasTokens(workload.operations) ? [checkIntegrity(timeline.exchanges)] : [],
   ),
 ];
 

@@ -1,4 +1,4 @@
-import { isReadOnly, isServed, type Op } from "porcupine-ts";
+import { exchangesIn, isReadOnly, isServed, type Op } from "porcupine-ts";
 import type { WriteAccounting } from "../../../../reports/result.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { uniqueValuesIn } from "../../../../workloads/clients/unique-values.ts";
@@ -10,10 +10,10 @@ type Model = Pick<ModelEntry, "read" | "drain" | "overwrites">;
 type Access = { readonly key: unknown; readonly f: string; readonly isRead: boolean };
 
 /** `end` is the index of the acknowledgement, and `seenAt` that of the call of the last read that returned the write. */
-type Call = {
+type Write = {
   readonly op: Op;
   readonly accesses: readonly Access[];
-  end?: number;
+  readonly end: number | undefined;
   seenAt?: number;
 };
 
@@ -24,12 +24,12 @@ type Call = {
 export function accountForWrites(ops: readonly Op[], model: Model = {}): WriteAccounting {
   const { writes, readAt } = follow(ops, model);
   // For each key, the last write that replaced it, and the one that a read returned last. Concurrent writes end in any order.
-  const [latest, seenLast] = [new Map<unknown, Call>(), new Map<unknown, Call>()];
-  for (const call of writes) {
-    for (const { key, f } of call.accesses) {
+  const [latest, seenLast] = [new Map<unknown, Write>(), new Map<unknown, Write>()];
+  for (const write of writes) {
+    for (const { key, f } of write.accesses) {
       if (!model.overwrites?.includes(f)) continue;
-      if ((call.end ?? -1) > (latest.get(key)?.end ?? -1)) latest.set(key, call);
-      if ((call.seenAt ?? -1) > (seenLast.get(key)?.seenAt ?? -1)) seenLast.set(key, call);
+      if ((write.end ?? -1) > (latest.get(key)?.end ?? -1)) latest.set(key, write);
+      if ((write.seenAt ?? -1) > (seenLast.get(key)?.seenAt ?? -1)) seenLast.set(key, write);
     }
   }
   // In a model without reads, such as a lock, any response may depend on a write.
@@ -68,32 +68,28 @@ function fatesByLookups(ops: readonly Op[]): Map<number, keyof WriteAccounting> 
 
 /** Returns all writes, and for each key the index of the call of its last successful read. */
 function follow(ops: readonly Op[], model: Model) {
-  const writes: Call[] = [];
+  const writes: Write[] = [];
   const readAt = new Map<unknown, number>();
-  const open = new Map<Op["process"], Call>();
-  const writerOf = new Map<string, Call>();
-  for (const op of ops) {
-    if (op.type === "invoke") {
-      const call = { op, accesses: accessesOf(op, model) };
-      open.set(op.process, call);
-      if (call.accesses.every(({ isRead }) => isRead)) continue;
-      writes.push(call);
-      // Later operations may name the value, as a compare-and-set does.
-      for (const value of uniqueValuesIn(op.value))
-        writerOf.set(value, writerOf.get(value) ?? call);
-      continue;
-    }
-    const call = open.get(op.process);
-    if (call === undefined || !isServed(op)) continue;
-    if (op.type === "ok") call.end = op.index;
-    const reads = call.accesses.filter(({ isRead }) => isRead);
-    for (const { key } of reads) readAt.set(key, Math.max(call.op.index, readAt.get(key) ?? -1));
-    if (reads.length === 0 || op.type !== "ok") continue;
+  const writerOf = new Map<string, Write>();
+  const all = exchangesIn(ops).map((one) => ({ ...one, accesses: accessesOf(one.call, model) }));
+  for (const { call, end, accesses } of all) {
+    if (accesses.every(({ isRead }) => isRead)) continue;
+    const write = { op: call, accesses, end: end?.type === "ok" ? end.index : undefined };
+    writes.push(write);
+    // Later operations may name the value, as a compare-and-set does.
+    for (const value of uniqueValuesIn(call.value))
+      writerOf.set(value, writerOf.get(value) ?? write);
+  }
+  for (const { call, end, accesses } of all) {
+    if (end === null || !isServed(end)) continue;
+    const reads = accesses.filter(({ isRead }) => isRead);
+    for (const { key } of reads) readAt.set(key, call.index);
+    if (reads.length === 0 || end.type !== "ok") continue;
     // A response that repeats its request proves nothing.
-    const asked = uniqueValuesIn(call.op.value);
-    for (const value of uniqueValuesIn(op.value)) {
+    const asked = uniqueValuesIn(call.value);
+    for (const value of uniqueValuesIn(end.value)) {
       const writer = asked.includes(value) ? undefined : writerOf.get(value);
-      if (writer !== undefined) writer.seenAt = Math.max(call.op.index, writer.seenAt ?? -1);
+      if (writer !== undefined && writer.op.index < end.index) writer.seenAt = call.index;
     }
   }
   return { writes, readAt };

@@ -1,13 +1,14 @@
-import { type Anomaly, isReadOnly, isServed, type Op } from "porcupine-ts";
+import { type Anomaly, exchangesIn, isReadOnly, isServed, type Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 
+/** What the attribution needs of an operation. `values` are the unique values in its request. */
 export type Call = {
   readonly op: Op;
   readonly from: number;
-  to: number;
-  isServed: boolean;
-  node?: string;
+  readonly to: number;
+  readonly isServed: boolean;
+  readonly node: string | undefined;
   readonly values: readonly string[];
 };
 
@@ -22,22 +23,14 @@ const streakGap = 12;
 const streakMin = 10;
 
 export function callsIn(ops: readonly Op[]): Call[] {
-  const calls: Call[] = [];
-  const open = new Map<Op["process"], Call>();
-  for (const op of ops) {
-    if (op.type === "invoke") {
-      const values = JSON.stringify(op.value)?.match(uniqueValue) ?? [];
-      const call = { op, from: op.time, to: op.time, isServed: false, values };
-      calls.push(call);
-      open.set(op.process, call);
-    } else
-      Object.assign(open.get(op.process) ?? {}, {
-        to: op.time,
-        isServed: isServed(op),
-        node: op.node,
-      });
-  }
-  return calls;
+  return exchangesIn(ops).map(({ call, end }) => ({
+    op: call,
+    from: call.time,
+    to: (end ?? call).time,
+    isServed: end !== null && isServed(end),
+    node: end?.node,
+    values: JSON.stringify(call.value)?.match(uniqueValue) ?? [],
+  }));
 }
 
 /** The calls that a check lists, or else those whose unique values it quotes. */
