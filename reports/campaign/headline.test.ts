@@ -77,7 +77,10 @@ const cases: [string, Partial<CampaignResult>, typeof yesterday?][] = [
   ["also had an inconclusive check", { runs: [undecided, valid], baseline }],
   ["1 cell was only partly tested", { runs: [{ ...found, claims }], baseline }],
   ["No action needed", { runs: [{ ...found, claims }, found], baseline }],
-  ["Worth a look: the campaign passed, but no run tested 1 optional claim.", { runs: [byChance] }],
+  [
+    "Worth a look: the campaign passed, but 1 optional claim was never tested.",
+    { runs: [byChance] },
+  ],
   [
     "No action needed",
     { runs: [byChance, { ...valid, claims: { ids: { held: ["fault/pause"] } } }] },

@@ -137,5 +137,7 @@ function changeOf(
   if (missing > 0) return `${plural(missing, "scheduled campaign")} did not run`;
   // This can last for many nights, so it must not hide a change.
   const untested = untestedClaims(result).length;
-  return untested > 0 ? `no run tested ${plural(untested, "optional claim")}` : undefined;
+  return untested > 0
+    ? `${plural(untested, "optional claim was", "optional claims were")} never tested`
+    : undefined;
 }

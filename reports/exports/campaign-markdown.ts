@@ -21,7 +21,6 @@ import { eventsInWords } from "../campaign/unreached-events.ts";
 import { type VariantValue, variantsOfFinding, variantValues } from "../campaign/variants.ts";
 import { classNamed } from "../explanation/anomaly-classes.ts";
 import { formatDuration } from "../wording/campaign-format.ts";
-import { plural } from "../wording/describe.ts";
 import { outcomeMarks } from "../wording/verdict-mark.ts";
 import {
   type Block,
@@ -84,16 +83,15 @@ function section(title: string, items: readonly string[]): Block[][] {
   return items.length === 0 ? [] : [[heading(2, text(title)), list(items.map(prose))]];
 }
 
-/** The claims that most runs tested come last, so a long table loses those. */
+/** Lists only the claims with notes, because the others held in every run. */
 function claims(campaign: CampaignResult, nights: readonly CampaignSummary[]): Block[][] {
   const tally = claimsInWords(campaign);
   if (tally === null) return [];
-  const rows = claimRows(campaign, nights);
-  const cells = [claimColumns, ...rows.slice(0, claimsMax)].map((row) =>
-    row.map((cell) => prose(short(cell, 200))),
-  );
-  const more = paragraph(text(`index.html has ${plural(rows.length - claimsMax, "more claim")}.`));
-  return [[heading(2, text(tally)), table(cells), ...(rows.length > claimsMax ? [more] : [])]];
+  const noted = claimRows(campaign, nights).filter((row) => row.at(-1) !== "");
+  const rows = [claimColumns, ...noted.slice(0, claimsMax)];
+  const shown =
+    noted.length === 0 ? [] : [table(rows.map((row) => row.map((cell) => prose(short(cell)))))];
+  return [[heading(2, text(tally)), ...shown, paragraph(text("index.html lists every claim."))]];
 }
 
 function findingInWords(finding: CampaignFinding, values: readonly VariantValue[]): string {

@@ -238,7 +238,7 @@ t.test("every export of a run lists its untested claims", async (t) => {
       reason: "not chosen",
     },
     {
-      id: "read-back/durability",
+      id: "durability",
       text: "durability",
       need: "excluded",
       source: "`survives`",
@@ -249,7 +249,7 @@ t.test("every export of a run lists its untested claims", async (t) => {
   const properties = {
     "untested fault/kill": "required: no <b> had an effect",
     "untested fault/pause": "optional: not chosen",
-    "untested read-back/durability": "excluded: `survives`",
+    "untested durability": "excluded: `survives`",
   };
 
   const ofCampaign = suiteOfCampaign(campaign([{ ...run, claims: claimDigest(claims) }]));
@@ -272,6 +272,8 @@ t.test("every export of a run lists its untested claims", async (t) => {
   );
   t.match(markdown, "**Excluded:** durability (`survives`)");
   t.notMatch(markdown, "stale text");
+  const failed = syntheticRun({ verdict: "invalid", operations: 200 });
+  t.match(formatRunMarkdown(failed.result, viewModel(failed)), /## Stale read.*## Claims/s);
 });
 
 t.test("annotations are limited to ten per kind, and values cannot inject commands", async (t) => {

@@ -45,7 +45,7 @@ const gapsMax = 10;
 /** The parts of a run's report, in page order. Each part is a list of sections. */
 type RunBlocks = {
   readonly verdict: readonly Block[];
-  /** What went wrong around the run, which evidence is missing, and the claims. */
+  /** What went wrong around the run, and which evidence is missing. The claims follow, unless an anomaly goes first. */
   readonly limits: readonly Block[];
   readonly repeat: readonly Block[];
   readonly anomalies: readonly (readonly Block[])[];
@@ -73,7 +73,11 @@ export function runBlocks(
   const context = { bands, headline: result.sentence };
   return {
     verdict: verdict(result),
-    limits: [...troubles(result), ...gaps(evidence), ...claimList(claims)],
+    limits: [
+      ...troubles(result),
+      ...gaps(evidence),
+      ...(groups.length === 0 ? claimList(claims) : []),
+    ],
     repeat: [
       heading(2, text("Reproduce")),
       ...reproduceCommands(result.repeat, diagnosis).flatMap(({ hint, command }) =>
@@ -89,6 +93,7 @@ export function runBlocks(
       ...(left > 0 ? [[paragraph(text(more))]] : []),
     ],
     details: [
+      groups.length === 0 ? [] : claimList(claims),
       ...lastWords(result.checks).map(logEnd),
       checks(result),
       phaseTable(phases),

@@ -22,7 +22,7 @@ t.test("the summary names an optional claim that no run tested", async (t) => {
 
   const text = announce(false, run);
 
-  t.match(text, "Worth a look: the campaign passed, but no run tested 1 optional claim.");
+  t.match(text, "Worth a look: the campaign passed, but 1 optional claim was never tested.");
   t.match(text, /Note +No run tested: pause faults in raft-kv \(not chosen\)\./);
   t.match(text, /Claims +1 of 2 claims tested/);
   t.match(JSON.parse(announce(true, run)).claims, [

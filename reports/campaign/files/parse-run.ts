@@ -64,7 +64,7 @@ function olderClaims(run: CampaignRun): ClaimDigest | undefined {
     all.push({ standing, id, text, reason });
   if (shortfall) add("required", "complete/whole", "the whole workload", shortfall);
   if (reason || (driver === "docker" && digest?.faults["power-loss"]?.effective))
-    add(reason ? "excluded" : "held", "read-back/durability", "durability", reason);
+    add(reason ? "excluded" : "held", "durability", "durability", reason);
   // Only the hash of a tested assertion is known.
   for (const id of tested) add("held", `check/assertions/${id}`, "");
   for (const { id, message } of untested)

@@ -58,7 +58,7 @@ export function Claims({ view }: { view: ViewModel }): VNode {
             <tr key={at}>
               <td class={`chip ${tones[claim.status]}`}>{claim.status}</td>
               <td title={claim.id}>{prose(claim.text)}</td>
-              <td class="need">{claim.need}</td>
+              <td>{claim.need}</td>
               <td>{prose(claim.source)}</td>
               <td>{prose(claim.status === "held" ? claim.evidence : claim.reason)}</td>
             </tr>
