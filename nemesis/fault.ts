@@ -137,6 +137,8 @@ export type FaultDisplay = {
   readonly shape?: string;
   /** What happened to a node under `impaired`, `degraded`, `disks`, `throttled` or `upgraded`: `was upgraded to next`. */
   readonly clause?: string;
+  /** What follows `was` in `clause`. Reports also put it after `were` and `had been`. */
+  readonly participle?: string;
 };
 
 /** `target`: every instance is aimed at the leader. `lookup`: choosing the targets may need to know the leader. */

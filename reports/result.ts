@@ -54,8 +54,13 @@ export type FaultResult = {
       readonly setting: { readonly offsetMs: number; readonly rate: number };
     }[];
   };
-  /** The fault's own words: `shape` follows its name in a label, and `clause` says what happened to a target. */
-  readonly display?: { readonly name?: string; readonly shape?: string; readonly clause?: string };
+  /** The fault's own words: `shape` follows its name in a label, and `clause` says what happened to a target. `participle` is what follows `was` in it. */
+  readonly display?: {
+    readonly name?: string;
+    readonly shape?: string;
+    readonly clause?: string;
+    readonly participle?: string;
+  };
   /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
   /** Present if the cluster has several leaders: the shards and roles that the targets led at the injection. */

@@ -138,5 +138,5 @@ function describeCore(
 function statesAt(model: Model, core: Core, row: number): string | null {
   const states = core.statesAt(row).map((state) => model.describeState(state));
   const passed = [...new Set(states)].slice(0, statesShownMax).join(", then ");
-  return passed === "" ? null : `one order of the others has state ${passed} there`;
+  return passed === "" ? null : `${passed}, in one order of the other operations`;
 }

@@ -114,11 +114,11 @@ function asCustom(result: CheckResult): CheckResult {
   return { ...result, anomalies: result.anomalies.map((one) => ({ ...one, kind: "custom" })) };
 }
 
-function printedBy({ reply, output, problem }: ProcessEnd): unknown {
+function printedBy({ reply, output, problem, exit }: ProcessEnd): unknown {
   if (problem !== null) {
-    const isScript = /^could not start \(.*\.\w+: /.test(problem);
+    const isScript = /\.\w+$/.test(exit?.unstarted ?? "");
     const remedy = ". Start a script with its interpreter, as in `python3 check.py`";
-    throw failure(isScript ? problem + remedy : problem, output);
+    throw failure(isScript ? problem + remedy : problem, output, exit);
   }
   try {
     return JSON.parse(reply);
@@ -130,14 +130,14 @@ function printedBy({ reply, output, problem }: ProcessEnd): unknown {
   }
 }
 
-export function replyOf({ reply, output, problem }: ProcessEnd): unknown {
+export function replyOf({ reply, output, problem, exit }: ProcessEnd): unknown {
   let parsed: ModuleReply;
   try {
     parsed = JSON.parse(reply);
   } catch {
     // 13 is Node's exit code for an `await` that can never end.
-    const isStuck = problem === "exited with code 13";
-    throw failure(isStuck ? "never resolved" : (problem ?? "called process.exit"), output);
+    const isStuck = exit?.code === 13;
+    throw failure(isStuck ? "never resolved" : (problem ?? "called process.exit"), output, exit);
   }
   const { result, error } = parsed;
   if (error === undefined) return result;
@@ -158,10 +158,10 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   [/import statement outside a module|Unexpected token 'export'/, ". Rename the file to .mjs"],
 ];
 
-function failure(problem: string, output: string): Error {
-  if (/^(exited|was killed)/.test(problem) && outOfMemory.test(output))
+function failure(problem: string, output: string, exit: ProcessEnd["exit"]): Error {
+  if (exit !== undefined && outOfMemory.test(output))
     return new Error(`it ran out of memory. ${useLessMemory}`);
-  const cause = problem.endsWith("SIGKILL") ? ", possibly because it ran out of memory" : "";
+  const cause = exit?.signal === "SIGKILL" ? ", possibly because it ran out of memory" : "";
   const last = outputSummary(output);
   return new Error(`it ${problem}${cause}${last === "" ? "" : `. Its last output: ${last}`}`);
 }

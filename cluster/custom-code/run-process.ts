@@ -19,7 +19,11 @@ export type ProcessEnd = {
   readonly output: string;
   /** Null if it exited with code 0. */
   readonly problem: string | null;
+  /** Absent if Whitewater stopped the command. `unstarted` is a command that could not start. */
+  readonly exit?: Exit;
 };
+
+type Exit = { readonly code?: number; readonly signal?: string; readonly unstarted?: string };
 
 const printedMegabytesMax = 64;
 const outputKept = 4000;
@@ -31,10 +35,10 @@ const outputKept = 4000;
 const guard = `
 const [descriptors, command, ...args] = JSON.parse(process.argv[1]);
 process.on("disconnect", () => process.kill(0, "SIGKILL"));
-const report = (problem) => process.send({ problem }, () => {});
+const report = (problem, exit) => process.send({ problem, exit }, () => {});
 require("node:child_process").spawn(command, args, { stdio: descriptors })
-  .on("error", ({ code }) => report("could not start (" + command + ": " + (code === "ENOENT" ? "not found" : code) + ")"))
-  .on("exit", (code, signal) => report(code === 0 ? null : code ? "exited with code " + code : "was killed by " + signal));`;
+  .on("error", ({ code }) => report("could not start (" + command + ": " + (code === "ENOENT" ? "not found" : code) + ")", { unstarted: command }))
+  .on("exit", (code, signal) => report(code === 0 ? null : code ? "exited with code " + code : "was killed by " + signal, code ? { code } : { signal }));`;
 
 /** Runs a command without a shell, in its own process group. No process of that group outlives the call. Never rejects. */
 export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
@@ -56,7 +60,11 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
       }),
     );
   }
-  const end = { reply: "", output: "", problem: null as string | null };
+  const end: { -readonly [Key in keyof ProcessEnd]: ProcessEnd[Key] } = {
+    reply: "",
+    output: "",
+    problem: null,
+  };
   const stop = (problem: string): void => {
     end.problem ??= problem;
     killGroup(pid);
@@ -89,13 +97,13 @@ export function runProcess(job: ProcessJob): Promise<ProcessEnd> {
     });
   }
   let hasEnded = false;
-  child.on("message", ({ problem }: Pick<ProcessEnd, "problem">) => {
+  child.on("message", (report: Pick<ProcessEnd, "problem" | "exit">) => {
     hasEnded = true;
-    end.problem ??= problem;
+    if (end.problem === null && report.problem !== null) Object.assign(end, report);
     killGroup(pid);
   });
   child.on("exit", () => {
-    if (!hasEnded) end.problem ??= "was killed";
+    if (!hasEnded && end.problem === null) Object.assign(end, { problem: "was killed", exit: {} });
     killGroup(pid);
   });
   return new Promise((resolve) =>

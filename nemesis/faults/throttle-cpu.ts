@@ -35,7 +35,10 @@ export const fault: Fault = {
   summary: "Limit nodes to a share of one CPU core",
   examples: ["{ fault: throttle-cpu, nodes: leader, cpus: 0.02..0.1, every: 15s, for: 5s }"],
   needs: "throttle-cpu",
-  display: ({ cpus }) => ({ clause: `was limited to ${cpus} CPUs` }),
+  display: ({ cpus }) => ({
+    clause: `was limited to ${cpus} CPUs`,
+    participle: `limited to ${cpus} CPUs`,
+  }),
   adviceIfIneffective: ifTooMild(
     "The nodes never needed more than their share. Set a lower `cpus`",
   ),

@@ -43,7 +43,11 @@ export const fault: Fault = {
   needs: "upgrade",
   isUnrepeatable: true,
   hasOwnTo: true,
-  display: ({ to = defaultVersion }) => ({ shape: `${to}`, clause: `was upgraded to ${to}` }),
+  display: ({ to = defaultVersion }) => ({
+    shape: `${to}`,
+    clause: `was upgraded to ${to}`,
+    participle: `upgraded to ${to}`,
+  }),
   adviceIfIneffective: ifTooMild("The nodes already ran that version. Set another `to`"),
   parameters: {
     to: {

@@ -29,6 +29,8 @@ export type AnomalyAnalysis = {
   readonly class: AnomalyClass;
   /** One sentence without a period, giving the result and what it contradicts. */
   readonly text: string;
+  /** The text without the responses that the client recorded, for a sentence that describes the attempts itself. */
+  readonly brief?: string;
   /** The operation that cannot be ordered. */
   readonly culprit: PairedOperation | null;
   /** The operation that contradicts the culprit most directly. */
@@ -185,17 +187,17 @@ export function seenBy({ output, error }: PairedOperation): string {
 }
 
 /** `client 1's put k4 = v690 if version 40`. */
-export function named(operation: PairedOperation): string {
+export function named(operation: PairedOperation, whose: string = `${who(operation)}'s`): string {
   const { f, key, input } = operation;
   const place = key === null ? "" : ` ${formatKey(key)}`;
-  if (operation.isCustom) return `${who(operation)}'s ${describeCall(operation)}`;
-  if (isRead(operation)) return `${who(operation)}'s ${f}${place === "" ? "" : ` of${place}`}`;
+  if (operation.isCustom) return `${whose} ${describeCall(operation)}`;
+  if (isRead(operation)) return `${whose} ${f}${place === "" ? "" : ` of${place}`}`;
   const versioned = asVersioned(input);
   if (versioned !== null) {
-    return `${who(operation)}'s ${f}${place} = ${formatValue(versioned.value)} at version ${versioned.version}`;
+    return `${whose} ${f}${place} = ${formatValue(versioned.value)} at version ${versioned.version}`;
   }
   const value = input === undefined || input === null ? "" : ` ${formatValue(input)}`;
-  return `${who(operation)}'s ${f}${place}${value}`;
+  return `${whose} ${f}${place}${value}`;
 }
 
 /** `was recorded as failed (timeout) on n2 at 12.38 s`. */
@@ -204,18 +206,22 @@ export function failureOf(write: PairedOperation, read: PairedOperation): string
   return `was recorded as failed (${write.error ?? "no reason given"})${node} at ${momentOf(write, read)}`;
 }
 
-/** A clause for an operation's outcome: `was acknowledged by n2 at 12.38 s`. */
-export function outcomeOf(operation: PairedOperation, rival?: PairedOperation): string {
+/** A clause for an operation's outcome: `was acknowledged by n2 at 12.38 s`. Without `was`, it can follow a colon. */
+export function outcomeOf(
+  operation: PairedOperation,
+  rival?: PairedOperation,
+  was = "was ",
+): string {
   const at = momentOf(operation, rival);
   const by = operation.node === null ? fromNode(operation) : ` by ${operation.node}`;
   if (operation.outcome === "ok") {
     return isRead(operation)
       ? `saw ${seenBy(operation)}${fromNode(operation)} at ${at}`
-      : `was acknowledged${by} at ${at}`;
+      : `${was}acknowledged${by} at ${at}`;
   }
   if (operation.outcome === "fail") {
-    return `was rejected (${operation.error ?? "no reason given"})${by} at ${at}`;
+    return `${was}rejected (${operation.error ?? "no reason given"})${by} at ${at}`;
   }
   if (operation.error === "ErrMaybe") return `returned ErrMaybe at ${at}`;
-  return `was sent at ${formatMoment(operation.call)} and has an unknown outcome`;
+  return `${was}sent at ${formatMoment(operation.call)} and has an unknown outcome`;
 }

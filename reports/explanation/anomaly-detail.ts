@@ -80,3 +80,21 @@ export function exitDetail(reason: string): AnomalyDetail {
   if (base === undefined) return exit;
   return { ...exit, gap: { from: Number(covered) + 1, to: Number(base) } };
 }
+
+const past: Readonly<Record<string, string>> = {
+  leads: "led",
+  follows: "followed",
+  hold: "held",
+  differ: "differed",
+};
+
+/** Older runs describe a violated invariant in the present tense. */
+export function inPastTense(observed: string): string {
+  return observed.replace(/\b(?:leads|follows|hold|differ)\b/g, (word) => past[word] ?? word);
+}
+
+/** Older runs have other words for the states that an operation could have met. */
+export function inCurrentWords(expected: string): string {
+  const [, states] = /^one order of the others has state (.+) there$/.exec(expected) ?? [];
+  return states === undefined ? expected : `${states}, in one order of the other operations`;
+}

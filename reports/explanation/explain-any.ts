@@ -13,6 +13,7 @@ import {
   who,
 } from "./anomaly-analysis.ts";
 import { classOfKind } from "./anomaly-classes.ts";
+import { inCurrentWords } from "./anomaly-detail.ts";
 
 /** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;
@@ -45,8 +46,7 @@ export function explainAny(one: Case): Explanation {
   }
   const more = others.length - 1;
   const rest = more === 0 ? "" : ` and ${more} more`;
-  const its = named(rival).replace(`${who(rival)}'s `, "its ");
-  const conflict = `the result of ${who(rival)}: ${its} ${outcomeOf(rival, culprit)}${rest}`;
+  const conflict = `the result of ${who(rival)}: ${named(rival, "its")} ${outcomeOf(rival, culprit)}${rest}`;
   return { class: kind, text: `${claim}, which conflicts with ${conflict}`, rival };
 }
 
@@ -68,12 +68,8 @@ function earlierResult(rival: PairedOperation, culprit: PairedOperation): string
 
 /** Adapts the checker's text for the page: it says clients instead of processes, and drops positions. */
 export function inWords(text: string): string {
-  return withClients(text)
+  return withClients(inCurrentWords(text))
     .replace(/\.\s*$/, "")
-    .replace(
-      /^one order of the others has state (.+) there$/,
-      "$1, in one order of the other operations",
-    )
     .replace(/ at index \d+| \(index \d+\)/g, "")
     .replace(/\b(\d+)000 ms\b/g, "$1 s");
 }

@@ -2,6 +2,7 @@ import type { FaultResult, LinkResult } from "../result.ts";
 import { formatMoment, formatValue } from "../wording/describe.ts";
 import { type ClusterShape, describeNodes, describeTargets } from "../wording/node-list.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
+import { type EffectWords, had, was } from "./effect-words.ts";
 import { compareNodes } from "./node-order.ts";
 
 /** One instance of a fault as a range on the time axis. */
@@ -27,7 +28,7 @@ export type FaultBand = {
   readonly touched: readonly NodeEffect[];
 };
 
-export type NodeEffect = {
+export type NodeEffect = EffectWords & {
   readonly node: string;
   /** `cut`: the node lost more than half of the nodes involved in the cut. `partly-cut`: it lost fewer. */
   readonly state:
@@ -47,8 +48,6 @@ export type NodeEffect = {
     | "low memory"
     | "upgraded"
     | "retired";
-  /** A clause with the node as its subject: `was isolated`. */
-  readonly clause: string;
   readonly skew?: { readonly offsetMs: number; readonly rate: number };
   /** The node lost its links to all others, in both directions. */
   readonly isIsolated?: true;
@@ -122,13 +121,14 @@ function labelOf(fault: FaultResult, cluster: ClusterShape): string {
   return words.join(" ");
 }
 
-type Wording = NonNullable<FaultResult["display"]> & { readonly state?: NodeEffect["state"] };
+type Wording = NonNullable<FaultResult["display"]> &
+  Partial<EffectWords> & { readonly state?: NodeEffect["state"] };
 
 /** Stands in for what the records of older runs lack: their display text, and in the oldest runs their effect. */
 const olderRuns = new Map<string, (detail: FaultResult["detail"]) => Wording>([
   ["kill", () => ({ state: "down", clause: "was down" })],
   ["pause", () => ({ state: "paused", clause: "was paused" })],
-  ["clock", () => ({ state: "skewed", clause: "had clock skew" })],
+  ["clock", () => ({ state: "skewed", ...had("clock skew") })],
   ["partition", () => ({ state: "cut", clause: "was partitioned" })],
   ["throttle-cpu", ({ cpus }) => ({ clause: `was limited to ${cpus} CPUs` })],
   ["upgrade", ({ to = "next" }) => ({ shape: `${to}`, clause: `was upgraded to ${to}` })],
@@ -136,6 +136,13 @@ const olderRuns = new Map<string, (detail: FaultResult["detail"]) => Wording>([
 
 function wordingOf({ fault, detail, display }: FaultResult): Wording {
   return display ?? olderRuns.get(fault)?.(detail) ?? {};
+}
+
+function ownWords(fault: FaultResult): EffectWords {
+  // Older runs stored a clause without its participle.
+  const { clause, noun, participle = clause?.match(/^was (.+)/)?.[1] } = wordingOf(fault);
+  if (participle !== undefined) return was(participle);
+  return clause === undefined ? had(`a ${fault.fault} fault`) : { clause, ...(noun && { noun }) };
 }
 
 function shapeOf(fault: FaultResult): string | null {
@@ -146,40 +153,39 @@ function shapeOf(fault: FaultResult): string | null {
 
 function touchedNodes(fault: FaultResult, cluster: ClusterShape): NodeEffect[] {
   const effect = fault.effect;
-  const { state, clause = `had a ${fault.fault} fault` } = wordingOf(fault);
-  if (effect === undefined)
-    return state ? fault.targets.map((one) => touch(one, state, clause)) : [];
+  const { state } = wordingOf(fault);
+  const own = ownWords(fault);
+  if (effect === undefined) return state ? fault.targets.map((one) => touch(one, state, own)) : [];
   const { down = [], memoryLimited: limited = [], throttled = [], upgraded = [] } = effect;
+  const disk = diskTroubles[shapeOf(fault) ?? ""];
   // A node under a memory limit may exit, but it need not.
   const stopped = down.filter((node) => !limited.includes(node));
   return [
-    ...(effect.disks ?? []).map((node) =>
-      touch(node, "disk", diskClauses[shapeOf(fault) ?? ""] ?? clause),
-    ),
-    ...stopped.map((node) => touch(node, "down", "was down")),
-    ...limited.map((node) => touch(node, "low memory", "was under a memory limit")),
-    ...throttled.map((node) => touch(node, "throttled", clause)),
-    ...upgraded.map((node) => touch(node, "upgraded", clause)),
-    ...(effect.paused ?? []).map((node) => touch(node, "paused", "was paused")),
-    ...(effect.away ?? []).map((node) => touch(node, "away", "was not a voter")),
+    ...(effect.disks ?? []).map((node) => touch(node, "disk", disk ? had(disk) : own)),
+    ...stopped.map((node) => touch(node, "down", was("down"))),
+    ...limited.map((node) => touch(node, "low memory", was("under a memory limit"))),
+    ...throttled.map((node) => touch(node, "throttled", own)),
+    ...upgraded.map((node) => touch(node, "upgraded", own)),
+    ...(effect.paused ?? []).map((node) => touch(node, "paused", was("paused"))),
+    ...(effect.away ?? []).map((node) => touch(node, "away", was("not a voter"))),
     ...cutNodes(effect.cut ?? [], cluster),
     ...(effect.skewed ?? []).map(({ node, setting }) => ({
-      ...touch(node, "skewed", `had clock skew (${formatSetting(setting)})`),
+      ...touch(node, "skewed", had(`clock skew (${formatSetting(setting)})`)),
       skew: setting,
     })),
-    ...(effect.impaired ?? []).map((node) => touch(node, "impaired", clause)),
-    ...ends(effect.degraded).map((node) => touch(node, "slow", clause)),
-    ...ends(effect.slow).map((node) => touch(node, "slow", "had slow links")),
-    ...ends(effect.lossy).map((node) => touch(node, "lossy", "had packet loss")),
-    ...ends(effect.reset).map((node) => touch(node, "reset", "had its connections reset")),
+    ...(effect.impaired ?? []).map((node) => touch(node, "impaired", own)),
+    ...ends(effect.degraded).map((node) => touch(node, "slow", own)),
+    ...ends(effect.slow).map((node) => touch(node, "slow", had("slow links"))),
+    ...ends(effect.lossy).map((node) => touch(node, "lossy", had("packet loss"))),
+    ...ends(effect.reset).map((node) => touch(node, "reset", had("its connections reset"))),
     ...others((effect.late ?? []).map(({ to }) => to)).map((node) =>
-      touch(node, "late", "received old messages"),
+      touch(node, "late", { clause: "received old messages" }),
     ),
     ...(effect.lateRequests ?? []).map((node) =>
-      touch(node, "late", "received late client requests"),
+      touch(node, "late", { clause: "received late client requests" }),
     ),
     ...(effect.retired ?? []).map((node) => ({
-      ...touch(node, "retired", "was permanently down"),
+      ...touch(node, "retired", was("permanently down")),
       // A node that cannot know what its disk lost keeps running until the heal.
       ...(effect.down?.includes(node) !== true &&
         fault.healedAt !== null && { from: fault.healedAt }),
@@ -188,19 +194,19 @@ function touchedNodes(fault: FaultResult, cluster: ClusterShape): NodeEffect[] {
   ];
 }
 
-const diskClauses: Readonly<Record<string, string>> = {
-  slow: "had a slow disk",
-  full: "had a full disk",
-  "write-errors": "had disk write errors",
-  "flush-errors": "had disk flush errors",
-  "read-errors": "had disk read errors",
-  stall: "had a stalled disk",
-  truncate: "had a truncated file",
-  delete: "had a deleted file",
-  rollback: "had its files rolled back",
-  rot: "had disk corruption",
-  "lost-writes": "had a disk that lost writes",
-  "misdirected-writes": "had a disk that misdirected writes",
+const diskTroubles: Readonly<Record<string, string>> = {
+  slow: "a slow disk",
+  full: "a full disk",
+  "write-errors": "disk write errors",
+  "flush-errors": "disk flush errors",
+  "read-errors": "disk read errors",
+  stall: "a stalled disk",
+  truncate: "a truncated file",
+  delete: "a deleted file",
+  rollback: "its files rolled back",
+  rot: "disk corruption",
+  "lost-writes": "a disk that lost writes",
+  "misdirected-writes": "a disk that misdirected writes",
 };
 
 /** The nodes that any of these links leads from or to. */
@@ -220,11 +226,12 @@ function cutNodes(links: readonly LinkResult[], cluster: ClusterShape): NodeEffe
     const lost = new Set([...hears, ...reaches]);
     const state = lost.size * 2 > all.size - 1 ? "cut" : "partly-cut";
     if (both.length === all.size - 1 && isTotal) {
-      return { ...touch(node, state, "was isolated"), isIsolated: true };
+      return { ...touch(node, state, was("isolated")), isIsolated: true };
     }
-    if (both.length > 0) return touch(node, state, `was cut off from ${list(both)}`);
-    if (hears.length > 0) return touch(node, state, `could not receive from ${list(hears)}`);
-    return touch(node, state, `could not reach ${list(reaches)}`);
+    if (both.length > 0) return touch(node, state, was(`cut off from ${list(both)}`));
+    if (hears.length > 0)
+      return touch(node, state, { clause: `could not receive from ${list(hears)}` });
+    return touch(node, state, { clause: `could not reach ${list(reaches)}` });
   });
 }
 
@@ -232,8 +239,8 @@ function others(nodes: readonly string[]): string[] {
   return [...new Set(nodes)].sort(compareNodes);
 }
 
-function touch(node: string, state: NodeEffect["state"], clause: string): NodeEffect {
-  return { node, state, clause };
+function touch(node: string, state: NodeEffect["state"], words: EffectWords): NodeEffect {
+  return { node, state, ...words };
 }
 
 function formatSetting(setting: { readonly offsetMs: number; readonly rate: number }): string {

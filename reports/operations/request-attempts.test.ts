@@ -15,7 +15,14 @@ const ops = [
   { index: 5, time: 1500, process: 4, type: "info", f: "put", key: "a", wire: [{ lost: "old" }] },
 ] as unknown as Op[];
 const expected = [
-  { to: "n1", sent: 1000, back: 1100, answer: "no response (timeout)", outcome: "unknown" },
+  {
+    to: "n1",
+    sent: 1000,
+    back: 1100,
+    answer: "no response (timeout)",
+    isLost: true,
+    outcome: "unknown",
+  },
   { to: "n2", sent: 1150, back: 1200, answer: "409 ErrVersion", outcome: "refused" },
 ];
 

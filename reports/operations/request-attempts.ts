@@ -10,6 +10,8 @@ export type RecordedAttempt = {
   readonly sent: number;
   readonly back: number;
   readonly answer: string;
+  /** No response came. */
+  readonly isLost?: true;
   readonly outcome: "done" | "refused" | "unknown";
   /** The request that was sent, if an operation consists of several requests, as lock operations do. */
   readonly request?: LockRequest;
@@ -110,10 +112,11 @@ function copyOf(value: unknown, call: number): RecordedAttempt | null {
   return { ...copy, request, outcome: hasSeen ? "done" : copy.outcome };
 }
 
-type Answer = Pick<RecordedAttempt, "answer" | "outcome" | "version">;
+type Answer = Pick<RecordedAttempt, "answer" | "isLost" | "outcome" | "version">;
 
 function answerOf({ status, error, lost, notSent, ...answer }: Fields): Answer {
-  if (lost !== undefined) return { answer: `no response (${lost})`, outcome: "unknown" };
+  if (lost !== undefined)
+    return { answer: `no response (${lost})`, isLost: true, outcome: "unknown" };
   if (notSent !== undefined) return { answer: "not sent", outcome: "refused" };
   const why = typeof error === "string" ? ` ${error}` : "";
   const outcome = status === 200 ? "done" : Number(status) >= 500 ? "unknown" : "refused";

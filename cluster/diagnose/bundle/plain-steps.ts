@@ -1,5 +1,7 @@
 import { electorateName } from "porcupine-ts";
 import { stringify } from "yaml";
+import { groupBy } from "../../../reports/group-by.ts";
+import { clauseWith } from "../../../reports/nodes/effect-words.ts";
 import { type FaultBand, faultBands } from "../../../reports/nodes/fault-bands.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import type { ViewModel } from "../../../reports/view-model.ts";
@@ -80,10 +82,10 @@ function faultStep(band: FaultBand, { result }: ViewModel, summary: string, from
   const to = formatMoment(band.to, 3);
   const isolated = band.touched.filter(({ isIsolated }) => isIsolated);
   const touched = isolated.length > 0 ? isolated : band.touched;
-  const effects = [...new Set(touched.map(({ clause }) => clause))]
-    .map((clause) => {
-      const nodes = touched.filter((one) => one.clause === clause).map(({ node }) => named(node));
-      return `${nodes.join(", ")} ${nodes.length > 1 ? clause.replace(/^was/, "were") : clause}`;
+  const effects = groupBy(touched, ({ clause }) => clause)
+    .map((same) => {
+      const nodes = same.map(({ node }) => named(node)).join(", ");
+      return `${nodes} ${same.length > 1 ? clauseWith("were", same[0]) : same[0].clause}`;
     })
     .join("; ");
   if (band.kind === "kill")

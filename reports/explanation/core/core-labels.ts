@@ -143,9 +143,13 @@ function did(operation: PairedOperation, copies: readonly RecordedAttempt[]): st
     return putDid(operation, version, versionStated(copies));
   if (f === "acquire" || f === "release") return lockOutcomes[f][outcome];
   const what = input === undefined || input === null ? "" : ` ${formatValue(input)}`;
-  const made = f === "append" ? `appended${what}` : f === "write" ? `wrote${what}` : "took effect";
-  const possibly = f === "write" ? `written${what}` : made.replace("took", "taken");
-  return { ok: made, fail: "rejected, no effect", info: `may have ${possibly}` }[outcome];
+  const [made, possibly] =
+    f === "write"
+      ? [`wrote${what}`, `written${what}`]
+      : f === "append"
+        ? [`appended${what}`]
+        : ["took effect", "taken effect"];
+  return { ok: made, fail: "rejected, no effect", info: `may have ${possibly ?? made}` }[outcome];
 }
 
 /** `stated` comes from the response to one of the put's attempts. */

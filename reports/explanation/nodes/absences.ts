@@ -1,4 +1,5 @@
 import type { TimeWindow } from "../../nodes/anomaly-windows.ts";
+import { clauseWith } from "../../nodes/effect-words.ts";
 import type { FaultBand, NodeEffect } from "../../nodes/fault-bands.ts";
 import { duringBand, type HeldEffect, heldEffects, type NearFault } from "./nearest-fault.ts";
 
@@ -28,7 +29,7 @@ export function absences(bands: readonly FaultBand[], { from, to }: TimeWindow):
     .map(({ band, effect, nodes, held }) => {
       const isOne = nodes.length === 1;
       const shared = isOne ? effect : { ...effect, from: held.from, to: held.to };
-      const did = isOne ? effect.clause : effect.clause.replace(/^was /, "were ");
+      const did = isOne ? effect.clause : clauseWith("were", effect);
       return { band, effect, clause: `${nodes.join(", ")} ${did} ${duringBand(band, shared)}` };
     });
 }

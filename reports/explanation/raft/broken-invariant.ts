@@ -3,7 +3,7 @@ import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
 import { atMoment, capitalized, formatMoment, plural, truncated } from "../../wording/describe.ts";
 import { endOf } from "../anomaly-analysis.ts";
-import { detailOf } from "../anomaly-detail.ts";
+import { detailOf, inPastTense } from "../anomaly-detail.ts";
 import { contextRecords, recordOf, type TraceRecord } from "./context-records.ts";
 
 /** An anomaly with the trace record that violated the invariant, if the check kept it. */
@@ -111,18 +111,8 @@ export function insideClause(anomaly: InvariantViolation, culprit: PairedOperati
   return `the traces show that ${order}, ${atMoment(time)}, ${inPast(observed)}${ofMany(anomaly)}`;
 }
 
-const past: Readonly<Record<string, string>> = {
-  leads: "led",
-  follows: "followed",
-  hold: "held",
-  differ: "differed",
-};
-
-/** Converts an invariant's description to the past tense and removes its period. */
 function inPast(observed: string): string {
-  return observed
-    .replace(/\.\s*$/, "")
-    .replace(/\b(?:leads|follows|hold|differ)\b/g, (word) => past[word] ?? word);
+  return inPastTense(observed).replace(/\.\s*$/, "");
 }
 
 /** The invariant that an anomaly violates, or null if it is not an invariant violation. */

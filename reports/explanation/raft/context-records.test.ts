@@ -1,4 +1,5 @@
 import t from "tap";
+import { was } from "../../nodes/effect-words.ts";
 import type { FaultBand } from "../../nodes/fault-bands.ts";
 import { contextRecords, recordsUpTo } from "./context-records.ts";
 
@@ -36,7 +37,7 @@ t.test("stamp fields are omitted, and a null vote is shown", async (t) => {
 t.test(
   "faults on the named nodes appear among the records, and the violating record stays last",
   async (t) => {
-    const band = (from: number, to: number, node: string, clause: string): FaultBand => ({
+    const band = (from: number, to: number, node: string, participle: string): FaultBand => ({
       id: node,
       kind: "kill",
       label: `kill ${node}`,
@@ -44,7 +45,7 @@ t.test(
       from: from * 1e9,
       to: to * 1e9,
       effective: true,
-      touched: [{ node, state: "down", clause }],
+      touched: [{ node, state: "down", ...was(participle) }],
     });
     const context = [record("n4", "commit", { index: 6 }), broke];
     const anomaly = { kind: "broken-invariant", related: [], nodes: ["n4"], time: 1e9 } as const;
@@ -53,7 +54,7 @@ t.test(
       ...band(0.4, 2, "n2", "had slow links"),
       touched: [{ node: "n4", state: "slow", clause: "had slow links" }],
     };
-    const bands = [band(0.4, 0.9, "n4", "was down"), band(0.5, 0.6, "n1", "was down"), slowed];
+    const bands = [band(0.4, 0.9, "n4", "down"), band(0.5, 0.6, "n1", "down"), slowed];
     const told = recordsUpTo({ ...check, anomalies: [anomaly], stats: { context } }, anomaly, {
       bands,
       traces: {},

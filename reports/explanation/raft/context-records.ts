@@ -254,8 +254,8 @@ function faultRecords(
         { name: "", value: "", text: `${band.label}: ${what}` },
       ]);
     return [
-      ...on.map(({ node, clause, from = band.from }) =>
-        fault(from, node, clause.replace(/^(?:was|had) /, "")),
+      ...on.map(({ node, clause, participle, noun, from = band.from }) =>
+        fault(from, node, participle ?? noun ?? clause),
       ),
       fault(band.to, [...new Set(on.map(({ node }) => node))].join(", "), "over"),
     ].filter(({ at }) => at <= to);

@@ -45,6 +45,7 @@ export function explainAnswer({ anomaly, culprit, lookup }: Case): Explanation |
   return {
     class: "wrong-error",
     text: `${reported(culprit, reader)}, but ${clause}${answers}${proof}`,
+    brief: `${reported(culprit, reader)}, but ${clause}${proof}`,
     rival: reader ?? null,
   };
 }
@@ -52,10 +53,9 @@ export function explainAnswer({ anomaly, culprit, lookup }: Case): Explanation |
 /** `client 479 reported its put k1 = v3 at version 0 as rejected (ErrVersion) at 13.92 s`. Only the client said so. */
 function reported(culprit: PairedOperation, reader: PairedOperation | undefined): string {
   const { outcome, error } = culprit;
-  const its = named(culprit).replace(`${who(culprit)}'s `, "its ");
   const why = error === null ? "" : ` (${error})`;
   const as = { ok: "ok", fail: "rejected", info: "unknown" }[outcome];
-  return `${who(culprit)} reported ${its} as ${as}${why} at ${momentOf(culprit, reader)}`;
+  return `${who(culprit)} reported ${named(culprit, "its")} as ${as}${why} at ${momentOf(culprit, reader)}`;
 }
 
 /** `503 outcome-unknown`, `no response`. */

@@ -81,7 +81,7 @@ function twice(one: Case, list: readonly string[]): Explanation | null {
     class: "duplicate",
     text:
       `${readOf(culprit, rival)} contains ${shown(element)} ${count} (positions ${at.slice(0, 3).join(", ")})${more}, but ` +
-      `${who(rival)} ${rival.f === "add" ? "added" : "appended"} ${isAlone ? "it" : shown(element)} only once: ${outcomeOf(rival, culprit).replace(/^was /, "")}`,
+      `${who(rival)} ${rival.f === "add" ? "added" : "appended"} ${isAlone ? "it" : shown(element)} only once: ${outcomeOf(rival, culprit, "")}`,
     rival,
   };
 }

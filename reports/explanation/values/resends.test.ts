@@ -46,7 +46,7 @@ t.test("a wrong error is reported with the attempt that contradicts it", async (
   const culprit = { ...operation, outcome: "fail" } as const;
   const found = { class: "wrong-error", text: "", culprit, rival: null } as const;
   t.equal(
-    attemptsClause(found, sent([refused, lost, refused])),
+    attemptsClause(found, sent([refused, { ...lost, isLost: true }, refused])),
     "the attempt sent to n1 at 1.00 s ended without a response at 2.00 s",
   );
   const open = { ...found, culprit: { ...operation, outcome: "info" } } as const;

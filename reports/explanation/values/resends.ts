@@ -96,6 +96,6 @@ export function decisiveCopy(
 function decisive(operation: PairedOperation | null, copies: readonly RecordedAttempt[]): string {
   const copy = decisiveCopy(operation, copies);
   if (copy === undefined) return "";
-  const { to, sent, back, answer } = copy;
-  return `the attempt sent to ${to} at ${formatMoment(sent)} ${answer.startsWith("no response") ? "ended without a response" : `returned ${answer}`} at ${formatMoment(back)}`;
+  const { to, sent, back, answer, isLost } = copy;
+  return `the attempt sent to ${to} at ${formatMoment(sent)} ${isLost ? "ended without a response" : `returned ${answer}`} at ${formatMoment(back)}`;
 }

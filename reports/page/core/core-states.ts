@@ -33,8 +33,8 @@ export function statesSeen(
 function wordsOf({ state, fault }: StateSpan, node: string, bands: readonly FaultBand[]): string {
   if (state !== "cut" && state !== "partly-cut") return state;
   const touched = bands.find(({ id }) => id === fault)?.touched ?? [];
-  const clause = touched.find((effect) => effect.node === node && effect.state === state)?.clause;
-  return clause?.replace(/^was /, "") ?? state;
+  const cut = touched.find((effect) => effect.node === node && effect.state === state);
+  return cut?.participle ?? cut?.clause ?? state;
 }
 
 function united(states: readonly StateText[]): StateText[] {

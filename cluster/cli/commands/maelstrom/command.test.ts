@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import t, { type Test } from "tap";
@@ -111,6 +111,9 @@ t.test("a stricter finding is a note, unless --strict is set", async (t) => {
     // A read and a cas, each with its response.
     { checker: "messages", summary: /between servers: 4\./ },
   ]);
+  const { claims } = JSON.parse(readFileSync(join(folder, "stored", "result.json"), "utf8"));
+  const notes = claims.filter(({ check }: { check?: string }) => check === "note");
+  t.match(notes, { length: 1, 0: { need: "optional", status: "untested", reason: "--strict" } });
   await expect(t, "broadcast", "lin-kv twice --strict", /./);
 });
 

@@ -27,7 +27,8 @@ export const checkClaims: Family = {
   discover: ({ checks }) => [
     ...(checks.length === 0 ? [noCheck] : []),
     ...numbered(checks.map(checkName)).flatMap((name, at) => [
-      checkEntry(name, true),
+      // A note of Maelstrom's rules is a caveat, and proves nothing itself.
+      ...(checks[at]?.checker === "note" ? [] : [checkEntry(name, true)]),
       ...(checks[at]?.parts ?? []).map((part) => partEntry(name, part, part.required === "always")),
     ]),
     ...checks.flatMap(({ assertions = [] }) => assertions.flatMap(assertionEntry)),

@@ -35,9 +35,9 @@ export function drawLeaderLabels(context: CanvasRenderingContext2D, scene: Scene
     .filter((change): change is LeaderChange & { x: number } => change.x !== null);
   context.textAlign = "left";
   context.fillStyle = scene.palette.muted;
-  for (const [position, { label, node, x }] of shown.entries()) {
+  for (const [position, { label, node, term, x }] of shown.entries()) {
     const room = (shown[position + 1]?.x ?? scene.width) - x - 14;
-    const text = [label, label.replace(" leads, term ", " t"), node].find(
+    const text = [label, term === null ? node : `${node} t${term}`, node].find(
       (one) => measure(context, one) <= room,
     );
     if (text !== undefined) context.fillText(text, x + 9, leaderRow.top + leaderRow.height / 2);
