@@ -1,29 +1,46 @@
 import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import t from "tap";
+import t, { type Test } from "tap";
 import { splitWords } from "../interfaces/split-words.ts";
 import { startCli } from "../testing/cli.ts";
-import { runExamples } from "../testing/manual.ts";
+import { runExamples, writeExamples } from "../testing/manual.ts";
 
-const folder = t.testdir();
-process.env["XDG_STATE_HOME"] = join(folder, "state");
-const start = (command: string) => startCli(splitWords(command), folder);
-const cli = (command: string) => start(command).ended;
-const read = (name: string): string => readFileSync(join(folder, name), "utf8");
-const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
-const withCheck = (name: string, entry: string): void =>
-  write(name, read("lock.yaml").replace(/\{ checker: .*/, `{ ${entry} }`));
+const page = "workloads/docs/custom-checks.md";
+
+/** A folder of the test's own, with the manual's example files. */
+function openProject(t: Test) {
+  const folder = t.testdir();
+  writeExamples(page, folder);
+  process.env["XDG_STATE_HOME"] = join(folder, "state");
+  const start = (command: string) => startCli(splitWords(command), folder);
+  const cli = (command: string) => start(command).ended;
+  const read = (name: string): string => readFileSync(join(folder, name), "utf8");
+  const write = (name: string, text: string): void => writeFileSync(join(folder, name), text);
+  const withCheck = (name: string, entry: string): void =>
+    write(name, read("lock.yaml").replace(/\{ checker: .*/, `{ ${entry} }`));
+  return { folder, start, cli, read, write, withCheck };
+}
+
+const failingLockRun = "run lock.yaml --driver sim --seed 1 --bug L1 --out lock-run";
 
 async function until(isTrue: () => boolean): Promise<void> {
   while (!isTrue()) await sleep(50);
 }
 
 t.test("the manual's examples pass, and find the planted bugs", async (t) => {
-  const codes = [];
-  for await (const { code } of runExamples("workloads/docs/custom-checks.md", folder))
-    codes.push(code);
-  t.same(codes, [0, 1, 1, 0, 1, 1]);
+  const { folder, read } = openProject(t);
+  const codes: Record<string, number | null> = {};
+  for await (const { command, code } of runExamples(page, folder)) codes[command] = code;
+  const [valid, invalid] = [0, 1];
+  t.strictSame(codes, {
+    "run lock.yaml --driver sim --seed 1": valid,
+    [failingLockRun]: invalid,
+    "check lock-run --model ./lock.mjs": invalid,
+    "run reads.yaml --driver sim --seed 1": valid,
+    "run reads.yaml --driver sim --seed 1 --bug M28 --out reads-run": invalid,
+    "check reads-run": invalid,
+  });
   t.match(JSON.parse(read("reads-run/result.json")).checks.slice(0, 2), [
     { checker: "invariant.mjs", verdict: "invalid", class: "custom" },
     { checker: "python3 invariant.py", verdict: "invalid", class: "custom" },
@@ -33,6 +50,8 @@ t.test("the manual's examples pass, and find the planted bugs", async (t) => {
 t.test(
   "the report of a history in another format shows the operations that were named",
   async (t) => {
+    const { cli, read } = openProject(t);
+    await cli(failingLockRun);
     await cli("export lock-run --format edn --out lock.edn");
     for (const history of ["lock-run", "lock.edn"]) {
       const { stdout } = await cli(`check ${history} --model lock.mjs --report lock.html --json`);
@@ -49,6 +68,7 @@ t.test(
 );
 
 t.test("the examples of init checker find their bugs", async (t) => {
+  const { cli } = openProject(t);
   for (const from of ["javascript", "python", "model"]) {
     const { stdout } = await cli(`init checker --from ${from}`);
     const ends = [];
@@ -58,6 +78,7 @@ t.test("the examples of init checker find their bugs", async (t) => {
 });
 
 t.test("sweeps and campaigns count custom checks", async (t) => {
+  const { cli, read, write } = openProject(t);
   t.match(await cli("sim lock.yaml --seeds 1..2 --bug L1 --jobs 1"), {
     code: 1,
     stdout: /2 invalid/,
@@ -70,6 +91,7 @@ t.test("sweeps and campaigns count custom checks", async (t) => {
 });
 
 t.test("a stored run repeats from its copies, but only if it is trusted", async (t) => {
+  const { folder, start, cli, write, withCheck } = openProject(t);
   write(
     "marks.mjs",
     `import { writeFileSync } from "node:fs";
@@ -117,6 +139,8 @@ t.test("a stored run repeats from its copies, but only if it is trusted", async 
 });
 
 t.test("a broken checker is unknown, and a broken model stops the run early", async (t) => {
+  const { folder, cli, write, withCheck } = openProject(t);
+  await cli(failingLockRun);
   for (const [body, reason, flags = ""] of [
     ["() => {\nnull.x }", /TypeError: .*\(at broken.mjs:2\)/],
     ["() => { for (;;); }", /timed out after 2 s/, "--timeout 2s"],
@@ -134,6 +158,7 @@ t.test("a broken checker is unknown, and a broken model stops the run early", as
 });
 
 t.test("no process of a check outlives Whitewater", async (t) => {
+  const { start, read, write, withCheck } = openProject(t);
   withCheck("hangs.yaml", `program: "sh -c 'sleep 1000 & echo $! > pid; wait'"`);
   // A killed orphan stays a zombie where nothing reaps it.
   const isGone = (pid: string): boolean => {
