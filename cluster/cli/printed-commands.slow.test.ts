@@ -137,6 +137,30 @@ t.test("a downloaded run of local processes, and its repeats", { timeout }, asyn
   t.match(command, / run artifact\/shrunk$/);
 });
 
+t.test(
+  "the commands of a variant with a secret work, also after a download",
+  { timeout },
+  async (t) => {
+    const desk = openDesk(t, localProject);
+    const variables = { STORE_LOGIN: "Zq7LEAK-of-commands" };
+    const first = `whitewater run "it's mine/load.yaml" --driver process --variant cache=on --out 'ci/a run'`;
+    const { printed } = await desk.sh(first, variables);
+    const limits = { repro: null, shrink: null, bundle: null };
+    const expected = { finding: /phantom read/, variables, limits };
+
+    const commands = await followCommands(t, desk, printed, { ...expected, only: /--seed/ });
+
+    t.match(commands, [/^STORE_LOGIN=.* --variant cache=on /]);
+    t.notMatch(commands.join(), "LEAK");
+
+    const moved = await desk.sh(
+      `mv ci downloads; rm -r "it's mine"; whitewater report downloads/*`,
+    );
+    const only = /downloads/;
+    t.match(await followCommands(t, desk, moved.printed, { ...expected, only }), [only]);
+  },
+);
+
 t.test("a lab", { ...requireGo, timeout }, async (t) => {
   const kills = "faults: [{ fault: kill, nodes: all, every: 2s, restartAfter: 300ms }]";
   const desk = openDesk(t, { "my kills.yaml": kills });

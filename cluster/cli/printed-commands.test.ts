@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import t from "tap";
 import { readResult } from "../../reports/store/run-folder.ts";
-import { localProject, staleWorkload } from "./testing/failing-projects.ts";
+import { staleWorkload } from "./testing/failing-projects.ts";
 import { followCommands, openDesk } from "./testing/printed-commands.ts";
 
 // `printed-commands.slow.test.ts` has the other kinds of runs.
@@ -20,22 +20,4 @@ t.test("the commands of a simulated failure and of its shrunk run work", async (
   t.match(commands.join("\n"), / run \.\/quickstart\n.* shrink .* run quickstart\/shrunk$/ms);
   const { repeat } = await readResult(join(desk.folder, "quickstart/shrunk"));
   t.match(repeat, / run quickstart\/shrunk$/, "the shrunk run does not name the original");
-});
-
-t.test("the commands of a variant with a secret work, also after a download", async (t) => {
-  const desk = openDesk(t, localProject);
-  const variables = { STORE_LOGIN: "Zq7LEAK-of-commands" };
-  const first = `whitewater run "it's mine/load.yaml" --driver process --variant cache=on --out 'ci/a run'`;
-  const { printed } = await desk.sh(first, variables);
-  const limits = { repro: null, shrink: null, bundle: null };
-  const expected = { finding: /phantom read/, variables, limits };
-
-  const commands = await followCommands(t, desk, printed, { ...expected, only: /--seed/ });
-
-  t.match(commands, [/^STORE_LOGIN=.* --variant cache=on /]);
-  t.notMatch(commands.join(), "LEAK");
-
-  const moved = await desk.sh(`mv ci downloads; rm -r "it's mine"; whitewater report downloads/*`);
-  const only = /downloads/;
-  t.match(await followCommands(t, desk, moved.printed, { ...expected, only }), [only]);
 });

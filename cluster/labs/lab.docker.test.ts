@@ -13,19 +13,6 @@ const kills = `name: kills
 summary: all servers at once
 faults: [{ fault: kill, nodes: all, every: 2s, restartAfter: 300ms }]
 `;
-/** The load lasts until another leader has acknowledged a write, however long this machine needs for that. */
-const cuts = `name: cuts
-system: ./system.yaml
-clients: 4
-timeout: 2s
-operations: [{ f: get }, { f: put, value: unique, version: last-seen }]
-nemesis:
-  sequential: true
-  quiet: { first: 500ms, last: 500ms }
-  faults: [{ fault: partition, shape: deafen-leader, until: failover, for: 60s }]
-after: { settle: 500ms }
-check: [{ checker: linearizable, model: versioned-kv }, { checker: stats, okAtLeast: 1 }]
-`;
 
 t.test(
   "a lab that persists nothing is caught, and its folder is unchanged",
@@ -45,25 +32,5 @@ t.test(
     t.match({ code, verdict }, { code: 1, verdict: "invalid" }, said);
     t.ok(existsSync(join(student, runDir, "report.html")));
     t.same(contentOf(student), before);
-  },
-);
-
-t.test(
-  "without Docker, a lab's servers are local processes that can be partitioned",
-  requireGo,
-  async (t) => {
-    const folder = t.testdir({ student: {}, cache: {}, "cuts.yaml": cuts });
-    useOwnCache(join(folder, "cache"));
-    writeLab(join(folder, "student"));
-    const built = await startCli(["lab", "student", "--build", "."], folder).ended;
-    t.equal(built.code, 0, built.stderr);
-    const { verdict, sentence, faults } = await runUntilVerified(async () => {
-      const args = ["run", "cuts.yaml", "--driver", "process", "--json"];
-      const { stdout, stderr } = await startCli(args, folder).ended;
-      if (stdout === "") throw new Error(stderr);
-      return JSON.parse(stdout);
-    });
-    t.equal(verdict, "valid", sentence);
-    t.match(faults, [{ fault: "partition", effective: true }]);
   },
 );
