@@ -1,3 +1,4 @@
+import { fieldsOf } from "../base/json.ts";
 import type { Op } from "./history.ts";
 import { isServed } from "./served.ts";
 import { ShardMap } from "./shards.ts";
@@ -46,11 +47,12 @@ export class Lanes {
   readonly #isReadOnly: ((op: Op) => boolean) | undefined;
   readonly #ignoredNs: number;
   readonly #ended: Unserved[] = [];
-  readonly #shards = new ShardMap();
   readonly #inFlight = new Map<Op["process"], Op>();
   readonly #requests = newLane("requests", undefined);
   readonly #reads = new Map<string | undefined, Lane>();
   readonly #writes = new Map<string | undefined, Lane>();
+  /** Undefined for a whole history that has no shards. */
+  #shards: ShardMap | undefined = new ShardMap();
   #hindsight: ShardMap | undefined;
   #nowNs = 0;
 
@@ -68,17 +70,18 @@ export class Lanes {
 
   /** Reads a whole history. A key that is first used during an outage reveals its shard only afterwards. */
   read(ops: readonly Op[]): this {
-    if (ops.some(({ shard, f }) => shard !== undefined || f === "role")) {
+    const hasShards = ops.some((op) => (op.f === "role" ? fieldsOf(op.value)["shard"] : op.shard));
+    if (hasShards) {
       this.#hindsight = new ShardMap();
       for (const op of ops) this.#hindsight.push(op);
-    }
+    } else this.#shards = undefined;
     for (const op of ops) this.push(op);
     return this;
   }
 
   push(op: Op): void {
-    const former = this.#shards.shardOfKey(op.key);
-    this.#shards.push(op);
+    const former = this.#shards?.shardOfKey(op.key);
+    this.#shards?.push(op);
     this.#nowNs = op.time;
     if (op.process === "nemesis") {
       if (op.f === "phase") this.phases.push(op);
@@ -109,7 +112,7 @@ export class Lanes {
   }
 
   #shardOf(op: Op): string | undefined {
-    return this.#shards.shardOf(op) ?? this.#hindsight?.shardOf(op);
+    return this.#shards?.shardOf(op) ?? this.#hindsight?.shardOf(op);
   }
 
   #laneOf(of: "reads" | "writes", shard: string | undefined): Lane {
@@ -127,14 +130,21 @@ export class Lanes {
       if (!lane.failed.get(f)?.push(wait)) lane.failed.set(f, [wait]);
       return;
     }
+    // Nearly every response comes here, so this test avoids listing the requests in flight.
     const last = servesAll ? lane.acknowledged : lastServed(lane, f);
-    if (lane.failed.size > 0 || wait.endNs - (last?.endNs ?? 0) > this.#ignoredNs) {
+    const isLate = wait.endNs - (last?.endNs ?? 0) > this.#ignoredNs;
+    if (lane.failed.size > 0 || (isLate && this.#hasWaited(wait))) {
       const ended = this.#unservedIn(lane, wait).filter((one) => servesAll || one.f === f);
       for (const one of ended) lane.failed.delete(one.f);
       this.#ended.push(...ended);
     }
     if (servesAll) lane.acknowledged = wait;
     else lane.rejected.set(f, wait);
+  }
+
+  #hasWaited({ request, endNs }: Wait): boolean {
+    const [oldest = request] = this.#inFlight.values();
+    return endNs - Math.min(oldest.time, request.time) > this.#ignoredNs;
   }
 
   #unservedIn(lane: Lane, next?: Wait): Unserved[] {
@@ -147,18 +157,17 @@ export class Lanes {
       // The oldest request covers the others. In a busy lane, listing them all for each response would be slow.
       if (failed.size === 0 && endNs - (acknowledged?.endNs ?? 0) <= latencyNsMax) break;
     }
-    const functions = new Set([
-      ...failed.keys(),
-      ...open.map((one) => functionIn(lane, one.request)),
-    ]);
-    return [...functions].flatMap((f) => {
-      const last = lastServed(lane, f);
-      const waits = open.filter(({ request }) => functionIn(lane, request) === f);
-      const isLong = (one: Wait): boolean => endNs - waitingSince(one, last) > this.#ignoredNs;
-      if (!failed.has(f) && !waits.some(isLong)) return [];
-      const all = waits.concat(failed.get(f) ?? []);
-      all.sort((one, other) => one.request.index - other.request.index);
-      return { of, f, shard, last, next, waits: all };
+    const functions = new Set(failed.keys());
+    for (const wait of open) {
+      const f = functionIn(lane, wait.request);
+      if (endNs - waitingSince(wait, lastServed(lane, f)) > this.#ignoredNs) functions.add(f);
+    }
+    return Array.from(functions, (f) => {
+      const own = open.filter(({ request }) => functionIn(lane, request) === f);
+      const waits = own
+        .concat(failed.get(f) ?? [])
+        .sort((a, b) => a.request.index - b.request.index);
+      return { of, f, shard, last: lastServed(lane, f), next, waits };
     });
   }
 

@@ -71,11 +71,10 @@ export function endOf({ toNs }: Period, next: Wait | undefined): number {
 
 /** An outage of writes, or of reads. Each function has its own outages, which may overlap. */
 export type Outage = Period &
-  Pick<Unserved, "f" | "shard" | "last"> & {
+  Pick<Unserved, "f" | "shard" | "last" | "next"> & {
     readonly of: "writes" | "reads";
-    readonly next?: Wait;
-    /** The last unserved request. Absent if requests were only slow. */
-    readonly failed?: Wait;
+    /** The last unserved request. Undefined if requests were only slow. */
+    readonly failed: Wait | undefined;
   };
 
 /** Follows a history line by line, and finds the outages of reads and of writes, in each shard and in the whole system. */
@@ -90,23 +89,19 @@ export class Outages {
   }
 
   get all(): Outage[] {
-    return this.#lanes.unserved.flatMap(({ of, next, ...lane }) =>
-      of === "requests"
-        ? []
-        : outagesOf(lane, this.#lanes, this.#idleNs).flatMap((period) => {
-            const failed = period.waits.findLast(({ hasFailed }) => hasFailed);
-            if (failed === undefined && askedNs(period) <= latencyNsMax) return [];
-            const toNs = endOf(period, next);
-            return {
-              ...lane,
-              ...period,
-              toNs,
-              of,
-              ...(next && { next }),
-              ...(failed && { failed }),
-            };
-          }),
-    );
+    const all: Outage[] = [];
+    for (const unserved of this.#lanes.unserved) {
+      const { of, f, shard, last, next } = unserved;
+      if (of === "requests") continue;
+      for (const period of outagesOf(unserved, this.#lanes, this.#idleNs)) {
+        const { fromNs, waits, quiet } = period;
+        const failed = waits.findLast(({ hasFailed }) => hasFailed);
+        if (failed === undefined && askedNs(period) <= latencyNsMax) continue;
+        const toNs = endOf(period, next);
+        all.push({ of, f, shard, fromNs, toNs, last, next, failed, waits, quiet });
+      }
+    }
+    return all;
   }
 
   read(ops: readonly Op[]): readonly Outage[] {
