@@ -3,7 +3,7 @@ import { plural } from "../wording/describe.ts";
 import { placeName } from "../wording/node-list.ts";
 import type { SettledClaim } from "./claim.ts";
 
-export const whyNotTested = {
+const whyNotTested = {
   excluded: "excluded by `faults: false`",
   "no-fault": "no fault took effect",
   "seen-late": "no faults, because it had no traffic under the load of the warm-up",

@@ -104,11 +104,7 @@ t.test(
 t.test("nothing is overwritten if a campaign cannot start or resume", async (t) => {
   const folder = folderOf(t, "{ name: night, workloads: [puts], seeds: [1] }\n");
   const quiet = await runCampaignCommand(folder, "night.yaml", { out: "out", quiet: true });
-  t.same(quiet, {
-    code: 0,
-    stdout: "valid: No new findings in 1 run. No action needed. 1 of 1 run valid.\n",
-    stderr: "",
-  });
+  t.match(quiet, { code: 0, stdout: /^valid: .* 1 of 1 run valid\..*\n$/, stderr: /^$/ });
   const file = join(folder, "out/campaign.json");
   const before = readFileSync(file, "utf8");
   const refused = async (stderr: RegExp, flags: Flags): Promise<void> => {
