@@ -71,7 +71,7 @@ function caveatsOf(result: WithClaims): SettledClaim[] {
     ),
     ...(why ? [untested("durability", "durability", why, "excluded")] : []),
     ...(isCut ? [untested("complete/whole", "the end of the run", cut)] : []),
-    ...(result.notJudged ?? []).map((text) => untested("check/scope", "other results", text)),
+    ...(result.notJudged ?? []).map((text) => untested("complete/scope", "other results", text)),
   ];
 }
 

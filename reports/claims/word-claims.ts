@@ -36,10 +36,12 @@ export function wordClaims(claims: readonly SettledClaim[]): WordedClaims {
   const required = claims.filter(({ need }) => need === "required");
   const heldCount = required.filter(({ status }) => status === "held").length;
   const untested = claims.filter((claim) => claim.status === "untested");
-  const failed = claims.flatMap((claim) =>
-    claim.status === "violated" || claim.status === "undecided"
-      ? { status: claim.status, label: labelOf(claim), text: claim.reason }
-      : [],
+  // The first claim of a check speaks for the others.
+  const failed = groupBy(claims, ({ id, check, status }) => `${check ?? id} ${status}`).flatMap(
+    ([claim]) =>
+      claim.status === "violated" || claim.status === "undecided"
+        ? { status: claim.status, label: labelOf(claim), text: claim.reason }
+        : [],
   );
   const open = untested.filter(({ need }) => need !== "excluded");
   const isBroken = failed.some(({ status }) => status === "violated");
@@ -76,11 +78,13 @@ function heldLines(claims: readonly SettledClaim[]): ClaimLine[] {
     .map((all) => ({ status: "held", label: heldLabelOf(all[0]), text: evidenceOf(all, claims) }));
 }
 
-/** A check of the data has its own line, and the checks of service and of counts share one. */
+const sharedLabel = "other checks";
+
+/** The checks that every workload has share a line. The claims on recovery and the load have their figures. */
 function heldLabelOf(claim: SettledClaim): string {
-  const { needsLiveness, onlyCounts } = checkers[labelOf(claim)] ?? {};
+  const { needsLiveness, onlyCounts, needsWholeLoad } = checkers[labelOf(claim)] ?? {};
   const isShared = needsLiveness || onlyCounts || claim.id === "check/availability";
-  return familyOf(claim) === "check" && isShared ? "service" : labelOf(claim);
+  return familyOf(claim) === "check" && isShared && !needsWholeLoad ? sharedLabel : labelOf(claim);
 }
 
 function labelOf(claim: SettledClaim): string {
@@ -107,8 +111,7 @@ function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim
     const sort = sortOf(same[0]);
     return sort === null || count === 0 ? [] : `${count} of ${plural(same.length, sort)}`;
   });
-  if (heldLabelOf(first) === "service")
-    return `${[...new Set(held.map(labelOf))].join(", ")} passed`;
+  if (heldLabelOf(first) === sharedLabel) return [...new Set(held.map(labelOf))].join(", ");
   const texts =
     kinds.length > 0 ? [`${kinds.join(", ")} took effect`] : whole.map(({ evidence }) => evidence);
   return [...texts, sorts.join(", ")].filter(Boolean).join("; ") || namesOf(held);

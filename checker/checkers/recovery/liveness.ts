@@ -1,6 +1,7 @@
 import { formatLimit, formatMs } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
-import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
+import type { Checker, CheckOptions } from "../../contracts/checker.ts";
+import { part, type ShownResult, withParts } from "../../contracts/parts.ts";
 import type { Op } from "../../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../../history/nemesis-lines.ts";
 import { pairOperations } from "../../history/pairing.ts";
@@ -21,6 +22,8 @@ const withinMsDefault = 10_000;
  * cause that (thesis §9.6). The verdict is `unknown` if the run ended before this line, or if a bound was missed while the
  * machine stalled.
  */
+const parts = [part("caught-up", "the catch-up of the replicas", "the replicas were not compared")];
+
 export const checker: Checker = {
   name: "liveness",
   summary: "a healed cluster elects a leader, accepts a write and catches up within a time limit",
@@ -46,10 +49,11 @@ export const checker: Checker = {
   },
   required: [],
   needsLiveness: true,
-  check,
+  parts: () => parts,
+  check: (ops, options) => withParts(check(ops, options), parts),
 };
 
-function check(ops: readonly Op[], options: CheckOptions): CheckResult {
+function check(ops: readonly Op[], options: CheckOptions): ShownResult {
   pairOperations(ops);
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : withinMsDefault;
   const line = checkedLines.named(ops, "liveness").at(-1);
@@ -72,9 +76,10 @@ function check(ops: readonly Op[], options: CheckOptions): CheckResult {
     const time = `${formatMs(Number(caughtUpMs))} (limit ${formatLimit(withinMs)})`;
     const summary =
       compared === false
-        ? `accepted a write and responded in ${time}; the replicas were not compared`
+        ? `accepted a write and responded in ${time}`
         : `${heal === "majority" ? `${nodes} alone ` : ""}caught up in ${time}`;
-    return { verdict: "valid", summary, anomalies: [], stats };
+    const shown = { "caught-up": compared === false || !Array.isArray(core) ? 0 : core.length };
+    return { verdict: "valid", summary, anomalies: [], stats, shown };
   }
   const { summary, ...seen } = isMet
     ? deposition(line, nodes)

@@ -102,7 +102,7 @@ function withPlannedSkips<Run extends Judged & Pick<RunResult, "durationMs">>(
   const claims = [
     ...(run.claims ?? []),
     ...skipped.map(({ fault, reason }) => excluded(`fault/${fault}`, `${fault} faults`, reason)),
-    ...notJudged.map((clause, at) => excluded(`check/scope/${at + 1}`, "other code", clause)),
+    ...notJudged.map((clause, at) => excluded(`complete/scope/${at + 1}`, "other code", clause)),
   ];
   const whole = {
     ...run,

@@ -25,7 +25,7 @@ t.test("a run checks only responses from before a data loss, and reports that", 
   const { verdict, sentence, operations } = judged;
 
   t.equal(verdict, "valid");
-  const [, until = ""] = sentence.match(/^No anomalies before (\d+\.\d\d) s/) ?? [];
+  const [, until = ""] = sentence.match(/Responses after (\d+\.\d\d) s were not checked/) ?? [];
   const wiped = simulated.load.records.filter(({ effect }) => (effect.forgets ?? []).length > 0);
   const firstNs = Math.min(...wiped.map(({ injectedAt }) => injectedAt ?? Infinity));
   t.equal(until, (firstNs / 1e9).toFixed(2));

@@ -69,5 +69,5 @@ t.test("a script without effect proves nothing, just like a random schedule", as
     schedule: `script: [${steps.join(", ")}]`,
   }).vacuousCodes();
 
-  t.same(codes, ["not-started", "no-effect:partition"]);
+  t.same(codes, ["no-effect:partition", "not-started"]);
 });

@@ -31,7 +31,7 @@ export const checkClaims: Family = {
       ...(checks[at]?.checker === "note" ? [] : [checkEntry(name, true)]),
       ...(checks[at]?.parts ?? []).map((part) => partEntry(name, part, part.required === "always")),
     ]),
-    ...checks.flatMap(({ assertions = [] }) => assertions.flatMap(assertionEntry)),
+    ...checks.flatMap(({ assertions = [] }) => assertions.map(assertionEntry)),
   ],
 };
 
@@ -101,21 +101,21 @@ function partEntry(check: string, part: CheckPart, isRequired: boolean): Entry {
   };
 }
 
-/** A failed assertion violates the claim of the whole check. */
-function assertionEntry({ kind, message, status }: AssertionResult): Entry[] {
-  if (status === "failed") return [];
-  const witnesses = status === "passed" ? 1 : 0;
+function assertionEntry({ kind, message, status }: AssertionResult): Entry {
+  const claim = {
+    id: `check/assertions/${kind}:${message}`,
+    text: `the assertion "${message}"`,
+    need: "optional",
+    source: "an assertion of the system",
+    check: "assertions",
+  } as const;
+  if (status === "failed")
+    return { ...claim, settle: () => ({ ...claim, status: "violated", reason: "it failed" }) };
   const lacking = kind === "sometimes" ? "never true" : "never reached";
-  return [
-    {
-      id: `check/assertions/${kind}:${message}`,
-      text: `the assertion "${message}"`,
-      need: "optional",
-      source: "an assertion of the system",
-      check: "assertions",
-      settle: () => ({ witnesses, shown: "passed", lacking }),
-    },
-  ];
+  return {
+    ...claim,
+    settle: () => ({ witnesses: Number(status === "passed"), shown: "passed", lacking }),
+  };
 }
 
 const anyCheck = { id: "check", text: "the checks", need: "required", source: "`check`" } as const;

@@ -23,26 +23,38 @@ import {
 
 /** That another node took over from a leader: one claim for the system, and one for each shard or role with its own leader. */
 export const failoverClaims: Family = {
-  list({ workload, topology, leadership, hasOwnChecks, hasFailover, mayExceedLimits }) {
-    if (hasOwnChecks || topology.application || workload.nodes === 1) return [];
-    const claim = { id: "failover", text: "failover" };
-    if (hasFailover === false && !isAwaited(workload))
-      return [{ ...claim, need: "excluded", source: "`failover: false`" }];
+  list({ workload, topology, leadership, hasFailover, mayExceedLimits }) {
+    if (workload.nodes === 1 || leadership.source === "several") return [];
+    if (failoverLimitMs(workload.nemesis) === null)
+      return hasFailover === false
+        ? [{ ...whole, need: "excluded", source: "`failover: false`" }]
+        : [];
     const isPossible = leadership.isDivided
       ? leadership.targets().some(({ canFailOver }) => canFailOver)
       : leadership.knowsLeader && workload.nodes - (topology.spares?.length ?? 0) > 1;
     const isArranged =
       isAwaited(workload) && isPossible && !mayExceedLimits && !workload.nemesis.swarm;
-    const whole = {
-      ...claim,
-      need: requiredIf(isArranged),
-      source: "`until: failover`",
-      settle: ofSystem,
-    };
-    return [whole, ...seatEntries(leadership)];
+    return [{ ...whole, need: requiredIf(isArranged) }, ...leadership.seats().map(seatEntry)];
   },
-  discover: ({ leadership, workload, hasFailover }) =>
-    hasFailover === false && !isAwaited(workload) ? [] : seatEntries(leadership),
+  // A schedule that waits for no failover may still cause some.
+  discover({ leadership, workload, exercised }) {
+    const isAsked = failoverLimitMs(workload.nemesis) !== null;
+    const seats = leadership.seats().filter(({ wasForced }) => isAsked || wasForced);
+    const isHidden = leadership.source === "several";
+    const own: Entry = isHidden
+      ? { ...whole, need: "excluded", source: "several nodes accept writes" }
+      : whole;
+    const isListed = exercised.failovers.length > 0 || (isAsked && workload.nodes > 1);
+    return [...(isListed ? [own] : []), ...seats.map(seatEntry)];
+  },
+};
+
+const whole: Entry = {
+  id: "failover",
+  text: "failover",
+  need: "optional",
+  source: "`until: failover`",
+  settle: ofSystem,
 };
 
 function isAwaited(workload: Workload): boolean {
@@ -63,9 +75,7 @@ function ofSystem(run: ClaimRun): Evidence {
   const problem =
     isOwed && missedSeats(run).length === 0 ? missedFailover(held, survived, run) : null;
   const text = unshown ?? (problem && `no failover happened: ${problem}. ${adviceOf(workload)}`);
-  const idle = isOwed
-    ? "no other node took over during a fault on the leader. Set a longer `duration`"
-    : "none observed";
+  const idle = "no other node took over during a fault on the leader. Set a longer `duration`";
   return {
     witnesses: failovers.length + survived.length,
     shown: leadership.knowsLeader
@@ -81,17 +91,14 @@ function ofSystem(run: ClaimRun): Evidence {
 }
 
 /** The faults decide which seats are due, because a shard can appear, disappear or fall idle. */
-function seatEntries(leadership: Leadership): Entry[] {
-  return leadership.seats().map((seat) => {
-    const { name, shard, nodes } = seat;
-    return {
-      id: shard === undefined ? `failover/leader:${name}` : `failover/shard:${shard}`,
-      text: `failover in ${name || `the group of ${firstFew(nodes)}`}`,
-      need: "optional",
-      source: "`shards.failovers`",
-      settle: (run) => ofSeat(name, run),
-    };
-  });
+function seatEntry({ name, shard, nodes }: Seat): Entry {
+  return {
+    id: shard === undefined ? `failover/leader:${name}` : `failover/shard:${shard}`,
+    text: `failover in ${name || `the group of ${firstFew(nodes)}`}`,
+    need: "optional",
+    source: "`shards.failovers`",
+    settle: (run) => ofSeat(name, run),
+  };
 }
 
 function ofSeat(name: string, run: ClaimRun): Evidence {
