@@ -10,7 +10,7 @@ import type { RunResult } from "../../reports/result.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import { effectiveVariant } from "../interfaces/variants.ts";
 import { codeOf } from "../run/execute/error-kind.ts";
-import { isOfService } from "../run/verdict/explain/overload.ts";
+import { isOfService } from "../run/verdict/checks/availability.ts";
 
 /** The campaign's record of a run that has a result. */
 export function finishedRun(cell: Cell, driver: string, result: RunResult): CampaignRun {

@@ -14,9 +14,9 @@ t.test("demo finds its planted bug, and writes a report in the user's folder", a
   t.match(stdout, /^Planted bug M28: /);
   t.match(stdout.split("\n\n").slice(1), [
     /^quickstart · raft-kv with planted bug M28 · 5 nodes · sim driver · seed 56$/,
-    /^ {2}✗ linearizable +Stale read on k2(\n {2}✓ .*){6}$/,
+    /^( {2}✓ .*\n)+ {2}✓ faults +3 partition.*\n( {2}✓ .*\n)+ {2}✗ linearizable +Stale read on k2$/,
     /^ {2}Stale read on k2 .*5 keys.*(\n {4}8\.\d+ s {2}client \d+ {2}get k2 → .*){2}\n {4}Expected .*\n.*deposed leader/,
-    /^ {2}Verdict +INVALID, .*\n {2}Operations +3,190 .*\n {2}Faults +9 of 9 took effect: 3 /,
+    /^ {2}Verdict +INVALID, /,
   ]);
   const [, page = ""] = /\n {2}Report +(whitewater-runs\/\S+)/.exec(stdout) ?? [];
   t.match(readFileSync(join(folder, page), "utf8"), /<h1>/);

@@ -1,4 +1,4 @@
-import { type Anomaly, isServed, type Op, stallsIn } from "porcupine-ts";
+import { type Anomaly, checkers, isServed, type Op, stallsIn } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { expectationsOf } from "../../../../nemesis/verdict/survivable.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
@@ -129,4 +129,9 @@ function invocationOf(ops: readonly Op[], { process, index }: Op): number[] {
 
 function result(verdict: CheckerResult["verdict"], summary: string): CheckerResult {
   return { checker: "availability", verdict, summary, anomalies: [], tookMs: 0 };
+}
+
+/** Whether a check is only about how soon the system responds, and not about its data. */
+export function isOfService({ checker }: { readonly checker: string }): boolean {
+  return checker === "availability" || checkers[checker]?.needsLiveness === true;
 }

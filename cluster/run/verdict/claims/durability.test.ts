@@ -189,6 +189,15 @@ t.test("a pass needs a read of earlier writes after the last power loss", async 
   }
 });
 
+t.test("durability does not hold next to a failed check", async (t) => {
+  const load = loadFrom([put(1, 0), powerLoss, call(7, "get", null)]);
+  const statusWith = (verdict: CheckerResult["verdict"]) =>
+    verdictOf(load, [
+      { ...(passed[0] as CheckerResult), checker: "linearizable", verdict },
+    ]).claims?.find(({ id }) => id === "durability")?.status;
+  t.same([statusWith("valid"), statusWith("invalid")], ["held", "undecided"]);
+});
+
 t.test("a real run without a power loss says that durability was not tested", async (t) => {
   const subject = registries.subjects.get("raft-kv") as Subject;
   const judged = (driver: object, faults: Line[] = []) => {

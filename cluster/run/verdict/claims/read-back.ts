@@ -2,10 +2,12 @@ import { isReadOnly, isServed, type Op } from "porcupine-ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
 import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { type ModelName, models } from "../../../../workloads/models.ts";
 import { finalFunctionOf, modelOf } from "../../../../workloads/workload-model.ts";
+import { isOfService } from "../checks/availability.ts";
 import { accountForWrites } from "../explain/account-writes.ts";
 import { testsDurability, unsyncedLostIn } from "../power-losses.ts";
 import {
@@ -54,17 +56,23 @@ function ofFinalReads({ workload, ops, timeline, isRealCluster, liveness }: Clai
   };
 }
 
+const durability: Claim = {
+  id: "durability",
+  text: "durability",
+  need: "optional",
+  source: "`nemesis`",
+};
+
 function durabilityEntries(plan: ClaimPlan): Entry[] {
   const { workload, topology, whyNoPowerLoss, mayExceedLimits } = plan;
   const { nemesis } = workload;
   const losses = entriesOf(nemesis).filter(({ fault, given }) =>
     traitsOf(fault).losesUnsynced?.(given),
   );
-  const claim = { id: "durability", text: "durability" };
   // The durability of its data stores is not what the test of an application is about.
   if (losses.length === 0)
     return whyNoPowerLoss && !topology.application
-      ? [{ ...claim, need: "excluded", source: whyNoPowerLoss }]
+      ? [{ ...durability, need: "excluded", source: whyNoPowerLoss }]
       : [];
   // In the simulator, chance decides which writes survive.
   const isCertain =
@@ -72,15 +80,14 @@ function durabilityEntries(plan: ClaimPlan): Entry[] {
     losses.some(({ fault }) => kindsRequested(nemesis, []).includes(fault));
   return [
     {
-      ...claim,
+      ...durability,
       need: requiredIf(isCertain && !mayExceedLimits),
-      source: "`nemesis`",
       settle: ofDurability,
     },
   ];
 }
 
-function ofDurability(run: ClaimRun): Evidence {
+function ofDurability(run: ClaimRun): Evidence | SettledClaim {
   const losses = run.records.filter(testsDurability);
   const lostMs = losses.flatMap((record) =>
     Object.values(unsyncedLostIn(record).unsyncedLostMs ?? {}),
@@ -92,9 +99,20 @@ function ofDurability(run: ClaimRun): Evidence {
       : ` (up to ${formatMoment(Math.max(...lostMs) * 1e6, 1)} of unsynced writes lost)`;
   const last = losses.at(-1);
   const isRead = last === undefined || isReadAfter(last, run);
+  const shown = `data was read after ${plural(losses.length, "power loss", "power losses")} at ${times}${lost}`;
+  // Only the checks can tell whether that data was right.
+  const failed = run.checks.find(
+    (check) => ["invalid", "unknown"].includes(check.verdict) && !isOfService(check),
+  );
+  if (last && isRead && failed)
+    return {
+      ...durability,
+      status: "undecided",
+      reason: `${shown}, but the ${failed.checker} check did not pass`,
+    };
   return {
     witnesses: isRead ? losses.length : 0,
-    shown: `data was read after ${plural(losses.length, "power loss", "power losses")} at ${times}${lost}`,
+    shown,
     lacking: isRead
       ? "no power loss discarded unsynced writes. Run longer, or with `--nemesis durability`"
       : "the checks ended before data was read",

@@ -60,7 +60,8 @@ t.test("a stall and a quiet phase do not count", async (t) => {
     { name: "reads", duration: "20s", operations: [{ f: "read" }] },
     { name: "after", duration: "20s" },
   ];
-  t.same(late({ ...unwritable([5, 22]), stallAtMs: 15_000 }, []), []);
+  t.same(late({ ...unwritable([5, 15]), stallAtMs: 12_000 }, []), []);
+  t.not(late({ ...unwritable([5, 22]), stallAtMs: 15_000 }, []).length, 0, "only its own length");
   t.same(late(unwritable([7, 32]), [], { phases, duration: undefined }), []);
   t.same(late(unwritable([3, 37]), [], { phases, duration: undefined }), ["all writes"]);
 });

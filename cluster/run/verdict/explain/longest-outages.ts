@@ -1,4 +1,12 @@
-import { askedNs, isReadOnly, type Outage, Outages, owedBetween, owedNs } from "porcupine-ts";
+import {
+  askedNs,
+  isReadOnly,
+  type Outage,
+  Outages,
+  owedBetween,
+  owedNs,
+  stallsIn,
+} from "porcupine-ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import type { Load } from "../../run-request.ts";
@@ -17,7 +25,11 @@ export function longestOutages(run: Excusable): LongestOutage[] {
   // Most runs have no outage that needs an excuse.
   const long = shown.filter((one) => askedNs(one) > limitMs * 1e6);
   const owed = long.length === 0 ? [] : owedBetween(excusesIn(run, limitMs));
-  const owedMs = (outage: Outage): number => Math.floor(owedNs(outage, owed) / 1e6);
+  // A stall only deducts its own length. Otherwise a busy machine would hide every outage.
+  const owedMs = (outage: Outage): number => {
+    const stalledNs = stallsIn(load.ops).reduce((ns, stall) => ns + askedNs(outage, stall), 0);
+    return Math.floor((owedNs(outage, owed) - stalledNs) / 1e6);
+  };
   const late = long.filter(
     (one) => owedMs(one) > limitMs && (one.waits.length >= requestsMin || !faultAt(one, load)),
   );

@@ -1,4 +1,4 @@
-import { quorumLossesIn, type Stretch, stallsIn } from "porcupine-ts";
+import { quorumLossesIn, type Stretch } from "porcupine-ts";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { hitsAll, hitsLeader, type Strike } from "../../../../nemesis/verdict/excusing-faults.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
@@ -21,7 +21,6 @@ export function excusesIn(run: Excusable, limitMs: number): Stretch[] {
   const timeOf = (f: "warm-up" | "round") => runLines.named(ops, f)[0]?.time;
   return [
     ...quorumLossesIn(ops),
-    ...stallsIn(ops),
     ...excusesOfFaults(run, limitMs),
     { fromNs: 0, toNs: timeOf("warm-up") ?? 0 },
     // The reads that compare replicas go to every node, also to a standby that no client would use.

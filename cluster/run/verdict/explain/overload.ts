@@ -1,6 +1,7 @@
-import { checkers, stallsIn } from "porcupine-ts";
+import { stallsIn } from "porcupine-ts";
 import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
 import type { CpuShortage, RunResult } from "../../../../reports/result.ts";
+import { isOfService } from "../checks/availability.ts";
 import type { Evaluation } from "../evaluate-run.ts";
 
 /** A check that gave up sooner did not run out of time. */
@@ -38,9 +39,4 @@ function explains({ run, verdict, gaps, checks }: Evaluation, wasStarved: boolea
     const isSlow = wasStarved && check.tookMs >= slowCheckMs;
     return check.verdict === "unknown" && ((hasLimit && hasStalled) || isSlow);
   });
-}
-
-/** Whether a check is only about how soon the system responds, and not about its data. */
-export function isOfService({ checker }: { readonly checker: string }): boolean {
-  return checker === "availability" || checkers[checker]?.needsLiveness === true;
 }
