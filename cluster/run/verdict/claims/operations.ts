@@ -1,7 +1,7 @@
 import { type Exchange, isReadOnly, isServed, type Op } from "porcupine-ts";
 import { formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
-import { isOk } from "../timeline.ts";
+import { isOk, isWithin } from "../timeline.ts";
 import {
   type ClaimRun,
   type Entry,
@@ -98,7 +98,8 @@ function moreOk(exchanges: readonly Exchange[]): string {
 }
 
 function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
-  const ends = run.timeline.exchanges.filter(({ call }) => call.f === f).map(({ end }) => end);
+  const own = run.timeline.exchanges.filter(({ call }) => call.f === f);
+  const ends = own.map(({ end }) => end);
   const served = ends.filter((end) => end !== null && isServed(end));
   const witnesses = served.length;
   const error = ends.findLast((end) => end?.error !== undefined)?.error;
@@ -109,7 +110,9 @@ function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
   const text = `no ${f} operation was served. ${why}`;
   // The claim on the load explains a built-in operation that fails together with all others.
   const never: Gap = { code: `never-served:${f}`, text, speed: "too-little", isEcho: !isCustom };
-  const isOwed = isCustom || (ends.length >= attemptsMin && run.isWhole);
-  const gaps = witnesses > 0 ? onlyRejected(served as Op[], run) : isOwed ? [never] : [];
+  const isCalm = ({ call }: Exchange) =>
+    !run.timeline.windows.some((one) => isWithin(call.time, one));
+  const isOwed = () => isCustom || (run.isRealCluster && own.filter(isCalm).length >= attemptsMin);
+  const gaps = witnesses > 0 ? onlyRejected(served as Op[], run) : isOwed() ? [never] : [];
   return { witnesses, shown: `${formatCount(witnesses)} served`, lacking: text, gaps };
 }
