@@ -156,6 +156,8 @@ export type FaultTraits = {
   readonly onEdge?: "traps" | "kills-caller";
   /** Set if it only affects client requests that pass through Whitewater's proxy. */
   readonly onClientTraffic?: true;
+  /** Set if its targets lose all their data. */
+  readonly erasesData?: true;
   /** Set if it cuts the power. Its targets must recover from the files that are left. */
   readonly cutsPower?: true;
   /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */

@@ -1,10 +1,10 @@
 import { type Verdict, verdictsWorstFirst } from "porcupine-ts";
 
 /** What a run amounts to. It decides the exit code, the test case in JUnit and CTRF, and how a campaign counts the run. */
-export type RunOutcome = Verdict | "interrupted" | "environment";
+export type RunEnding = Verdict | "interrupted" | "environment";
 
 /** Worst first. An anomaly is never hidden by what went wrong afterwards. */
-export const runOutcomes: readonly RunOutcome[] = verdictsWorstFirst.flatMap((verdict) =>
+export const runOutcomes: readonly RunEnding[] = verdictsWorstFirst.flatMap((verdict) =>
   verdict === "invalid" ? [verdict, "interrupted", "environment"] : verdict,
 );
 
@@ -12,7 +12,7 @@ export function runOutcome(run: {
   readonly verdict: Verdict;
   readonly interrupted: boolean;
   readonly environment: readonly string[];
-}): RunOutcome {
+}): RunEnding {
   if (run.verdict === "invalid") return "invalid";
   if (run.interrupted) return "interrupted";
   return run.environment.length > 0 ? "environment" : run.verdict;

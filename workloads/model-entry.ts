@@ -64,6 +64,8 @@ export type ModelEntry = {
   readonly drain?: string;
   /** The operations, or steps of a transaction, that replace everything that a key holds. */
   readonly overwrites?: readonly string[];
+  /** Matches the keys that its generator derives from a workload's keys, and that no final read covers. */
+  readonly notReadBack?: RegExp;
   /** The default load, used when no workload defines one. */
   readonly load: Pick<Workload, "keys" | "ratePerSecond"> & {
     readonly operations: readonly OperationSpec[];

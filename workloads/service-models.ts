@@ -50,6 +50,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       { keys: 5, rotateAfterOps: 600 },
     ),
     generator: createZnodes,
+    notReadBack: /^$|-(next|lock)$/,
     preflight: (v) => [
       returns("get", { value: null }),
       ok("create", { value: v(1) }),
@@ -88,6 +89,7 @@ export const serviceModels: Readonly<Record<ServiceModelName, ModelEntry>> = {
       { keys: 3, rotateAfterOps: 150 },
     ),
     generator: createRecords,
+    notReadBack: /-name$/,
     preflight: (v) => [
       { ...returns("append", { offset: 0 }), value: v(1) },
       ok("append", v(2)),

@@ -68,6 +68,11 @@ export class Lanes {
     return [...this.#ended, ...lanes.flatMap((lane) => this.#unservedIn(lane))];
   }
 
+  /** Removes and returns what has ended, for a reader that must not keep it. */
+  takeEnded(): Unserved[] {
+    return this.#ended.splice(0);
+  }
+
   /** Reads a whole history. A key that is first used during an outage reveals its shard only afterwards. */
   read(ops: readonly Op[]): this {
     const hasShards = ops.some((op) => (op.f === "role" ? fieldsOf(op.value)["shard"] : op.shard));

@@ -12,7 +12,7 @@ import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { registries } from "../../workloads/testing/small-workload.ts";
 import type { ClientEnv } from "../interfaces/node-env.ts";
 import { createRng } from "../interfaces/rng.ts";
-import { accountForWrites } from "../run/verdict/explain/account-writes.ts";
+import { accountForWrites } from "../run/verdict/evidence/account-writes.ts";
 import { RunClients } from "./clients/run-clients.ts";
 import { defaultWorkload } from "./default-workload.ts";
 import { readSystem } from "./read-system.ts";

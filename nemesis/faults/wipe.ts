@@ -26,6 +26,7 @@ const stop = stopFault({
  */
 export const fault: Fault = {
   ...stop,
+  erasesData: true,
   judge(instance, looks) {
     const stopped = stop.judge(instance, looks);
     if (instance.effect.damaged === undefined) return stopped;

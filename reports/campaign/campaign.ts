@@ -1,5 +1,5 @@
 import { mergeVerdicts, type Verdict } from "porcupine-ts";
-import { type RunOutcome, runOutcome, runOutcomes } from "../outcome.ts";
+import { type RunEnding, runOutcome, runOutcomes } from "../outcome.ts";
 import type { RunResult } from "../result.ts";
 import type { Tally } from "../wording/rate.ts";
 import type { ClaimDigest } from "./files/claim-digest.ts";
@@ -161,7 +161,7 @@ export function isCaught({ runs }: CanaryResult): boolean {
 }
 
 /** How a run is counted. */
-export type Outcome = RunOutcome | "skipped";
+export type Outcome = RunEnding | "skipped";
 
 /** Worst first. */
 export const outcomes: readonly Outcome[] = [...runOutcomes, "skipped"];

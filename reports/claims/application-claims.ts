@@ -34,8 +34,17 @@ export function placeClaims({ services, edges, notTested }: ApplicationResult): 
     };
     return { ...claimAt(place, aspects[code]), ...excluded, status: "untested", code, reason };
   });
+  // A campaign must see that another run reached the timeout.
+  const timeouts = edges.flatMap(({ faults, ...place }): SettledClaim[] => {
+    const claim = claimAt(place, aspects["timeout-not-reached"]);
+    const { "delay-responses": witnesses = 0 } = faults;
+    const isReached = witnesses > 0 && !untested.some(({ id }) => id === claim.id);
+    return isReached
+      ? [{ ...claim, status: "held", witnesses, evidence: "the caller timed out" }]
+      : [];
+  });
   const ids = new Set(held.map(({ id }) => id));
-  return [...held, ...untested.filter(({ id }) => !ids.has(id))];
+  return [...held, ...timeouts, ...untested.filter(({ id }) => !ids.has(id))];
 }
 
 function claimAt(place: Place, [aspect, words]: readonly [string, string] = ["", "faults on"]) {

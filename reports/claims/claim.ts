@@ -67,6 +67,16 @@ export function verdictOf(claims: readonly Standing[]): Verdict {
   );
 }
 
+/** A claim that no evidence was counted for. The reason is also its source. */
+export function leftOutClaim(
+  id: string,
+  text: string,
+  reason: string,
+  need: Need = "optional",
+): SettledClaim {
+  return { id, text, need, source: reason, status: "untested", code: "left-out", reason };
+}
+
 /** `failover` for `failover/shard:b`. */
 export function familyOf({ id }: Pick<Claim, "id">): string {
   return id.split("/", 1)[0] ?? id;

@@ -3,7 +3,7 @@ import { checkName } from "../wording/check-name.ts";
 import { formatMoment, plural, withClients } from "../wording/describe.ts";
 import { describeLateOutage } from "../wording/outage.ts";
 import { placeClaims } from "./application-claims.ts";
-import type { Need, SettledClaim } from "./claim.ts";
+import { leftOutClaim, type SettledClaim } from "./claim.ts";
 
 export type WithClaims = Pick<RunResult, "verdict" | "checks" | "faults" | "vacuous"> &
   Partial<RunResult>;
@@ -18,7 +18,7 @@ export function claimsOf(result: WithClaims): readonly SettledClaim[] {
     ...shown.map((check) => claimOfCheck(check)),
     ...effectiveFaults(result),
     ...(exercised?.application ? placeClaims(exercised.application) : []),
-    ...vacuous.map((reason) => untested("complete", "enough evidence", reason, "required")),
+    ...vacuous.map((reason) => leftOutClaim("complete", "enough evidence", reason, "required")),
     ...caveatsOf(result),
   ];
 }
@@ -61,20 +61,18 @@ function caveatsOf(result: WithClaims): SettledClaim[] {
   const isCut = result.interrupted || stoppedEarly || typeof checkedUntilNs === "number";
   const cut = `responses after ${checkedUntilNs ? formatMoment(checkedUntilNs) : "an early end"} were not checked`;
   return [
-    ...skipped.map(({ fault, reason }) => untested(`fault/skipped:${fault}`, fault, reason)),
+    ...skipped.map(({ fault, reason }) => leftOutClaim(`fault/skipped:${fault}`, fault, reason)),
     ...Object.values(exercised?.shardsLeftOut ?? {})
       .flat()
-      .map((one) => untested(`failover/shard:${one}`, `failover in shard ${one}`, "left out")),
-    ...(late ? [untested("recovery", "recovery", describeLateOutage(late))] : []),
+      .map((one) => leftOutClaim(`failover/shard:${one}`, `failover in shard ${one}`, "left out")),
+    ...(late ? [leftOutClaim("recovery", "recovery", describeLateOutage(late))] : []),
     ...stayedDown.map((node) =>
-      untested("recovery/rejoin", `the return of ${node}`, "it lost data"),
+      leftOutClaim("recovery/rejoin", `the return of ${node}`, "it lost data"),
     ),
-    ...(why ? [untested("durability", "durability", why, "excluded")] : []),
-    ...(isCut ? [untested("complete/whole", "the end of the run", cut)] : []),
-    ...(result.notJudged ?? []).map((text) => untested("complete/scope", "other results", text)),
+    ...(why ? [leftOutClaim("durability", "durability", why, "excluded")] : []),
+    ...(isCut ? [leftOutClaim("complete/whole", "the end of the run", cut)] : []),
+    ...(result.notJudged ?? []).map((text) =>
+      leftOutClaim("complete/scope", "other results", text),
+    ),
   ];
-}
-
-function untested(id: string, text: string, reason: string, need: Need = "optional"): SettledClaim {
-  return { id, text, need, source: reason, status: "untested", code: "older-run", reason };
 }

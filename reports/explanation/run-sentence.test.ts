@@ -110,11 +110,6 @@ t.test("the other verdicts give their figures or their reason", async (t) => {
     }),
     "(partition). Not tested: pause faults.",
   );
-  t.match(
-    sentenceFor({ ...pieces, verdict: "valid", arrivals: 30_000, droppedArrivals: 16_263 }),
-    "(partition). 16,263 of 30,000 scheduled operations were never sent, " +
-      "because all clients were busy.",
-  );
   const undecided = check({ kind: "unordered", related: [] });
   t.equal(
     sentenceFor({

@@ -57,9 +57,7 @@ type ResultPieces = Pick<
   RunResult,
   "verdict" | "checks" | "faults" | "vacuous" | "operations" | "durationMs" | "environment"
 > &
-  Partial<
-    Pick<RunResult, "loadMs" | "arrivals" | "droppedArrivals" | "claims" | "exercised" | "overload">
-  >;
+  Partial<Pick<RunResult, "loadMs" | "claims" | "exercised" | "overload">>;
 
 /** A run's one-line summary. It names the anomaly, client, key, values, times and fault, or gives the statistics. */
 export function sentenceFor(pieces: SentencePieces): string {
@@ -112,16 +110,9 @@ export function validSentence(pieces: ResultPieces): string {
   const sentences = [
     `No anomalies in ${plural(ok + fail + info, "operation")} over ${seconds} (${outcomes})`,
     faultFigures(pieces.faults),
-    unsentFigures(pieces),
     ...untestedInWords(claimsOf(pieces)),
   ];
   return printable(`${sentences.filter((sentence) => sentence !== "").join(". ")}.`);
-}
-
-/** A load that was lighter than requested proves less. */
-function unsentFigures({ arrivals, droppedArrivals = 0 }: ResultPieces): string {
-  if (arrivals === undefined || droppedArrivals === 0) return "";
-  return `${formatCount(droppedArrivals)} of ${formatCount(arrivals)} scheduled operations were never sent, because all clients were busy`;
 }
 
 function faultFigures(faults: readonly FaultResult[]): string {

@@ -17,7 +17,9 @@ export function exercisedLines(result: RunResult): Line[] {
   const all = nodes.length === 1 || restarts === 0 ? "" : ` (all nodes at once: ${full})`;
   const coverage = describeCoverage(result);
   const ofCluster: Line[] = [
-    ...(nodes.length === 1 ? [] : [["Failovers", describeFailovers(exercised)] as const]),
+    ...(exercised.failovers.length === 0
+      ? []
+      : [["Failovers", describeFailovers(exercised)] as const]),
     ["Restarts", restarts === 0 ? "none" : `${plural(restarts, "node restart")}${all}`],
     ...describeOutages(exercised),
   ];

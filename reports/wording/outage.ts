@@ -14,5 +14,5 @@ export function describeLateOutage(late: LongestOutage): string {
   const owed = `service was owed for ${formatMoment(owedMs * 1e6, 1)} of that time`;
   const needs = late.fault === undefined ? "" : "If the system needs more nodes, set `needs`. ";
   const limit = `The limit is ${formatMoment(limitMs * 1e6, 1)}: \`timeouts.recovery\`, or \`within\` of the \`recovery\` check`;
-  return `the system served ${describeOutage(late)}, although ${owed}. ${needs}${limit}`;
+  return `the system served ${describeOutage(late)}, although ${owed}. ${needs}${limit}. If that limit is right, the outage is a defect of the system`;
 }

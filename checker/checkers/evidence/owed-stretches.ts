@@ -5,7 +5,7 @@ import { majorityIn } from "./excuses.ts";
 
 /** The times that no excuse covers. */
 export function owedBetween(excused: readonly Stretch[]): Stretch[] {
-  return [0, ...excused.map(({ toNs }) => toNs)].flatMap((fromNs) => {
+  return [...new Set([0, ...excused.map(({ toNs }) => toNs)])].flatMap((fromNs) => {
     const toNs = Math.min(...excused.flatMap((one) => (one.toNs > fromNs ? one.fromNs : [])));
     return toNs > fromNs ? { fromNs, toNs } : [];
   });

@@ -1,5 +1,5 @@
 import type { Op } from "../../history/history.ts";
-import { Lanes } from "../../history/lanes.ts";
+import { Lanes, type Unserved } from "../../history/lanes.ts";
 import { askedNs, outagesOf, type Stretch } from "../../history/outages.ts";
 import { majorityIn, quorumLossesIn } from "./excuses.ts";
 import { owedBetween } from "./owed-stretches.ts";
@@ -15,22 +15,32 @@ export type UnservedTimes = {
 export function unservedTimes(): UnservedTimes {
   const lanes = new Lanes(undefined, 0);
   const quorumLines: Op[] = [];
+  const times: (Stretch & { askedNs: number })[] = [];
+  let owed = owedBetween([]);
+
+  function add(unserved: Unserved): void {
+    for (const outage of outagesOf(unserved, lanes)) {
+      for (const within of owed) {
+        const first = outage.waits.find(({ endNs }) => endNs >= within.fromNs);
+        const fromNs = Math.max(outage.fromNs, within.fromNs, first?.request.time ?? Infinity);
+        const toNs = Math.min(outage.toNs, within.toNs);
+        if (fromNs <= toNs)
+          times.push({ fromNs, toNs, askedNs: askedNs(outage, { fromNs, toNs }) });
+      }
+    }
+  }
+
   return {
     push(op) {
       lanes.push(op);
-      if (majorityIn(op) !== null) quorumLines.push(op);
+      lanes.takeEnded().forEach(add);
+      if (majorityIn(op) === null) return;
+      quorumLines.push(op);
+      owed = owedBetween(quorumLossesIn(quorumLines));
     },
     end() {
-      const owed = owedBetween(quorumLossesIn(quorumLines));
-      const outages = lanes.unserved.flatMap((unserved) => outagesOf(unserved, lanes));
-      return outages.flatMap((outage) =>
-        owed.flatMap((within) => {
-          const first = outage.waits.find(({ endNs }) => endNs >= within.fromNs);
-          const fromNs = Math.max(outage.fromNs, within.fromNs, first?.request.time ?? Infinity);
-          const toNs = Math.min(outage.toNs, within.toNs);
-          return fromNs > toNs ? [] : { fromNs, toNs, askedNs: askedNs(outage, { fromNs, toNs }) };
-        }),
-      );
+      lanes.unserved.forEach(add);
+      return times;
     },
   };
 }

@@ -96,3 +96,13 @@ t.test("on a machine that mostly stalls, no requests pile up in the planned load
   t.ok(timeouts({ stalledPercent: 80 }) < timeouts({}) / 2);
   t.equal(timeouts({ stalledPercent: 80, isDurationFixed: true }), timeouts({}));
 });
+
+t.test("a load that ends just after a lost quorum is extended too", async (t) => {
+  const nemesis = {
+    quiet: { first: "4s", last: "2s" },
+    faults: [{ fault: "kill", nodes: "all", for: "10s" }],
+  };
+  const run = runVirtualSystem({ isStarved: true }, {}, { duration: "10s", clients: 2, nemesis });
+  t.equal(run.verdict, "valid", run.sentence);
+  t.ok(run.overload?.extendedMs);
+});

@@ -1,4 +1,4 @@
-import type { SettledClaim } from "../../../reports/claims/claim.ts";
+import { leftOutClaim } from "../../../reports/claims/claim.ts";
 import { validSentence } from "../../../reports/explanation/run-sentence.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
@@ -88,25 +88,22 @@ function withPlannedSkips<Run extends Judged & Pick<RunResult, "durationMs">>(
     fault,
     reason: plan.skipReasons?.[fault] ?? whyNot(faults.get(fault), plan) ?? "",
   }));
-  const excluded = (id: string, text: string, source: string): SettledClaim => {
-    return {
-      id,
-      text,
-      need: "excluded",
-      source,
-      status: "untested",
-      code: "excluded",
-      reason: source,
-    };
-  };
+  const { claims: own = [] } = run;
+  // Another entry of the same kind may have run.
+  const idOf = (fault: string) =>
+    own.some(({ id }) => id === `fault/${fault}`) ? `fault/${fault}/skipped` : `fault/${fault}`;
   const claims = [
-    ...(run.claims ?? []),
-    ...skipped.map(({ fault, reason }) => excluded(`fault/${fault}`, `${fault} faults`, reason)),
-    ...notJudged.map((clause, at) => excluded(`complete/scope/${at + 1}`, "other code", clause)),
+    ...own,
+    ...skipped.map(({ fault, reason }) =>
+      leftOutClaim(idOf(fault), `${fault} faults`, reason, "excluded"),
+    ),
+    ...notJudged.map((text, at) =>
+      leftOutClaim(`complete/scope/${at + 1}`, "other code", text, "excluded"),
+    ),
   ];
   const whole = {
     ...run,
-    claims: [...new Map(claims.map((claim) => [claim.id, claim])).values()],
+    claims,
     ...(notJudged.length > 0 && { notJudged: [...notJudged, ...(run.notJudged ?? [])] }),
     exercised: { ...run.exercised, skipped: [...skipped, ...run.exercised.skipped] },
   };

@@ -23,7 +23,7 @@ import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts"
 import { commandErrors } from "../verdict/checks/check-commands.ts";
 import { startsAgain } from "../verdict/checks/node-exits.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
-import { accountForWrites } from "../verdict/explain/account-writes.ts";
+import { accountForWrites } from "../verdict/evidence/account-writes.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
 import { untilHealthy } from "./await-health.ts";
 import { countFromLoad } from "./count-from-load.ts";

@@ -51,7 +51,7 @@ function whyNoPowerLoss(plan: Plan): string {
     return `no power loss discarded unsynced writes. Run longer, or with ${schedule}`;
   }
   const inDefaultRun = subject.source
-    ? ", or list `power-loss` under `survives` for the default run"
+    ? ", or list `power-loss` under `survives`. Both need `data` or a volume"
     : "";
   return `the schedule has no power loss. Run with ${schedule}${inDefaultRun}`;
 }

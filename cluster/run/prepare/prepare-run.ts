@@ -14,7 +14,7 @@ import { planRun, type RunPlan } from "../planning/plan-run.ts";
 import { type PlanFlags, typedCommand } from "../planning/repeat-command.ts";
 import { whyBeyondLimits } from "../planning/supported-faults.ts";
 import type { AnyDriver, RunRequest } from "../run-request.ts";
-import { tooShortForFailover } from "../verdict/exercised.ts";
+import { tooShortForFailover } from "../verdict/evidence/exercised.ts";
 import { readNamed } from "./named-file.ts";
 import { isStoredRun, readStoredRun } from "./read-stored-run.ts";
 import { addSystem, isSystemFile, type WithSystems, withSystem } from "./with-system.ts";

@@ -161,13 +161,13 @@ function createHost(
     command = () => ({ output: "" }),
   }: Behavior,
   ops: readonly Op[],
-  run: Pick<StagesOptions, "workload" | "clock" | "actors">,
+  run: Pick<StagesOptions, "workload" | "clock" | "actors" | "terms">,
 ) {
   const lagMs = isStarved ? 200 : 1;
   const shortage = { pressurePercent: 95, stealPercent: 0, lagMs, stalledPercent };
   const figures = { shortage };
   const options: Parameters<typeof extendIfStarved>[0] = {
-    ...{ ...run, topology: oneGroup(fiveNodes), isDurationFixed, onProgress: () => undefined },
+    ...{ ...run, ...run.terms, isDurationFixed, onProgress: () => undefined },
     isStarved: () => isStarved,
     readLoad: (done) => done(loadOf(ops, fiveNodes)),
   };

@@ -6,8 +6,8 @@ import { endedInWarmUp, isOfWarmUp } from "./checks/check-phases.ts";
 import { selectChecks } from "./checks/select-checks.ts";
 import type { ClaimRun } from "./claims/family.ts";
 import { type Claims, settleClaims } from "./claims/settle-claims.ts";
-import { exercisedIn, leadershipIn } from "./exercised.ts";
-import { longestOutages } from "./explain/longest-outages.ts";
+import { exercisedIn, leadershipIn } from "./evidence/exercised.ts";
+import { longestOutages } from "./evidence/longest-outages.ts";
 import { type CheckedRange, checkedRange, type RunEvidence } from "./run-evidence.ts";
 
 /** A run's verdict and what decided it. `explainRun` adds the words. */
@@ -50,7 +50,13 @@ function conclude(range: RunEvidence & CheckedRange, all: readonly CheckerResult
       ];
   const leadership = leadershipIn(range.load.ops, range);
   const exercised = exercisedIn(range, leadership);
-  const run = { ...range, checks, leadership, exercised, outages: longestOutages(range) };
+  const run = {
+    ...range,
+    checks,
+    leadership,
+    exercised,
+    outages: longestOutages(range, leadership.seats()),
+  };
   const settled = settleClaims(run);
   return { ...settled, run, verdict: verdictOf(settled.claims), checks };
 }

@@ -6,8 +6,8 @@ import type { Exit } from "../../interfaces/exits.ts";
 import type { Moment } from "../../interfaces/trace-check.ts";
 import type { Load } from "../run-request.ts";
 import type { SourcedRecord } from "./checks/check-assertions.ts";
+import { Timeline } from "./evidence/timeline.ts";
 import type { RunTerms } from "./run-terms.ts";
-import { Timeline } from "./timeline.ts";
 
 /** A simulation has everything in memory, and never returns a promise. */
 export type Results = readonly CheckerResult[] | Promise<readonly CheckerResult[]>;

@@ -3,6 +3,7 @@ import { evaluateSimulated, simulateAndCheck } from "../check-simulated.ts";
 import { createPlan, type SimPlan } from "../sim-plan.ts";
 import { loadBuiltIn, registries } from "../testing/shipped-workload.ts";
 import { runSeed } from "./run-seed.ts";
+import { run, schedules } from "./testing/replay.ts";
 
 // Under the schedule `beyond`, nodes silently lose durable data, after which no response counts as wrong. Under `safety-only`,
 // they know what they lost, so they may stop serving but must never respond incorrectly.
@@ -63,4 +64,10 @@ t.test("a cluster that lost a majority may be unavailable, but must stay safe", 
     t.not(judged.verdict, "invalid");
   }
   t.ok(lostCount > 0, `a majority was lost in ${lostCount} of 4 runs`);
+});
+
+t.test("the replay of such a run passes too, although its schedule names no limits", async (t) => {
+  const { schedule } = run({ seed: 4, schedule: schedules.get("beyond") }).load;
+  t.match(schedule, "fault: wipe");
+  t.same(run({ seed: 4, schedule }).vacuousCodes(), []);
 });

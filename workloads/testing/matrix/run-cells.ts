@@ -71,7 +71,7 @@ function checksAt(model: ModelName, level: string): readonly CheckSpec[] {
 }
 
 /** The model's default load and the final reads, in virtual time. */
-function historyOf(
+export function historyOf(
   { behavior, model, seed, durationMs }: Trial,
   check: readonly CheckSpec[],
 ): Op[] {

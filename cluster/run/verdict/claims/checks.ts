@@ -19,7 +19,12 @@ export const checkClaims: Family = {
       const ofParts = (parts?.(options) ?? []).map((part) =>
         partEntry(name, part, isAsked(part, plan)),
       );
-      return [checkEntry(name, isCertain), ...ofParts];
+      const compares = parts?.(options).some(({ required }) => required === "several-nodes");
+      return [
+        checkEntry(name, isCertain),
+        ...ofParts,
+        ...(compares ? behindEntry(name, plan) : []),
+      ];
     });
     return [...own, ...uncheckedClaims(plan)];
   },
@@ -82,6 +87,18 @@ function isAsked(
   return (
     !mayExceedLimits && (required === "always" || (required === "several-nodes" && entryCount > 1))
   );
+}
+
+/** Gateways that read from the same replica agree, whatever the other replicas hold. */
+function behindEntry(check: string, { topology: { entry, roles = {} } }: ClaimPlan): Entry[] {
+  const hidden = Object.keys(roles).filter(
+    (role) => entry && !roles[role]?.some((node) => entry.includes(node)),
+  );
+  const text = `a comparison of the ${hidden.join(" and ")} nodes`;
+  const source = "clients read only through the `entry` nodes";
+  return hidden.length === 0
+    ? []
+    : [{ id: `check/${check}/behind-entry`, text, need: "excluded", source, check }];
 }
 
 function partEntry(check: string, part: CheckPart, isRequired: boolean): Entry {

@@ -29,13 +29,17 @@ function serviceEntry(isOwed: boolean): Entry {
     text: "service at the end",
     need: requiredIf(isOwed),
     source: "`faultLimits`",
-    settle: (run) => ({
-      witnesses: run.checks.filter(({ checker }) =>
+    settle(run) {
+      const own = run.checks.filter(({ checker }) =>
         ["availability", "operations"].includes(checker),
-      ).length,
-      shown: "the run checked whether the system served requests after the last heal",
-      lacking: whyNoService(run),
-    }),
+      );
+      const failed = own.find(({ verdict }) => verdict !== "valid");
+      return {
+        witnesses: failed ? 0 : own.length,
+        shown: "the system served requests after the last heal",
+        lacking: failed ? `the ${failed.checker} check did not pass` : whyNoService(run),
+      };
+    },
   };
 }
 

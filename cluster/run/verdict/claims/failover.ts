@@ -11,7 +11,7 @@ import { describeFailovers, tooShortNote } from "../../../../reports/wording/exe
 import type { Workload } from "../../../../workloads/workload.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import type { Load } from "../../run-request.ts";
-import { declareShards, entriesOnEachLeader, tooShortForFailover } from "../exercised.ts";
+import { declareShards, entriesOnEachLeader, tooShortForFailover } from "../evidence/exercised.ts";
 import {
   type ClaimRun,
   type Entry,
@@ -24,7 +24,7 @@ import {
 /** That another node took over from a leader: one claim for the system, and one for each shard or role with its own leader. */
 export const failoverClaims: Family = {
   list({ workload, topology, leadership, hasFailover, mayExceedLimits }) {
-    if (workload.nodes === 1 || leadership.source === "several") return [];
+    if (workload.nodes === 1 || topology.application || leadership.source === "several") return [];
     if (failoverLimitMs(workload.nemesis) === null)
       return hasFailover === false
         ? [{ ...whole, need: "excluded", source: "`failover: false`" }]
@@ -72,10 +72,11 @@ function ofSystem(run: ClaimRun): Evidence {
   const survived = leadership.knowsLeader ? [] : held.filter((record) => wasWritten(load, record));
   const isOwed = isAwaited(workload) && load.nodes.length - (run.topology.spares?.length ?? 0) > 1;
   const unshown = isOwed ? unshownSeats(run) : null;
-  const problem =
-    isOwed && missedSeats(run).length === 0 ? missedFailover(held, survived, run) : null;
-  const text = unshown ?? (problem && `no failover happened: ${problem}. ${adviceOf(workload)}`);
-  const idle = "no other node took over during a fault on the leader. Set a longer `duration`";
+  const missed = missedSeats(run);
+  const problem = isOwed ? missedFailover(held, survived, run) : null;
+  const ofWhole = problem && `no failover happened: ${problem}. ${adviceOf(workload)}`;
+  const text = unshown ?? (missed.length > 0 ? describeMissed(missed, run) : ofWhole);
+  const idle = `no other node took over during a fault on the leader. ${workload.endsWithSchedule ? adviceOf(workload) : "Set a longer `duration`"}`;
   return {
     witnesses: failovers.length + survived.length,
     shown: leadership.knowsLeader

@@ -5,7 +5,7 @@ import type { FaultRecord, Unmet } from "../../../../nemesis/verdict/fault-recor
 import { printable } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { linkKey } from "../../../interfaces/control.ts";
-import type { FaultWindow, Timeline } from "../timeline.ts";
+import type { FaultWindow, Timeline } from "../evidence/timeline.ts";
 import type { Gap } from "./family.ts";
 
 const remediesIfUnmet: Readonly<Record<Unmet, string>> = {

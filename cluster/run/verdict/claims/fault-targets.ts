@@ -7,7 +7,7 @@ import { groupBy } from "../../../../reports/group-by.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
-import { observedEdges } from "../explain/coverage.ts";
+import { observedEdges } from "../evidence/coverage.ts";
 import {
   type ClaimPlan,
   type ClaimRun,
@@ -21,21 +21,21 @@ import {
 export const targetClaims: Family = {
   list(plan) {
     if (plan.hasOwnChecks) return [];
-    const { workload, topology, allowsRestartAll } = plan;
+    const { workload, topology } = plan;
     const { faults, sequential } = workload.nemesis;
-    const isOptedOut = sequential && allowsRestartAll === false && workload.nodes > 1;
     return [
       ...(sequential ? [scheduleEntry(plan)] : []),
       ...faults.flatMap((entry) => [...subsetEntries(entry, plan), ...edgeEntries(entry, plan)]),
       ...(topology.application ? [] : Object.entries(topology.roles ?? {}).map(roleEntry)),
-      ...(isOptedOut && !topology.application ? [noRestart] : []),
     ];
   },
-  discover: ({ exercised: { application } }) =>
-    (application ? placeClaims(application) : []).map((claim) => ({
-      ...claim,
-      settle: () => claim,
-    })),
+  discover({ exercised: { application, fullRestarts }, workload, allowsRestartAll }) {
+    if (application)
+      return placeClaims(application).map((claim) => ({ ...claim, settle: () => claim }));
+    const isOptedOut =
+      workload.nemesis.sequential && allowsRestartAll === false && workload.nodes > 1;
+    return isOptedOut && fullRestarts === 0 ? [noRestart] : [];
+  },
 };
 
 const noRestart: Entry = {

@@ -5,7 +5,7 @@ import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
-import { type FaultWindow, isOk, isWithin, type Span } from "../timeline.ts";
+import { type FaultWindow, isOk, isWithin, type Span } from "../evidence/timeline.ts";
 import type { ClaimRun, Gap } from "./family.ts";
 
 /** A shorter window may pass without an operation, or without one that could succeed. */

@@ -6,7 +6,7 @@ import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
-import type { FaultWindow } from "../timeline.ts";
+import type { FaultWindow } from "../evidence/timeline.ts";
 import {
   atSpeed,
   type ClaimRun,

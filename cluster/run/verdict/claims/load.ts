@@ -86,7 +86,7 @@ function shardEntry(shard: string, isNamed: boolean): Entry {
     settle({ ops, leadership }) {
       const witnesses = servedBy(shard, ops);
       const advice = leadership.knowsShards
-        ? "Raise `keys.count`"
+        ? "Raise `keys.count` in a workload"
         : "Name the `shard` in each response";
       const lacking = `${isNamed ? `shard ${shard}` : "it"} is not known to have served a request. ${advice}`;
       return { witnesses, shown: `${plural(witnesses, "request")} served`, lacking };

@@ -1,7 +1,9 @@
 import { type Exchange, isReadOnly, isServed, type Op } from "porcupine-ts";
-import { formatCount, plural } from "../../../../reports/wording/describe.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import { firstFew, formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
-import { isOk, isWithin } from "../timeline.ts";
+import { isOk, isWithin } from "../evidence/timeline.ts";
+import { keysEntry } from "./dead-keys.ts";
 import {
   type ClaimRun,
   type Entry,
@@ -15,11 +17,12 @@ import { customFunctions } from "./unchecked.ts";
 
 /** With this many failures and no success, chance is not the cause. */
 const attemptsMin = 10;
+const rejectionsMin = 50;
 const errorLengthMax = 100;
 
 /** One claim for the amount of load, and one for each operation. */
 export const operationClaims: Family = {
-  list({ workload, hasOwnChecks }) {
+  list({ workload, hasOwnChecks, isRealCluster }) {
     const load: Entry = {
       id: "load",
       text: "enough load",
@@ -38,7 +41,7 @@ export const operationClaims: Family = {
         settle: (run) => ofOperation(f, custom.includes(f), run),
       }),
     );
-    return [load, ...ofEach];
+    return [load, ...ofEach, ...(isRealCluster ? [keysEntry] : [])];
   },
 };
 
@@ -113,6 +116,24 @@ function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
   const isCalm = ({ call }: Exchange) =>
     !run.timeline.windows.some((one) => isWithin(call.time, one));
   const isOwed = () => isCustom || (run.isRealCluster && own.filter(isCalm).length >= attemptsMin);
-  const gaps = witnesses > 0 ? onlyRejected(served as Op[], run) : isOwed() ? [never] : [];
+  const gaps =
+    witnesses > 0
+      ? [...onlyRejected(served as Op[], run), ...(isCustom ? [] : neverAcknowledged(own, run))]
+      : isOwed()
+        ? [never]
+        : [];
   return { witnesses, shown: `${formatCount(witnesses)} served`, lacking: text, gaps };
+}
+
+/** A store that cannot write can still reject a conditional write. */
+function neverAcknowledged(own: readonly Exchange[], { isRealCluster }: ClaimRun): Gap[] {
+  const ends = own.flatMap(({ call, end }) => (isReadOnly(call) ? [] : (end ?? [])));
+  const rejected = ends.filter(isServed).length;
+  if (!isRealCluster || rejected < rejectionsMin || own.some(isOk)) return [];
+  const errors = groupBy(ends, ({ error }) => error).sort((a, b) => b.length - a.length);
+  const counts = errors.map(
+    (all) => `${formatCount(all.length)} "${all[0].error?.slice(0, errorLengthMax)}"`,
+  );
+  const text = `no ${ends[0]?.f} operation was acknowledged. They ended with ${firstFew(counts)}`;
+  return [{ code: `never-acknowledged:${ends[0]?.f}`, text }];
 }

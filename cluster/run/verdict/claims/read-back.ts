@@ -5,11 +5,12 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
 import { firstFew, formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import type { ModelEntry } from "../../../../workloads/model-entry.ts";
 import { type ModelName, models } from "../../../../workloads/models.ts";
 import { finalFunctionOf, modelOf } from "../../../../workloads/workload-model.ts";
 import { isOfService } from "../checks/availability.ts";
-import { accountForWrites } from "../explain/account-writes.ts";
-import { testsDurability, unsyncedLostIn } from "../power-losses.ts";
+import { accountForWrites } from "../evidence/account-writes.ts";
+import { testsDurability, unsyncedLostIn } from "../evidence/power-losses.ts";
 import {
   type ClaimPlan,
   type ClaimRun,
@@ -45,8 +46,7 @@ function ofFinalReads({ workload, ops, timeline, isRealCluster, liveness }: Clai
   );
   const witnesses = reads?.failed === 0 ? Math.min(reads.total, served.length) : 0;
   // Sweeps would pay for this with every seed, and the clients of built-in systems name the keys that they write.
-  const builtIn = isRealCluster && liveness ? ops.filter(({ custom }) => custom === undefined) : [];
-  const { neverRead } = accountForWrites(builtIn, models[modelOf(workload) as ModelName]);
+  const neverRead = isRealCluster && liveness ? unreadWrites(ops, modelOf(workload)) : 0;
   const text = `no read of their keys succeeded after ${plural(neverRead, "acknowledged write")}, so a loss could not show`;
   return {
     witnesses,
@@ -54,6 +54,15 @@ function ofFinalReads({ workload, ops, timeline, isRealCluster, liveness }: Clai
     lacking: "the final reads were not completed",
     gaps: witnesses > 0 && neverRead > 0 ? [{ code: "never-read", text }] : [],
   };
+}
+
+/** Counts the acknowledged writes that the final reads of this model should have covered, and did not. */
+export function unreadWrites(ops: readonly Op[], model: string): number {
+  const entry: ModelEntry | undefined = models[model as ModelName];
+  const covered = ops.filter(
+    ({ custom, key = "" }) => custom === undefined && !entry?.notReadBack?.test(key),
+  );
+  return accountForWrites(covered, entry).neverRead;
 }
 
 const durability: Claim = {

@@ -1,12 +1,13 @@
 import { isServed } from "porcupine-ts";
+import { groupBy } from "../../../../reports/group-by.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { firstFew, formatMoment } from "../../../../reports/wording/describe.ts";
 import { describeLateOutage } from "../../../../reports/wording/outage.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
-import { declareShards } from "../exercised.ts";
-import { observedEdges } from "../explain/coverage.ts";
-import { isOk } from "../timeline.ts";
+import { observedEdges } from "../evidence/coverage.ts";
+import { declareShards } from "../evidence/exercised.ts";
+import { isOk } from "../evidence/timeline.ts";
 import {
   atSpeed,
   type ClaimRun,
@@ -22,30 +23,59 @@ import { servedBy, shardsOf } from "./load.ts";
 export const recoveryClaims: Family = {
   list({ workload, leadership, isRealCluster, hasOwnChecks, mayExceedLimits }) {
     if (hasOwnChecks) return [];
-    const hasLimit = workload.check.some(({ checker }) => checker === "recovery");
-    const need = requiredIf(hasLimit && isRealCluster === true && !mayExceedLimits);
-    const whole = { id: "recovery", text: "recovery", need, source: "the `recovery` check" };
-    return [{ ...whole, settle: ofSystem }, ...shardsOf(leadership).map(shardEntry)];
+    if (!hasLimit(workload))
+      return [{ ...whole, need: "excluded", source: "`check` lacks `recovery`" }];
+    const need = requiredIf(isRealCluster === true && !mayExceedLimits);
+    return [{ ...whole, need, settle: ofSystem }, ...shardsOf(leadership).map(shardEntry)];
   },
-  discover({ leadership, outages, hasOwnChecks, exercised }) {
-    if (hasOwnChecks) return [];
-    const { shardsUnknown, claimants, stayedDown = [] } = exercised;
+  discover(run) {
+    const { leadership, outages, exercised } = run;
+    if (run.hasOwnChecks) return [];
+    // Even without a limit, service has to return at some time.
+    if (!hasLimit(run.workload)) {
+      const gaps = neverReturned(run);
+      return [
+        ...rejoinEntries(run),
+        ...(gaps.length === 0 ? [] : [optional("return", "the return of service", { gaps })]),
+      ];
+    }
+    const { shardsUnknown, claimants } = exercised;
     const shards = [...shardsOf(leadership), ...outages.flatMap(({ shard }) => shard ?? [])];
-    const unnamed = claimants ? declareShards(claimants) : "responses do not name their `shard`";
-    const away = `${firstFew(stayedDown)} did not serve requests again, which is allowed`;
+    const lacking = claimants ? declareShards(claimants) : "responses do not name their `shard`";
     return [
       ...shards.map(shardEntry),
       ...(shardsUnknown || claimants
-        ? [unseen("shards", "the availability of each shard", unnamed)]
+        ? [optional("shards", "the availability of each shard", { lacking })]
         : []),
-      ...(stayedDown.length > 0 ? [unseen("rejoin", "recovery from damaged files", away)] : []),
+      ...rejoinEntries(run),
     ];
   },
 };
 
-function unseen(name: string, text: string, lacking: string): Entry {
-  const settle = () => ({ witnesses: 0, shown: "", lacking });
+const whole = { id: "recovery", text: "recovery", source: "the `recovery` check" };
+
+function hasLimit({ check }: ClaimRun["workload"]): boolean {
+  return check.some(({ checker }) => checker === "recovery");
+}
+
+function optional(name: string, text: string, evidence: Partial<Evidence>): Entry {
+  const settle = () => ({ witnesses: 0, shown: "", lacking: "", ...evidence });
   return { id: `recovery/${name}`, text, need: "optional", source: "the system", settle };
+}
+
+function rejoinEntries({ records, exercised: { stayedDown = [] } }: ClaimRun): Entry[] {
+  const count = records.filter(({ effect }) => effect.damaged !== undefined).length;
+  const lacking = `${firstFew(stayedDown)} did not serve requests again, which is allowed`;
+  const evidence = {
+    witnesses: stayedDown.length > 0 ? 0 : count,
+    shown: "the nodes came back",
+    lacking,
+  };
+  return count === 0 ? [] : [optional("rejoin", "recovery from damaged files", evidence)];
+}
+
+function neverReturned(run: ClaimRun): Gap[] {
+  return atSpeed("missed", [...silentEdges(run), ...unmeasured(run)]);
 }
 
 /** An idle shard cannot show anything, so only an outage makes this claim required. */
@@ -66,22 +96,26 @@ function shardEntry(shard: string): Entry {
 
 function ofSystem(run: ClaimRun): Evidence {
   const served = run.timeline.exchanges.filter(({ end }) => end !== null && isServed(end));
-  const own = run.outages.filter(({ shard }) => shard === undefined);
-  const { gaps = [], ...evidence } = withinLimit(served.length, own, run);
-  return {
-    ...evidence,
-    gaps: [...atSpeed("missed", [...silentEdges(run), ...unmeasured(run)]), ...gaps],
-  };
+  const { gaps = [], ...evidence } = withinLimit(served.length, run.outages, run);
+  return { ...evidence, gaps: [...neverReturned(run), ...gaps] };
 }
 
 /** A simulated run is one of many, so that an outage over the limit only leaves its claim untested. */
 function withinLimit(served: number, outages: readonly LongestOutage[], run: ClaimRun): Evidence {
   const late = outages.find(({ overLimit }) => overLimit !== undefined);
-  const lengths = outages.map(
-    ({ of, fromNs, toNs, askedNs }) => `${formatMoment(askedNs ?? toNs - fromNs, 1)} for ${of}`,
+  const longest = groupBy(outages, ({ of }) => of).map(
+    ([{ of, shard, fromNs, toNs, askedNs }]) => ({
+      ns: askedNs ?? toNs - fromNs,
+      what: shard === undefined ? of : `${of} in shard ${shard}`,
+    }),
   );
-  const shown = lengths.length === 0 ? "no outage" : `longest outage: ${lengths.join(", ")}`;
-  if (late === undefined) return { witnesses: served, shown, lacking: "no request was served" };
+  const limitNs = checkOption(run.workload, "recovery", "withinMs") * 1e6;
+  const excuse = longest.some(({ ns }) => ns > limitNs) ? " (service was not owed throughout)" : "";
+  const lengths = longest.map(({ ns, what }) => `${formatMoment(ns, 1)} for ${what}`);
+  const shown =
+    lengths.length === 0 ? "no outage" : `longest outage: ${lengths.join(", ")}${excuse}`;
+  if (late === undefined)
+    return { witnesses: served, shown, lacking: "it is not known to have served a request" };
   const text = describeLateOutage(late);
   const gaps: Gap[] = run.isRealCluster ? [{ code: "outage", text, speed: "missed" }] : [];
   return { witnesses: 0, shown, lacking: text, gaps };
@@ -106,6 +140,7 @@ function unmeasured({ workload, timeline, isRealCluster, liveness }: ClaimRun): 
     )
     .map(({ to, lengthNs }) => ({
       code: "no-recovery",
+      speed: lengthNs >= withinNs ? "missed" : "too-little",
       text:
         `no operation succeeded in the ${formatMoment(lengthNs, 1)} after enough nodes were connected again at ${formatMoment(to, 1)}. ` +
         (lengthNs >= withinNs

@@ -4,7 +4,7 @@ import t from "tap";
 import type { SettledClaim } from "../../../../reports/claims/claim.ts";
 import { guaranteeKeys } from "../../../system-files/guarantees.ts";
 import { loadOf } from "../../run-request.ts";
-import { runVirtualSystem } from "../../testing/virtual-system.ts";
+import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
 import { evaluateRunNow } from "../evaluate-run.ts";
 
 const shards = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
@@ -150,4 +150,73 @@ t.test("an operation that always fails does not pass behind the others", async (
     keys,
   );
   t.match(run, { verdict: "vacuous", vacuousCodes: ["never-served:cas"] });
+});
+
+const calm = { duration: "20s", timeout: "250ms", rate: "50/s", nemesis: { faults: [] } };
+const named: Behavior = { shards, names: ["shards", "shard"] };
+const isOfB = (key = "") => Number(key.replace(/\D/g, "")) % 2 === 1;
+
+t.test("a shard that is down from the start does not pass as idle", async (t) => {
+  const keys = { ...calm, after: { readEveryKey: false } };
+  const run = runVirtualSystem({ ...named, hangs: ({ key }) => isOfB(key) }, { topology }, keys);
+  t.match(run, { verdict: "vacuous", vacuousCodes: ["dead-keys"] });
+  t.equal(runVirtualSystem({ ...named, busy: ["a"] }, { topology }, keys).verdict, "valid");
+});
+
+t.test("fresh keys do not hide the outage of a shard", async (t) => {
+  const codesUntil = (untilMs: number) =>
+    runVirtualSystem(
+      { ...named, hangs: ({ key }, ms) => isOfB(key) && ms > 2000 && ms < untilMs },
+      { topology },
+      {
+        ...calm,
+        keys: { count: 6, rotateAfterOps: 1 },
+        after: { readEveryKey: false },
+        check: [{ checker: "recovery" }],
+      },
+    ).vacuousCodes;
+  t.same([codesUntil(15_000), codesUntil(5000)], [["dead-keys"], []]);
+});
+
+t.test("faults on one shard do not hide the outage of another", async (t) => {
+  const codesWith = (nodes: string) =>
+    runVirtualSystem(
+      {
+        ...named,
+        hangs: ({ f, key }, ms) => f === "write" && isOfB(key) && ms > 2000 && ms < 20_000,
+      },
+      { topology: () => ({ groups: [], shards: { needs: "all" } }) },
+      {
+        ...calm,
+        duration: "26s",
+        check: [{ checker: "recovery" }],
+        nemesis: { faults: [{ fault: "pause", nodes, every: "4s", for: "500ms" }] },
+      },
+    ).vacuousCodes;
+  t.same([codesWith("n2"), codesWith("n5")], [["outage"], []]);
+});
+
+t.test("rejections alone do not prove a conditional write", async (t) => {
+  const { evidence } = plain;
+  const lines = Array.from({ length: 60 }, (_, at) => ({
+    index: 1e6 + at,
+    time: 1e12,
+    process: 1e6 + at,
+    f: "cas",
+    key: "k0",
+  })).flatMap((call): Op[] => [
+    { ...call, type: "invoke" },
+    { ...call, type: "fail", error: "ErrVersion" },
+  ]);
+  const workload = {
+    ...evidence.workload,
+    model: "cas-register",
+    operations: [{ f: "cas", weight: 1 }],
+  };
+  const { gaps } = evaluateRunNow({
+    ...evidence,
+    workload,
+    load: { ...evidence.load, ops: [...evidence.load.ops, ...lines] },
+  });
+  t.match(gaps, [{ code: "never-acknowledged:cas", text: '60 "ErrVersion"' }]);
 });

@@ -1,6 +1,8 @@
-import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { entriesOf, schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
+import { hasLimits } from "../../../../nemesis/plan/fault-limits.ts";
 import { isMissing, type SettledClaim, verdictOf } from "../../../../reports/claims/claim.ts";
-import { leadershipIn } from "../exercised.ts";
+import { leadershipIn } from "../evidence/exercised.ts";
 import { checkClaims } from "./checks.ts";
 import { completeClaims, earlyEnd } from "./complete.ts";
 import { failoverClaims } from "./failover.ts";
@@ -38,9 +40,14 @@ export function settleClaims(run: ClaimRun): Claims {
   const plan = planOf(run);
   const entries = new Map<string, Entry>();
   for (const family of families) {
-    for (const entry of [...family.list(plan), ...(family.discover?.(run) ?? [])]) {
+    for (const entry of family.list(plan))
+      if (
+        !entries.has(entry.id) ||
+        (entry.need === "required" && entries.get(entry.id)?.need !== "required")
+      )
+        entries.set(entry.id, entry);
+    for (const entry of family.discover?.(run) ?? [])
       if (!entries.has(entry.id)) entries.set(entry.id, entry);
-    }
   }
   const end = earlyEnd(run);
   const settled = [...entries.values()].map((entry) => settle(entry, run, end));
@@ -60,8 +67,19 @@ function planOf(run: ClaimRun): ClaimPlan {
     ...run,
     beforeFaults,
     leadership: leadershipIn(beforeFaults, run),
-    mayExceedLimits: schedulesOf(run.workload.nemesis).some(({ atlas }) => atlas === "beyond"),
+    mayExceedLimits: mayExceedLimits(run),
   };
+}
+
+/** A recorded schedule has no limits, but only a fault that loses data can exceed them for good. */
+function mayExceedLimits({ workload: { nemesis }, isRealCluster }: ClaimRun): boolean {
+  return (
+    schedulesOf(nemesis).some(({ atlas }) => atlas === "beyond") ||
+    entriesOf(nemesis).some(({ fault, given, schedule = nemesis }) => {
+      const { erasesData, damagesFiles } = traitsOf(fault);
+      return !hasLimits(schedule, isRealCluster) && (erasesData ?? damagesFiles?.(given));
+    })
+  );
 }
 
 /** `end` says why the run ended early. Any other advice would then be wrong. */

@@ -8,8 +8,8 @@ import { describeCall, describeResult } from "../../../../reports/wording/descri
 import { placeName } from "../../../../reports/wording/node-list.ts";
 import { suspectedCalls } from "../../../../reports/wording/suspect.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
+import { observedEdges, placesOf } from "../evidence/coverage.ts";
 import { type ApplicationRun, type LogSearch, logSearch } from "./call-logs.ts";
-import { observedEdges, placesOf } from "./coverage.ts";
 import {
   type Call,
   callOf,

@@ -21,7 +21,7 @@ import { commandErrors } from "../checks/check-commands.ts";
 import { warmUpIn } from "../checks/check-phases.ts";
 import { damagedNodes, silentIn } from "../checks/failed-restarts.ts";
 import type { Evaluation } from "../evaluate-run.ts";
-import { unsyncedLostIn } from "../power-losses.ts";
+import { unsyncedLostIn } from "../evidence/power-losses.ts";
 import { attributed } from "./attribute.ts";
 import type { Judged } from "./judged.ts";
 import { leftOut } from "./left-out.ts";

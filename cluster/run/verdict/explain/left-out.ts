@@ -6,7 +6,7 @@ import type { Exercised, RunResult } from "../../../../reports/result.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { uncheckedResults } from "../claims/unchecked.ts";
 import type { Evaluation } from "../evaluate-run.ts";
-import { testsDurability } from "../power-losses.ts";
+import { testsDurability } from "../evidence/power-losses.ts";
 
 /** What the run exercised, and what it did not test. */
 export function leftOut(
@@ -62,7 +62,7 @@ function spared({ run, claims }: Evaluation): Exercised["skipped"] {
     .filter(({ unless }) => unless)
     .flatMap(subsetsIn)
     .flatMap(({ zone }) => zone ?? []);
-  const isOptedOut = untested.has("fault/all-nodes/restart") && run.exercised.fullRestarts === 0;
+  const isOptedOut = untested.has("fault/all-nodes/restart");
   return [
     ...(isOptedOut
       ? [{ fault: "kill of all nodes", reason: "`restartAll` is false for this system" }]

@@ -1,8 +1,8 @@
 import { type Exchange, exchangesIn, type Op } from "porcupine-ts";
-import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
-import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
-import { lastingOf } from "../../../nemesis/verdict/survivable.ts";
-import type { Topology } from "../../interfaces/topology.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
+import { lastingOf } from "../../../../nemesis/verdict/survivable.ts";
+import type { Topology } from "../../../interfaces/topology.ts";
 
 /** Nanoseconds since the run began, with both ends included. */
 export type Span = { readonly from: number; readonly to: number };

@@ -7,6 +7,7 @@ import {
   owedNs,
   stallsIn,
 } from "porcupine-ts";
+import type { Seat } from "../../../../nemesis/verdict/seat.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import type { Load } from "../../run-request.ts";
@@ -16,7 +17,7 @@ import { type Excusable, excusesIn } from "./outage-excuses.ts";
 const requestsMin = 10;
 
 /** The worst outage of writes and of reads, in each shard and in the whole system, longest first. One over the limit is worse than any other. */
-export function longestOutages(run: Excusable): LongestOutage[] {
+export function longestOutages(run: Excusable, seats: readonly Seat[] = []): LongestOutage[] {
   const { workload, load } = run;
   const hasLimit = workload.check.some(({ checker }) => checker === "recovery");
   const limitMs = hasLimit ? checkOption(workload, "recovery", "withinMs") : Infinity;
@@ -28,7 +29,9 @@ export function longestOutages(run: Excusable): LongestOutage[] {
   // A stall only deducts its own length. Otherwise a busy machine would hide every outage.
   const owedMs = (outage: Outage): number => {
     const stalledNs = stallsIn(load.ops).reduce((ns, stall) => ns + askedNs(outage, stall), 0);
-    return Math.floor((owedNs(outage, owed) - stalledNs) / 1e6);
+    const parts = isHitElsewhere(outage, seats, load) ? owed.map((one) => [one]) : [owed];
+    const totalNs = parts.reduce((ns, part) => ns + owedNs(outage, part), 0);
+    return Math.floor((totalNs - stalledNs) / 1e6);
   };
   const late = long.filter(
     (one) => owedMs(one) > limitMs && (one.waits.length >= requestsMin || !faultAt(one, load)),
@@ -51,6 +54,26 @@ export function longestOutages(run: Excusable): LongestOutage[] {
       ...(late.includes(outage) && { overLimit: { owedMs: owedMs(outage), limitMs } }),
     };
   });
+}
+
+/** Whether all faults during the outage of a shard were on other shards. They then pause its limit, and do not restart it. */
+function isHitElsewhere(
+  { shard, fromNs, toNs }: Outage,
+  seats: readonly Seat[],
+  { records }: Load,
+): boolean {
+  const own = seats.find((seat) => seat.shard === shard)?.nodes ?? [];
+  const others = seats
+    .flatMap((seat) => (seat.shard === undefined ? [] : seat.nodes))
+    .filter((node) => !own.includes(node));
+  const during = records.filter(
+    ({ injectedAt, healedAt }) =>
+      injectedAt !== null && injectedAt <= toNs && (healedAt ?? Infinity) >= fromNs,
+  );
+  return (
+    shard !== undefined &&
+    during.every(({ targets }) => targets.every((node) => others.includes(node)))
+  );
 }
 
 /** The fault that overlaps the outage and began closest to its start. A request may be sent just before the fault that stops it. */

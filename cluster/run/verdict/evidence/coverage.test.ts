@@ -44,6 +44,7 @@ t.test("an application's claims say what was not tested, and why", async (t) => 
       "fault/edge:test clients → api held",
       "fault/edge:api → db held",
       "fault/edge:worker → db held",
+      "fault/timeout/edge:worker → db held",
       "fault/service:worker optional",
       "fault/kill/service:db excluded",
       "fault/service:queue optional",

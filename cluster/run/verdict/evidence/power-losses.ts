@@ -1,7 +1,7 @@
-import { traitsOf } from "../../../nemesis/known-faults.ts";
-import { addedTo } from "../../../nemesis/probes/disk-probe.ts";
-import type { FaultRecord } from "../../../nemesis/verdict/fault-records.ts";
-import type { FaultResult } from "../../../reports/result.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { addedTo } from "../../../../nemesis/probes/disk-probe.ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type { FaultResult } from "../../../../reports/result.ts";
 
 /** Whether the fault was a power loss that is proven to have discarded unsynced writes. */
 export function testsDurability({ fault, effective, detail }: FaultRecord): boolean {

@@ -1,21 +1,21 @@
 import type { Op } from "porcupine-ts";
-import { traitsOf } from "../../../nemesis/known-faults.ts";
-import { schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
-import { leaderUseOf } from "../../../nemesis/plan/leader-use.ts";
-import type { FaultSpec } from "../../../nemesis/plan/nemesis-spec.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
+import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
+import { leaderUseOf } from "../../../../nemesis/plan/leader-use.ts";
+import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import {
   failoverLimitMs,
   failoverNeedsMs,
   hasRoomForFailover,
-} from "../../../nemesis/plan/sequence.ts";
-import { Leadership } from "../../../nemesis/verdict/leadership.ts";
-import type { Exercised } from "../../../reports/result.ts";
-import { firstFew } from "../../../reports/wording/describe.ts";
-import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
-import type { Load } from "../run-request.ts";
-import { silentIn } from "./checks/failed-restarts.ts";
-import { applicationCoverage } from "./explain/coverage.ts";
-import type { RunEvidence } from "./run-evidence.ts";
+} from "../../../../nemesis/plan/sequence.ts";
+import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
+import type { Exercised } from "../../../../reports/result.ts";
+import { firstFew } from "../../../../reports/wording/describe.ts";
+import { loadLimitMs, type Workload } from "../../../../workloads/workload.ts";
+import type { Load } from "../../run-request.ts";
+import { silentIn } from "../checks/failed-restarts.ts";
+import type { RunEvidence } from "../run-evidence.ts";
+import { applicationCoverage } from "./coverage.ts";
 
 type Run = Pick<RunEvidence, "workload" | "topology" | "load">;
 
@@ -29,7 +29,7 @@ export function leadershipIn(ops: readonly Op[], run: Run): Leadership {
   return leadership;
 }
 
-/** What the run put the system through. These figures decide no verdict. */
+/** What the run put the system through. */
 export function exercisedIn(run: Run, leadership: Leadership): Omit<Exercised, "skipped"> {
   const { workload, topology, load } = run;
   const { records, nodes } = load;

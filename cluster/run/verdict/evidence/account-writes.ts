@@ -19,7 +19,7 @@ type Write = {
 
 /**
  * Counts what became of the acknowledged writes, in linear time. It follows the unique values that clients write, so it needs
- * no model of the data. These figures say how much a pass covers, and never decide a verdict.
+ * no model of the data. These figures say how much a pass covers.
  */
 export function accountForWrites(ops: readonly Op[], model: Model = {}): WriteAccounting {
   const { writes, readAt } = follow(ops, model);
