@@ -1,8 +1,7 @@
 import type { Op } from "../../history/history.ts";
 import { Lanes, type Unserved } from "../../history/lanes.ts";
 import { askedNs, outagesOf, type Stretch } from "../../history/outages.ts";
-import { majorityIn, quorumLossesIn } from "./excuses.ts";
-import { owedBetween } from "./owed-stretches.ts";
+import { majorityIn } from "./excuses.ts";
 
 /** Reads a history line by line. */
 export type UnservedTimes = {
@@ -14,13 +13,14 @@ export type UnservedTimes = {
 /** Finds the outages of all requests together, however short, in time order. Time in which no service was owed is excluded. */
 export function unservedTimes(): UnservedTimes {
   const lanes = new Lanes(undefined, 0);
-  const quorumLines: Op[] = [];
   const times: (Stretch & { askedNs: number })[] = [];
-  let owed = owedBetween([]);
+  const owed = [{ fromNs: 0, toNs: Infinity }];
 
   function add(unserved: Unserved): void {
     for (const outage of outagesOf(unserved, lanes)) {
-      for (const within of owed) {
+      // The earlier stretches ended before the outage began.
+      const from = owed.findLastIndex(({ toNs }) => toNs < outage.fromNs) + 1;
+      for (const within of owed.slice(from)) {
         const first = outage.waits.find(({ endNs }) => endNs >= within.fromNs);
         const fromNs = Math.max(outage.fromNs, within.fromNs, first?.request.time ?? Infinity);
         const toNs = Math.min(outage.toNs, within.toNs);
@@ -34,9 +34,10 @@ export function unservedTimes(): UnservedTimes {
     push(op) {
       lanes.push(op);
       lanes.takeEnded().forEach(add);
-      if (majorityIn(op) === null) return;
-      quorumLines.push(op);
-      owed = owedBetween(quorumLossesIn(quorumLines));
+      const hasMajority = majorityIn(op);
+      const open = owed.at(-1)?.toNs === Infinity ? owed.at(-1) : undefined;
+      if (hasMajority === false && open) open.toNs = op.time;
+      else if (hasMajority && !open) owed.push({ fromNs: op.time, toNs: Infinity });
     },
     end() {
       lanes.unserved.forEach(add);

@@ -58,23 +58,23 @@ export function shardsOf(leadership: Leadership): string[] {
   return leadership.seats().flatMap(({ shard }) => shard ?? []);
 }
 
-const servedByShard = new WeakMap<readonly Op[], Map<string | undefined, number>>();
+const servedByShard = new WeakMap<readonly Op[], Map<string | undefined, number[]>>();
 
-/** How many requests the shard is known to have served. */
-export function servedBy(shard: string, ops: readonly Op[]): number {
-  let counts = servedByShard.get(ops);
-  if (counts === undefined) {
-    counts = new Map();
-    servedByShard.set(ops, counts);
+/** When the shard is known to have served a request. */
+export function servedBy(shard: string, ops: readonly Op[]): readonly number[] {
+  let times = servedByShard.get(ops);
+  if (times === undefined) {
+    times = new Map();
+    servedByShard.set(ops, times);
     const shards = new ShardMap();
     for (const op of ops) {
       shards.push(op);
       if (op.process === "nemesis" || !isServed(op)) continue;
       const own = shards.shardOf(op);
-      counts.set(own, (counts.get(own) ?? 0) + 1);
+      if (!times.get(own)?.push(op.time)) times.set(own, [op.time]);
     }
   }
-  return counts.get(shard) ?? 0;
+  return times.get(shard) ?? [];
 }
 
 function shardEntry(shard: string, isNamed: boolean): Entry {
@@ -84,7 +84,7 @@ function shardEntry(shard: string, isNamed: boolean): Entry {
     need: requiredIf(isNamed),
     source: "`keys`",
     settle({ ops, leadership }) {
-      const witnesses = servedBy(shard, ops);
+      const witnesses = servedBy(shard, ops).length;
       const advice = leadership.knowsShards
         ? "Raise `keys.count` in a workload"
         : "Name the `shard` in each response";

@@ -3,7 +3,7 @@ import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import { isOk, isWithin } from "../evidence/timeline.ts";
-import { keysEntry } from "./dead-keys.ts";
+import { attemptsMin, keysEntry } from "./dead-keys.ts";
 import {
   type ClaimRun,
   type Entry,
@@ -15,14 +15,12 @@ import {
 import { onlyRejected } from "./only-rejected.ts";
 import { customFunctions } from "./unchecked.ts";
 
-/** With this many failures and no success, chance is not the cause. */
-const attemptsMin = 10;
 const rejectionsMin = 50;
 const errorLengthMax = 100;
 
 /** One claim for the amount of load, and one for each operation. */
 export const operationClaims: Family = {
-  list({ workload, hasOwnChecks, isRealCluster }) {
+  list({ workload, hasOwnChecks, isRealCluster, mayExceedLimits }) {
     const load: Entry = {
       id: "load",
       text: "enough load",
@@ -32,18 +30,27 @@ export const operationClaims: Family = {
     };
     if (hasOwnChecks) return [load];
     const custom = customFunctions(workload);
-    const ofEach = workload.operations.map(
-      ({ f }): Entry => ({
-        id: `load/operation/${f}`,
-        text: `${f} operations`,
-        need: requiredIf(custom.includes(f)),
-        source: "`operations`",
-        settle: (run) => ofOperation(f, custom.includes(f), run),
-      }),
+    const ofEach = workload.operations.map(({ f }) => operationEntry(f, custom.includes(f)));
+    return [load, ...ofEach, ...(isRealCluster ? [keysEntry(!mayExceedLimits)] : [])];
+  },
+  // A generator adds operations of its own, such as the release of a lock.
+  discover({ timeline, isRealCluster, hasOwnChecks }) {
+    const sent = new Set(
+      isRealCluster && !hasOwnChecks ? timeline.exchanges.map(({ call }) => call.f) : [],
     );
-    return [load, ...ofEach, ...(isRealCluster ? [keysEntry] : [])];
+    return [...sent].map((f) => operationEntry(f, false));
   },
 };
+
+function operationEntry(f: string, isCustom: boolean): Entry {
+  return {
+    id: `load/operation/${f}`,
+    text: `${f} operations`,
+    need: requiredIf(isCustom),
+    source: "`operations`",
+    settle: (run) => ofOperation(f, isCustom, run),
+  };
+}
 
 function ofLoad(run: ClaimRun): Evidence {
   const { exchanges } = run.timeline;
@@ -118,7 +125,7 @@ function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
   const isOwed = () => isCustom || (run.isRealCluster && own.filter(isCalm).length >= attemptsMin);
   const gaps =
     witnesses > 0
-      ? [...onlyRejected(served as Op[], run), ...(isCustom ? [] : neverAcknowledged(own, run))]
+      ? [...onlyRejected(served as Op[], run), ...neverAcknowledged(own, run)]
       : isOwed()
         ? [never]
         : [];
@@ -127,7 +134,7 @@ function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
 
 /** A store that cannot write can still reject a conditional write. */
 function neverAcknowledged(own: readonly Exchange[], { isRealCluster }: ClaimRun): Gap[] {
-  const ends = own.flatMap(({ call, end }) => (isReadOnly(call) ? [] : (end ?? [])));
+  const ends = own.flatMap(({ call, end }) => (isReadOnly(call) || call.custom ? [] : (end ?? [])));
   const rejected = ends.filter(isServed).length;
   if (!isRealCluster || rejected < rejectionsMin || own.some(isOk)) return [];
   const errors = groupBy(ends, ({ error }) => error).sort((a, b) => b.length - a.length);

@@ -7,6 +7,7 @@ import { checkOption } from "../../../../workloads/check-option.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import { declareShards } from "../evidence/exercised.ts";
+import { hasLimit } from "../evidence/longest-outages.ts";
 import { isOk } from "../evidence/timeline.ts";
 import {
   atSpeed,
@@ -54,10 +55,6 @@ export const recoveryClaims: Family = {
 
 const whole = { id: "recovery", text: "recovery", source: "the `recovery` check" };
 
-function hasLimit({ check }: ClaimRun["workload"]): boolean {
-  return check.some(({ checker }) => checker === "recovery");
-}
-
 function optional(name: string, text: string, evidence: Partial<Evidence>): Entry {
   const settle = () => ({ witnesses: 0, shown: "", lacking: "", ...evidence });
   return { id: `recovery/${name}`, text, need: "optional", source: "the system", settle };
@@ -87,7 +84,7 @@ function shardEntry(shard: string): Entry {
     source: "the `recovery` check",
     settle: (run) =>
       withinLimit(
-        servedBy(shard, run.ops),
+        servedBy(shard, run.ops).length,
         run.outages.filter((one) => one.shard === shard),
         run,
       ),

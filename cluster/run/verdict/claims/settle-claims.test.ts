@@ -220,3 +220,30 @@ t.test("rejections alone do not prove a conditional write", async (t) => {
   });
   t.match(gaps, [{ code: "never-acknowledged:cas", text: '60 "ErrVersion"' }]);
 });
+
+t.test(
+  "scattered failures on fresh keys are no outage, but a dead shard is one under any faults elsewhere",
+  async (t) => {
+    const fresh = {
+      ...calm,
+      duration: "40s",
+      keys: { count: 6, rotateAfterOps: 1 },
+      after: { readEveryKey: false },
+      check: [{ checker: "recovery" }],
+    };
+    let count = 0;
+    const flaky = runVirtualSystem(
+      { ...named, hangs: () => ++count % 20 === 0 },
+      { topology },
+      fresh,
+    );
+    t.equal(flaky.verdict, "valid", flaky.sentence);
+    const nemesis = { faults: [{ fault: "pause", nodes: "n2", every: "4s", for: "500ms" }] };
+    const dead = runVirtualSystem(
+      { ...named, hangs: ({ key }, ms) => isOfB(key) && ms > 6000 },
+      { topology },
+      { ...fresh, nemesis },
+    );
+    t.same(dead.vacuousCodes, ["dead-keys"]);
+  },
+);

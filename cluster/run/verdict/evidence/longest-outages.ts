@@ -7,6 +7,7 @@ import {
   owedNs,
   stallsIn,
 } from "porcupine-ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Seat } from "../../../../nemesis/verdict/seat.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
@@ -19,9 +20,8 @@ const requestsMin = 10;
 /** The worst outage of writes and of reads, in each shard and in the whole system, longest first. One over the limit is worse than any other. */
 export function longestOutages(run: Excusable, seats: readonly Seat[] = []): LongestOutage[] {
   const { workload, load } = run;
-  const hasLimit = workload.check.some(({ checker }) => checker === "recovery");
-  const limitMs = hasLimit ? checkOption(workload, "recovery", "withinMs") : Infinity;
-  const all = new Outages(isReadOnly, hasLimit ? limitMs / 2 : undefined).read(load.ops);
+  const limitMs = hasLimit(workload) ? checkOption(workload, "recovery", "withinMs") : Infinity;
+  const all = new Outages(isReadOnly, hasLimit(workload) ? limitMs / 2 : undefined).read(load.ops);
   const shown = all.filter((one) => askedNs(one) >= 1e8).sort((a, b) => askedNs(b) - askedNs(a));
   // Most runs have no outage that needs an excuse.
   const long = shown.filter((one) => askedNs(one) > limitMs * 1e6);
@@ -29,7 +29,11 @@ export function longestOutages(run: Excusable, seats: readonly Seat[] = []): Lon
   // A stall only deducts its own length. Otherwise a busy machine would hide every outage.
   const owedMs = (outage: Outage): number => {
     const stalledNs = stallsIn(load.ops).reduce((ns, stall) => ns + askedNs(outage, stall), 0);
-    const parts = isHitElsewhere(outage, seats, load) ? owed.map((one) => [one]) : [owed];
+    // Faults on other shards pause the limit of this one, and do not restart it.
+    const isPaused =
+      outage.shard !== undefined &&
+      faultsDuring(outage, load).every((one) => isElsewhere(one, outage.shard, seats));
+    const parts = isPaused ? owed.map((one) => [one]) : [owed];
     const totalNs = parts.reduce((ns, part) => ns + owedNs(outage, part), 0);
     return Math.floor((totalNs - stalledNs) / 1e6);
   };
@@ -56,32 +60,32 @@ export function longestOutages(run: Excusable, seats: readonly Seat[] = []): Lon
   });
 }
 
-/** Whether all faults during the outage of a shard were on other shards. They then pause its limit, and do not restart it. */
-function isHitElsewhere(
-  { shard, fromNs, toNs }: Outage,
+export function hasLimit({ check }: Excusable["workload"]): boolean {
+  return check.some(({ checker }) => checker === "recovery");
+}
+
+/** Whether the fault hit only the nodes of other shards. */
+export function isElsewhere(
+  { targets }: FaultRecord,
+  shard: string | undefined,
   seats: readonly Seat[],
-  { records }: Load,
 ): boolean {
-  const own = seats.find((seat) => seat.shard === shard)?.nodes ?? [];
-  const others = seats
-    .flatMap((seat) => (seat.shard === undefined ? [] : seat.nodes))
-    .filter((node) => !own.includes(node));
-  const during = records.filter(
+  const shards = seats.filter((seat) => seat.shard !== undefined);
+  const own = shards.find((seat) => seat.shard === shard);
+  const isOther = (node: string) =>
+    !own?.nodes.includes(node) && shards.some(({ nodes }) => nodes.includes(node));
+  return own !== undefined && targets.every(isOther);
+}
+
+function faultsDuring({ fromNs, toNs }: Outage, { records }: Load): FaultRecord[] {
+  return records.filter(
     ({ injectedAt, healedAt }) =>
       injectedAt !== null && injectedAt <= toNs && (healedAt ?? Infinity) >= fromNs,
-  );
-  return (
-    shard !== undefined &&
-    during.every(({ targets }) => targets.every((node) => others.includes(node)))
   );
 }
 
 /** The fault that overlaps the outage and began closest to its start. A request may be sent just before the fault that stops it. */
-function faultAt({ fromNs, toNs }: Outage, { records }: Load): string | undefined {
-  const during = records.flatMap(({ id, injectedAt, healedAt }) =>
-    injectedAt !== null && injectedAt <= toNs && (healedAt ?? Infinity) >= fromNs
-      ? { id, distanceNs: Math.abs(injectedAt - fromNs) }
-      : [],
-  );
-  return during.sort((a, b) => a.distanceNs - b.distanceNs)[0]?.id;
+function faultAt(outage: Outage, load: Load): string | undefined {
+  const distanceOf = ({ injectedAt }: FaultRecord) => Math.abs((injectedAt ?? 0) - outage.fromNs);
+  return faultsDuring(outage, load).sort((a, b) => distanceOf(a) - distanceOf(b))[0]?.id;
 }
