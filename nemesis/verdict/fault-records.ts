@@ -7,7 +7,7 @@ import type { FaultDisplay, Observation, Observations } from "../fault.ts";
 import { traitsOf } from "../known-faults.ts";
 
 /**
- * The outcome of one fault instance, for the report and the vacuity rules. `faultRecords` derives the records from the nemesis
+ * The outcome of one fault instance, for the report and the claims. `faultRecords` derives the records from the nemesis
  * lines of a history, so that a recorded run can be checked again.
  */
 export type FaultRecord = {

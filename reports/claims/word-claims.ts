@@ -73,9 +73,10 @@ function namesOf(claims: readonly SettledClaim[]): string {
 /** That the run was complete goes without saying. */
 function heldLines(claims: readonly SettledClaim[]): ClaimLine[] {
   const held = claims.filter((claim) => claim.status === "held");
-  return groupBy(held, heldLabelOf)
-    .filter(([first]) => familyOf(first) !== "complete")
-    .map((all) => ({ status: "held", label: heldLabelOf(all[0]), text: evidenceOf(all, claims) }));
+  return groupBy(held, heldLabelOf).flatMap((all): ClaimLine[] => {
+    const text = familyOf(all[0]) === "complete" ? "" : evidenceOf(all, claims);
+    return text === "" ? [] : [{ status: "held", label: heldLabelOf(all[0]), text }];
+  });
 }
 
 const sharedLabel = "other checks";
@@ -87,7 +88,7 @@ function heldLabelOf(claim: SettledClaim): string {
   return familyOf(claim) === "check" && isShared && !needsWholeLoad ? sharedLabel : labelOf(claim);
 }
 
-function labelOf(claim: SettledClaim): string {
+function labelOf(claim: Pick<SettledClaim, "id" | "check">): string {
   const family = familyOf(claim);
   return claim.check ?? (family === "fault" ? "faults" : family);
 }
@@ -114,7 +115,7 @@ function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim
   if (heldLabelOf(first) === sharedLabel) return [...new Set(held.map(labelOf))].join(", ");
   const texts =
     kinds.length > 0 ? [`${kinds.join(", ")} took effect`] : whole.map(({ evidence }) => evidence);
-  return [...texts, sorts.join(", ")].filter(Boolean).join("; ") || namesOf(held);
+  return [...texts, sorts.join(", ")].filter(Boolean).join("; ");
 }
 
 /** `shard` for `failover/shard:b`. Null for a claim that is not one of many. */
@@ -134,7 +135,8 @@ function advised(untested: readonly Untested[]): ClaimLine[] {
   return [
     ...missing.map(([first, ...others]) => ({
       status: "untested" as const,
-      label: labelOf(others.find((one) => familyOf(one) === "complete") ?? first),
+      // The reason of a check names it.
+      label: labelOf({ id: (others.find((one) => familyOf(one) === "complete") ?? first).id }),
       text: first.reason,
     })),
     ...optional

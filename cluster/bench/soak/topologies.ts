@@ -67,5 +67,5 @@ async function checkProxyOutage(folder: string): Promise<void> {
   check("killing the only HAProxy raises no alarm", verdict === "valid" && !outage?.overLimit);
   // The kill itself takes a part of the fault's 20 s.
   check(`the write outage of ${seconds.toFixed(1)} s covers the fault`, seconds >= 18);
-  check("the summary shows the outage", /^ *Outage .*writes/m.test(summary));
+  check("the summary shows the outage", /recovery +longest outage: .*writes/.test(summary));
 }

@@ -114,7 +114,7 @@ t.test("a pass logs its faults with times, and counts the expected rejections", 
   const failed = lines.map((line) => JSON.parse(line)).filter(({ type }) => type === "fail");
   const conflicts = failed.filter(({ error }) => error === "ErrVersion").length;
   t.ok(conflicts < failed.length, "some operations failed for another reason");
-  t.match(stdout, `${failed.length} failed (${conflicts} expected rejections: ErrVersion)`);
+  t.match(stdout, `${conflicts} rejected, ${failed.length - conflicts} failed`);
   t.match(stdout, "VALID (exit code 0)");
   t.notMatch(stdout, "Next steps");
 });
@@ -123,6 +123,6 @@ t.test("a vacuous run has its own mark, and says what to change", async (t) => {
   const { stdout } = await simulate("vacuous", puts, "--duration", "10ms", "--nemesis", "none");
   t.match(
     stdout,
-    /\n {2}○ stats .*\n {4}○ Too few writes .*workload\.yaml.*VACUOUS \(exit code 3\)/s,
+    /\n {2}○ check +stats: .*\n {2}○ load +too few writes .*VACUOUS \(exit code 3\): \d+ of .*workload\.yaml/s,
   );
 });

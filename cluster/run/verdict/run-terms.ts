@@ -15,7 +15,7 @@ export type RunTerms = {
   readonly hasFailover?: boolean;
   /** Whether commands of the system file check the final state. */
   readonly hasInvariants?: boolean;
-  /** Whether the checks alone decide the verdict, as for a user's program. Reasons for `vacuous` are then only notes. */
+  /** Whether the checks alone decide the verdict, as for a user's program. Other claims are then optional. */
   readonly hasOwnChecks?: boolean;
   /** False or absent in the simulator. */
   readonly isRealCluster?: boolean;
