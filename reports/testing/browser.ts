@@ -65,7 +65,7 @@ export async function launchBrowser(): Promise<TestBrowser> {
       const url = request.url();
       if (!url.startsWith(allowed) && !/^(data|blob):/.test(url)) troubles.push(url);
     });
-    await page.goto(`${address}${options.hash ?? ""}`);
+    await goTo(page, `${address}${options.hash ?? ""}`);
     return { page, troubles };
   };
 
@@ -83,4 +83,12 @@ export async function launchBrowser(): Promise<TestBrowser> {
       await rm(folder, { recursive: true, force: true });
     },
   };
+}
+
+/** Chromium aborts a load when a network interface appears, which the Docker tests next to these cause. */
+export async function goTo(page: Page, url: string, triesLeft = 5): Promise<void> {
+  await page.goto(url).catch((error: Error) => {
+    if (triesLeft === 0 || !error.message.includes("ERR_NETWORK_CHANGED")) throw error;
+    return goTo(page, url, triesLeft - 1);
+  });
 }
