@@ -1,4 +1,4 @@
-import { clientNotReady, isServed, type Op, stallsIn } from "porcupine-ts";
+import { clientNotReady, isReadOnly, isServed, type Op, stallsIn } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
@@ -51,10 +51,15 @@ function unexplained(dead: readonly Op[], run: ClaimRun): Gap[] {
   };
   const isLong = (own: readonly Op[]): boolean =>
     own.length >= attemptsMin && (own.at(-1)?.time ?? 0) - (own[0]?.time ?? 0) > limitMs * 1e6;
+  // A served read does not end an outage of writes.
+  const writes = ops.filter((op) => !isReadOnly(op));
   const ofShards = (leadership.knowsShards ? shardsOf(leadership) : []).flatMap((shard) => {
     const [times, calm] = [servedBy(shard, ops), calmFor(shard)];
     if (times.length === 0) return dead.length >= attemptsMin ? calm : [];
-    const silences = groupBy(calm, ({ time }) => times.findIndex((at) => at > time));
+    const silences = groupBy(calm, (op) => {
+      const own = isReadOnly(op) ? times : servedBy(shard, writes);
+      return `${isReadOnly(op)} ${own.findIndex((at) => at > op.time)}`;
+    });
     return silences.filter(isLong).flat();
   });
   const ofKeys = groupBy(calmFor(undefined), ({ key }) => key)

@@ -247,3 +247,19 @@ t.test(
     t.same(dead.vacuousCodes, ["dead-keys"]);
   },
 );
+
+t.test(
+  "a shard that still serves reads does not hide its failing writes on fresh keys",
+  async (t) => {
+    const keys = { count: 6, rotateAfterOps: 1 };
+    const run = runVirtualSystem(
+      {
+        ...named,
+        hangs: ({ f, key }, ms) => f === "write" && isOfB(key) && ms > 2000 && ms < 15_000,
+      },
+      { topology },
+      { ...calm, keys, after: { readEveryKey: false }, check: [{ checker: "recovery" }] },
+    );
+    t.same(run.vacuousCodes, ["dead-keys"]);
+  },
+);
