@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { type Browser, chromium, type Page } from "playwright-core";
+import { type Browser, chromium, type Page, type Route } from "playwright-core";
 import { renderReport } from "../html/render-run.ts";
 import type { RunFiles } from "../run-files.ts";
 
@@ -65,7 +65,9 @@ export async function launchBrowser(): Promise<TestBrowser> {
       const url = request.url();
       if (!url.startsWith(allowed) && !/^(data|blob):/.test(url)) troubles.push(url);
     });
-    await goTo(page, `${address}${options.hash ?? ""}`);
+    if (address.startsWith("http:"))
+      await page.route(`${new URL(address).origin}/**`, sendFromNode);
+    await page.goto(`${address}${options.hash ?? ""}`);
     return { page, troubles };
   };
 
@@ -85,10 +87,15 @@ export async function launchBrowser(): Promise<TestBrowser> {
   };
 }
 
-/** Chromium aborts a load when a network interface appears, which the Docker tests next to these cause. */
-export async function goTo(page: Page, url: string, triesLeft = 5): Promise<void> {
-  await page.goto(url).catch((error: Error) => {
-    if (triesLeft === 0 || !error.message.includes("ERR_NETWORK_CHANGED")) throw error;
-    return goTo(page, url, triesLeft - 1);
-  });
+/**
+ * Chromium aborts its requests when a network interface appears, which the Docker tests next to these cause. Node.js therefore
+ * sends the request, and Chromium gets the server's response unchanged.
+ */
+async function sendFromNode(route: Route): Promise<void> {
+  try {
+    await route.fulfill({ response: await route.fetch({ maxRedirects: 0 }) });
+  } catch {
+    // The server has stopped, which the page must see, or the page has closed.
+    await route.abort("connectionrefused").catch(() => {});
+  }
 }

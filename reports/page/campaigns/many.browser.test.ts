@@ -7,7 +7,7 @@ import { writeHeader } from "../../campaign/files/header.ts";
 import { openStatusFile, statusFile } from "../../campaign/files/status-file.ts";
 import { renderCampaignPage } from "../../html/campaign-page.ts";
 import { serveStore } from "../../server/server.ts";
-import { goTo, launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
+import { launchBrowser, skip, type TestBrowser } from "../../testing/browser.ts";
 import { hostileText } from "../../testing/hostile-run.ts";
 import { syntheticCampaign } from "../../testing/synthetic-campaign.ts";
 
@@ -194,7 +194,7 @@ t.test("a served home page filters, and a running campaign updates", { skip }, a
     const wait = window.setTimeout;
     Object.assign(window, { setTimeout: (then: () => void) => wait(then, 50) });
   });
-  await goTo(page, `${server.url}store/night/index.html`);
+  await page.goto(`${server.url}store/night/index.html`);
   await page.waitForSelector(".connection.live");
   t.equal(await page.locator("#runs tbody tr").count(), 0);
   const now = openStatusFile(night, { kind: "campaign", name: "nightly", total: 3 });
