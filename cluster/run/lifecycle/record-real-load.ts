@@ -10,7 +10,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { ProcessExit } from "../../interfaces/exits.ts";
 import { noteSecrets } from "../../interfaces/history-secrets.ts";
-import type { ClientEnv } from "../../interfaces/node-env.ts";
+import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
@@ -69,16 +69,7 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     stalled.ms += Math.min(stall.ms, nowMs - stalled.untilMs);
     stalled.untilMs = nowMs;
   });
-  const status: FaultContext["status"] = (node, done) =>
-    request.subject.status(options.env, node, statusTimeoutMs, done);
-  const { roster } = actors.nemesis;
-  const roles = watchRoles({
-    nodes: request.subject.leaderFrom === "traces" ? [] : (roster ?? cluster.control).nodes,
-    clock: options.env.clock,
-    status: roster?.ofMembers(status) ?? status,
-    isPaused: () => actors.nemesis.needsQuiet(),
-    onChange: (report) => actors.recorder.record(nemesisLine("role", report)),
-  });
+  const roles = recordRoles(options, actors, cluster.control.nodes);
   let extension: Extension;
   let host: Pick<Load, "machine" | "shortage">;
   const exits: ProcessExit[] = [];
@@ -121,6 +112,29 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     hasBackedOff: actors.interpreter.hasBackedOff(),
     ...host,
   };
+}
+
+type Session = {
+  readonly request: Pick<RunRequest, "workload" | "subject" | "terms">;
+  readonly env: ClientEnv;
+};
+
+/** Writes each change of a node's role to the history, unless the nodes' traces have the roles. */
+export function recordRoles(
+  { request: { subject }, env }: Session,
+  { nemesis, recorder }: ClientsAndNemesis,
+  nodes: readonly NodeName[],
+): { stop(): void } {
+  const status: FaultContext["status"] = (node, done) =>
+    subject.status(env, node, statusTimeoutMs, done);
+  const { roster } = nemesis;
+  return watchRoles({
+    nodes: subject.leaderFrom === "traces" ? [] : (roster?.nodes ?? nodes),
+    clock: env.clock,
+    status: roster?.ofMembers(status) ?? status,
+    isPaused: () => nemesis.needsQuiet(),
+    onChange: (report) => recorder.record(nemesisLine("role", report)),
+  });
 }
 
 /** The load of a run whose nodes crashed before any client could send a request. */
@@ -272,8 +286,8 @@ function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAn
 }
 
 /** A node with damaged files may stay away, so the liveness check leaves it out. */
-function demandOfIntactNodes(
-  { request: { workload, subject, terms }, env }: Pick<LoadOptions, "request" | "env">,
+export function demandOfIntactNodes(
+  { request: { workload, subject, terms }, env }: Session,
   { interpreter, recorder, nemesis, leadership }: ClientsAndNemesis,
   isOver: () => boolean,
   done: () => void,

@@ -56,6 +56,8 @@ export class SimClients implements Requester {
     // Make both random choices for every request, so that one request's fate does not shift the next one's numbers.
     const isRequestLost = isDrawn(this.#rng, node.loss.requestsPermille);
     const isReplyLost = isDrawn(this.#rng, node.loss.repliesPermille);
+    node.traffic.requests += 1;
+    if (isRequestLost || isReplyLost) node.traffic.lost += 1;
     const copy = this.codecs ? passRequest(request) : request;
     const deadlineNs = this.engine.queue.nowNs + Math.ceil(timeoutMs * 1e6);
     const exchange = this.#spare.pop() ?? new Exchange(this);

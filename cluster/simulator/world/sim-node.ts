@@ -64,6 +64,7 @@ export class SimNode {
   readonly rate: number;
   incarnation: Incarnation | null = null;
   loss: MessageLoss = noLoss;
+  readonly traffic = { requests: 0, lost: 0 };
   armed: string | null = null;
   readonly #queue: EventQueue;
   #starts = 0;

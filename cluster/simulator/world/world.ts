@@ -1,6 +1,6 @@
 import type { Recorded } from "../../../nemesis/actor/exact-replay.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
-import type { Control } from "../../interfaces/control.ts";
+import type { ClientTraffic, Control } from "../../interfaces/control.ts";
 import type { Counters } from "../../interfaces/counters.ts";
 import type { Exit } from "../../interfaces/exits.ts";
 import type {
@@ -83,6 +83,8 @@ export type World = {
   onEvent(listener: OnProtocolEvent): void;
   /** Counts what the world has done to this node so far. */
   counters(node: NodeName): Counters;
+  /** Counts the requests to this node so far, as a proxy in front of it would. */
+  traffic(node: NodeName): ClientTraffic;
   /** The time on the node's wall clock, which is skewed under a clock fault. */
   wallMs(node: NodeName): number;
   /** Returns what reading each of the node's files would return. */
@@ -198,6 +200,10 @@ class SimWorld<Rules> implements World {
 
   readonly counters = (node: NodeName): Counters => {
     return this.#nodeOf(node).counters;
+  };
+
+  readonly traffic = (node: NodeName): ClientTraffic => {
+    return { ...this.#nodeOf(node).traffic };
   };
 
   readonly wallMs = (node: NodeName): number => {

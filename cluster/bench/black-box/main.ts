@@ -1,0 +1,127 @@
+import { parseArgs } from "node:util";
+import { parseInteger } from "../../cli/terminal/inputs.ts";
+import { InputError } from "../../interfaces/errors.ts";
+import type { BugInfo } from "../../interfaces/subject.ts";
+import { failedCheckers } from "../../run/execute/sim-summary.ts";
+import type { RunPlan } from "../../run/planning/plan-run.ts";
+import { explainRun } from "../../run/verdict/explain/explain-run.ts";
+import { describeBug, describeBugs, describeCorrect, type Outcome, type Runs } from "./figures.ts";
+import { builtInSystems, planDefaultRun } from "./plan.ts";
+import { showRun } from "./show.ts";
+import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
+
+// Measures how many planted bugs the default run of a system file finds. cluster/docs/scorecard.md lists the flags.
+
+const text = { type: "string" } as const;
+const {
+  only,
+  seeds = "5",
+  "first-seed": first = "1",
+  bugs: which,
+  show,
+  out,
+  ...settings
+} = parseArgs({
+  options: {
+    only: text,
+    seeds: text,
+    "first-seed": text,
+    bugs: text,
+    show: text,
+    out: text,
+    variant: text,
+    nemesis: text,
+    duration: text,
+  },
+}).values;
+
+/** The letter of a bug's id, such as `M`. */
+const seriesOf = ({ id }: BugInfo): string => id.replace(/\d.*/, "");
+
+/** The systems and bugs that these names select. No name selects all. */
+function select(names: readonly string[]) {
+  const all = builtInSystems.flatMap(({ name, bugs }) => [
+    name,
+    ...bugs.flatMap((bug) => [bug.id, seriesOf(bug)]),
+  ]);
+  const unknown = names.find((name) => !all.includes(name));
+  if (unknown !== undefined)
+    throw new InputError(`expected a built-in system, a bug or a letter such as M, got ${unknown}`);
+  return builtInSystems.flatMap((builtIn) => {
+    const isWhole = names.length === 0 || names.includes(builtIn.name);
+    const bugs = builtIn.bugs
+      .filter(
+        (bug) =>
+          bug.equivalent === null &&
+          (isWhole || names.includes(bug.id) || names.includes(seriesOf(bug))),
+      )
+      .sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
+    return isWhole || bugs.length > 0 ? [{ builtIn, bugs }] : [];
+  });
+}
+
+/** Runs each plan. For the correct system, prints why a run was not `valid`. */
+async function runAll(plans: readonly RunPlan[], planted: Planted): Promise<Runs> {
+  const outcomes: Outcome[] = [];
+  for (const plan of plans) {
+    const run = runVirtually(plan, planted);
+    const evaluation = await evaluateVirtual(plan, run);
+    const { verdict, checks } = evaluation;
+    const { durationMs } = run;
+    outcomes.push({ seed: plan.seed, verdict, durationMs, caughtBy: failedCheckers(checks) });
+    if (planted.bug !== null || verdict === "valid") continue;
+    const label = verdict === "invalid" ? "FALSE ALARM" : verdict;
+    console.log(
+      `  seed ${plan.seed}: ${label}: ${explainRun(evaluation, { durationMs }).sentence}`,
+    );
+    if (verdict === "invalid") process.exitCode = 1;
+  }
+  return outcomes;
+}
+
+async function measure(): Promise<void> {
+  if (which !== undefined && which !== "none")
+    throw new InputError(`--bugs takes only none, got ${which}. Select bugs with --only`);
+  const firstSeed = parseInteger("--first-seed", first, 0, 1e9);
+  const length = parseInteger("--seeds", seeds, 1, 1000);
+  console.log("X: found   .: valid   u: unknown   v: vacuous   !: invalid without the bug too");
+  for (const { builtIn, bugs } of select(only?.split(",") ?? [])) {
+    console.log(`\n${builtIn.name}`);
+    const plans = await Promise.all(
+      Array.from({ length }, (_, at) => planDefaultRun(builtIn, firstSeed + at, settings)),
+    );
+    for (const fault of new Set(plans.flatMap(({ skippedFaults }) => skippedFaults)))
+      console.log(`  skipped: ${fault}`);
+    const correct = await runAll(plans, { builtIn, bug: null });
+    const bySeries = new Map<string, Runs[]>();
+    for (const bug of which === "none" ? [] : bugs) {
+      const runs = await runAll(plans, { builtIn, bug });
+      console.log(describeBug(bug.id, runs, correct));
+      bySeries.set(seriesOf(bug), [...(bySeries.get(seriesOf(bug)) ?? []), runs]);
+    }
+    console.log(describeCorrect(correct));
+    for (const [series, runs] of bySeries)
+      console.log(describeBugs(`${series} bugs`, runs, correct));
+    if (bySeries.size > 1)
+      console.log(describeBugs("all bugs", [...bySeries.values()].flat(), correct));
+  }
+  const { user, system } = process.cpuUsage();
+  console.log(`\nCPU time: ${Math.round((user + system) / 1e6)} s`);
+}
+
+async function showOne(spec: string): Promise<void> {
+  const [name = "", seed = "1"] = spec.split(":");
+  for (const { builtIn, bugs } of select([name]).slice(0, 1)) {
+    const bug = bugs.find(({ id }) => id === name) ?? null;
+    if (bug === null && name !== builtIn.name)
+      throw new InputError(`--show takes one bug or system, got ${name}`);
+    const plan = await planDefaultRun(builtIn, parseInteger("--show", seed, 0, 1e9), settings);
+    await showRun(plan, { builtIn, bug }, out);
+  }
+}
+
+await (show === undefined ? measure() : showOne(show)).catch((error: unknown) => {
+  if (!(error instanceof InputError)) throw error;
+  console.error(`error: ${error.message}`);
+  process.exitCode = 64;
+});

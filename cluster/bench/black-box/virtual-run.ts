@@ -1,0 +1,173 @@
+import assert from "node:assert/strict";
+import type { Op } from "porcupine-ts";
+import type { Control } from "../../interfaces/control.ts";
+import { lastLinesOfLog, type ProcessExit } from "../../interfaces/exits.ts";
+import { plantBug } from "../../interfaces/program.ts";
+import type { BugInfo, ProgramSubject } from "../../interfaces/subject.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
+import { awaitHealth } from "../../run/lifecycle/await-health.ts";
+import {
+  createClientsAndNemesis,
+  type RunContext,
+} from "../../run/lifecycle/clients-and-nemesis.ts";
+import { stopOnAnomaly, watchJournal } from "../../run/lifecycle/live-check.ts";
+import { demandOfIntactNodes, recordRoles } from "../../run/lifecycle/record-real-load.ts";
+import { runStages } from "../../run/lifecycle/run-stages.ts";
+import type { RunPlan } from "../../run/planning/plan-run.ts";
+import { type Load, loadOf } from "../../run/run-request.ts";
+import { failedRestarts } from "../../run/verdict/checks/failed-restarts.ts";
+import { logsToCheck } from "../../run/verdict/checks/logs-to-check.ts";
+import { type Evaluation, evaluateRun } from "../../run/verdict/evaluate-run.ts";
+import { checkHistory } from "../../simulator/check-simulated.ts";
+import { observeNodes } from "../../simulator/observe-nodes.ts";
+import { type BackgroundFaults, calm } from "../../simulator/world/background-faults.ts";
+import { createWorld, type World } from "../../simulator/world/world.ts";
+
+export type Planted = { readonly builtIn: ProgramSubject; readonly bug: BugInfo | null };
+
+export type VirtualRun = {
+  readonly load: Load;
+  readonly logs: Readonly<Record<string, string>>;
+  readonly durationMs: number;
+  /** Why the nodes never became healthy. */
+  readonly bootFailure?: string;
+};
+
+/** With these delays, ten clients get about 300 operations a second from raft-kv, as they do from etcd in Docker on two cores. */
+const background: BackgroundFaults = {
+  ...calm,
+  clients: { delayMinUs: 5000, delayMaxUs: 10_000 },
+  disk: { ...calm.disk, delayMinUs: 2000, delayMaxUs: 6000 },
+};
+const pollNs = 500e6;
+const durationMaxNs = 3600e9;
+
+/** Runs a plan as `recordRealLoad` does on a real cluster, but in virtual time. Nothing reads the nodes' traces. */
+export function runVirtually(
+  plan: RunPlan,
+  { builtIn, bug }: Planted,
+  onProgress: RunContext["onProgress"] = null,
+): VirtualRun {
+  const { workload, seed, subject } = plan;
+  const nodes = nodeNames(workload.nodes, subject);
+  const { program: correct } = builtIn.deployment;
+  const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
+  const { begin, onLog, logs } = observeNodes(nodes, undefined, null);
+  const { options } = workload;
+  const world = createWorld({
+    program,
+    rules: program.rules,
+    nodes,
+    options,
+    seed,
+    background,
+    codecs: false,
+    onLog,
+  });
+  begin(world);
+  const env = world.clientEnv;
+  let bootFailure: string | null | undefined;
+  const health = { nodes, subject, env, withinMs: 30_000, isOurs: false, giveUp: () => null };
+  awaitHealth(health, (error) => {
+    bootFailure = error?.message ?? null;
+  });
+  world.runUntil(durationMaxNs, () => bootFailure !== undefined);
+  if (bootFailure)
+    return {
+      load: loadOf([], nodes),
+      logs,
+      durationMs: Math.round(world.now() / 1e6),
+      bootFailure,
+    };
+
+  const open = bug?.openClient ?? builtIn.openClient;
+  // With the world's own `env`, the history does not see the requests of a client, as with a client program.
+  const openClient: typeof open = (model, context) => open(model, { ...context, env });
+  const load = recordLoad(
+    { ...plan, onProgress, subject: { ...subject, openClient } },
+    world,
+    logs,
+  );
+  return { load, logs, durationMs: Math.round(world.now() / 1e6) };
+}
+
+function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["logs"]): Load {
+  const env = world.clientEnv;
+  const { clock } = env;
+  const control = dockerControl(plan, world);
+  const ops: Op[] = [];
+  const stopper = stopOnAnomaly(
+    { ...plan, onViolation: () => undefined },
+    clock,
+    () => actors.nemesis,
+  );
+  const live = watchJournal({ ...plan, ...stopper, journal: { append: (op) => ops.push(op) } });
+  const actors = createClientsAndNemesis({ context: plan, control, env, journal: live.journal });
+  const session = { request: plan, env };
+  recordRoles(session, actors, control.nodes);
+  const isOver = (): boolean => false;
+  let isDone = false;
+  const demandLiveness = (done: () => void) => demandOfIntactNodes(session, actors, isOver, done);
+  const { endLoad } = runStages({ ...plan, actors, clock, isOver, demandLiveness }, () => {
+    isDone = true;
+    world.halt();
+  });
+  const exits: ProcessExit[] = [];
+  while (!isDone) {
+    assert(world.now() < durationMaxNs, "a run ends within an hour");
+    world.runUntil(world.now() + pollNs);
+    for (const exit of world.unexpectedExits())
+      exits.push({
+        ...exit,
+        isEnvironment: false,
+        lastLines: lastLinesOfLog(logs[exit.node] ?? ""),
+      });
+    if (failedRestarts({ records: actors.nemesis.records(), exits }).length > 0) endLoad();
+  }
+  live.stop();
+  if (actors.failure.error !== null) throw actors.failure.error;
+  return {
+    ...loadOf(ops, control.nodes),
+    exits,
+    schedule: actors.nemesis.schedule(),
+    shortened: actors.nemesis.shortened(),
+    droppedArrivals: actors.interpreter.counts().droppedArrivals,
+    stoppedEarly: stopper.stoppedEarly(),
+    hasLiveAnomaly: stopper.hasAnomaly(),
+  };
+}
+
+/** Docker starts its proxy and its own disks only if the schedule needs them. The nemesis behaves differently with each. */
+function dockerControl({ driver, needs }: RunPlan, world: World): Control {
+  const clientTraffic: Control["clientTraffic"] = (node, done) =>
+    world.after(0, () => done(null, world.traffic(node)));
+  const probeDisk: Control["probeDisk"] = (node, done) => {
+    const loss = { isUnsyncedLost: true, lostMs: 0 };
+    const powerLosses = Array.from({ length: world.counters(node).powerLosses }, () => loss);
+    world.after(0, () => done(null, { write: "ok", powerLosses, damaged: [] }));
+  };
+  return {
+    ...world.control,
+    capabilities: driver.capabilities,
+    ...(needs.has("lose-messages") && { clientTraffic }),
+    ...(needs.has("power-loss") && { probeDisk }),
+  };
+}
+
+/** Decides the verdict from the history, the logs and the exits. */
+export function evaluateVirtual(
+  { workload, terms }: RunPlan,
+  run: VirtualRun,
+): Promise<Evaluation> {
+  const { load, logs, bootFailure } = run;
+  const times = { startedMs: 0, endNs: run.durationMs * 1e6 };
+  return evaluateRun({
+    ...terms,
+    workload,
+    load,
+    ...(bootFailure === undefined ? { checkHistory } : { bootFailure }),
+    logs: (safeUntilNs) => logsToCheck(logs, { ...load, ...times, safeUntilNs }),
+    logTails: async () => logs,
+    crashes: [],
+  });
+}
