@@ -9,7 +9,7 @@ import { visible } from "./terminal/output.ts";
 
 const exitCodeHelp = `
 Exit codes:
-  0 valid   1 invalid   2 unknown   3 vacuous (the run proved nothing)
+  0 valid   1 invalid   2 unknown   3 vacuous (a required claim was not tested)
   64 bad arguments or input   69 environment failure   70 internal error   130 interrupted`;
 
 const manualHelp = (page: string): string => `\nManual: ${join(projectRoot, page)}`;

@@ -121,7 +121,7 @@ t.test("the other verdicts give their figures or their reason", async (t) => {
   );
   t.equal(
     sentenceFor({ ...pieces, verdict: "vacuous", vacuous: ["too few reads", "no fault"] }),
-    "The run proved nothing: too few reads (and 1 more reason).",
+    "Not a pass: too few reads (and 1 more reason).",
   );
 });
 

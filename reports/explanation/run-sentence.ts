@@ -124,9 +124,9 @@ function faultFigures(faults: readonly FaultResult[]): string {
 
 function vacuousSentence(pieces: ResultPieces): string {
   const [first, ...rest] = pieces.vacuous;
-  if (first === undefined) return "The run proved nothing.";
+  if (first === undefined) return "Not a pass: a required claim was not tested.";
   const more = rest.length === 0 ? "" : ` (and ${plural(rest.length, "more reason")})`;
-  return `The run proved nothing: ${withoutStop(first)}${more}.`;
+  return `Not a pass: ${withoutStop(first)}${more}.`;
 }
 
 function unknownReason(pieces: ResultPieces): string {

@@ -32,7 +32,7 @@ const exitCodeMeanings: Record<keyof typeof exitCodes, string> = {
   invalid: "`invalid`: an anomaly was found.",
   unknown:
     "`unknown`: the result is inconclusive, for example because a checker reached its time or memory limit.",
-  vacuous: "`vacuous`: the run proved nothing, for example because no fault took effect.",
+  vacuous: "`vacuous`: a required claim was not tested, for example because no fault took effect.",
   badInput: "Bad arguments or an invalid input file.",
   environment:
     "Environment failure, such as no Docker, a full disk or a fault that could not be healed.",

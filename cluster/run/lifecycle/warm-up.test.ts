@@ -41,7 +41,7 @@ t.test("a slow application gets a longer warm-up, within a limit", async (t) => 
 
   t.ok(Number(slow.records[0]?.injectedAt) > 27e9);
   t.same(broken.records, []);
-  t.match(broken.sentence, /proved nothing: warm-up: even without faults.*write at n1.*"timeout"/);
+  t.match(broken.sentence, /Not a pass: warm-up: even without faults.*write at n1.*"timeout"/);
   t.ok(broken.durationMs < 35_000);
 });
 

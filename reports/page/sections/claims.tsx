@@ -9,9 +9,7 @@ import { prose } from "../shared/prose.tsx";
 import { Section, Table } from "../shared/table.tsx";
 
 const meanings: Partial<Record<RunResult["verdict"], string>> = {
-  vacuous:
-    "No anomaly was found, but the run tested too little to count as a pass. " +
-    "It is not evidence for or against the system.",
+  vacuous: "No check found an anomaly, but a required claim did not hold. Its line says why.",
   unknown:
     "The checks could not reach a verdict. This is not a failure of the system, " +
     "but it is not a pass either.",

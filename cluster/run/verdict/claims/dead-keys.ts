@@ -1,12 +1,10 @@
-import { clientNotReady, isReadOnly, isServed, type Op, stallsIn } from "porcupine-ts";
-import { groupBy } from "../../../../reports/group-by.ts";
+import { type Exchange, isReadOnly, isServed, Outages } from "porcupine-ts";
 import { firstFew, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
-import { isElsewhere } from "../evidence/longest-outages.ts";
-import { excusesIn } from "../evidence/outage-excuses.ts";
-import { isWithin } from "../evidence/timeline.ts";
+import { owedMsOf } from "../evidence/longest-outages.ts";
+import { calmIn, whileCalm } from "../evidence/outage-excuses.ts";
 import { type ClaimRun, type Entry, type Gap, requiredIf } from "./family.ts";
-import { servedBy, shardsOf } from "./load.ts";
+import { onDeadKeys, servedBy, shardsOf } from "./load.ts";
 
 /** With this many failures and no success, chance is not the cause. */
 export const attemptsMin = 10;
@@ -19,57 +17,52 @@ export function keysEntry(isRequired: boolean): Entry {
     need: requiredIf(isRequired),
     source: "`keys`",
     settle(run) {
-      const ends = run.timeline.exchanges.flatMap(({ end }) => end ?? []);
-      const served = new Set(ends.filter(isServed).map(({ key }) => key));
-      const dead = ends
-        .filter(
-          ({ key, error }) => key !== undefined && !served.has(key) && error !== clientNotReady,
-        )
-        .sort((a, b) => a.time - b.time);
-      const gaps = served.size === 0 || dead.length === 0 ? [] : unexplained(dead, run);
+      const { exchanges } = run.timeline;
+      const witnesses = exchanges.filter(({ end }) => end !== null && isServed(end)).length;
+      const gaps = witnesses === 0 ? [] : unexplained(whileCalm(onDeadKeys(exchanges), run), run);
       const shown = "no key kept failing without a fault";
-      return { witnesses: served.size, shown, lacking: "no request was served", gaps };
+      return { witnesses, shown, lacking: "no request was served", gaps };
     },
   };
 }
 
-/** One key kept failing for longer than the limit, or several did while a shard served nothing. */
-function unexplained(dead: readonly Op[], run: ClaimRun): Gap[] {
-  const { workload, timeline, leadership, ops } = run;
-  const limitMs = checkOption(workload, "recovery", "withinMs");
-  const excuses = [...excusesIn(run, limitMs), ...stallsIn(ops)];
-  const owed = dead.filter(
-    ({ time }) => !excuses.some((one) => isWithin(time, { from: one.fromNs, to: one.toNs })),
-  );
-  // The load may use up a key while the system is still allowed to recover.
-  const calmFor = (shard: string | undefined): Op[] => {
-    const spans = timeline.windows.map(({ from, to, record }) => ({
-      from,
-      to: isElsewhere(record, shard, leadership.seats()) ? to : to + limitMs * 1e6,
-    }));
-    return owed.filter(({ time }) => !spans.some((span) => isWithin(time, span)));
-  };
-  const isLong = (own: readonly Op[]): boolean =>
-    own.length >= attemptsMin && (own.at(-1)?.time ?? 0) - (own[0]?.time ?? 0) > limitMs * 1e6;
-  // A served read does not end an outage of writes.
-  const writes = ops.filter((op) => !isReadOnly(op));
-  const ofShards = (leadership.knowsShards ? shardsOf(leadership) : []).flatMap((shard) => {
-    const [times, calm] = [servedBy(shard, ops), calmFor(shard)];
-    if (times.length === 0) return dead.length >= attemptsMin ? calm : [];
-    const silences = groupBy(calm, (op) => {
-      const own = isReadOnly(op) ? times : servedBy(shard, writes);
-      return `${isReadOnly(op)} ${own.findIndex((at) => at > op.time)}`;
-    });
-    return silences.filter(isLong).flat();
-  });
-  const ofKeys = groupBy(calmFor(undefined), ({ key }) => key)
-    .filter(isLong)
-    .flat();
-  const failed = [...new Set([...ofShards, ...ofKeys])];
-  if (failed.length === 0) return [];
-  const keys = firstFew([...new Set(failed.map(({ key = "" }) => key))]);
+/** The failures may belong to any shard. They count if a shard served nothing at all, or if they make an outage too long. */
+function unexplained(failed: readonly Exchange[], run: ClaimRun): Gap[] {
+  if (failed.length < attemptsMin) return [];
+  const shards = run.leadership.knowsShards ? shardsOf(run.leadership) : [];
+  const silent = shards.find((shard) => servedBy(shard, run.ops).length === 0);
+  const lateIn = (shard?: string) => inLongOutages(failed, shard, run);
+  const shown =
+    silent === undefined ? [...new Set([undefined, ...shards].flatMap(lateIn))] : failed;
+  if (shown.length === 0) return [];
+  const keys = firstFew([...new Set(shown.map(({ call: { key = "" } }) => key))]);
+  const advice =
+    silent === undefined
+      ? "Read the logs of the nodes that hold these keys. If they may be unavailable for that long, raise `timeouts.recovery`"
+      : `Shard ${silent} served no request, so read the logs of its nodes`;
   const text =
-    `${plural(failed.length, "request")} to keys that were never served (${keys}) failed, although no fault explains it. ` +
-    `The last error was "${failed.at(-1)?.error?.slice(0, 100)}". A part of the system may be down`;
+    `${plural(shown.length, "request")} failed while no fault was active, and their keys (${keys}) were never served. ` +
+    `The last error was "${shown.at(-1)?.end?.error?.slice(0, 100)}". ${advice}`;
   return [{ code: "dead-keys", text: printable(text), speed: "missed" }];
+}
+
+/** The failures that are part of an outage over the limit, if their keys belong to `shard`, or each to a shard of its own. */
+function inLongOutages(
+  failed: readonly Exchange[],
+  shard: string | undefined,
+  run: ClaimRun,
+): Exchange[] {
+  const { workload, ops, load, leadership } = run;
+  const keys = new Set(failed.map(({ call }) => call.key));
+  const byIndex = new Map(failed.map((one) => [one.call.index, one]));
+  const assumed = ops.map((op) =>
+    keys.has(op.key) ? { ...op, shard: shard ?? `key ${op.key}` } : op,
+  );
+  const [calm, limitMs] = [calmIn(run), checkOption(workload, "recovery", "withinMs")];
+  // A key may be used rarely, so a time without requests does not end its outage.
+  return new Outages(isReadOnly, Infinity).read(assumed).flatMap((outage) => {
+    const own = outage.waits.flatMap(({ request }) => byIndex.get(request.index) ?? []);
+    const isAsked = outage.shard !== undefined && own.length >= attemptsMin;
+    return isAsked && owedMsOf(outage, calm, load, leadership.seats()) > limitMs ? own : [];
+  });
 }

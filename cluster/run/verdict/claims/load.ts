@@ -1,4 +1,4 @@
-import { checkers, isServed, type Op, ShardMap } from "porcupine-ts";
+import { checkers, clientNotReady, type Exchange, isServed, type Op, ShardMap } from "porcupine-ts";
 import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { isSubset } from "../../../../nemesis/targets/subsets.ts";
 import type { Leadership } from "../../../../nemesis/verdict/leadership.ts";
@@ -77,17 +77,28 @@ export function servedBy(shard: string, ops: readonly Op[]): readonly number[] {
   return times.get(shard) ?? [];
 }
 
+/** The failed requests to keys that were never served. */
+export function onDeadKeys(exchanges: readonly Exchange[]): Exchange[] {
+  const served = new Set(exchanges.map(({ call, end }) => end && isServed(end) && call.key));
+  return exchanges.filter(
+    ({ call: { key }, end }) =>
+      key !== undefined && !served.has(key) && end && end.error !== clientNotReady,
+  );
+}
+
 function shardEntry(shard: string, isNamed: boolean): Entry {
   return {
     id: `load/shard:${shard}`,
     text: `requests to shard ${shard}`,
     need: requiredIf(isNamed),
     source: "`keys`",
-    settle({ ops, leadership }) {
+    settle({ ops, leadership, timeline }) {
       const witnesses = servedBy(shard, ops).length;
-      const advice = leadership.knowsShards
-        ? "Raise `keys.count` in a workload"
-        : "Name the `shard` in each response";
+      const hasDeadKeys = witnesses === 0 && onDeadKeys(timeline.exchanges).length > 0;
+      const idle = hasDeadKeys
+        ? "Some keys only ever failed, so it may be down"
+        : "Raise `keys.count` in a workload";
+      const advice = leadership.knowsShards ? idle : "Name the `shard` in each response";
       const lacking = `${isNamed ? `shard ${shard}` : "it"} is not known to have served a request. ${advice}`;
       return { witnesses, shown: `${plural(witnesses, "request")} served`, lacking };
     },

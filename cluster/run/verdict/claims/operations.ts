@@ -2,7 +2,8 @@ import { type Exchange, isReadOnly, isServed, type Op } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
-import { isOk, isWithin } from "../evidence/timeline.ts";
+import { whileCalm } from "../evidence/outage-excuses.ts";
+import { isOk } from "../evidence/timeline.ts";
 import { attemptsMin, keysEntry } from "./dead-keys.ts";
 import {
   type ClaimRun,
@@ -120,9 +121,7 @@ function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
   const text = `no ${f} operation was served. ${why}`;
   // The claim on the load explains a built-in operation that fails together with all others.
   const never: Gap = { code: `never-served:${f}`, text, speed: "too-little", isEcho: !isCustom };
-  const isCalm = ({ call }: Exchange) =>
-    !run.timeline.windows.some((one) => isWithin(call.time, one));
-  const isOwed = () => isCustom || (run.isRealCluster && own.filter(isCalm).length >= attemptsMin);
+  const isOwed = () => isCustom || (run.isRealCluster && whileCalm(own, run).length >= attemptsMin);
   const gaps =
     witnesses > 0
       ? [...onlyRejected(served as Op[], run), ...neverAcknowledged(own, run)]

@@ -160,7 +160,35 @@ t.test("a shard that is down from the start does not pass as idle", async (t) =>
   const keys = { ...calm, after: { readEveryKey: false } };
   const run = runVirtualSystem({ ...named, hangs: ({ key }) => isOfB(key) }, { topology }, keys);
   t.match(run, { verdict: "vacuous", vacuousCodes: ["dead-keys"] });
-  t.equal(runVirtualSystem({ ...named, busy: ["a"] }, { topology }, keys).verdict, "valid");
+  t.match(run.sentence, /^Not a pass: .* Shard b served no request, so read the logs/);
+  const adviceIn = ({ claims }: typeof run) => claims?.find(({ id }) => id === "load/shard:b");
+  t.match(adviceIn(run), { reason: "it may be down" });
+  const idle = runVirtualSystem({ ...named, busy: ["a"] }, { topology }, keys);
+  t.match([idle.verdict, adviceIn(idle)], ["valid", { reason: "Raise `keys.count`" }]);
+});
+
+t.test("requests that a fault interrupted do not make an idle shard look dead", async (t) => {
+  const run = runVirtualSystem(
+    { ...named, busy: ["a"], hangs: (_, ms) => ms > 4500 && ms < 6000 },
+    { topology },
+    {
+      ...calm,
+      clients: 20,
+      timeout: "1s",
+      keys: { count: 6, rotateAfterOps: 1 },
+      after: { readEveryKey: false },
+      check: [{ checker: "recovery" }],
+      nemesis: { faults: [{ fault: "pause", nodes: "n2", at: "5s", for: "2s" }] },
+    },
+  );
+  t.equal(run.verdict, "valid", run.sentence);
+});
+
+t.test("one key that is never served does not pass in a system without shards", async (t) => {
+  const check = [{ checker: "recovery" }];
+  const keys = { ...calm, check, keys: { count: 3 }, after: { readEveryKey: false } };
+  const run = runVirtualSystem({ hangs: ({ key }) => key === "k1" }, {}, keys);
+  t.match(run, { vacuousCodes: ["dead-keys"], sentence: "keys (k1)" });
 });
 
 t.test("fresh keys do not hide the outage of a shard", async (t) => {

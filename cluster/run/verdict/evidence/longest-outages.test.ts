@@ -40,7 +40,13 @@ t.test("a shard that serves no writes without any fault is over the limit", asyn
   };
   t.same(late(behavior, []), ["b writes"]);
   t.same(late(behavior, [], { rate: "2/s" }), ["b writes"], "also under a light load");
-  t.same(late(behavior, [], { nemesis: { faultLimits: "beyond", faults: [] } }), []);
+  const beyond = (faults: object[]) =>
+    late(behavior, [], { nemesis: { faultLimits: "beyond", faults } });
+  t.same(
+    [beyond([]), beyond([pause("n2", 1)])],
+    [["b writes"], []],
+    "only a fault can exceed the limits",
+  );
 });
 
 t.test("a longer outage with an excuse hides no shorter one without", async (t) => {

@@ -5,6 +5,7 @@ import {
   Outages,
   owedBetween,
   owedNs,
+  type Stretch,
   stallsIn,
 } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
@@ -25,18 +26,8 @@ export function longestOutages(run: Excusable, seats: readonly Seat[] = []): Lon
   const shown = all.filter((one) => askedNs(one) >= 1e8).sort((a, b) => askedNs(b) - askedNs(a));
   // Most runs have no outage that needs an excuse.
   const long = shown.filter((one) => askedNs(one) > limitMs * 1e6);
-  const owed = long.length === 0 ? [] : owedBetween(excusesIn(run, limitMs));
-  // A stall only deducts its own length. Otherwise a busy machine would hide every outage.
-  const owedMs = (outage: Outage): number => {
-    const stalledNs = stallsIn(load.ops).reduce((ns, stall) => ns + askedNs(outage, stall), 0);
-    // Faults on other shards pause the limit of this one, and do not restart it.
-    const isPaused =
-      outage.shard !== undefined &&
-      faultsDuring(outage, load).every((one) => isElsewhere(one, outage.shard, seats));
-    const parts = isPaused ? owed.map((one) => [one]) : [owed];
-    const totalNs = parts.reduce((ns, part) => ns + owedNs(outage, part), 0);
-    return Math.floor((totalNs - stalledNs) / 1e6);
-  };
+  const owed = long.length === 0 ? [] : owedBetween(excusesIn(run));
+  const owedMs = (outage: Outage) => owedMsOf(outage, owed, load, seats);
   const late = long.filter(
     (one) => owedMs(one) > limitMs && (one.waits.length >= requestsMin || !faultAt(one, load)),
   );
@@ -64,8 +55,24 @@ export function hasLimit({ check }: Excusable["workload"]): boolean {
   return check.some(({ checker }) => checker === "recovery");
 }
 
+/** How much of the outage counts towards the limit, if service is `owed` at these times. */
+export function owedMsOf(
+  outage: Outage,
+  owed: readonly Stretch[],
+  load: Load,
+  seats: readonly Seat[],
+): number {
+  // A stall only deducts its own length. Otherwise a busy machine would hide every outage.
+  const stalledNs = stallsIn(load.ops).reduce((ns, stall) => ns + askedNs(outage, stall), 0);
+  // Faults on other shards pause the limit of this one, and do not restart it.
+  const isPaused = faultsDuring(outage, load).every((one) => isElsewhere(one, outage.shard, seats));
+  const parts = isPaused && outage.shard !== undefined ? owed.map((one) => [one]) : [owed];
+  const totalNs = parts.reduce((ns, part) => ns + owedNs(outage, part), 0);
+  return Math.floor((totalNs - stalledNs) / 1e6);
+}
+
 /** Whether the fault hit only the nodes of other shards. */
-export function isElsewhere(
+function isElsewhere(
   { targets }: FaultRecord,
   shard: string | undefined,
   seats: readonly Seat[],

@@ -1,8 +1,9 @@
-import { quorumLossesIn, type Stretch } from "porcupine-ts";
+import { type Exchange, owedBetween, quorumLossesIn, type Stretch, stallsIn } from "porcupine-ts";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { hitsAll, hitsLeader, type Strike } from "../../../../nemesis/verdict/excusing-faults.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import { lastingOf } from "../../../../nemesis/verdict/survivable.ts";
+import { checkOption } from "../../../../workloads/check-option.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { followsRole, groupsOf } from "../../../../workloads/groups-and-phases.ts";
 import { owesService } from "../checks/availability.ts";
@@ -14,14 +15,31 @@ export type Excusable = RunTerms & Pick<RunEvidence, "workload" | "load">;
 /** A fault that waits for a failover lasts a little longer than its limit, because injecting and healing take time. */
 const slackMs = 5000;
 
-/** The times at which an outage does not count towards `limitMs`. */
-export function excusesIn(run: Excusable, limitMs: number): Stretch[] {
+/** The times at which no fault is active and service is owed. */
+export function calmIn(run: Excusable): Stretch[] {
+  const faults = faultsIn(run).map(({ fromNs, ended }) => ({ fromNs, toNs: ended }));
+  return owedBetween([...excusesIn(run), ...faults]);
+}
+
+/** The requests whose failure nothing would excuse: they began and ended in one calm time, and the machine did not stall. */
+export function whileCalm(exchanges: readonly Exchange[], run: Excusable): Exchange[] {
+  const [calm, stalls] = [calmIn(run), stallsIn(run.load.ops)];
+  return exchanges.filter(({ call: { time }, end }) => {
+    const endNs = end?.time ?? time;
+    const isStalled = stalls.some(({ fromNs, toNs }) => fromNs <= endNs && time <= toNs);
+    return !isStalled && calm.some(({ fromNs, toNs }) => fromNs <= time && endNs <= toNs);
+  });
+}
+
+/** The times at which an outage does not count towards the `recovery` limit. */
+export function excusesIn(run: Excusable): Stretch[] {
   const { ops, records } = run.load;
-  if (!owesService(run, records)) return [{ fromNs: 0, toNs: Infinity }];
   const timeOf = (f: "warm-up" | "round") => runLines.named(ops, f)[0]?.time;
   return [
     ...quorumLossesIn(ops),
-    ...excusesOfFaults(run, limitMs),
+    ...(owesService(run, records)
+      ? excusesOfFaults(run)
+      : faultsIn(run).map(({ fromNs }) => ({ fromNs, toNs: Infinity }))),
     { fromNs: 0, toNs: timeOf("warm-up") ?? 0 },
     // The reads that compare replicas go to every node, also to a standby that no client would use.
     { fromNs: timeOf("round") ?? Infinity, toNs: Infinity },
@@ -29,8 +47,9 @@ export function excusesIn(run: Excusable, limitMs: number): Stretch[] {
 }
 
 /** A fault that cuts a group of clients off excuses an outage while it lasts. One on a leader does until the failover is due. */
-function excusesOfFaults(run: Excusable, limitMs: number): Stretch[] {
+function excusesOfFaults(run: Excusable): Stretch[] {
   const { workload, topology, load } = run;
+  const limitMs = checkOption(workload, "recovery", "withinMs");
   const failoverMs = Math.max(run.failoverMs ?? 0, failoverLimitMs(workload.nemesis) ?? 0);
   const leadership = new Leadership(load.nodes.length, topology);
   const leadersAt = new Map<number, Strike["leaders"]>();
@@ -38,13 +57,7 @@ function excusesOfFaults(run: Excusable, limitMs: number): Stretch[] {
     if (op.f === "inject") leadersAt.set(op.time, leadership.leadersAt(op.time));
     leadership.push(op);
   }
-  // At the end of the heal, a restarted node may not be ready yet.
-  const judged = runLines.named(load.ops, "judge").filter(({ value }) => value.healed !== false);
-  const faults = load.records.flatMap(({ injectedAt: fromNs, ...record }) => {
-    const ended = judged.find(({ value }) => value.id === record.id)?.time ?? Infinity;
-    const toNs = lastingOf(record.effect) === null ? ended : Infinity;
-    return fromNs === null ? [] : { ...record, fromNs, toNs, ended };
-  });
+  const faults = faultsIn(run);
   return faults.flatMap(
     ({ fromNs, toNs, ended, targets, healBeganAt, groups = topology.groups }) => {
       const effects = faults.flatMap((one) =>
@@ -59,6 +72,16 @@ function excusesOfFaults(run: Excusable, limitMs: number): Stretch[] {
       return { fromNs, toNs: isInTime ? ended : dueNs };
     },
   );
+}
+
+function faultsIn({ load }: Excusable) {
+  // At the end of the heal, a restarted node may not be ready yet.
+  const judged = runLines.named(load.ops, "judge").filter(({ value }) => value.healed !== false);
+  return load.records.flatMap(({ injectedAt: fromNs, ...record }) => {
+    const ended = judged.find(({ value }) => value.id === record.id)?.time ?? Infinity;
+    const toNs = lastingOf(record.effect) === null ? ended : Infinity;
+    return fromNs === null ? [] : { ...record, fromNs, toNs, ended };
+  });
 }
 
 /** For each group of clients, the nodes that it may use. A group that follows a role has none that it can rely on. */
