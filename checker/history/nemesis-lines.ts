@@ -30,6 +30,8 @@ export type CheckedValues = {
     readonly limitMs: number;
     /** Why a system without progress does not count as stuck. */
     readonly excuse?: string | undefined;
+    /** Present if the backlog was still shrinking when the wait ended. */
+    readonly isBehind?: true;
     /** The last outcomes of the commands that show pending work. */
     readonly drained?: readonly { readonly output?: string | undefined; readonly expect: string }[];
   };
@@ -92,6 +94,8 @@ export type EndOfRounds = {
   readonly withinMs: number;
   /** Why the system is not to blame if its replicas lag, as a clause. */
   readonly excuse?: string;
+  /** Present if the replicas were still catching up when the wait ended. */
+  readonly isBehind?: true;
 };
 
 /** The value of a history line `role`, written when a node reports another role or term in an electorate than before. */

@@ -33,5 +33,16 @@ export const defaultStartMs = { plain: 60_000, compose: 120_000 } as const;
 
 export const drainDefaultMs = 60_000;
 
+/** A wait continues if a backlog shrank in this last share of its limit, up to `periods` times the limit. */
+export const backlogLimits: Readonly<Record<"recentShare" | "periods", number>> = {
+  recentShare: 1 / 3,
+  periods: 5,
+};
+
 /** An election after a full restart may take as long as a failover, so the limit is as generous. */
 export const recoveryDefaultMs = 30_000;
+
+/** Why a backlog that was still shrinking after the longest wait is no finding, as a clause. */
+export function behindExcuse(waitedMs: number): string {
+  return `the system was still catching up after ${durationText(waitedMs)}. It is slower than the load, so set a lower \`rate\``;
+}

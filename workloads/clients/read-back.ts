@@ -8,7 +8,9 @@ import { runReadScripts } from "./read-scripts.ts";
 import type { JournalLine } from "./recorder.ts";
 import type { FinalReadsOutcome } from "./run-lines.ts";
 
-export type ReadBackContext = Partial<Pick<ReadRoundsOptions, "heal" | "onProgress">> & {
+export type ReadBackContext = Partial<
+  Pick<ReadRoundsOptions, "heal" | "onProgress" | "followsProgress">
+> & {
   /** The nodes that are permanently down. */
   readonly retired?: readonly NodeName[];
 };

@@ -19,11 +19,12 @@ type Setting = {
   timesOut?: boolean;
   stallAt?: number;
   stopAt?: number;
+  followsProgress?: boolean;
 };
 
 /** One client writes to one key for 100 ms. The three nodes then have 10 s to converge. */
 function run(respond: (read: Read) => Partial<Completion>, setting: Setting = {}) {
-  const { model = "append-list", timesOut = false, stallAt, stopAt } = setting;
+  const { model = "append-list", timesOut = false, stallAt, stopAt, followsProgress } = setting;
   const clock = createVirtualClock();
   const ops: Op[] = [];
   const all: unknown[] = [];
@@ -53,9 +54,13 @@ function run(respond: (read: Read) => Partial<Completion>, setting: Setting = {}
   if (stallAt) clock.setTimer(stallAt * 1000, () => record(nemesisLine("stall", { ms: 600 })));
   if (stopAt) clock.setTimer(stopAt * 1000, interpreter.stop);
   interpreter.start(() =>
-    interpreter.runFinalReads(10_000, () => {
-      seconds = clock.now() / 1e9;
-    }),
+    interpreter.runFinalReads(
+      10_000,
+      () => {
+        seconds = clock.now() / 1e9;
+      },
+      { followsProgress },
+    ),
   );
   clock.run(100_000);
   return { ops, seconds, ...checkers[check[0].checker]?.check(ops, check[0].options, budget) };
@@ -78,6 +83,42 @@ t.test("the rounds end as soon as the replicas agree, and report how long that t
     "valid",
     "agreement alone does not end them",
   );
+});
+
+t.test("a replica that is catching up gets up to five times the limit", async (t) => {
+  /** Each node applies one of the ten writes in this many seconds. */
+  const applying = (secondsEach: Record<string, number>, setting: Setting = {}) =>
+    run(({ node, all, seconds }) => ({ value: all.slice(0, seconds / (secondsEach[node] ?? 0)) }), {
+      followsProgress: true,
+      ...setting,
+    });
+  const stuck = applying({ n2: 2, n3: Infinity });
+
+  t.equal(applying({ n2: 2 }).verdict, "valid");
+  t.equal(applying({ n2: 2 }, { followsProgress: false }).verdict, "invalid");
+  t.match(
+    stuck.anomalies,
+    [{ kind: "diverged", nodes: ["n3"] }],
+    "a backlog hides no stuck replica",
+  );
+  t.ok(stuck.seconds < 28);
+});
+
+t.test("only new states are progress, and endless progress is no finding", async (t) => {
+  const ofN3 = (respond: (read: Read) => unknown[], setting: Setting = {}) =>
+    run((read) => ({ value: read.node === "n3" ? respond(read) : read.all }), {
+      model: "set",
+      followsProgress: true,
+      ...setting,
+    });
+  const endless = ofN3(({ all, seconds }) => all.filter((_, bit) => (seconds >> bit) & 1), {
+    stallAt: 50,
+  });
+  const flapping = ofN3(({ all, seconds }) => all.slice(1 + (Math.floor(seconds) % 3)));
+
+  t.match(endless, { verdict: "unknown", summary: /still catching up after 50s.*lower `rate`$/ });
+  t.ok(endless.seconds < 54);
+  t.same([flapping.verdict, flapping.seconds < 13], ["invalid", true]);
 });
 
 t.test("the anomaly names the replicas that lag, even if they are the majority", async (t) => {

@@ -8,10 +8,12 @@ import {
 } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import { backlogLimits, behindExcuse } from "../../cluster/interfaces/timeouts.ts";
 import type { CheckSpec } from "../workload.ts";
 import type { Loop } from "./closed-loop.ts";
 import { type FinalReadsOptions, runFinalReads } from "./final-reads.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
+import { ReplicaProgress, stateOf } from "./replica-progress.ts";
 import type { Worker } from "./workers.ts";
 
 /** A check that lets a system catch up: whether a key's history may look better after another round of reads. */
@@ -49,6 +51,8 @@ export type ReadRoundsOptions = Omit<FinalReadsOptions, "onEnd"> & {
   readonly linesOf: (key: string | undefined) => readonly JournalLine[];
   readonly nodes: readonly NodeName[];
   readonly heal: Omit<EndOfRounds, "withinMs">;
+  /** Whether the rounds continue beyond `withinMs` while replicas make progress. */
+  readonly followsProgress?: boolean | undefined;
   readonly record: (line: JournalLine) => void;
   readonly onEnd: () => void;
 };
@@ -79,6 +83,7 @@ export class ReadRounds implements Loop {
   readonly #options: ReadRoundsOptions;
   /** The threads of each node. */
   readonly #readers: readonly (readonly Worker[])[];
+  readonly #progress: ReplicaProgress;
   #running: Loop[] = [];
   #pauseMs = firstPauseMs;
   #timeoutMs: number;
@@ -88,6 +93,7 @@ export class ReadRounds implements Loop {
     const { workers, threads, nodes, reads, clock, withinMs, linesOf } = options;
     this.#options = options;
     this.#timeoutMs = options.timeoutMs;
+    this.#progress = new ReplicaProgress(clock.now(), withinMs);
     const clients = Math.min(readersPerNodeMax, Math.ceil(threads.length / nodes.length));
     const group = {
       name: "",
@@ -132,9 +138,13 @@ export class ReadRounds implements Loop {
     const { info } = workers.counts();
     workers.waitAtLeast(timeoutMs);
     const readers: Record<number, string> = {};
-    const perform: typeof workers.perform = (worker, ...rest) => {
-      readers[worker.process] = worker.team.home ?? "";
-      workers.perform(worker, ...rest);
+    const perform: typeof workers.perform = (worker, read, onDone) => {
+      const node = worker.team.home ?? "";
+      readers[worker.process] = node;
+      workers.perform(worker, read, (_worker, _read, completion) => {
+        if (this.#options.followsProgress) this.#progress.add(node, read, completion, clock.now());
+        onDone(worker, read, completion);
+      });
     };
     for (const key of pending) key.from = linesOf(key.read.key).length;
     let active = nodes.length;
@@ -168,13 +178,17 @@ export class ReadRounds implements Loop {
       const key = unsorted.pop() as Pending;
       lines += key.from + 1;
       const need = this.#needOf(key, round);
-      if (need === "reads" || (need === "time" && round.startNs < key.dueNs))
-        pending.set(key, need);
+      const hasTime = round.startNs < Math.max(key.dueNs, this.#progress.untilNs);
+      if (need === "reads" || (need === "time" && hasTime)) pending.set(key, need);
     }
     if (this.#isStopped) onEnd();
     else if (unsorted.length > 0) clock.setTimer(0, () => this.#sortOut(unsorted, pending, round));
     else if (pending.size === 0) {
-      record(nemesisLine("last-round", { ...heal, withinMs }));
+      const behind = this.#progress.isBehindAt(round.startNs) && {
+        excuse: behindExcuse(backlogLimits.periods * withinMs),
+        isBehind: true as const,
+      };
+      record(nemesisLine("last-round", { ...heal, withinMs, ...behind }));
       onEnd();
     } else if ([...pending.values()].includes("reads")) {
       const urgent = [...pending.keys()].filter((key) => pending.get(key) === "reads");
@@ -182,7 +196,8 @@ export class ReadRounds implements Loop {
       this.#read(urgent, pending);
     } else {
       if (this.#pauseMs === firstPauseMs) {
-        onProgress?.(`waiting up to ${withinMs / 1000} s for every node to catch up`);
+        const longer = this.#options.followsProgress ? ", and longer while they make progress" : "";
+        onProgress?.(`waiting up to ${withinMs / 1000} s for the nodes to catch up${longer}`);
       }
       clock.setTimer(this.#pauseMs, () => this.#read([...pending.keys()]));
       this.#pauseMs = Math.min(1.5 * this.#pauseMs, pauseMsMax);
@@ -223,9 +238,7 @@ export class ReadRounds implements Loop {
     const { clock, withinMs } = this.#options;
     if (key.extensions === 0) return false;
     const before = key.states.size;
-    // A set may list its elements in a different order each time.
-    for (const { value } of served)
-      key.states.add(JSON.stringify(Array.isArray(value) ? value.toSorted() : value));
+    for (const { value } of served) key.states.add(stateOf(value));
     if (before === 0 || key.states.size === before) return false;
     key.extensions -= 1;
     key.dueNs = clock.now() + withinMs * 1e6;

@@ -191,7 +191,7 @@ function excuseOf(
   const stalls = stallsIn(ops).filter(({ toNs }) => toNs >= end.healedAt);
   const stalledNs = stalls.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0);
   const hasStalled = stalledNs >= tenthNs || stalls.some(({ toNs }) => toNs >= end.at - tenthNs);
-  return hasStalled ? "this machine stalled during that time" : end.excuse;
+  return hasStalled && !end.isBehind ? "this machine stalled during that time" : end.excuse;
 }
 
 function askedIn(rounds: readonly Round[]): string[] {

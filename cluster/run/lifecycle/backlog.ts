@@ -1,5 +1,6 @@
-/** Progress counts only in the last third of the limit. */
-const recentFrom = 2 / 3;
+import { backlogLimits } from "../../interfaces/timeouts.ts";
+
+const recentFrom = 1 - backlogLimits.recentShare;
 /** An integer that is no part of a name, an id or a timestamp. */
 const count = /(?<![\w.-]|\d:)\d+(?![\w.:-])/g;
 

@@ -57,7 +57,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
   new Interpreter(clock).spawn(drainAndCheck(options, stage), () => {
     seconds = now();
   });
-  clock.run(300_000);
+  clock.run(400_000);
   const checks = checkCommands(ops, stage);
   const verdicts = [Object(ops[0]?.value).outcome, ...checks.map(({ verdict }) => verdict)];
   return { ops, checks, seconds, verdicts: verdicts.join(" ") };
@@ -70,12 +70,14 @@ const [fine, slow, stuck] = [
 ];
 const cases: [string, Scenario, string][] = [
   ["a redelivery just in time", { drained: (s) => Number(s < 60) }, fine],
-  ["a falling count", { drained: (s) => 100 - s }, slow],
-  ["a shrinking list", { drained: (s) => "job\n".repeat(100 - s) }, slow],
+  ["a falling count", { drained: (s) => 400 - s }, slow],
+  ["a backlog that outlasts the limit", { drained: (s) => Math.max(0, 280 - s) }, fine],
+  ["a stuck job behind a backlog", { drained: (s) => Math.max(1, 150 - s) }, stuck],
+  ["a shrinking list", { drained: (s) => "job\n".repeat(400 - s) }, slow],
   ["a queue that filled first", { drained: (s) => (s < 30 ? s + 1 : 500 - s) }, slow],
   ["a queue that moved only early", { drained: (s) => Math.max(3, 30 - s) }, stuck],
   ["a constant output", { drained: () => 1 }, stuck],
-  ["a constant output while objects settle", { drained: () => 1, unsettled: (s) => 99 - s }, slow],
+  ["a constant output while objects settle", { drained: () => 1, unsettled: (s) => 399 - s }, slow],
   ["a poison message", { drained: (s) => 3 - (s % 3) }, stuck],
   ["a changing timestamp", { drained: (s) => `v1 12:${99 - s}:00` }, stuck],
   ["a job that appears during the lookups", { drained: (s) => Number(s > 0) }, stuck],
@@ -85,7 +87,7 @@ const cases: [string, Scenario, string][] = [
   ["endless stalls", { drained: () => 1, stalled: (s) => 0.8 * s }, slow],
   [
     "an invariant during progress",
-    { drained: (s) => 99 - s, invariant: () => 1 },
+    { drained: (s) => 399 - s, invariant: () => 1 },
     "progressing unknown unknown",
   ],
   ["a late retry", { isBlind: true, invariant: (s) => Number(s > 50) }, "drained invalid"],
@@ -115,6 +117,13 @@ t.test("a stuck queue names the limit, and long output is capped and escaped", a
   t.match(checks[0]?.summary, /\(60s\).*a printed "4" \(expected "0"\).*redelivery timeout/);
   t.match(checks[1]?.summary, /^.{0,50} at least 2,001 lines: "v1\\u202e", "v1.{0,700}$/);
   t.equal(checks[1]?.anomalies[0]?.observed?.length, 8001);
+});
+
+t.test("a shrinking backlog gets five times the limit, and the advice names `rate`", async (t) => {
+  const { checks, seconds } = drain({ drained: (s) => 400 - s, stalled: (s) => s / 100 });
+
+  t.equal(Math.floor(seconds / 60), 5);
+  t.match(checks[0]?.summary, /still catching up after 300s.*set a lower `rate`$/);
 });
 
 t.test("a broken command is bad input in the warm-up, without the long wait", async (t) => {

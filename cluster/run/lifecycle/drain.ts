@@ -5,7 +5,12 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { CommandRecord, DrainLine } from "../../../workloads/clients/run-lines.ts";
 import type { CommandCheck, CommandOutcome } from "../../interfaces/command-checks.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
-import { drainDefaultMs, durationText } from "../../interfaces/timeouts.ts";
+import {
+  backlogLimits,
+  behindExcuse,
+  drainDefaultMs,
+  durationText,
+} from "../../interfaces/timeouts.ts";
 import { describeCommand, holds } from "../verdict/checks/check-commands.ts";
 import { Backlog } from "./backlog.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
@@ -37,7 +42,7 @@ export function* drainAndCheck(
   const { actors, isOver, onProgress, subject } = options;
   const { drained = [], invariants: checks = [] } = subject.commandChecks ?? {};
   if (actors.lookups === undefined && drained.length + checks.length === 0) return true;
-  const drain = yield* untilDrained(options, stage, excuse);
+  const drain = yield* whileShrinking(options, stage, excuse);
   const invariants: CommandRecord[] = [];
   const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
   const mustRetry = (records: readonly CommandRecord[]): boolean =>
@@ -59,6 +64,21 @@ export function* drainAndCheck(
   };
   actors.recorder.record(nemesisLine("drain", line));
   return drain.outcome === "drained" && invariants.every(holds);
+}
+
+/** Waits for one more limit each time the backlog is still shrinking. A job that is stuck shows once the others are done. */
+function* whileShrinking(
+  options: DrainOptions,
+  stage: DrainLine["stage"],
+  given?: string,
+): Routine<Omit<DrainLine, "invariants">> {
+  for (let period = 1; ; period++) {
+    const line = yield* untilDrained(options, stage, given);
+    if (!line.isBehind) return line;
+    const totalMs = backlogLimits.periods * line.limitMs;
+    if (period === backlogLimits.periods) return { ...line, excuse: behindExcuse(totalMs) };
+    options.onProgress?.(`the backlog is shrinking; waiting up to ${durationText(totalMs)} in all`);
+  }
 }
 
 /** The commands must hold before and after a round of all lookups, because a late job could change an object that was correct. */
@@ -110,7 +130,8 @@ function* untilDrained(
     // A stall is reported only after it has ended, so the deadline may have moved during this round.
     if (isLast && deadline.isDue()) {
       const excuse = given ?? stallExcuse(deadline);
-      return { ...line, excuse, outcome: excuse || backlog.isShrinking ? "progressing" : "stuck" };
+      if (backlog.isShrinking) return { ...line, outcome: "progressing", isBehind: true };
+      return { ...line, excuse, outcome: excuse ? "progressing" : "stuck" };
     }
     if (round % roundsPerProgressLine === 2) {
       const busy = drained.find((one) => !holds(one));
@@ -121,7 +142,7 @@ function* untilDrained(
   }
 }
 
-function* runAll(
+export function* runAll(
   { runCheck, isOver }: DrainOptions,
   checks: readonly CommandCheck[],
 ): Routine<CommandRecord[]> {

@@ -97,7 +97,11 @@ function runFromLoad(
       onProgress?.("running the final reads");
       // A system that has already missed the limit gets one more try, not the whole limit again.
       const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
-      const context = { ...afterFaults(records, healedAt, isOwed && !isDown), onProgress };
+      const context = {
+        ...afterFaults(records, healedAt, isOwed && !isDown),
+        onProgress,
+        followsProgress: options.terms.isRealCluster,
+      };
       reads = yield* resultOf<FinalReadsOutcome>((next) =>
         interpreter.runFinalReads(withinMs, next, context),
       );

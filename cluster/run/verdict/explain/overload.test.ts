@@ -29,6 +29,8 @@ t.test("overload explains only what a faster machine would change, and no anomal
   });
   t.ok(isCause("unknown", { ops, shortage: idle }, undecided("recovery")));
   t.ok(isCause("unknown", {}, timedOut));
+  const behind = { process: "nemesis", f: "last-round", value: { isBehind: true } };
+  t.notOk(isCause("unknown", { ops: [...ops, behind] }, undecided("recovery")), "a slow system");
   t.notOk(isCause("unknown", { ops }, undecided("throws.mjs")));
   t.notOk(isCause("unknown", { ops, hasLiveAnomaly: true }, timedOut));
   t.notOk(isCause("invalid", { ops }, { gaps: [{ speed: "too-little" }] }));

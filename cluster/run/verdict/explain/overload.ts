@@ -1,6 +1,7 @@
 import { stallsIn } from "porcupine-ts";
 import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
 import type { CpuShortage, RunResult } from "../../../../reports/result.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { isOfService } from "../checks/availability.ts";
 import type { Evaluation } from "../evaluate-run.ts";
 
@@ -33,6 +34,9 @@ function explains({ run, verdict, gaps, checks }: Evaluation, wasStarved: boolea
   if (run.load.hasLiveAnomaly || run.isInterrupted) return false;
   if (verdict === "vacuous") return wasStarved && gaps.some(({ speed }) => speed !== undefined);
   if (verdict !== "unknown") return false;
+  // The system's own backlog explains the verdict.
+  const waits = (["drain", "last-round"] as const).flatMap((f) => runLines.named(run.load.ops, f));
+  if (waits.some(({ value }) => value.isBehind)) return false;
   const hasStalled = stallsIn(run.load.ops).length > 0;
   return checks.some((check) => {
     const hasLimit = isOfService(check) || isOfRestarts(check) || "withinMs" in (check.stats ?? {});
