@@ -3,8 +3,26 @@ import type { Route } from "../cluster/interfaces/subject.ts";
 import type { Range } from "../nemesis/plan/nemesis-spec.ts";
 import type { OperationSpec } from "./operation-spec.ts";
 
+/** What makes operations overlap. A phase overrides a group, and a group overrides the workload. */
+export type Contention = {
+  /** Absent: `even`. */
+  readonly arrivals?: "even" | "poisson";
+  /** The percentage of writes that start a collision, such as `20%`. Absent: none. */
+  readonly collisions?: string;
+};
+
+/** Each key as the last owner sets it. A key that none sets stays absent, so that older workloads keep the ids of their runs. */
+export function contentionOf(...owners: readonly (Contention | undefined)[]): Contention {
+  const arrivals = owners.findLast((owner) => owner?.arrivals)?.arrivals;
+  const collisions = owners.findLast((owner) => owner?.collisions)?.collisions;
+  return { ...(arrivals && { arrivals }), ...(collisions && { collisions }) };
+}
+
+/** The contention of the loads that Whitewater chooses. */
+export const defaultContention = { arrivals: "poisson", collisions: "20%" } as const;
+
 /** Clients with their own operations, rate and routing. */
-export type ClientGroup = {
+export type ClientGroup = Contention & {
   readonly name: string;
   readonly clients: number;
   readonly clientsMax: number;
@@ -17,7 +35,7 @@ export type ClientGroup = {
 };
 
 /** A part of the load. Its faults are in the workload's `nemesis`. */
-export type LoadPhase = {
+export type LoadPhase = Contention & {
   readonly name: string;
   /** With `until`, the limit. */
   readonly durationMs: number;

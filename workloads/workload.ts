@@ -2,7 +2,7 @@ import type { CheckOptions } from "porcupine-ts";
 import type { NodeOptions } from "../cluster/interfaces/program.ts";
 import type { Route } from "../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../nemesis/plan/nemesis-spec.ts";
-import type { ClientGroup, LoadPhase } from "./groups-and-phases.ts";
+import type { ClientGroup, Contention, LoadPhase } from "./groups-and-phases.ts";
 import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
 
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
@@ -17,7 +17,7 @@ type Search = {
 };
 
 /** A parsed and validated workload file, with defaults filled in. */
-export type Workload = {
+export type Workload = Contention & {
   readonly name: string;
   readonly summary: string;
   readonly subject: string;

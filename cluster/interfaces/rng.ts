@@ -121,3 +121,16 @@ function wordsOf(text: string): () => number {
 
 /** Seeds are 0..seedMax, in campaign files too. */
 export const seedMax = 0xffff_ffff;
+
+/** An exponential distribution with mean 1, by von Neumann's method, which needs no logarithm. */
+export function exponential(rng: Pick<Rng, "uint32">): number {
+  for (let whole = 0; ; whole++) {
+    const first = rng.uint32();
+    let falling = 1;
+    for (let last = first, next = rng.uint32(); next < last; next = rng.uint32()) {
+      last = next;
+      falling += 1;
+    }
+    if (falling % 2 === 1) return whole + first / 0x1_0000_0000;
+  }
+}

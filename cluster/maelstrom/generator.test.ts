@@ -23,3 +23,24 @@ t.test("some rotated registers are read before their first write", async (t) => 
   );
   t.ok(firsts.some(({ f }) => f === "read"));
 });
+
+t.test("the rivals of a collision write to the same object", async (t) => {
+  const writes = { "g-counter": "add", "lin-kv": "cas", "txn-list-append": "txn", kafka: "send" };
+  for (const [name, f] of Object.entries(writes)) {
+    const operations = [
+      { f, weight: 1 },
+      { f: "write", weight: 1 },
+    ];
+    const workload = { keys: { count: 50, choose: "uniform" }, operations } as unknown as Workload;
+    const generator = createGenerator(name as WorkloadName, workload, createRng(1), () => 0);
+    const caller = { process: 0, thread: 0 };
+    const targets = Array.from({ length: 20 }, () =>
+      generator.next(caller, operations.slice(0, 1)),
+    ).flatMap((write) => generator.objectsOf(write).map((object) => ({ object, write })));
+    const hits = targets.filter((target) => {
+      const rival = generator.writeTo(target, caller, operations);
+      return rival && generator.objectsOf(rival).includes(target.object);
+    });
+    t.ok(targets.length > 5 && hits.length === targets.length, name);
+  }
+});

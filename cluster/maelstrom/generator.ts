@@ -1,8 +1,9 @@
 import type { MicroOperation } from "porcupine-ts";
 import type { Generator } from "../../workloads/clients/generator.ts";
-import type { Caller } from "../../workloads/clients/generators/model-generator.ts";
+import type { Caller, Target } from "../../workloads/clients/generators/model-generator.ts";
 import { createTransactions } from "../../workloads/clients/generators/transactions.ts";
 import { createKeyChooser, createWeightedChooser } from "../../workloads/clients/key-chooser.ts";
+import { objectsOf } from "../../workloads/clients/objects.ts";
 import type { KeysSpec, OperationSpec } from "../../workloads/operation-spec.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Rng } from "../interfaces/rng.ts";
@@ -13,7 +14,7 @@ import type { WorkloadName } from "./workloads.ts";
 const pollingNs = 10e9;
 
 type Load = Partial<Pick<Generator, "observe" | "finalTurn">> & {
-  build(operation: OperationSpec, caller: Caller): Invocation;
+  build(operation: OperationSpec, caller: Caller, target?: Target): Invocation;
 };
 
 /** Programs in typed languages expect integers as keys and values, so the models' own generators do not fit. */
@@ -35,6 +36,12 @@ class Draws {
 
   value(): number {
     return this.#nextValue++;
+  }
+
+  /** The slot that holds the target, unless its key has rotated. Otherwise a random one. */
+  slotOf(target: Target | undefined): number {
+    const at = target ? this.#slots.findIndex(({ key }) => String(key) === target.object) : -1;
+    return at < 0 ? this.slot() : at;
   }
 
   key(at: number = this.slot()): string {
@@ -88,6 +95,11 @@ export function createGenerator(
       );
       return build(mix[choose()] as OperationSpec, caller);
     },
+    writeTo: (target, caller, mix) => {
+      const same = mix.find(({ f }) => f === target.write.f);
+      return same && build(same, caller, target);
+    },
+    objectsOf: (invocation) => objectsOf(invocation),
     observe,
     finalTurn: (caller) => {
       finalNs = Math.min(finalNs, nowNs());
@@ -117,9 +129,9 @@ function addsAndReads(draw: () => number): Load {
 function registers(draws: Draws): Load {
   const latest = new Map<string | undefined, number>();
   return {
-    build: ({ f }) => {
+    build: ({ f }, _caller, target) => {
       if (f === "read") return { f, key: draws.key() };
-      const { key, value } = draws.write();
+      const { key, value } = draws.write(draws.slotOf(target));
       // Only a write rotates a key, so nothing else would read the new key while it is missing.
       if (value === 1 && draws.rng.chance(1, 2)) return { f: "read", key };
       const to = draws.value();
@@ -145,8 +157,9 @@ function transactions(write: "append" | "w", draws: Draws): Load {
     functions: [],
   });
   return {
-    build: (operation, caller) => {
-      const steps = onSlots.build(operation, drawKey(), caller).value as MicroOperation[];
+    build: (operation, caller, target) => {
+      const first = String(draws.slotOf(target));
+      const steps = onSlots.build(operation, first, caller, target).value as MicroOperation[];
       const value = steps.map(([f, slot]) => {
         if (f !== write) return [f, draws.key(Number(slot)), null];
         const { key, value } = draws.write(Number(slot));
@@ -165,8 +178,8 @@ function logs(draws: Draws, nowNs: () => number): Load {
   const unread = new Map<number, Set<string>>();
   let deadlineNs: number | undefined;
   return {
-    build: ({ f }, { process }) => {
-      if (f === "send") return { f, ...draws.write() };
+    build: ({ f }, { process }, target) => {
+      if (f === "send") return { f, ...draws.write(draws.slotOf(target)) };
       if (f === "poll" && assigned.has(process)) return { f };
       assigned.add(process);
       return { f: "assign", value: { keys: [...new Set([draws.key(), draws.key()])] } };

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { defaultContention } from "../../workloads/groups-and-phases.ts";
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import type { Mapping } from "../../workloads/yaml/yaml-source.ts";
@@ -55,6 +56,7 @@ function drawWorkload(config: Config, given: Mapping, seed: number): Mapping {
     ...loadOf(config.workload, { nodes, clients, latencyMs: parseDurationMs(config.latency) }),
     duration: "30s",
     rate: `${rng.pick([5, 10, 30])}/s`,
+    ...defaultContention,
     // Every type of operation must succeed once, so the program gets time to elect a leader.
     nemesis: given["duration"] ? schedule : { ...schedule, quiet: { first: "10s", last: "0s" } },
     ...given,

@@ -1,10 +1,11 @@
 import { awaitedBy } from "../../workloads/clients/read-rounds.ts";
+import { defaultContention } from "../../workloads/groups-and-phases.ts";
 import { loadOf } from "../../workloads/model-entry.ts";
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
 import type { OperationSpec } from "../../workloads/operation-spec.ts";
 import { formatCheck } from "../../workloads/reader/check-entries.ts";
 import { customModel } from "../../workloads/workload-model.ts";
-import { formatDuration } from "../../workloads/yaml/units.ts";
+import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
 import { applicationFaults, applicationLoad, promisedWith } from "./application-faults.ts";
@@ -20,6 +21,9 @@ export const defaultFaults: readonly string[] = [
 
 /** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
 const keysPerNode = 6;
+
+/** At a lower rate, the gaps between random arrivals could leave a short fault without a request. */
+const poissonRateMin = 5;
 
 const customLoad = loadOf({}, { keys: 5, rotateAfterOps: 300 });
 
@@ -144,6 +148,8 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     ...(topology.application && applicationLoad),
     ...(ratePerSecond !== undefined && { rate: `${ratePerSecond}/s` }),
     ...(system.rate !== undefined && { rate: system.rate }),
+    ...defaultContention,
+    ...(system.rate && parseRate(system.rate) < poissonRateMin && { arrivals: "even" }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
     nemesis: {

@@ -96,9 +96,9 @@ function labelOf(claim: Pick<SettledClaim, "id" | "check">): string {
 /** Claims about one of many, such as `failover/shard:b`, are counted. */
 function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim[]): string {
   const [first] = held;
-  // The main claim of a family speaks for its details.
-  const whole = held.filter(
-    (claim) => claim.id === familyOf(claim) || claim.id === `check/${claim.check}`,
+  // The main claim of a family speaks for its details, except for the contention of the load.
+  const whole = held.filter((claim) =>
+    [familyOf(claim), `check/${claim.check}`, "load/contention"].includes(claim.id),
   );
   const kinds = held.flatMap(({ id, witnesses }) => {
     const [, kind] = /^fault\/([^/:]+)$/.exec(id) ?? [];

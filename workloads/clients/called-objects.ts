@@ -4,7 +4,7 @@ import type {
   CustomOperations,
   Eventually,
 } from "../../cluster/interfaces/custom-operations.ts";
-import { takenValues } from "./generators/custom.ts";
+import { takenValues } from "./objects.ts";
 
 export type MadeCall = RecordedCall &
   Call & {

@@ -8,8 +8,15 @@ import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { customModel, finalFunctionOf } from "../workload-model.ts";
 import { withCustomOperations } from "./generators/custom.ts";
-import type { Caller, Draws, ModelGenerator, ReadScript } from "./generators/model-generator.ts";
+import type {
+  Caller,
+  Draws,
+  ModelGenerator,
+  ReadScript,
+  Target,
+} from "./generators/model-generator.ts";
 import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
+import { objectsOf } from "./objects.ts";
 import { createValues } from "./unique-values.ts";
 
 /**
@@ -22,6 +29,9 @@ export type Generator = {
    * must be among the workload's. Default: all of the workload's operations.
    */
   next(caller: Caller, mix?: readonly OperationSpec[]): Invocation;
+  /** Like `next`, but the operation writes to the target, unless the process owes another. Undefined if none in `mix` can. */
+  writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]): Invocation | undefined;
+  objectsOf(invocation: Invocation): string[];
   /** Records the outcome of the operation that `next` gave this caller. */
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
@@ -71,10 +81,24 @@ export function createGenerator(
   function drawKey(operation: OperationSpec): string {
     const index = choosers.get(operation.keys ?? keys.count)?.() ?? 0;
     const slot = slots[index] as Slot;
-    if (slot.operations === keys.rotateAfterOps) rotate(slot, index);
+    if (slot.operations >= (keys.rotateAfterOps ?? Infinity)) rotate(slot, index);
     if (slot.operations === 0) touched.push(slot.key);
     slot.operations += 1;
     return slot.key;
+  }
+
+  function writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]) {
+    const { object, write } = target;
+    // Some models add a suffix to the key that they were given.
+    const [key, index] = /^k(\d+)(-\d+)?/.exec(write.key ?? object) ?? [];
+    const slot = slots[Number(index)];
+    if (slot !== undefined && slot.key === key) slot.operations += 1;
+    for (const one of [chooseOperation(mix), ...mix.filter(({ f }) => f === write.f), ...mix]) {
+      if (one.shape === "read") continue;
+      const built = modelGenerator.build(one, key ?? drawKey(one), caller, target);
+      if (objectsOf(built, custom).includes(object)) return built;
+    }
+    return undefined;
   }
 
   function rotate(slot: Slot, index: number): void {
@@ -91,6 +115,8 @@ export function createGenerator(
       const operation = chooseOperation(mix);
       return modelGenerator.build(operation, drawKey(operation), caller);
     },
+    writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
+    objectsOf: (invocation) => objectsOf(invocation, custom),
     observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
       if (modelGenerator.blocksKeys === true) slots.forEach(rotate);

@@ -1,8 +1,10 @@
-import type { Clock } from "../../cluster/interfaces/node-env.ts";
+import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { GroupLoad } from "../groups-and-phases.ts";
+import type { Contention, GroupLoad } from "../groups-and-phases.ts";
 import { type JoinableLoop, runClosedLoop } from "./closed-loop.ts";
+import { Collisions } from "./collisions.ts";
 import type { Generator } from "./generator.ts";
+import { permilleOf } from "./key-chooser.ts";
 import { runOpenLoop } from "./open-loop.ts";
 import type { Team, Worker, Workers } from "./workers.ts";
 
@@ -10,6 +12,7 @@ export type GroupRunnerOptions = {
   readonly team: Team;
   readonly workers: Workers;
   readonly generator: Generator;
+  readonly nodes: readonly NodeName[];
   readonly clock: Clock;
   /** The random source for the jitter of arrivals. */
   readonly rng: Rng;
@@ -19,11 +22,12 @@ export type GroupRunnerOptions = {
 };
 
 /** A load with its start on the clock. It ends after `durationMs`, or earlier when it is replaced. */
-export type TimedLoad = GroupLoad & {
-  readonly startNs: number;
-  readonly durationMs: number;
-  readonly backsOff: () => boolean;
-};
+export type TimedLoad = GroupLoad &
+  Contention & {
+    readonly startNs: number;
+    readonly durationMs: number;
+    readonly backsOff: () => boolean;
+  };
 
 /**
  * Runs the load of one group of clients. The load of the next phase starts at once, and takes over each thread when its
@@ -35,6 +39,7 @@ export class GroupRunner {
   readonly threads: readonly Worker[];
   /** The threads that no loop uses. */
   readonly #free: Set<Worker>;
+  readonly #collisionRng: Rng;
   #threadCount: number;
   #load: TimedLoad | null = null;
   #loop: JoinableLoop | null = null;
@@ -42,6 +47,7 @@ export class GroupRunner {
   constructor(options: GroupRunnerOptions) {
     const { team, workers } = options;
     this.#options = options;
+    this.#collisionRng = options.rng.fork("collisions");
     this.threads = Array.from({ length: team.group.clients }, () => workers.add(team));
     this.#free = new Set(this.threads);
     this.#threadCount = this.threads.length;
@@ -65,7 +71,8 @@ export class GroupRunner {
   #start(load: TimedLoad): JoinableLoop {
     const { team, workers, generator, clock, rng, onDropped } = this.#options;
     const { rate, operations, startNs, durationMs, backsOff } = load;
-    const next = (worker: Worker) => generator.next(worker, operations);
+    const collisions = this.#collisionsOf(load);
+    const next = collisions?.draw ?? ((worker: Worker) => generator.next(worker, operations));
     const end = (): undefined => void (this.#load === load && this.run(null));
     const common = { workers, clock, onFree: this.#release };
     if (rate === undefined) {
@@ -88,10 +95,19 @@ export class GroupRunner {
     return runOpenLoop({
       ...common,
       ...arrivals,
+      collisions,
+      isPoisson: load.arrivals === "poisson",
       addThread,
       isRegular: this.#isRegular,
       onEnd: end,
     });
+  }
+
+  #collisionsOf({ collisions = "0%", operations }: TimedLoad): Collisions | undefined {
+    const { generator, nodes } = this.#options;
+    const permille = permilleOf(collisions);
+    const options = { generator, operations, permille, rng: this.#collisionRng };
+    return permille === 0 ? undefined : new Collisions({ ...options, nodeCount: nodes.length });
   }
 
   readonly #isRegular = ({ thread }: Worker): boolean =>

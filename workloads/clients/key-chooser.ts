@@ -31,7 +31,7 @@ export function createKeyChooser(keys: KeysSpec, rng: Rng): () => number {
   }
 }
 
-function permilleOf(percentage: string): number {
+export function permilleOf(percentage: string): number {
   return Math.round(Number.parseFloat(percentage) * 10);
 }
 

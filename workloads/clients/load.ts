@@ -3,6 +3,7 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import {
   type ClientGroup,
+  contentionOf,
   followsRole,
   type GroupLoad,
   groupLoad,
@@ -17,7 +18,7 @@ import type { Team, Worker } from "./workers.ts";
 
 export type LoadOptions = Pick<GroupRunnerOptions, "workers" | "generator" | "clock" | "rng"> & {
   readonly workload: Parameters<typeof groupsOf>[0] &
-    Pick<Workload, "durationMs" | "endsWithSchedule" | "phases">;
+    Pick<Workload, "durationMs" | "endsWithSchedule" | "phases" | "arrivals" | "collisions">;
   readonly nodes: readonly NodeName[];
 };
 
@@ -139,7 +140,8 @@ export class Load {
       this.#isExtended || this.#isWarmingUp || (phase !== undefined && load?.rate === undefined);
     const timing = { startNs, durationMs: isOpenEnded ? Infinity : leftMs };
     const backsOff = (): boolean => this.#isExtended || this.backsOff;
-    this.#runners.get(team)?.run(load && { ...load, ...timing, backsOff });
+    const contention = contentionOf(this.#options.workload, team.group, phase);
+    this.#runners.get(team)?.run(load && { ...load, ...contention, ...timing, backsOff });
   }
 
   /** All of the group's operations, at the mean rate of its first phase. */

@@ -1,8 +1,9 @@
 import type { Clock, Timer } from "../../cluster/interfaces/node-env.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
+import { exponential, type Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
 import type { Range } from "../../nemesis/plan/nemesis-spec.ts";
 import type { JoinableLoop } from "./closed-loop.ts";
+import type { Collisions } from "./collisions.ts";
 import type { Worker, Workers } from "./workers.ts";
 
 export type OpenLoopOptions = {
@@ -12,6 +13,9 @@ export type OpenLoopOptions = {
   /** Returns null if no more threads are allowed. */
   readonly addThread: () => Worker | null;
   readonly draw: (worker: Worker) => Invocation;
+  /** The source of `draw`, if the load has collisions. */
+  readonly collisions?: Collisions | undefined;
+  readonly isPoisson?: boolean;
   readonly clock: Clock;
   /** The operations per second at `startNs` and after `durationMs`. The rate changes linearly. */
   readonly rate: Range;
@@ -31,62 +35,66 @@ export type OpenLoopOptions = {
 
 /** Even a loop that backs off sends this often, so that every fault meets requests. */
 const backOffNs = 250e6;
+/** A collision moves later arrivals forward by at most this, so that a low rate leaves no fault without requests. */
+const borrowedNsMax = 1e9;
 
 /**
- * Starts operations at a given rate, regardless of responses: one at a random time in each interval.
+ * Starts operations at a given rate, regardless of responses: one at a random time in each interval, or as a Poisson process.
+ * The rivals of a collision take the place of the next arrivals, so the mean rate stays the same.
  *
  * The regular client that has been idle longest takes an arrival, so that what the threads have seen stays fresh. If all are
  * busy, an extra thread takes it, and a new one starts if necessary. An arrival that the machine is late for starts
  * immediately, and its history line records the intended time. The loop has no threads until they join it.
  */
 export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
-  const { workers, clock, rate, startNs, durationMs, onEnd } = options;
-  const intervalStartNs = intervalStarts(rate, durationMs);
+  const { workers, clock, collisions, startNs, durationMs, onEnd } = options;
+  const nextArrival = arrivalTimes(options);
+  const drawArrival = (): number | null => (isStopped ? null : nextArrival());
   const idle: Worker[] = [];
   const idleBeyond: Worker[] = [];
   let isStopped = false;
-  let arrivalsMax = Math.round((durationMs * (rate.from + rate.to)) / 2000);
-  let arrivals = 0;
+  /** The last of these arrivals may come long before the end, which would cut the faults short. */
+  const endNs = collisions || options.isPoisson ? startNs + durationMs * 1e6 : -Infinity;
+  const isEarly = (): boolean => !isStopped && clock.now() < endNs;
   let intendedNs = drawArrival();
   let active = 0;
   let timer: Timer | null = null;
   let hasEnded = false;
   let sentNs = startNs;
 
-  /** Returns the clock time of the next interval's arrival, or null if there are no more. */
-  function drawArrival(): number | null {
-    if (arrivals >= arrivalsMax) return null;
-    const fromNs = intervalStartNs(arrivals);
-    arrivals += 1;
-    const lengthNs = Math.max(1, intervalStartNs(arrivals) - fromNs);
-    return startNs + fromNs + options.rng.int(0, lengthNs - 1);
-  }
-
   function waitForArrival(): void {
-    if (intendedNs === null) endIfIdle();
-    else timer = clock.setTimer(Math.max(0, (intendedNs - clock.now()) / 1e6), arrive);
+    if (intendedNs !== null)
+      timer = clock.setTimer(Math.max(0, (intendedNs - clock.now()) / 1e6), arrive);
+    else if (isEarly()) timer = clock.setTimer(Math.ceil((endNs - clock.now()) / 1e6), arrive);
+    else endIfIdle();
   }
 
   function arrive(): void {
     while (intendedNs !== null && intendedNs <= clock.now()) {
-      begin(intendedNs);
+      const atNs: number = intendedNs;
+      if (!begin(atNs)) options.onDropped();
       intendedNs = drawArrival();
+      // A rival that finds no thread leaves its arrival where it was.
+      while (collisions?.isOpen && (intendedNs ?? Infinity) - atNs <= borrowedNsMax && begin(atNs))
+        intendedNs = drawArrival();
+      collisions?.close();
     }
     waitForArrival();
   }
 
-  function begin(atNs: number): void {
+  /** Returns false if no thread is available. */
+  function begin(atNs: number): boolean {
     const backsOff = options.backsOff?.() === true;
     const isHeldBack = backsOff && atNs - sentNs < backOffNs;
+    const at = collisions?.isOpen ? idle.findIndex(collisions.addsNode) : 0;
     const worker =
-      idle.shift() ?? (isHeldBack ? null : (idleBeyond.shift() ?? options.addThread()));
-    if (worker === null) {
-      options.onDropped();
-      return;
-    }
+      (at > 0 ? idle.splice(at, 1)[0] : idle.shift()) ??
+      (isHeldBack ? null : (idleBeyond.shift() ?? options.addThread()));
+    if (worker === null) return false;
     active += 1;
     if (backsOff) sentNs = clock.now();
     workers.perform(worker, options.draw(worker), onDone, atNs);
+    return true;
   }
 
   function onDone(worker: Worker): void {
@@ -101,23 +109,38 @@ export function runOpenLoop(options: OpenLoopOptions): JoinableLoop {
   }
 
   function endIfIdle(): void {
-    if (hasEnded || active > 0 || intendedNs !== null) return;
+    if (hasEnded || active > 0 || intendedNs !== null || isEarly()) return;
     hasEnded = true;
     onEnd();
   }
 
-  if (intendedNs === null) timer = clock.setTimer(0, endIfIdle);
+  if (intendedNs === null) timer = clock.setTimer(0, waitForArrival);
   else waitForArrival();
   return {
     join,
     stop: () => {
       isStopped = true;
-      arrivalsMax = 0;
       intendedNs = null;
       timer?.cancel();
       for (const worker of [...idle.splice(0), ...idleBeyond.splice(0)]) options.onFree(worker);
       endIfIdle();
     },
+  };
+}
+
+/** Returns a function that gives the clock time of the next arrival, or null if there are no more. */
+function arrivalTimes(options: OpenLoopOptions): () => number | null {
+  const { rate, startNs, durationMs, isPoisson, rng } = options;
+  const intervalStartNs = intervalStarts(rate, durationMs);
+  const arrivalsMax = Math.round((durationMs * (rate.from + rate.to)) / 2000);
+  let position = 0;
+  return () => {
+    if (isPoisson) position += exponential(rng);
+    if (position >= arrivalsMax) return null;
+    const fromNs = intervalStartNs(position);
+    if (isPoisson) return startNs + Math.floor(fromNs);
+    position += 1;
+    return startNs + fromNs + rng.int(0, Math.max(1, intervalStartNs(position) - fromNs) - 1);
   };
 }
 

@@ -25,10 +25,10 @@ export function createValues(operations: readonly OperationSpec[], rng: Rng): Va
       if (!hasSizes(operations)) return generator;
       return {
         ...generator,
-        build: (operation, key, caller) => {
+        build: (operation, key, caller, target) => {
           size = sizeOf(operation);
           sizes[caller.thread] = size;
-          return generator.build(operation, key, caller);
+          return generator.build(operation, key, caller, target);
         },
         owed: (caller) => {
           size = sizes[caller.thread];

@@ -2,6 +2,7 @@ import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
 import { nodeNames } from "../../cluster/interfaces/topology.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
+import { contentionOf } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { hasFinalReads, hasLookups, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
@@ -94,6 +95,7 @@ export function parseWorkload(
     durationMs,
     ...(endsWithSchedule && { endsWithSchedule }),
     ...(ratePerSecond !== undefined && { ratePerSecond }),
+    ...contentionOf(written),
     timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),

@@ -16,6 +16,10 @@ rate: 200/s
 duration: 20s
 keys: { count: 5 }
 
+# Operations start in random bursts, and other clients race one write in five for the same key.
+arrivals: poisson
+collisions: 20%
+
 # Operations are chosen at random by weight.
 # A put succeeds only if the key still has the version that the client last saw.
 operations:

@@ -1,4 +1,5 @@
 import { plural } from "../../../reports/wording/describe.ts";
+import { contentionOf } from "../../../workloads/groups-and-phases.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
@@ -83,8 +84,9 @@ function shorter(run: FailingRun): Variation[] {
 function singlePhases(workload: Mapping): Variation[] {
   return listIn(workload["phases"]).map((phase) => {
     const { name, operations = workload["operations"], rate } = mappingIn(phase);
+    const contention = contentionOf(mappingIn(phase));
     const isPaced = typeof rate === "string" && !("groups" in workload);
-    const load = { ...(isPaced && { rate: rate.split("..").at(-1) }), operations };
+    const load = { ...(isPaced && { rate: rate.split("..").at(-1) }), ...contention, operations };
     const single = withRelaxedChecks({ ...without(workload, "phases"), ...load });
     return { workload: single, change: `only phase ${name}` };
   });
@@ -104,7 +106,7 @@ function plainer({ workload }: FailingRun): Variation[] {
   const operations = listIn(workload["operations"]);
   return [
     ...inside("nemesis", "swarm"),
-    ...["options", "clientsMax", "route", "timeout", "randomStreams"]
+    ...["options", "clientsMax", "route", "arrivals", "collisions", "timeout", "randomStreams"]
       .filter((key) => key in workload)
       .map((key) => ({ workload: without(workload, key), change: `without ${key}` })),
     ...inside("options", ...Object.keys(mappingIn(workload["options"]))),

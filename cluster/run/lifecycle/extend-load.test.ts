@@ -18,7 +18,8 @@ t.test("a starved run repeats its load and its faults until it has its evidence"
 });
 
 t.test("the extension has a limit, and the result then names the overload first", async (t) => {
-  const run = runVirtualSystem({ isStarved: true }, {}, { ...timed, rate: "1/s" });
+  const load = { rate: "1/s", arrivals: "even", collisions: "0%" };
+  const run = runVirtualSystem({ isStarved: true }, {}, { ...timed, ...load });
   t.equal(run.verdict, "vacuous");
   t.match(
     run.sentence,

@@ -18,6 +18,7 @@ export function subjectTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
   return {
     ...subject.guarantees,
     topology,
+    customOperations: subject.customOperations,
     hasOwnChecks,
     failoverMs: subject.timeouts?.failoverMs,
     // The host of a user's program has its own rule for availability.

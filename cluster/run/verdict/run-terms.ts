@@ -1,8 +1,11 @@
+import type { CustomOperations } from "../../interfaces/custom-operations.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 
 /** What a verdict depends on besides the workload and the history. */
 export type RunTerms = {
   readonly topology: Topology;
+  /** Default: none. */
+  readonly customOperations?: CustomOperations;
   /** Faults that the subject does not promise to survive. Default: none. */
   readonly unpromisedFaults?: readonly string[];
   /** Whether the subject promises that a minority of nodes may forget what they acknowledged. Default: false. */

@@ -4,13 +4,14 @@ import { createFrameReader, encodeFrame } from "../../interfaces/frame-stream.ts
 import type { LinkShape } from "../../interfaces/link-shape.ts";
 import type { Json, Network, NodeName, TraceRecord } from "../../interfaces/node-env.ts";
 import type { Rng } from "../../interfaces/rng.ts";
+import { exponential } from "../../interfaces/rng.ts";
 import type { BackgroundFaults } from "./background-faults.ts";
 import { addCall } from "./clocks.ts";
 import type { Engine } from "./engine.ts";
 import type { SimEvent } from "./event-queue.ts";
 import { LateFrames } from "./late-frames.ts";
 import { LateRequests } from "./late-requests.ts";
-import { below, between, exponential, isDrawn } from "./random-draws.ts";
+import { below, between, isDrawn } from "./random-draws.ts";
 import type { Incarnation, SimNode } from "./sim-node.ts";
 
 /** A one-way link for frames. */

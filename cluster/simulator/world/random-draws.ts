@@ -21,16 +21,3 @@ export function between(rng: Source, min: number, max: number): number {
 export function isDrawn(rng: Source, permille: number): boolean {
   return permille > 0 && below(rng, 1000) < permille;
 }
-
-/** An exponential distribution with mean 1, by von Neumann's method, which needs no logarithm. */
-export function exponential(rng: Source): number {
-  for (let whole = 0; ; whole++) {
-    const first = rng.uint32();
-    let falling = 1;
-    for (let last = first, next = rng.uint32(); next < last; next = rng.uint32()) {
-      last = next;
-      falling += 1;
-    }
-    if (falling % 2 === 1) return whole + first / 0x1_0000_0000;
-  }
-}

@@ -5,10 +5,12 @@ import type { Draws, ModelGenerator } from "./model-generator.ts";
 export function createCasRegister({ uniqueValue }: Draws): ModelGenerator {
   const values = new LastSeen<unknown>();
   return {
-    build: ({ f }, key, { thread }) => {
+    build: ({ f }, key, { thread }, target) => {
       if (f === "read") return { f, key };
       const to = uniqueValue();
-      return { f, key, value: f === "cas" ? [values.get(thread, key) ?? null, to] : to };
+      // Rivals conflict only if they expect the same value.
+      const from = target ? values.latest(key) : values.get(thread, key);
+      return { f, key, value: f === "cas" ? [from ?? null, to] : to };
     },
     observe: ({ thread }, { f, key = "", value }, completion) => {
       if (completion.type !== "ok") return;

@@ -5,7 +5,8 @@ import type {
 } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Invocation } from "../../../cluster/interfaces/subject.ts";
 import { isMapping, mappingIn } from "../../yaml/yaml-source.ts";
-import type { Caller, Draws, ModelGenerator } from "./model-generator.ts";
+import { objectNamed, takenValues } from "../objects.ts";
+import type { Caller, Draws, ModelGenerator, Target } from "./model-generator.ts";
 
 /** During the load, arguments come from this many of the latest acknowledged operations, so that clients contend. */
 const recentMax = 1000;
@@ -58,13 +59,20 @@ export function withCustomOperations(
     } satisfies Invocation;
   }
 
-  const build: ModelGenerator["build"] = (operation, key, caller: Caller) => {
-    if (!operations.has(operation.f)) return model.build(operation, key, caller);
+  const build: ModelGenerator["build"] = (operation, key, caller: Caller, target) => {
+    const declared = operations.get(operation.f);
+    if (declared === undefined) return model.build(operation, key, caller, target);
+    // The sources no longer have the values of a retired object.
+    if (target?.write.f === operation.f)
+      return invoke(operation.f, key, caller.process, [
+        { key, args: mappingIn(target.write.value) },
+      ]);
     const own = sourcesFor(operation.f);
     const empty = own.find(({ earlier }) => earlier.length === 0);
     // This ends, because a system file cannot declare a cycle.
     if (empty !== undefined) return build({ f: empty.f, weight: 1 }, key, caller);
-    return invoke(operation.f, key, caller.process, own.map(pick));
+    const earlier = own.map((one) => (target && namedIn(one, target, declared)) ?? pick(one));
+    return invoke(operation.f, key, caller.process, earlier);
   };
 
   return {
@@ -96,10 +104,11 @@ export function withCustomOperations(
   };
 }
 
-/** The arguments of a call that came `from` earlier calls. */
-export function takenValues(operation: CustomOperation | undefined, value: unknown): unknown[] {
-  const args = Object.entries(operation?.args ?? {});
-  return args.filter(([, { kind }]) => kind === "earlier").map(([name]) => fieldOf(value, name));
+/** The latest call that gives `user` the target's object. */
+function namedIn({ earlier }: Source, { object, write }: Target, user: CustomOperation) {
+  return earlier.findLast(({ key = write.key, args }) =>
+    Object.values(args).some((id) => objectNamed(user, key, id) === object),
+  );
 }
 
 function retire(write: Invocation, sources: readonly Source[], operations: CustomOperations): void {

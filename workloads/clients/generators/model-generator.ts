@@ -4,6 +4,9 @@ import type { OperationSpec } from "../../operation-spec.ts";
 
 export type Caller = { readonly process: number; readonly thread: number };
 
+/** An object, and an earlier write to it. */
+export type Target = { readonly object: string; readonly write: Invocation };
+
 /** The random sources that a model's generator can use. */
 export type Draws = {
   readonly rng: Rng;
@@ -27,7 +30,8 @@ export type ReadScript = {
 export type ModelGenerator = {
   /** An operation that the process must run before any random one, such as the release of its lock. */
   owed?(caller: Caller): Invocation | undefined;
-  build(operation: OperationSpec, key: string, caller: Caller): Invocation;
+  /** With a `target`, the operation should write to that object if it can. `key` is then the object's key. */
+  build(operation: OperationSpec, key: string, caller: Caller, target?: Target): Invocation;
   /** Records the outcome of this caller's invocation. */
   observe?(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** The operations that reveal a key's final contents, if a single operation on the key does not. */

@@ -26,12 +26,14 @@ export function createTransactions(
   }
 
   return {
-    build(operation, first) {
+    build(operation, first, _caller, target) {
       const length = lengths.get(operation) ?? lengthOf(operation);
       lengths.set(operation, length);
       const keys = [first];
       for (let left = rng.int(...length); left > 1; left--) keys.push(drawKey(operation));
-      return { f: "txn", value: stepsOn(keys, operation) };
+      const steps = stepsOn(keys, operation);
+      const lacksWrite = target && !steps.some(([f, key]) => f === writes && key === first);
+      return { f: "txn", value: lacksWrite ? [...steps.slice(0, -1), write(first)] : steps };
     },
     finalReads: (key) => [{ f: "txn", value: [read(key)] }],
   };

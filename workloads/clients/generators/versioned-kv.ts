@@ -21,9 +21,11 @@ export function createVersionedKv({ rng, uniqueValue }: Draws): ModelGenerator {
       outdated[thread] = undefined;
       return key === undefined ? undefined : { f: "get", key, value: undefined };
     },
-    build: ({ f, version: choice }, key, { thread }) => {
+    build: ({ f, version: choice }, key, { thread }, target) => {
       if (f === "get") return { f, key, value: undefined };
-      const seen = (choice === "latest" ? versions.latest(key) : versions.get(thread, key)) ?? 0;
+      // Rivals conflict only if they expect the same version.
+      const isLatest = choice === "latest" || target !== undefined;
+      const seen = (isLatest ? versions.latest(key) : versions.get(thread, key)) ?? 0;
       const drift = choice === "random" ? rng.int(-driftMax, driftMax) : 0;
       return { f, key, value: { value: uniqueValue(), version: Math.max(0, seen + drift) } };
     },

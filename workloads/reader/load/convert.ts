@@ -2,6 +2,8 @@ import type { Route } from "../../../cluster/interfaces/subject.ts";
 import type { Range } from "../../../nemesis/plan/nemesis-spec.ts";
 import {
   type ClientGroup,
+  type Contention,
+  contentionOf,
   groupsOf,
   type LoadPhase,
   operationsOf,
@@ -18,6 +20,7 @@ import { phaseLimit } from "./schema.ts";
 type WrittenOperations = { readonly operations?: readonly Partial<OperationSpec>[] };
 
 type WrittenGroup = WrittenOperations &
+  Contention &
   Pick<ClientGroup, "name" | "node"> & {
     readonly clients?: number;
     readonly clientsMax?: number;
@@ -26,16 +29,18 @@ type WrittenGroup = WrittenOperations &
   };
 
 type WrittenPhase = WrittenOperations &
+  Contention &
   Pick<LoadPhase, "name" | "groups"> & {
     readonly duration?: string;
     readonly until?: WrittenTrigger;
     readonly rate?: string;
   };
 
-export type WrittenGroupsAndPhases = WrittenOperations & {
-  readonly groups?: readonly WrittenGroup[];
-  readonly phases?: readonly WrittenPhase[];
-};
+export type WrittenGroupsAndPhases = WrittenOperations &
+  Contention & {
+    readonly groups?: readonly WrittenGroup[];
+    readonly phases?: readonly WrittenPhase[];
+  };
 
 type Clients = Pick<Workload, "clients" | "clientsMax" | "route" | "ratePerSecond">;
 type Parsed = Clients & Pick<Workload, "groups" | "phases" | "operations">;
@@ -82,6 +87,7 @@ function parseGroup(
     clientsMax,
     ...(node === undefined ? { route: written.route ?? route } : { route: "pinned", node }),
     ...(rate !== undefined && { ratePerSecond: parseRate(rate) }),
+    ...contentionOf(written),
     operations: parseOperations(written) ?? operations,
   };
 }
@@ -97,6 +103,7 @@ function parsePhase(
     durationMs: parseDurationMs(duration),
     ...(until && { until: parseTrigger(until) }),
     ...(rate !== undefined && { rate: parseRamp(rate) }),
+    ...contentionOf(written),
     ...(operations?.length && { operations }),
     ...(groups && { groups }),
   };

@@ -42,6 +42,18 @@ export const loadKeys: KeySchemas = {
     rate,
     "Operations start at this rate, regardless of responses (open loop). Without `rate`, each client finishes one operation before it starts the next (closed loop).",
   ),
+  arrivals: key(
+    oneOf(["even", "poisson"]),
+    "With a rate: when operations start. `even`: one at a random time in each interval. `poisson`: independently of each other, so that they come in bursts and gaps. Default: `even`.",
+  ),
+  collisions: key(
+    {
+      title: "a whole percentage from 0% to 100%",
+      type: "string",
+      pattern: "^(100|[1-9]?[0-9])%$",
+    },
+    "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. Default: `0%`.",
+  ),
   timeout: key(
     duration,
     "The time limit for one operation, including retries. Default: `timeouts.operation` of the system file, or `1s`.",
@@ -49,12 +61,23 @@ export const loadKeys: KeySchemas = {
   ),
 };
 
+function like(name: string, description: string): Schema {
+  const { default: _, ...schema } = loadKeys[name] ?? {};
+  return key(schema, description);
+}
+
+function contentionKeys(fallback: string): KeySchemas {
+  return {
+    arrivals: like("arrivals", `With a rate: when operations start. Default: ${fallback}.`),
+    collisions: like(
+      "collisions",
+      `The share of writes that start a collision. Default: ${fallback}.`,
+    ),
+  };
+}
+
 /** The `groups` of a workload. */
 export function groupsSchema(operations: Schema): Schema {
-  const like = (name: string, description: string): Schema => {
-    const { default: _, ...schema } = loadKeys[name] ?? {};
-    return key(schema, description);
-  };
   const keys = {
     name: key(kebabCase, "The name of the group, as phases and the report use it."),
     clients: key(
@@ -68,6 +91,7 @@ export function groupsSchema(operations: Schema): Schema {
     ),
     operations: key(operations, "The group's operations. Default: the workload's `operations`."),
     rate: like("rate", "The group's operations start at this rate. Default: a closed loop."),
+    ...contentionKeys("the workload's"),
     route: like("route", "The node that a client contacts first. Default: the workload's `route`."),
     node: key(
       { title: "a node such as n3, leader or follower", type: "string" },
@@ -105,6 +129,7 @@ export function phasesSchema(operations: Schema, faults: KeySchemas): Schema {
       },
       "The total rate, or a linear ramp from one rate to another. `0/s` pauses the clients. Default: their own rate.",
     ),
+    ...contentionKeys("the group's, or the workload's"),
     groups: key(
       { title: "a list of group names", type: "array", minItems: 1, items: kebabCase },
       "The client groups that run in this phase. Default: all.",

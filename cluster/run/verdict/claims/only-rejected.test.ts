@@ -3,7 +3,7 @@ import { createRng } from "../../../interfaces/rng.ts";
 import { onlyRejected } from "./only-rejected.ts";
 
 /** One call per second, to two nodes in turn. The warm-up ends after 20. */
-function reasons(isRejected: (second: number) => boolean, rules = {}): string {
+function reasons(isRejected: (second: number) => boolean, rules = {}, together = 1): string {
   const ops = [
     { process: "nemesis", f: "warm-up", time: 20e9 },
     { process: "nemesis", f: "lookups", value: { rules } },
@@ -12,9 +12,12 @@ function reasons(isRejected: (second: number) => boolean, rules = {}): string {
       ...(isRejected(at) && { type: "fail", rejected: true, error: "busy" }),
     })),
   ];
+  const exchanges = ops
+    .slice(2)
+    .map((end, at) => ({ call: { intended: at - (at % together) }, end }));
   return onlyRejected(
     ops.slice(2) as never,
-    { ops, isWhole: true, topology: { application: {} } } as never,
+    { ops, timeline: { exchanges }, isWhole: true, topology: { application: {} } } as never,
   )
     .map(({ text }) => text)
     .join();
@@ -48,5 +51,16 @@ t.test("a steady share of rejections passes", async (t) => {
   t.equal(
     reasons(() => true),
     "",
+  );
+});
+
+t.test("the rejections of one collision count once", async (t) => {
+  t.equal(
+    reasons((at) => at >= 288, {}, 4),
+    "",
+  );
+  t.match(
+    reasons((at) => at >= 200, {}, 4),
+    /rejected all/,
   );
 });

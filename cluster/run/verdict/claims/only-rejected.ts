@@ -12,10 +12,15 @@ const rejectionsMin = 10;
  * Whether an entry node of an application stopped accepting an operation, given its served responses. From outside, a leaked
  * lock looks the same as a sold-out show.
  */
-export function onlyRejected(served: readonly Op[], { ops, topology, isWhole }: ClaimRun): Gap[] {
+export function onlyRejected(served: readonly Op[], run: ClaimRun): Gap[] {
+  const { ops, topology, isWhole } = run;
   const warmUp = topology.application && isWhole && warmUpIn(ops);
   if (!warmUp) return [];
-  const all = [...served].sort((a, b) => a.index - b.index);
+  const rivals = rivalsIn(run);
+  // The rejections of one collision are not independent, so they would look like a streak.
+  const all = served
+    .filter((end) => !(end.rejected && rivals.has(end)))
+    .sort((a, b) => a.index - b.index);
   const rules = runLines.named(ops, "lookups")[0]?.value.rules ?? {};
   const accepted = all.findLast(({ rejected }) => !rejected);
   // An operation without `eventually` may exist only to be rejected.
@@ -29,6 +34,13 @@ export function onlyRejected(served: readonly Op[], { ops, topology, isWhole }: 
     `${stuck === all ? "the system" : node} rejected all ${rejections.length} ${f} calls since ${formatMoment(time)} (${printable(error)}). ` +
     "If the test used something up, start with more of it. Otherwise the application is stuck, for example on a lock that it never released";
   return [{ code: `only-rejected:${f}`, text, isFirst: true }];
+}
+
+/** The completions of the calls that joined a collision. They share the arrival of its first call. */
+function rivalsIn({ timeline }: ClaimRun): Set<Op | null> {
+  const sent = timeline.exchanges.filter(({ call }) => call.intended !== undefined);
+  const rivals = sent.filter(({ call }, at) => call.intended === sent[at - 1]?.call.intended);
+  return new Set(rivals.map(({ end }) => end));
 }
 
 function finalRejections(served: readonly Op[]): Op[] {

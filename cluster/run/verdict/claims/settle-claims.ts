@@ -5,6 +5,7 @@ import { isMissing, type SettledClaim, verdictOf } from "../../../../reports/cla
 import { leadershipIn } from "../evidence/exercised.ts";
 import { checkClaims } from "./checks.ts";
 import { completeClaims, earlyEnd } from "./complete.ts";
+import { contentionClaims } from "./contention.ts";
 import { failoverClaims } from "./failover.ts";
 import type { ClaimPlan, ClaimRun, Entry, Family, Gap } from "./family.ts";
 import { targetClaims } from "./fault-targets.ts";
@@ -24,6 +25,7 @@ const families: readonly Family[] = [
   faultClaims,
   recoveryClaims,
   operationClaims,
+  contentionClaims,
   readBackClaims,
 ];
 
