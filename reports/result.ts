@@ -225,8 +225,10 @@ export type RunResult = {
   readonly durationMs: Duration;
   /** From the start of the load to the end of the final reads. Absent in older files, in the simulator, and if no load ran. */
   readonly loadMs?: Duration;
-  /** When the warm-up of an application ended. The times in its workload and its schedule count from then. */
+  /** When the warm-up ended. The times in the run's workload and schedule count from then. */
   readonly warmUpMs?: Duration;
+  /** Present if the warm-up measured what the system sustains. */
+  readonly fittedRate?: FittedRate;
   /** The command that reproduces the run. */
   readonly repeat: string;
   readonly operations: { readonly ok: Count; readonly fail: Count; readonly info: Count };
@@ -289,4 +291,15 @@ export type TraceLine = {
   readonly kind: string;
   readonly term?: number;
   readonly [field: string]: unknown;
+};
+
+/** The rate that a warm-up chose. */
+export type FittedRate = {
+  /** Operations per second. Absent if the load stayed as it was. */
+  readonly perSecond?: number;
+  /** What could not follow the load, and how many operations per second it sustained. */
+  readonly bottleneck?: {
+    readonly of: "requests" | "workers" | "replicas";
+    readonly perSecond: number;
+  };
 };

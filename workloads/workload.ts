@@ -36,6 +36,8 @@ export type Workload = Contention & {
   readonly endsWithSchedule?: true;
   /** Operations per second in an open loop. If absent, the clients run in a closed loop. */
   readonly ratePerSecond?: number;
+  /** On a real cluster, a warm-up lowers the rate if the system cannot follow it. */
+  readonly fitRate?: true;
   readonly timeoutMs: number;
   readonly keys: KeysSpec;
   /** With `groups` or `phases`, all of their operations. */

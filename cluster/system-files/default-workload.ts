@@ -1,3 +1,4 @@
+import { checkers } from "porcupine-ts";
 import { awaitedBy } from "../../workloads/clients/read-rounds.ts";
 import { defaultContention } from "../../workloads/groups-and-phases.ts";
 import { loadOf } from "../../workloads/model-entry.ts";
@@ -150,6 +151,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     ...(system.rate !== undefined && { rate: system.rate }),
     ...defaultContention,
     ...(system.rate && parseRate(system.rate) < poissonRateMin && { arrivals: "even" }),
+    ...(mayFitRate(system) && { fitRate: true }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
     nemesis: {
@@ -162,6 +164,15 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
       ...general.filter(({ checker }) => !system.checks.some((own) => own.checker === checker)),
     ],
   };
+}
+
+/** A lighter load would flatter a check of performance, or miss the rate that a check requires. */
+function mayFitRate({ rate, checks }: System): boolean {
+  const needsLoad = checks.some(
+    ({ checker, options }) =>
+      checkers[checker]?.needsWholeLoad || "rateAtLeastPerSecond" in options,
+  );
+  return rate === undefined && !needsLoad;
 }
 
 /** The model's operations get a total weight of 100, so that a custom operation with the default weight is rare. */

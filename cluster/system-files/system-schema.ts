@@ -212,7 +212,7 @@ const requiredKeys = {
 
 const rateKey = key(
   rate,
-  "The operations per second of the default run. Default: `40/s` for an application, and otherwise set by the model.",
+  "The operations per second of the default run. Default: `40/s` for an application and otherwise set by the model, or less if the warm-up finds a bottleneck.",
 );
 
 /** JSON Schema (draft 7) of a system file. */

@@ -99,6 +99,11 @@ export class Nemesis {
     this.#quietTimer = clock.setTimer(Math.max(0, leftMs - spec.quiet.lastMs), stop);
   }
 
+  /** Whether it is still waiting for `start`. */
+  get isHeld(): boolean {
+    return this.#heldNs === null && !this.#isStopping;
+  }
+
   /** Whether the load is still running, as far as the schedule knows. */
   get isRunning(): boolean {
     return this.#heldNs !== null && !this.#isStopping && this.#endMs === undefined;

@@ -3,6 +3,7 @@ import type { ApplicationResult } from "../application-result.ts";
 import type { Exercised, RunResult } from "../result.ts";
 import { describeCoverage } from "./accounting.ts";
 import { firstFew, formatCount, formatMoment, plural } from "./describe.ts";
+import { describeFittedRate } from "./fitted-rate.ts";
 import { describeOutage } from "./outage.ts";
 import { shortageFigures } from "./overload.ts";
 
@@ -25,6 +26,7 @@ export function exercisedLines(result: RunResult): Line[] {
   ];
   return [
     ...(application ? describeExits(application) : ofCluster),
+    ...describeBottleneck(result),
     ...describeOverload(result),
     ...(coverage === null ? [] : [["Examined", coverage] as const]),
   ];
@@ -48,6 +50,10 @@ export function describeOverload({ overload }: RunResult): Line[] {
   const { extendedMs: ms } = overload;
   const longer = ms === undefined ? "" : `; the load was extended by ${Math.round(ms / 1000)} s`;
   return [["Overload", shortageFigures(overload) + longer]];
+}
+
+export function describeBottleneck({ fittedRate }: RunResult): Line[] {
+  return fittedRate?.bottleneck === undefined ? [] : [["Rate", describeFittedRate(fittedRate)]];
 }
 
 export function tooShortNote(needsMs: number): string {

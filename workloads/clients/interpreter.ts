@@ -26,6 +26,8 @@ export type Interpreter = {
   start(onEnd: () => void): void;
   /** Before `start`: runs the load until `stop`. */
   warmUp(onEnd: () => void): void;
+  /** Sets the rate of the next warm-up or load. Undefined restores the workload's own. */
+  setRate(perSecond: number | undefined): void;
   /** One call at a time. It may run beside the load, and `stop` does not end it. */
   serveEach(plan: ServeEachPlan): void;
   /** While this is on, no requests pile up behind a slow system. */
@@ -133,6 +135,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   return {
     start: (onEnd) => load.start(onEnd),
     warmUp: (onEnd) => load.warmUp(onEnd),
+    setRate: (perSecond) => load.setRate(perSecond),
     serveEach: (plan) => serveEach({ ...workload, workers, pinned, generator, clock, nodes }, plan),
     backOff: (isOn) => {
       load.backsOff = isOn;

@@ -33,6 +33,7 @@ export class Load {
   readonly threads: readonly Worker[];
   droppedArrivals = 0;
   backsOff = false;
+  #ratePerSecond: number | undefined;
   #current: { readonly phase: LoadPhase | undefined; readonly startNs: number } | null = null;
   #onEnd: (() => void) | null = null;
   #deadline: Timer | null = null;
@@ -79,8 +80,13 @@ export class Load {
 
   warmUp(onEnd: () => void): void {
     this.#isWarmingUp = true;
+    this.#isStopped = false;
     this.#onEnd = onEnd;
     this.enter(undefined);
+  }
+
+  setRate(perSecond: number | undefined): void {
+    this.#ratePerSecond = perSecond;
   }
 
   extend(onEnd: () => void): void {
@@ -130,9 +136,11 @@ export class Load {
   #run(team: Team, startNs: number): void {
     if (this.#current === null || this.#isStopped || isHomeless(team)) return;
     const { phase } = this.#current;
-    const load = this.#isWarmingUp
+    const planned = this.#isWarmingUp
       ? this.#warmUpLoad(team)
       : groupLoad(team.group, this.#groups, phase);
+    const rate = this.#ratePerSecond;
+    const load = planned && rate ? { ...planned, rate: { from: rate, to: rate } } : planned;
     const passedMs = (startNs - this.#current.startNs) / 1e6;
     const leftMs = (phase?.durationMs ?? loadLimitMs(this.#options.workload)) - passedMs;
     // A closed loop continues until the next phase replaces it, even if that phase starts late.

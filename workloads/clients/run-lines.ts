@@ -6,12 +6,22 @@ import type { FaultValues } from "../../nemesis/verdict/fault-records.ts";
 export type RunValues = FaultValues &
   Omit<CheckedValues, "drain"> & {
     readonly "warm-up": ServedLine;
+    readonly rate: RateLine;
     readonly recovered: ServedLine;
     readonly drain: DrainLine;
     readonly availability: EndOfRun;
   };
 
 export const runLines: LineReader<RunValues> = lineReader();
+
+/** The end of the measurement of `fitRate`. Without `perSecond`, the load stays as it is. */
+export type RateLine = {
+  readonly perSecond?: number;
+  readonly bottleneck?: {
+    readonly of: "requests" | "workers" | "replicas";
+    readonly perSecond: number;
+  };
+};
 
 /** Whether each entry node served its operations, in the warm-up or after the last heal. */
 export type ServedLine = {

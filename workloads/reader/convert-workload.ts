@@ -27,6 +27,7 @@ export type WorkloadConfig = Pick<Workload, "name"> &
   Partial<WrittenLoad> &
   WrittenGroupsAndPhases & {
     readonly system: string;
+    readonly fitRate?: boolean;
     readonly keys?: Partial<Workload["keys"]>;
     readonly after?: Partial<WrittenAfter>;
     readonly check: readonly WrittenCheck[];
@@ -77,7 +78,8 @@ export function parseWorkload(
   const model = modelOf({ ...own, check });
   const { operations, ratePerSecond, ...groups } = parseGroupsAndPhases(written, {
     clients,
-    clientsMax: clientsMax ?? clients * 10,
+    // A rate that replaces a closed loop must not put more requests in flight.
+    clientsMax: clientsMax ?? (written.fitRate && rate === undefined ? clients : clients * 10),
     route,
     ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
   });
@@ -96,6 +98,7 @@ export function parseWorkload(
     ...(endsWithSchedule && { endsWithSchedule }),
     ...(ratePerSecond !== undefined && { ratePerSecond }),
     ...contentionOf(written),
+    ...(written.fitRate && { fitRate: true }),
     timeoutMs: (written.timeout === undefined && operationMs) || parseDurationMs(timeout),
     ...own,
     keys: withDefaults<Workload["keys"]>(written.keys, storeKeys),

@@ -22,7 +22,7 @@ import {
   printable,
   truncated,
 } from "../../../reports/wording/describe.ts";
-import { describeOverload } from "../../../reports/wording/exercised.ts";
+import { describeBottleneck, describeOverload } from "../../../reports/wording/exercised.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
@@ -66,7 +66,10 @@ export async function announceRun(
   output.rows([
     result.verdict === "invalid" ? verdict : { ...verdict, text: `${verdict.text}: ${tally}` },
     ...(excluded === null ? [] : [{ label: "Excluded", text: excluded }]),
-    ...describeOverload(result).map(([label, text]) => ({ label, text })),
+    ...[...describeBottleneck(result), ...describeOverload(result)].map(([label, text]) => ({
+      label,
+      text,
+    })),
     ...(result.verdict === "vacuous"
       ? [{ label: "Settings", text: `edit \`${settings}\` and run that file` }]
       : []),

@@ -9,6 +9,7 @@ import { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import type { Generator } from "../../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
+import { awaitedBy } from "../../../workloads/clients/read-rounds.ts";
 import {
   createRecorder,
   type Journal,
@@ -22,9 +23,10 @@ import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
 import type { Control, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
-import type { BugInfo, Subject } from "../../interfaces/subject.ts";
+import type { BugInfo, Client, Invocation, Subject } from "../../interfaces/subject.ts";
 import { triggersOf } from "../planning/triggers.ts";
 import type { PlanTerms } from "../verdict/run-terms.ts";
+import { BurstMeter } from "./burst-meter.ts";
 import { createCustomCalls } from "./custom-calls.ts";
 import { openObserved } from "./observe-client.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
@@ -50,6 +52,9 @@ export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   /** Present if an operation of the workload has `eventually`. */
   readonly lookups?: Pick<Lookups, "poll" | "stop"> | undefined;
+  /** Present if a check lets the replicas lag. */
+  readonly replicas?: Replicas | undefined;
+  readonly meter: BurstMeter;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
@@ -63,6 +68,8 @@ export type ClientsAndNemesis = {
 };
 
 const probeTimeoutMs = 500;
+/** A shared client program keeps a session for each number, and no process of the load counts this far. */
+const replicaReaders = 900_000_000;
 /** An admin command may wait for a commit or for a new leader. */
 const orderTimeoutMs = 1000;
 
@@ -111,7 +118,9 @@ export function createClientsAndNemesis(options: {
   const { entry = control.nodes } = topology;
   const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
   const outages = new Outages(isReadOnly);
-  const observed = alsoTo(events, isSimulated ? journal : alsoTo(outages, alsoTo(custom, journal)));
+  const meter = new BurstMeter();
+  const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, journal)));
+  const observed = alsoTo(events, isSimulated ? journal : real);
   const recorder: Recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
@@ -131,7 +140,7 @@ export function createClientsAndNemesis(options: {
   if (workload.groups?.some(followsRole)) events.onLeader(interpreter.setLeader);
   roster?.onServingChange(entry, interpreter.reopenClients);
   const nemesis = new Nemesis({
-    isHeld: terms.hasWarmUp,
+    isHeld: terms.hasWarmUp || terms.fitsRate === true,
     roster,
     events,
     spec: workload.nemesis,
@@ -156,8 +165,33 @@ export function createClientsAndNemesis(options: {
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  const observers = { events, leadership, outages, lookups: custom.lookups };
+  const replicas = replicasOf(context, env, entry, custom.generator);
+  const observers = { events, leadership, outages, meter, replicas, lookups: custom.lookups };
   return { interpreter, nemesis, recorder, ...observers, recoveryMs, failure };
+}
+
+type Replicas = {
+  /** One read for each key that the load has used. */
+  reads(): Invocation[];
+  /** Opens one client for each node. Their operations stay out of the history. */
+  open(): Client[];
+};
+
+function replicasOf(
+  { workload: { check, timeoutMs }, subject, model }: RunContext,
+  env: ClientEnv,
+  nodes: Control["nodes"],
+  generator: Generator,
+): Replicas | undefined {
+  if (nodes.length < 2 || awaitedBy(check).length === 0) return undefined;
+  const place = { env, nodes, timeoutMs, route: "pinned", seed: "" } as const;
+  return {
+    reads: () => generator.finalReads().filter((read) => isReadOnly(read) && !read.custom),
+    open: () =>
+      nodes.map((home, thread) =>
+        subject.openClient(model, { ...place, home, thread, process: replicaReaders + thread }),
+      ),
+  };
 }
 
 function faultLimits({ workload, subject }: RunContext) {

@@ -77,6 +77,8 @@ export function stopOnAnomaly(
   let stoppedEarly: Load["stoppedEarly"];
   let isFirst = true;
   const decide = (anomaly: string): void => {
+    // An anomaly in the warm-up stops the load when it starts.
+    if (nemesis().isHeld) clock.setTimer(100, () => decide(anomaly));
     if (!nemesis().isRunning || shouldStop?.() !== true) return;
     stoppedEarly = { atNs: Math.round(clock.now()), anomaly };
     nemesis().skipToEnd();

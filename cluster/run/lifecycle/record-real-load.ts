@@ -279,8 +279,9 @@ function extensionOf(
 
 function printOutcomes({ request, env }: LoadOptions, { interpreter }: ClientsAndNemesis): void {
   const { endsWithSchedule, durationMs } = request.workload;
-  // The load of an application starts after its warm-up.
-  const isOpen = request.terms.hasWarmUp || endsWithSchedule || env.clock.now() > durationMs * 1e6;
+  // The duration counts from the end of a warm-up.
+  const { hasWarmUp, fitsRate } = request.terms;
+  const isOpen = hasWarmUp || fitsRate || endsWithSchedule || env.clock.now() > durationMs * 1e6;
   const length = isOpen ? "" : ` (load ends at ${durationMs / 1000}s)`;
   withTimestamps(env.clock, request.onProgress)(describeOutcomes(interpreter.counts()) + length);
 }

@@ -1,6 +1,7 @@
-import { rm, writeFile } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
+import { parseDocument } from "yaml";
 import { type Lives, livesOf } from "../../../reports/nodes/fault-holds.ts";
 import { linesOf, readTraces } from "../../../reports/nodes/read-recordings.ts";
 import type { CheckerResult, RunResult } from "../../../reports/result.ts";
@@ -95,7 +96,9 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
 /** Saves the run's inputs, so that it can be inspected and repeated after the original files change. */
 async function writeInputs({ runDir, workload, subject, faults }: RunRequest): Promise<Copies> {
   const copies = await keepFaults(workload, runDir);
-  let text = formatWorkload(withCopies(await keepChecks(workload, runDir), copies), { faults });
+  // A repeat does not measure again. `recordRate` adds the result.
+  const { fitRate: _, ...kept } = withCopies(await keepChecks(workload, runDir), copies);
+  let text = formatWorkload(kept, { faults });
   const { source } = subject;
   if (source !== null) {
     text += `system: ${JSON.stringify(source.path)}\n`;
@@ -142,12 +145,20 @@ async function keepMessages(runDir: string, { verdict }: RunResult, loadNs = 0):
 async function writeAll(runDir: string, schedule: string, result: RunResult): Promise<string[]> {
   try {
     await writeFile(join(runDir, "schedule.yaml"), schedule);
+    await recordRate(join(runDir, "workload.yaml"), result.fittedRate?.perSecond);
     await writeResult(runDir, result);
     await writeReport(runDir, result);
     return [];
   } catch (error) {
     return [`cannot write the report to ${runDir} (${messageOf(error)}). The history was saved.`];
   }
+}
+
+async function recordRate(file: string, perSecond: number | undefined): Promise<void> {
+  if (perSecond === undefined) return;
+  const workload = parseDocument(await readFile(file, "utf8"));
+  workload.set("rate", `${perSecond}/s`);
+  await writeFile(file, String(workload));
 }
 
 async function withCluster(request: RunRequest, driver: Driver): Promise<DriverResult> {

@@ -10,6 +10,7 @@ import type { Demand, EndOfRun, FinalReadsOutcome } from "../../../workloads/cli
 import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
 import { drainAndCheck } from "./drain.ts";
+import { fitRate } from "./fit-rate.ts";
 import type { StagesOptions } from "./stages-options.ts";
 import { probeService, recover, warmUp } from "./warm-up.ts";
 import { runWorkloadPhases } from "./workload-phases.ts";
@@ -22,7 +23,7 @@ export type Stages = {
 };
 
 /**
- * The stages of a run, in order: warm-up (of an application), load under faults, heal, wait for service, settle, liveness (if
+ * The stages of a run, in order: warm-up (of an application, or to fit the rate), load under faults, heal, wait for service, settle, liveness (if
  * checked), drain, final reads. Calls `done` once, when nothing is in flight. The caller closes the actors.
  */
 export function runStages(given: StagesOptions, done: () => void): Stages {
@@ -35,8 +36,10 @@ export function runStages(given: StagesOptions, done: () => void): Stages {
   let current: Stages = { end: actors.interpreter.stop, endLoad: () => undefined };
 
   function* run(): Routine {
-    const served = options.terms.hasWarmUp ? yield* warmUp(options) : undefined;
-    if (served === null) return done();
+    const { fitsRate, hasWarmUp } = options.terms;
+    if (fitsRate && !hasWarmUp) yield* fitRate(options);
+    const served = hasWarmUp ? yield* warmUp(options) : undefined;
+    if (served === null || (fitsRate && options.isOver())) return done();
     const { calls } = actors.nemesis;
     current = runFromLoad(options, served, () => (calls ? calls.record("end", done) : done()));
   }
@@ -121,7 +124,7 @@ function runFromLoad(
     const timer = clock.setTimer(ms, endSettling);
   }
 
-  if (probe) nemesis.start(probe.hasServedSince);
+  if (nemesis.isHeld) nemesis.start(probe?.hasServedSince);
   interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
   const { phases } = workload;
   if (phases !== undefined) endPhases = runWorkloadPhases({ actors, phases, clock, onProgress });

@@ -26,7 +26,7 @@ const run = (behavior: Behavior, keys = {}) =>
   );
 
 t.test("the times of a schedule count from the end of the warm-up", async (t) => {
-  const { records, schedule, durationMs, verdict, warmUpMs = 0 } = run({});
+  const { records, schedule, durationMs, verdict, warmUpMs = 0 } = run({}, { fitRate: false });
 
   t.equal(Math.floor(Number(records[0]?.injectedAt) / 1e9), 4 + 3);
   t.match(schedule, /at: 3(s|0\d\d|\.0)/);

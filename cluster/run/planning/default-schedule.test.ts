@@ -198,7 +198,7 @@ t.test("an anomaly skips the remaining faults, but not the heal or the final rea
     run.checks.find(({ checker }) => checker === "availability")?.summary,
     /final reads succeeded/,
   );
-  t.match(run.schedule, /^end: 10\d{3}ms/, "a replay is as short");
+  t.match(run.schedule, /^end: 9\d{3}ms/, "a replay is as short");
   t.match(
     run.claims?.find(({ id }) => id === "fault/kill"),
     { status: "untested", reason: /at 5.0 s.*--keep-going/ },

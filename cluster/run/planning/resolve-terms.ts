@@ -36,6 +36,7 @@ export function termsOf(plan: Plan): PlanTerms {
     ...subjectTermsOf(plan),
     hasInvariants,
     isRealCluster: true,
+    fitsRate: plan.workload.fitRate === true,
     whyNoPowerLoss: whyNoPowerLoss(plan),
   };
 }

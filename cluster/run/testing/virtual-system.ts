@@ -58,6 +58,12 @@ export type Behavior = {
     kills: number,
     home?: NodeName,
   ) => boolean;
+  /** How long a served operation takes, and its result. Default: 200 ms, and no result. */
+  readonly serves?: (
+    operation: Invocation,
+    nowMs: number,
+    home: NodeName,
+  ) => { readonly afterMs: number; readonly value?: unknown };
   /** The outcome of a `drained` or `check` command. */
   readonly command?: (run: unknown, nowMs: number) => CommandOutcome;
   /** The clients reach the nodes without passing the proxy. */
@@ -86,15 +92,17 @@ export function runVirtualSystem(
   keys: object = {},
 ): VirtualRun {
   const { clock, control, subject, system } = createStore(behavior, file);
+  const ownLoad = ["rate", "groups", "phases"].some((key) => key in keys) && { fitRate: undefined };
   const workload = loadWorkload({
     file: "own.yaml",
-    text: stringify({ ...defaultWorkload(system), ...keys }),
+    text: stringify({ ...defaultWorkload(system), ...ownLoad, ...keys }),
     registries: { ...registries, subjects: new Map([["own", subject]]) },
   });
   const ops: Op[] = [];
   const env = { clock } as Partial<ClientEnv> as ClientEnv;
   const { faults } = registries;
-  const terms = { ...subjectTermsOf({ subject, workload }), isRealCluster: true };
+  const fitsRate = workload.fitRate === true;
+  const terms = { ...subjectTermsOf({ subject, workload }), isRealCluster: true, fitsRate };
   const actors = createClientsAndNemesis({
     context: {
       workload,
@@ -288,7 +296,10 @@ function createStore(behavior: Behavior, file: Partial<System>) {
           ...(reveals !== "nothing" && { node }),
           ...(behavior.names?.includes("shard") && { shard }),
         };
-        if (isServed) clock.setTimer(200, () => done(ok));
+        const { afterMs = 200, ...result } =
+          (isServed && behavior.serves?.(operation, nowMs(), home ?? node)) || {};
+        if (isServed && afterMs <= timeoutMs)
+          clock.setTimer(afterMs, () => done({ ...ok, ...result }));
         else clock.setTimer(timeoutMs, () => done({ type: "info", error: "timeout" }));
       },
     }),

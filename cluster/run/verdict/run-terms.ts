@@ -36,4 +36,6 @@ export type PlanTerms = RunTerms & {
   readonly writesMin: number;
   /** Whether the faults wait until the system has served each operation. The `duration` then counts from that moment. */
   readonly hasWarmUp: boolean;
+  /** Whether the faults and the `duration` wait until a rate has been measured. */
+  readonly fitsRate?: boolean;
 };

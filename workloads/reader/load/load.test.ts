@@ -49,6 +49,7 @@ t.test("mistakes are reported with their line and column", async (t) => {
     [`${gets}groups: [{ name: a, node: n1, route: leader }]`]: "5:31: route: remove it",
     [`${gets}groups: [{ name: a }, { name: a }]`]: "5:31: name: expected a name that no other",
     [`${gets}clients: 3\ngroups: [{ name: a }]`]: "5:1: clients: set it in each group",
+    [`${gets}fitRate: true\ngroups: [{ name: a }]`]: "5:1: fitRate: remove it",
     [`${gets}phases: [{ name: a }]`]: "5:10: phase a cannot end; add duration or until",
     [`${gets}phases: [{ name: a, until: { writes: 1 } }]`]:
       "5:28: phase a cannot end, because no client writes",

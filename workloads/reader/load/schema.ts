@@ -1,4 +1,5 @@
 import {
+  boolean,
   duration,
   integer,
   type KeySchemas,
@@ -53,6 +54,10 @@ export const loadKeys: KeySchemas = {
       pattern: "^(100|[1-9]?[0-9])%$",
     },
     "The share of writes that start a collision: one to three other clients write to the same object at the same instant, through other nodes. Default: `0%`.",
+  ),
+  fitRate: key(
+    boolean,
+    "Whether a warm-up measures what a real cluster sustains, and lowers the rate if the system cannot follow it. Without `rate`, `clientsMax` then defaults to `clients`. Not available with `groups` or `phases`. Default: `false`.",
   ),
   timeout: key(
     duration,

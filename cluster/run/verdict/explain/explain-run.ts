@@ -15,6 +15,7 @@ import { tableOf } from "../../../../reports/operations/table-builder.ts";
 import type { CheckerResult, FaultResult, RunResult } from "../../../../reports/result.ts";
 import type { RunFiles } from "../../../../reports/run-files.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { labelsOf } from "../../planning/node-names.ts";
 import type { Load } from "../../run-request.ts";
 import { commandErrors } from "../checks/check-commands.ts";
@@ -58,9 +59,11 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       : null;
   const faults = records.map((record) => faultResult(record, load.shortened?.[record.id]));
   const bands = known === null ? [] : faultBands(faults, ops.at(-1)?.time ?? 0);
-  const warmUp = run.topology.application && warmUpIn(ops);
+  const [fitted] = run.workload.fitRate ? runLines.named(ops, "rate") : [];
+  const warmUp = run.topology.application ? warmUpIn(ops) : fitted;
   const pieces = {
     ...(warmUp && { warmUpMs: Math.round(warmUp.time / 1e6) }),
+    ...(fitted && { fittedRate: fitted.value }),
     verdict,
     checks:
       known === null

@@ -10,6 +10,7 @@ export type Judged = Pick<
   | "arrivals"
   | "droppedArrivals"
   | "warmUpMs"
+  | "fittedRate"
   | "faults"
   | "exercised"
   | "claims"

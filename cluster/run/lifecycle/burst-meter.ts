@@ -1,0 +1,44 @@
+import { isReadOnly, isServed, type Op } from "porcupine-ts";
+
+/** What the clients did in one period of load. */
+export type Burst = {
+  readonly served: number;
+  /** The acknowledged writes. */
+  readonly writes: number;
+  /** The median time until an operation ended, whatever its outcome. */
+  readonly responseMs: number;
+};
+
+/** Counts the clients' operations between `start` and `stop`. */
+export class BurstMeter {
+  sent = 0;
+  #ends: { readonly call: Op; readonly end: Op }[] | null = null;
+  readonly #calls = new Map<Op["process"], Op>();
+
+  start(): void {
+    this.sent = 0;
+    this.#ends = [];
+  }
+
+  /** Takes each line of the history. */
+  push(op: Op): void {
+    if (this.#ends === null || op.process === "nemesis") return;
+    const call = this.#calls.get(op.process);
+    if (op.type === "invoke") {
+      this.sent += 1;
+      this.#calls.set(op.process, op);
+    } else if (call !== undefined) this.#ends.push({ call, end: op });
+  }
+
+  /** No operation may be in flight. */
+  stop(): Burst {
+    const ends = this.#ends ?? [];
+    this.#ends = null;
+    const times = ends.map(({ call, end }) => (end.time - call.time) / 1e6).sort((a, b) => a - b);
+    return {
+      served: ends.filter(({ end }) => isServed(end)).length,
+      writes: ends.filter(({ call, end }) => end.type === "ok" && !isReadOnly(call)).length,
+      responseMs: times[Math.floor(times.length / 2)] ?? 0,
+    };
+  }
+}

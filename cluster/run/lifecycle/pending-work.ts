@@ -1,0 +1,75 @@
+import { isServed } from "porcupine-ts";
+import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { stateOf } from "../../../workloads/clients/replica-progress.ts";
+import type { Completion } from "../../interfaces/subject.ts";
+import { holds } from "../verdict/checks/check-commands.ts";
+import { runAll } from "./drain.ts";
+import type { StagesOptions } from "./stages-options.ts";
+
+/** How a system worked off its backlog after the clients had stopped. */
+export type CatchUp = {
+  /** How long the backlog was seen to change. */
+  readonly ms: number;
+  /** How often it changed. */
+  readonly steps: number;
+  /** `idle`: the rest stopped changing. `late`: it was still changing at the limit. */
+  readonly end: "done" | "idle" | "late";
+  /** Who was behind. */
+  readonly of: "workers" | "replicas";
+};
+
+const pollMs = 100;
+const idleMs = 2000;
+const limitMs = 6000;
+
+/** Watches the jobs that are not done, and the keys on which replicas differ. The clients must be idle. */
+export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
+  const { clock, isOver } = options;
+  const startNs = clock.now();
+  const seen = new Set<string>();
+  let of: CatchUp["of"] = "workers";
+  let [ms, previousMs] = [0, 0];
+  for (;;) {
+    const nowMs = (clock.now() - startNs) / 1e6;
+    const jobs = yield* pendingJobs(options);
+    const keys = yield* differingKeys(options);
+    if (keys.length > 0) of = "replicas";
+    const state = JSON.stringify([jobs, keys]);
+    // Only the previous poll certainly came before the change. A state that returns is no progress.
+    if (!seen.has(state)) ms = previousMs;
+    seen.add(state);
+    const result = { ms, steps: seen.size - 1, of };
+    if (jobs.length + keys.length === 0) return { ...result, end: "done" };
+    if (previousMs - ms >= idleMs || isOver()) return { ...result, end: "idle" };
+    if (ms >= limitMs) return { ...result, end: "late" };
+    previousMs = nowMs;
+    yield* sleep(pollMs);
+  }
+}
+
+/** A command that fails shows no backlog. The warm-up reports it. */
+function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
+  const { lookups } = options.actors;
+  const records = yield* runAll(options, options.subject.commandChecks?.drained ?? []);
+  const outputs = records.flatMap((one) => (holds(one) ? [] : (one.output ?? [])));
+  if (lookups === undefined) return outputs;
+  const unsettled = yield* resultOf<number>((done) =>
+    lookups.poll({ all: false }, (round) => done(round.unsettled)),
+  );
+  return unsettled === 0 ? outputs : [...outputs, unsettled];
+}
+
+/** A node whose read fails, such as a standby, is not asked for further keys. */
+function* differingKeys({ actors: { replicas } }: StagesOptions): Routine<string[][]> {
+  const reads = replicas?.reads() ?? [];
+  const states = reads.map((): string[] => []);
+  for (const client of replicas?.open() ?? []) {
+    for (const [at, read] of reads.entries()) {
+      const completion = yield* resultOf<Completion>((done) => client.invoke(read, done));
+      if (!isServed(completion)) break;
+      states[at]?.push(stateOf(completion.value));
+    }
+    client.close();
+  }
+  return states.filter((ofKey) => new Set(ofKey).size > 1);
+}
