@@ -1,5 +1,6 @@
 import { fieldsOf } from "../base/json.ts";
 import type { Op } from "./history.ts";
+import { perHistory } from "./per-history.ts";
 import { isServed } from "./served.ts";
 import { ShardMap } from "./shards.ts";
 
@@ -181,6 +182,15 @@ export class Lanes {
     const isOfKind = this.#isReadOnly?.(request) === (of === "reads");
     return isOfKind && (shard === undefined || this.#shardOf(request) === shard);
   }
+}
+
+const lanesByKind = perHistory(() => new Map<unknown, Lanes>());
+
+/** The lanes of a whole history. The `recovery` check and the report share them, so nothing may be pushed. */
+export function lanesOf(ops: readonly Op[], isReadOnly: (op: Op) => boolean): Lanes {
+  const lanes = lanesByKind(ops).get(isReadOnly) ?? new Lanes(isReadOnly).read(ops);
+  lanesByKind(ops).set(isReadOnly, lanes);
+  return lanes;
 }
 
 /** A request that was sent before the last service has been waiting only since then. */

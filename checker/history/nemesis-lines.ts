@@ -1,6 +1,7 @@
 import { isObject } from "../base/json.ts";
 import type { LookupsLine } from "../checkers/evidence/lookups.ts";
 import type { Op } from "./history.ts";
+import { perHistory } from "./per-history.ts";
 
 /**
  * The value of each nemesis line, by its `f`, as far as checkers and reports read it. Whitewater extends this map, so the compiler
@@ -70,12 +71,17 @@ export type LineOf<Values, Name extends keyof Values> = Omit<Op, "value"> & {
   readonly value: Values[Name];
 };
 
+const nemesisLinesIn = perHistory((ops) => ops.filter(({ process }) => process === "nemesis"));
+
 /** A value is always an object, but other tools' histories and older runs may lack any of its fields. */
 export function lineReader<Values>(): LineReader<Values> {
   const typed = (op: Line) => (isObject(op.value) ? op : { ...op, value: {} }) as never;
   return {
     read: (op) => (op.process === "nemesis" ? typed(op) : undefined),
-    named: (ops, f) => ops.filter((op) => op.process === "nemesis" && op.f === f).map(typed),
+    named: (ops, f) =>
+      nemesisLinesIn(ops)
+        .filter((op) => op.f === f)
+        .map(typed),
   };
 }
 

@@ -4,20 +4,13 @@ import type { Operation } from "./operation.ts";
 import { never, type Operations, outcomes } from "./operations.ts";
 import { leftOut, OperationsBuilder } from "./operations-builder.ts";
 import { outcomeOf, pairOperations } from "./pairing.ts";
+import { perHistory } from "./per-history.ts";
 import { observations } from "./served.ts";
 
 /** The operations of a history as columns, with times and nodes. Throws `HistoryError` like `pairOperations`. */
-export function operationsOf(ops: readonly Op[]): Operations {
-  let operations = known.get(ops);
-  if (operations === undefined) {
-    operations = toColumns(pairOperations(ops), ops);
-    known.set(ops, operations);
-  }
-  return operations;
-}
-
-/** A cache, because several checkers convert the same immutable history. */
-const known = new WeakMap<readonly Op[], Operations>();
+export const operationsOf: (ops: readonly Op[]) => Operations = perHistory((ops) =>
+  toColumns(pairOperations(ops), ops),
+);
 
 /** Converts operations, in call order, to columns. Includes times and nodes if `ops` is given. */
 export function toColumns(list: readonly Operation[], ops: readonly Op[] = []): Operations {

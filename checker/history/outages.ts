@@ -1,5 +1,5 @@
 import type { Op } from "./history.ts";
-import { Lanes, latencyNsMax, type Unserved, type Wait, waitingSince } from "./lanes.ts";
+import { Lanes, lanesOf, latencyNsMax, type Unserved, type Wait, waitingSince } from "./lanes.ts";
 
 /** A time range in a run, in nanoseconds, including both ends. */
 export type Stretch = { readonly fromNs: number; readonly toNs: number };
@@ -79,13 +79,20 @@ export type Outage = Period &
 
 /** Follows a history line by line, and finds the outages of reads and of writes, in each shard and in the whole system. */
 export class Outages {
-  readonly #lanes: Lanes;
+  #lanes: Lanes;
   readonly #idleNs: number;
 
   /** Failures belong to separate outages if no client asked for `idleMs` between them. */
   constructor(isReadOnly: (op: Op) => boolean, idleMs = 5000) {
     this.#lanes = new Lanes(isReadOnly);
     this.#idleNs = idleMs * 1e6;
+  }
+
+  /** Like `read`, and faster if a check has already read this history. */
+  static of(ops: readonly Op[], isReadOnly: (op: Op) => boolean, idleMs?: number): Outage[] {
+    const outages = new Outages(isReadOnly, idleMs);
+    outages.#lanes = lanesOf(ops, isReadOnly);
+    return outages.all;
   }
 
   get all(): Outage[] {

@@ -3,6 +3,7 @@ import { foreignPart } from "../base/json.ts";
 import { int32Max, isCount } from "../base/numbers.ts";
 import type { Op } from "./history.ts";
 import type { Operation } from "./operation.ts";
+import { perHistory } from "./per-history.ts";
 
 /** The errors of a `fail` that reveal something about the store's state. */
 export const refusals: ReadonlySet<string | undefined> = new Set([
@@ -31,17 +32,7 @@ export function isRefusal(error: string | undefined): boolean {
  * without an invocation or with a different `f` or `key`, a process that acts after `info`, a field whose type does not match
  * `Op`, or a value that is not JSON.
  */
-export function pairOperations(ops: readonly Op[]): readonly Operation[] {
-  let operations = paired.get(ops);
-  if (operations === undefined) {
-    operations = pairNow(ops);
-    paired.set(ops, operations);
-  }
-  return operations;
-}
-
-/** A cache, because every checker pairs the same immutable history. */
-const paired = new WeakMap<readonly Op[], readonly Operation[]>();
+export const pairOperations: (ops: readonly Op[]) => readonly Operation[] = perHistory(pairNow);
 
 /** What a completion is compared with. */
 type Pending = { readonly index: number; readonly f: string; readonly key?: string | undefined };

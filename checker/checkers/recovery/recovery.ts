@@ -2,7 +2,7 @@ import { formatLimit, formatMs, plural, times } from "../../base/plural.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import type { Checker, CheckOptions, CheckResult } from "../../contracts/checker.ts";
 import type { Op } from "../../history/history.ts";
-import { Lanes, type Unserved } from "../../history/lanes.ts";
+import { type Lanes, lanesOf, type Unserved } from "../../history/lanes.ts";
 import { askedNs, endOf, outagesOf, type Period } from "../../history/outages.ts";
 import { pairOperations } from "../../history/pairing.ts";
 import { isServed } from "../../history/served.ts";
@@ -51,7 +51,7 @@ function check(ops: readonly Op[], options: CheckOptions, isReadOnly: IsReadOnly
   const withinMs = typeof options["withinMs"] === "number" ? options["withinMs"] : withinMsDefault;
   const limitNs = withinMs * nsPerMs;
   const all = recoveriesIn(ops);
-  const lanes = new Lanes(isReadOnly).read(all.length === 0 ? [] : ops);
+  const lanes = lanesOf(all.length === 0 ? [] : ops, isReadOnly);
   const evidence = { ops, lanes, unserved: lanes.unserved, limitNs };
   const checked = all.map((recovery) => evaluate(recovery, evidence));
   const count = (outcome: Outcome): number =>
@@ -123,8 +123,9 @@ function evaluate(recovery: Recovery, evidence: Evidence): Evaluation & { tookMs
     if (outage.waits.length === 1) return [];
     return lane.next ? endOf(outage, lane.next) : Infinity;
   });
-  const first = ops.find((op) => op.index > start.index && isServed(op));
-  const servedNs = Math.max(first?.time ?? Infinity, ...returnsNs);
+  let first = start.index + 1;
+  while (first < ops.length && !isServed(ops[first] as Op)) first++;
+  const servedNs = Math.max(ops[first]?.time ?? Infinity, ...returnsNs);
   const took = servedNs <= toNs && { tookMs: (servedNs - start.time) / nsPerMs };
   if (took && servedNs - start.time <= limitNs) return { outcome: "met", ...took };
   // The lane of all requests describes a total outage best, and that of a shard a partial one.

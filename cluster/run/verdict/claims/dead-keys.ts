@@ -1,4 +1,4 @@
-import { type Exchange, isReadOnly, isServed, Outages } from "porcupine-ts";
+import { type Exchange, isReadOnly, Outages } from "porcupine-ts";
 import { firstFew, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import { owedMsOf } from "../evidence/longest-outages.ts";
@@ -17,8 +17,8 @@ export function keysEntry(isRequired: boolean): Entry {
     need: requiredIf(isRequired),
     source: "`keys`",
     settle(run) {
-      const { exchanges } = run.timeline;
-      const witnesses = exchanges.filter(({ end }) => end !== null && isServed(end)).length;
+      const { exchanges, served } = run.timeline;
+      const witnesses = served.length;
       const gaps = witnesses === 0 ? [] : unexplained(whileCalm(onDeadKeys(exchanges), run), run);
       const shown = "no key kept failing without a fault";
       return { witnesses, shown, lacking: "no request was served", gaps };

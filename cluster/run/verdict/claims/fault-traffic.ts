@@ -2,6 +2,7 @@
 import type { Exchange } from "porcupine-ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
+import { firstPlace } from "../../../../reports/first-place.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
@@ -17,12 +18,12 @@ export function noOperations(window: FaultWindow, { timeline, topology }: ClaimR
   const { record, from, to } = window;
   // A fault on an edge is proven by the calls that it affected.
   if (traitsOf(record.fault).onEdge || to - from < windowMinNs) return [];
+  const { exchanges } = timeline;
+  const first = firstPlace(exchanges.length, (at) => (exchanges[at] as Exchange).call.time >= from);
+  if ((exchanges[first]?.call.time ?? Infinity) <= to) return [];
   // All clients of an application may be waiting for the service that the fault has hit.
-  const counts = ({ call, end }: Exchange): boolean =>
-    isWithin(call.time, window) ||
-    (topology.application !== undefined &&
-      isWithin(from, { from: call.time, to: (end ?? call).time }));
-  if (timeline.exchanges.some(counts)) return [];
+  const isWaiting = ({ call, end }: Exchange) => call.time <= from && from <= (end ?? call).time;
+  if (topology.application && exchanges.some(isWaiting)) return [];
   const text =
     `no operation was invoked during ${record.id}, which lasted ${formatMoment(to - from, 1)}. ` +
     "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s";

@@ -1,4 +1,4 @@
-import { type Exchange, isReadOnly, isServed, type Op } from "porcupine-ts";
+import { type Exchange, isReadOnly, isServed } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { firstFew, formatCount, plural } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
@@ -57,8 +57,9 @@ function ofLoad(run: ClaimRun): Evidence {
   const { exchanges } = run.timeline;
   const counts = { ok: 0, rejected: 0, failed: 0, unknown: 0 };
   for (const { end } of exchanges) {
-    if (end?.type === "fail") counts[isServed(end) ? "rejected" : "failed"] += 1;
-    else counts[end?.type === "ok" ? "ok" : "unknown"] += 1;
+    if (end?.type === "ok") counts.ok += 1;
+    else if (end?.type !== "fail") counts.unknown += 1;
+    else counts[isServed(end) ? "rejected" : "failed"] += 1;
   }
   const outcomes = Object.entries(counts).flatMap(([outcome, count]) =>
     count > 0 ? `${formatCount(count)} ${outcome}` : [],
@@ -76,8 +77,8 @@ function ofLoad(run: ClaimRun): Evidence {
 /** Fewer writes succeeded than the workload requires, or the workload reads and no read succeeded. */
 function tooFewOk({ workload, timeline: { exchanges, windows } }: ClaimRun): Gap[] {
   const okAtLeast = checkOption(workload, "stats", "okAtLeast");
-  const writes = exchanges.filter(({ call }) => !isReadOnly(call));
-  const reads = exchanges.filter(({ call }) => isReadOnly(call));
+  const [reads, writes]: [Exchange[], Exchange[]] = [[], []];
+  for (const one of exchanges) (isReadOnly(one.call) ? reads : writes).push(one);
   const written = writes.filter(isOk).length;
   const firstNs = Math.min(...windows.map(({ from }) => from));
   const gap = (code: string, text: string, own: readonly Exchange[]): Gap => {
@@ -109,11 +110,15 @@ function moreOk(exchanges: readonly Exchange[]): string {
 }
 
 function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
-  const own = run.timeline.exchanges.filter(({ call }) => call.f === f);
-  const ends = own.map(({ end }) => end);
-  const served = ends.filter((end) => end !== null && isServed(end));
+  const served = run.timeline.served.filter((end) => end.f === f);
   const witnesses = served.length;
-  const error = ends.findLast((end) => end?.error !== undefined)?.error;
+  const evidence = { witnesses, shown: `${formatCount(witnesses)} served`, lacking: "" };
+  if (served.some(({ type }) => type === "ok"))
+    return { ...evidence, gaps: onlyRejected(served, run) };
+  const own = run.timeline.exchanges.filter(({ call }) => call.f === f);
+  if (witnesses > 0)
+    return { ...evidence, gaps: [...onlyRejected(served, run), ...neverAcknowledged(own, run)] };
+  const error = own.findLast(({ end }) => end?.error !== undefined)?.end?.error;
   const why =
     error === undefined
       ? "It was never sent. Raise its `weight`, and check that the values that it takes `from` other operations exist"
@@ -121,21 +126,15 @@ function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
   const text = `no ${f} operation was served. ${why}`;
   // The claim on the load explains a built-in operation that fails together with all others.
   const never: Gap = { code: `never-served:${f}`, text, speed: "too-little", isEcho: !isCustom };
-  const isOwed = () => isCustom || (run.isRealCluster && whileCalm(own, run).length >= attemptsMin);
-  const gaps =
-    witnesses > 0
-      ? [...onlyRejected(served as Op[], run), ...neverAcknowledged(own, run)]
-      : isOwed()
-        ? [never]
-        : [];
-  return { witnesses, shown: `${formatCount(witnesses)} served`, lacking: text, gaps };
+  const isOwed = isCustom || (run.isRealCluster && whileCalm(own, run).length >= attemptsMin);
+  return { ...evidence, lacking: text, gaps: isOwed ? [never] : [] };
 }
 
 /** A store that cannot write can still reject a conditional write. */
 function neverAcknowledged(own: readonly Exchange[], { isRealCluster }: ClaimRun): Gap[] {
   const ends = own.flatMap(({ call, end }) => (isReadOnly(call) || call.custom ? [] : (end ?? [])));
   const rejected = ends.filter(isServed).length;
-  if (!isRealCluster || rejected < rejectionsMin || own.some(isOk)) return [];
+  if (!isRealCluster || rejected < rejectionsMin) return [];
   const errors = groupBy(ends, ({ error }) => error).sort((a, b) => b.length - a.length);
   const counts = errors.map(
     (all) => `${formatCount(all.length)} "${all[0].error?.slice(0, errorLengthMax)}"`,

@@ -1,4 +1,3 @@
-import { isServed } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { firstFew, formatMoment } from "../../../../reports/wording/describe.ts";
@@ -8,7 +7,6 @@ import { edgeName } from "../../../interfaces/calls.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import { declareShards } from "../evidence/exercised.ts";
 import { hasLimit } from "../evidence/longest-outages.ts";
-import { isOk } from "../evidence/timeline.ts";
 import {
   atSpeed,
   type ClaimRun,
@@ -92,8 +90,7 @@ function shardEntry(shard: string): Entry {
 }
 
 function ofSystem(run: ClaimRun): Evidence {
-  const served = run.timeline.exchanges.filter(({ end }) => end !== null && isServed(end));
-  const { gaps = [], ...evidence } = withinLimit(served.length, run.outages, run);
+  const { gaps = [], ...evidence } = withinLimit(run.timeline.served.length, run.outages, run);
   return { ...evidence, gaps: [...neverReturned(run), ...gaps] };
 }
 
@@ -120,13 +117,11 @@ function withinLimit(served: number, outages: readonly LongestOutage[], run: Cla
 
 /** The quorums were back for long enough, or for good on a real cluster, and still nothing succeeded. */
 function unmeasured({ workload, timeline, isRealCluster, liveness }: ClaimRun): Gap[] {
-  const { quorumLosses, exchanges, endNs } = timeline;
+  const { quorumLosses, served, endNs } = timeline;
   const withinNs = checkOption(workload, "recovery", "withinMs") * 1e6;
   const returns = quorumLosses.map(({ to }, at) => {
     const next = quorumLosses[at + 1]?.from ?? endNs;
-    const isMeasured = exchanges.some(
-      (one) => isOk(one) && one.end.time >= to && one.end.time <= next,
-    );
+    const isMeasured = served.some(({ type, time }) => type === "ok" && time >= to && time <= next);
     return { to, lengthNs: next - to, isMeasured };
   });
   const needsOne = isRealCluster && liveness && !returns.some(({ isMeasured }) => isMeasured);

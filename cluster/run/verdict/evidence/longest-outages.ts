@@ -22,7 +22,7 @@ const requestsMin = 10;
 export function longestOutages(run: Excusable, seats: readonly Seat[] = []): LongestOutage[] {
   const { workload, load } = run;
   const limitMs = hasLimit(workload) ? checkOption(workload, "recovery", "withinMs") : Infinity;
-  const all = new Outages(isReadOnly, hasLimit(workload) ? limitMs / 2 : undefined).read(load.ops);
+  const all = Outages.of(load.ops, isReadOnly, hasLimit(workload) ? limitMs / 2 : undefined);
   const shown = all.filter((one) => askedNs(one) >= 1e8).sort((a, b) => askedNs(b) - askedNs(a));
   // Most runs have no outage that needs an excuse.
   const long = shown.filter((one) => askedNs(one) > limitMs * 1e6);

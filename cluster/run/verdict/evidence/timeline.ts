@@ -1,4 +1,4 @@
-import { type Exchange, exchangesIn, type Op } from "porcupine-ts";
+import { type Exchange, exchangesIn, isServed, type Op } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
 import { lastingOf } from "../../../../nemesis/verdict/survivable.ts";
@@ -16,6 +16,7 @@ export class Timeline {
   readonly records: readonly FaultRecord[];
   readonly #topology: Topology;
   #exchanges: readonly Exchange[] | undefined;
+  #served: readonly Op[] | undefined;
   #windows: readonly FaultWindow[] | undefined;
   #quorumLosses: readonly Span[] | undefined;
 
@@ -33,6 +34,14 @@ export class Timeline {
   get exchanges(): readonly Exchange[] {
     this.#exchanges ??= exchangesIn(this.ops);
     return this.#exchanges;
+  }
+
+  /** The responses that served a request, in the order of their invocations. */
+  get served(): readonly Op[] {
+    this.#served ??= this.exchanges
+      .map(({ end }) => end)
+      .filter((end): end is Op => end !== null && isServed(end));
+    return this.#served;
   }
 
   get windows(): readonly FaultWindow[] {
@@ -58,9 +67,9 @@ export class Timeline {
     for (const [at, to] of times.slice(1).entries()) {
       const from = times[at] ?? to;
       const begun = this.windows.filter((window) => window.from <= from);
-      const effects = begun.flatMap(({ record: { effect }, to: healed }) =>
-        healed >= to ? [effect] : (lastingOf(effect) ?? []),
-      );
+      const effects = begun
+        .map(({ record: { effect }, to: healed }) => (healed >= to ? effect : lastingOf(effect)))
+        .filter((effect) => effect !== null);
       const { groups = this.#topology.groups } = begun.at(-1)?.record ?? {};
       if (hasQuorums({ groups }, effects)) continue;
       const earlier = losses.at(-1)?.to === from ? losses.pop() : undefined;
