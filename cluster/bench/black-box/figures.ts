@@ -12,6 +12,8 @@ export type Outcome = {
 /** The runs of one bug, in the order of their seeds. */
 export type Runs = readonly Outcome[];
 
+export type Measured = { readonly series: string; readonly runs: Runs };
+
 const minutes = [1, 2, 5, 10, 20, 30];
 
 /** A seed that fails without any bug proves nothing about a bug. */
@@ -28,7 +30,7 @@ export function describeBug(id: string, runs: Runs, correct: Runs): string {
 }
 
 /** The bugs that one run finds, that any run finds, and that consecutive runs find within some simulated minutes. */
-export function describeBugs(label: string, bugs: readonly Runs[], correct: Runs): string {
+function describeBugs(label: string, bugs: readonly Runs[], correct: Runs): string {
   const catches = bugs.map((runs) => runs.filter((run) => isCatch(run, correct)));
   const perSeed = correct.map(
     ({ seed }) => catches.flat().filter((run) => run.seed === seed).length,
@@ -47,12 +49,22 @@ export function describeBugs(label: string, bugs: readonly Runs[], correct: Runs
   return `  ${label} (${bugs.length}): ${describeSpread(perSeed)} in one run; ${found.length} in any run${curve.join("")}`;
 }
 
-export function describeCorrect(runs: Runs): string {
-  const count = (verdict: Verdict): string =>
-    `${runs.filter((run) => run.verdict === verdict).length} ${verdict}`;
-  const verdicts = (["valid", "invalid", "unknown", "vacuous"] as const).map(count);
-  const seconds = runs.map(({ durationMs }) => Math.round(durationMs / 1000));
-  return `  correct system: ${verdicts.join(", ")}; a run lasts ${describeSpread(seconds)} s`;
+/** The verdicts of the correct system, and the bugs found in each series and in all. */
+export function describeSystem(bugs: readonly Measured[], correct: Runs): string {
+  const verdicts = (["valid", "invalid", "unknown", "vacuous"] as const).map(
+    (verdict) => `${correct.filter((run) => run.verdict === verdict).length} ${verdict}`,
+  );
+  const seconds = describeSpread(correct.map(({ durationMs }) => Math.round(durationMs / 1000)));
+  const labels = [...new Set(bugs.map(({ series }) => series))];
+  const rows = (labels.length > 1 ? [...labels, "all"] : labels).map((label) => {
+    const own = bugs.filter(({ series }) => label === "all" || label === series);
+    return describeBugs(
+      `${label} bugs`,
+      own.map(({ runs }) => runs),
+      correct,
+    );
+  });
+  return [`  correct system: ${verdicts.join(", ")}; a run lasts ${seconds} s`, ...rows].join("\n");
 }
 
 function describeSpread(values: readonly number[]): string {

@@ -1,11 +1,13 @@
 import { parseArgs } from "node:util";
+import { messageOf } from "porcupine-ts";
 import { parseInteger } from "../../cli/terminal/inputs.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { BugInfo } from "../../interfaces/subject.ts";
+import { errorKind } from "../../run/execute/error-kind.ts";
 import { failedCheckers } from "../../run/execute/sim-summary.ts";
 import type { RunPlan } from "../../run/planning/plan-run.ts";
 import { explainRun } from "../../run/verdict/explain/explain-run.ts";
-import { describeBug, describeBugs, describeCorrect, type Outcome, type Runs } from "./figures.ts";
+import { describeBug, describeSystem, type Measured, type Outcome, type Runs } from "./figures.ts";
 import { builtInSystems, planDefaultRun } from "./plan.ts";
 import { showRun } from "./show.ts";
 import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
@@ -13,48 +15,27 @@ import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 // Measures how many planted bugs the default run of a system file finds. cluster/docs/scorecard.md lists the flags.
 
 const text = { type: "string" } as const;
-const {
-  only,
-  seeds = "5",
-  "first-seed": first = "1",
-  bugs: which,
-  show,
-  out,
-  ...settings
-} = parseArgs({
-  options: {
-    only: text,
-    seeds: text,
-    "first-seed": text,
-    bugs: text,
-    show: text,
-    out: text,
-    variant: text,
-    nemesis: text,
-    duration: text,
-  },
-}).values;
+const ofRuns = { variant: text, nemesis: text, duration: text };
+const { values: flags } = parseArgs({
+  options: { only: text, seeds: text, "first-seed": text, bugs: text, show: text, ...ofRuns },
+});
+const { only, seeds = "5", "first-seed": first = "1", bugs: which, show, ...settings } = flags;
 
 /** The letter of a bug's id, such as `M`. */
 const seriesOf = ({ id }: BugInfo): string => id.replace(/\d.*/, "");
 
 /** The systems and bugs that these names select. No name selects all. */
 function select(names: readonly string[]) {
-  const all = builtInSystems.flatMap(({ name, bugs }) => [
-    name,
-    ...bugs.flatMap((bug) => [bug.id, seriesOf(bug)]),
-  ]);
+  const namesOf = (bug: BugInfo): string[] => [bug.id, seriesOf(bug)];
+  const all = builtInSystems.flatMap(({ name, bugs }) => [name, ...bugs.flatMap(namesOf)]);
   const unknown = names.find((name) => !all.includes(name));
   if (unknown !== undefined)
     throw new InputError(`expected a built-in system, a bug or a letter such as M, got ${unknown}`);
   return builtInSystems.flatMap((builtIn) => {
     const isWhole = names.length === 0 || names.includes(builtIn.name);
     const bugs = builtIn.bugs
-      .filter(
-        (bug) =>
-          bug.equivalent === null &&
-          (isWhole || names.includes(bug.id) || names.includes(seriesOf(bug))),
-      )
+      .filter(({ equivalent }) => equivalent === null)
+      .filter((bug) => isWhole || namesOf(bug).some((name) => names.includes(name)))
       .sort((a, b) => a.id.localeCompare(b.id, "en", { numeric: true }));
     return isWhole || bugs.length > 0 ? [{ builtIn, bugs }] : [];
   });
@@ -70,9 +51,9 @@ async function runAll(plans: readonly RunPlan[], planted: Planted): Promise<Runs
     const { durationMs } = run;
     outcomes.push({ seed: plan.seed, verdict, durationMs, caughtBy: failedCheckers(checks) });
     if (planted.bug !== null || verdict === "valid") continue;
-    const label = verdict === "invalid" ? "FALSE ALARM" : verdict;
+    const { sentence } = explainRun(evaluation, { durationMs });
     console.log(
-      `  seed ${plan.seed}: ${label}: ${explainRun(evaluation, { durationMs }).sentence}`,
+      `  seed ${plan.seed}: ${verdict === "invalid" ? "FALSE ALARM" : verdict}: ${sentence}`,
     );
     if (verdict === "invalid") process.exitCode = 1;
   }
@@ -93,17 +74,13 @@ async function measure(): Promise<void> {
     for (const fault of new Set(plans.flatMap(({ skippedFaults }) => skippedFaults)))
       console.log(`  skipped: ${fault}`);
     const correct = await runAll(plans, { builtIn, bug: null });
-    const bySeries = new Map<string, Runs[]>();
+    const measured: Measured[] = [];
     for (const bug of which === "none" ? [] : bugs) {
       const runs = await runAll(plans, { builtIn, bug });
       console.log(describeBug(bug.id, runs, correct));
-      bySeries.set(seriesOf(bug), [...(bySeries.get(seriesOf(bug)) ?? []), runs]);
+      measured.push({ series: seriesOf(bug), runs });
     }
-    console.log(describeCorrect(correct));
-    for (const [series, runs] of bySeries)
-      console.log(describeBugs(`${series} bugs`, runs, correct));
-    if (bySeries.size > 1)
-      console.log(describeBugs("all bugs", [...bySeries.values()].flat(), correct));
+    console.log(describeSystem(measured, correct));
   }
   const { user, system } = process.cpuUsage();
   console.log(`\nCPU time: ${Math.round((user + system) / 1e6)} s`);
@@ -116,12 +93,12 @@ async function showOne(spec: string): Promise<void> {
     if (bug === null && name !== builtIn.name)
       throw new InputError(`--show takes one bug or system, got ${name}`);
     const plan = await planDefaultRun(builtIn, parseInteger("--show", seed, 0, 1e9), settings);
-    await showRun(plan, { builtIn, bug }, out);
+    await showRun(plan, { builtIn, bug });
   }
 }
 
 await (show === undefined ? measure() : showOne(show)).catch((error: unknown) => {
-  if (!(error instanceof InputError)) throw error;
-  console.error(`error: ${error.message}`);
+  if (errorKind(error) !== "badInput") throw error;
+  console.error(`error: ${messageOf(error)}`);
   process.exitCode = 64;
 });

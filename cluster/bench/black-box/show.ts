@@ -8,7 +8,7 @@ import { RunFiles } from "../../simulator/driver/run-files.ts";
 import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 
 /** Prints one run's progress and summary as `whitewater run` does, and stores its folder with the report. */
-export async function showRun(plan: RunPlan, planted: Planted, out?: string): Promise<void> {
+export async function showRun(plan: RunPlan, planted: Planted): Promise<void> {
   const output = createOutput({});
   const drive = async (request: RunRequest): Promise<DriverResult> => {
     const run = runVirtually(plan, planted, output.note);
@@ -25,7 +25,7 @@ export async function showRun(plan: RunPlan, planted: Planted, out?: string): Pr
   const { signal } = new AbortController();
   const repeat = `npm run bench:black-box -- ${process.argv.slice(2).join(" ")}`;
   const signals = { drainSignal: signal, abortSignal: signal };
-  const request = await withFolder({ ...plan, driver, bug: planted.bug, repeat }, signals, out);
+  const request = await withFolder({ ...plan, driver, bug: planted.bug, repeat }, signals);
   const result = await executeRun(request);
   await announceRun(output, request.runDir, result, { label: "Verdict", text: result.verdict });
 }

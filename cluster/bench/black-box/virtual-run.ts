@@ -29,8 +29,6 @@ export type VirtualRun = {
   readonly load: Load;
   readonly logs: Readonly<Record<string, string>>;
   readonly durationMs: number;
-  /** Why the nodes never became healthy. */
-  readonly bootFailure?: string;
 };
 
 /** With these delays, ten clients get about 300 operations a second from raft-kv, as they do from etcd in Docker on two cores. */
@@ -53,32 +51,16 @@ export function runVirtually(
   const { program: correct } = builtIn.deployment;
   const program = bug?.bug ? plantBug(correct, bug.bug) : correct;
   const { begin, onLog, logs } = observeNodes(nodes, undefined, null);
-  const { options } = workload;
-  const world = createWorld({
-    program,
-    rules: program.rules,
-    nodes,
-    options,
-    seed,
-    background,
-    codecs: false,
-    onLog,
-  });
+  const settings = { nodes, options: workload.options, seed, background, codecs: false };
+  const world = createWorld({ ...settings, program, rules: program.rules, onLog });
   begin(world);
   const env = world.clientEnv;
-  let bootFailure: string | null | undefined;
-  const health = { nodes, subject, env, withinMs: 30_000, isOurs: false, giveUp: () => null };
-  awaitHealth(health, (error) => {
-    bootFailure = error?.message ?? null;
+  let isUp = false;
+  awaitHealth({ nodes, subject, env, withinMs: 30_000, giveUp: () => null }, (error) => {
+    assert.ifError(error);
+    isUp = true;
   });
-  world.runUntil(durationMaxNs, () => bootFailure !== undefined);
-  if (bootFailure)
-    return {
-      load: loadOf([], nodes),
-      logs,
-      durationMs: Math.round(world.now() / 1e6),
-      bootFailure,
-    };
+  world.runUntil(durationMaxNs, () => isUp);
 
   const open = bug?.openClient ?? builtIn.openClient;
   // With the world's own `env`, the history does not see the requests of a client, as with a client program.
@@ -96,14 +78,11 @@ function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["
   const { clock } = env;
   const control = dockerControl(plan, world);
   const ops: Op[] = [];
-  const stopper = stopOnAnomaly(
-    { ...plan, onViolation: () => undefined },
-    clock,
-    () => actors.nemesis,
-  );
+  const request = { ...plan, onViolation: () => undefined };
+  const stopper = stopOnAnomaly(request, clock, () => actors.nemesis);
   const live = watchJournal({ ...plan, ...stopper, journal: { append: (op) => ops.push(op) } });
   const actors = createClientsAndNemesis({ context: plan, control, env, journal: live.journal });
-  const session = { request: plan, env };
+  const session = { request, env };
   recordRoles(session, actors, control.nodes);
   const isOver = (): boolean => false;
   let isDone = false;
@@ -116,12 +95,10 @@ function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["
   while (!isDone) {
     assert(world.now() < durationMaxNs, "a run ends within an hour");
     world.runUntil(world.now() + pollNs);
-    for (const exit of world.unexpectedExits())
-      exits.push({
-        ...exit,
-        isEnvironment: false,
-        lastLines: lastLinesOfLog(logs[exit.node] ?? ""),
-      });
+    for (const exit of world.unexpectedExits()) {
+      const lastLines = lastLinesOfLog(logs[exit.node] ?? "");
+      exits.push({ ...exit, isEnvironment: false, lastLines });
+    }
     if (failedRestarts({ records: actors.nemesis.records(), exits }).length > 0) endLoad();
   }
   live.stop();
@@ -157,15 +134,14 @@ function dockerControl({ driver, needs }: RunPlan, world: World): Control {
 /** Decides the verdict from the history, the logs and the exits. */
 export function evaluateVirtual(
   { workload, terms }: RunPlan,
-  run: VirtualRun,
+  { load, logs, durationMs }: VirtualRun,
 ): Promise<Evaluation> {
-  const { load, logs, bootFailure } = run;
-  const times = { startedMs: 0, endNs: run.durationMs * 1e6 };
+  const times = { startedMs: 0, endNs: durationMs * 1e6 };
   return evaluateRun({
     ...terms,
     workload,
     load,
-    ...(bootFailure === undefined ? { checkHistory } : { bootFailure }),
+    checkHistory,
     logs: (safeUntilNs) => logsToCheck(logs, { ...load, ...times, safeUntilNs }),
     logTails: async () => logs,
     crashes: [],

@@ -1,0 +1,51 @@
+import t from "tap";
+import { failedCheckers } from "../../run/execute/sim-summary.ts";
+import { builtInSystems, planDefaultRun, type Settings } from "./plan.ts";
+import { evaluateVirtual, runVirtually } from "./virtual-run.ts";
+
+async function runDefault(system: string, id?: string, settings?: Settings) {
+  const builtIn = builtInSystems.find(({ name }) => name === system);
+  if (builtIn === undefined) throw new RangeError(`no built-in system ${system}`);
+  const plan = await planDefaultRun(builtIn, 1, settings);
+  const bug = builtIn.bugs.find((one) => one.id === id) ?? null;
+  const run = runVirtually(plan, { builtIn, bug });
+  return { plan, load: run.load, ...(await evaluateVirtual(plan, run)) };
+}
+
+for (const { name } of builtInSystems) {
+  t.test(
+    `the default run of the correct ${name} raises no false alarm, on the terms of a real cluster`,
+    async (t) => {
+      const { plan, verdict } = await runDefault(name);
+
+      t.not(verdict, "invalid");
+      t.equal(plan.terms.isRealCluster, true);
+      t.same(plan.skippedFaults, []);
+    },
+  );
+}
+
+t.test("a bug that clients see stops the run early", async (t) => {
+  const { checks, load } = await runDefault("raft-kv", "M20");
+
+  t.same(failedCheckers(checks), ["linearizable"]);
+  t.ok(load.stoppedEarly);
+});
+
+t.test("a bug that only the traces show is not found", async (t) => {
+  t.not((await runDefault("raft-kv", "M3")).verdict, "invalid");
+});
+
+t.test(
+  "a variant sets the options of the nodes, and the default variant changes none",
+  async (t) => {
+    for (const builtIn of builtInSystems) {
+      const { options } = (await planDefaultRun(builtIn, 1)).workload;
+      for (const [name, schema] of Object.entries(builtIn.options))
+        t.equal(options[name], schema.default, `${builtIn.name}: ${name}`);
+    }
+    const { plan } = await runDefault("raft-kv", "M20", { variant: "leaseReads=true,nodes=5" });
+
+    t.match(plan.workload, { nodes: 5, options: { leaseReads: true } });
+  },
+);
