@@ -15,6 +15,8 @@ export const marks = {
   impaired: "nodes",
   /** The same for links. */
   degraded: "links",
+  /** The targets of a fault with `outage: allowed`. The cluster owes no service until the heal. */
+  excused: "nodes",
   /** Nodes that are stopped, or may stop at any moment. */
   down: "nodes",
   paused: "nodes",
@@ -78,8 +80,8 @@ export function marked<M extends Mark>(effects: readonly Effect[], mark: M): Bea
 }
 
 /** A leader that still sends its heartbeats is not replaced, so one such node or link can stop the whole cluster. */
-export function suspendsService({ impaired, degraded, throttled }: Effect): boolean {
-  return (impaired ?? degraded ?? throttled) !== undefined;
+export function suspendsService({ impaired, degraded, throttled, excused }: Effect): boolean {
+  return (impaired ?? degraded ?? throttled ?? excused) !== undefined;
 }
 
 /** The links under any mark. Null if the effect has no mark for links. */

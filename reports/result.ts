@@ -30,6 +30,7 @@ export type FaultResult = {
   /** The affected nodes and links. */
   readonly effect?: {
     readonly impaired?: readonly string[];
+    readonly excused?: readonly string[];
     readonly degraded?: readonly LinkResult[];
     readonly down?: readonly string[];
     readonly paused?: readonly string[];
@@ -61,6 +62,8 @@ export type FaultResult = {
     readonly clause?: string;
     readonly participle?: string;
   };
+  /** The situation that the fault is a part of. */
+  readonly situation?: string;
   /** The leader when the targets were chosen, if known. */
   readonly leader?: string;
   /** Present if the cluster has several leaders: the shards and roles that the targets led at the injection. */

@@ -37,6 +37,8 @@ export type Topology = {
     readonly excluded: readonly string[];
     /** The data stores that do not promise to survive a kill. */
     readonly unkillable: readonly string[];
+    /** The services that each service waits for at its first start. */
+    readonly dependsOn?: Readonly<Record<string, readonly string[]>>;
   };
   readonly shards?: {
     /** The quorum of each shard's nodes. */

@@ -111,7 +111,7 @@ const kindsOf = (changes: Partial<System>): string[] =>
   faultKinds(workloadOf(changes).nemesis).sort();
 
 t.test("the schedule has each kind of fault, but no link faults for a single node", async (t) => {
-  t.same(kindsOf({}), [...defaultFaults].sort());
+  t.same(kindsOf({}), [...defaultFaults, "clog"].sort());
   t.same(kindsOf({ nodesDefault: 1 }), ["kill", "lose-messages", "pause"]);
 });
 
@@ -142,9 +142,9 @@ t.test("faults that a system does not promise to survive are left out, and liste
   t.end();
 });
 
-t.test("the default run ends with a power loss only if `survives` lists it", async (t) => {
+t.test("the default run has a late power loss only if `survives` lists it", async (t) => {
   const survives = ["kill", "power-loss"];
-  const last = (changes: Partial<System>) => workloadOf(changes).nemesis.faults.at(-1);
+  const last = (changes: Partial<System>) => workloadOf(changes).nemesis.faults.at(-2);
   const on = (nodes: string) => ({ fault: "power-loss", parameters: { nodes, survives: "none" } });
 
   t.match(last({ survives, allowsRestartAll: true }), on("all"));

@@ -9,7 +9,9 @@ import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
-import { applicationFaults, applicationLoad, promisedWith } from "./application-faults.ts";
+import { applicationLoad, ofApplications } from "./situations/of-applications.ts";
+import { ofClusters, ofOneNode } from "./situations/of-clusters.ts";
+import { entriesFor } from "./situations/situation.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -19,6 +21,16 @@ export const defaultFaults: readonly string[] = [
   "partition",
   "slow-links",
 ];
+
+/** The entry of `survives` that covers each of the other faults. */
+const promisedWith: Readonly<Record<string, string>> = {
+  clog: "slow-links",
+  "kill-caller": "kill",
+  "refuse-requests": "partition",
+  "drop-requests": "partition",
+  "lose-responses": "lose-messages",
+  "delay-responses": "slow-links",
+};
 
 /** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
 const keysPerNode = 6;
@@ -36,57 +48,18 @@ export function promises(
   return survives?.includes(loss) === true;
 }
 
-/**
- * The default schedule, in order. The faults that find the most come first, because `--duration` may cut it short. Power losses
- * come last, so that the final reads cover the writes that they may have lost.
- */
-function scheduleOf(
-  system: System,
-  { roles = {}, zones = {}, spares = [] }: Topology,
-): readonly { readonly fault: string }[] {
-  const { nodesDefault, hasFailover, allowsRestartAll, timeouts } = system;
-  const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
-  const powerLoss = { fault: "power-loss", survives: "none" };
-  const blackout = { ...powerLoss, nodes: "all", for: "1s" };
-  // A store that syncs on a timer may have done so just before one of them.
-  const blackouts = [blackout, { ...blackout }];
-  if (nodesDefault - spares.length === 1) {
-    const kill = { fault: "kill", nodes: "all", for: "1s..2s" };
-    const pause = { fault: "pause", nodes: "all", for: "5s" };
-    return [kill, pause, kill, loseMessages, kill, ...blackouts];
-  }
-  const until = hasFailover ? { until: "failover" } : {};
-  const hold = hasFailover ? formatDuration(timeouts.failoverMs) : "8s";
-  const [kill, isolate] = [{ fault: "kill" }, { fault: "partition", shape: "isolate" }];
-  const ofRoles = Object.keys(roles).flatMap((role) =>
-    [kill, isolate].map((fault) => ({
-      ...fault,
-      nodes: { role, pick: "random" },
-      unless: "covered",
-      for: "4s",
-    })),
-  );
-  const loss = {
-    ...(unpromisedFaults(system).includes("kill") ? isolate : kill),
-    ...until,
-    for: hold,
-  };
-  // A random node may have a role without traffic, so that no delay would be seen.
-  const slowed = ofRoles.length > 0 && { nodes: "all" };
-  const faults = [
-    { fault: "partition", shape: "isolate-leader", ...until, for: hold },
-    { fault: "kill", nodes: "leader", ...until, for: hold },
-    { fault: "pause", nodes: "leader", ...until, for: hold },
-    loseMessages,
-    { fault: "slow-links", ...slowed, delayUpTo: "100ms", for: "3s" },
-    { fault: "partition", shape: "halves", for: "4s" },
-    ...ofRoles,
-    ...Object.keys(zones).map((zone) => ({ ...loss, nodes: { zone }, unless: "unavailable" })),
-  ];
-  const restartAll = { fault: "kill", nodes: "all", for: "1s" };
-  return allowsRestartAll
-    ? [...faults, restartAll, ...blackouts]
-    : [...faults, { ...powerLoss, nodes: "leader", ...until, for: hold }];
+function scheduleOf(system: System, topology: Topology, all: readonly string[]): object {
+  const { timeouts, hasFailover, allowsRestartAll } = system;
+  const unpromised = unpromisedFaults(system);
+  const isPromised = (fault: string): boolean =>
+    fault === "power-loss"
+      ? promises(system, fault)
+      : !unpromised.includes(promisedWith[fault] ?? fault);
+  const nodes = all.filter((node) => !topology.spares?.includes(node));
+  const shape = { ...topology, nodes, timeouts, hasFailover, allowsRestartAll, isPromised };
+  if (topology.application) return { sequential: true, faults: entriesFor(ofApplications, shape) };
+  const faults = entriesFor(nodes.length === 1 ? ofOneNode : ofClusters, shape);
+  return { sequential: true, gap: "500ms..1s", faults };
 }
 
 /** The default faults that a system does not promise to survive. */
@@ -131,12 +104,6 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const needsNoPause = awaitedBy(checks).length > 0 && system.checks.length === 0;
   const recovery = formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs);
   const general = [{ checker: "recovery", within: recovery }, { checker: "stats" }];
-  const unpromised = unpromisedFaults(system);
-  const isPromised = (fault: string): boolean =>
-    fault === "power-loss" ? promises(system, fault) : !unpromised.includes(fault);
-  const faults = topology.application
-    ? applicationFaults(topology, system.timeouts)
-    : scheduleOf(system, topology);
   return {
     // A workload's name is in kebab-case, but a system may be called `MyStore` or `nats-2.9.10`.
     name:
@@ -154,10 +121,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     ...(mayFitRate(system) && { fitRate: true }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
-    nemesis: {
-      sequential: true,
-      faults: faults.filter(({ fault }) => isPromised(promisedWith[fault] ?? fault)),
-    },
+    nemesis: scheduleOf(system, topology, nodes),
     ...(needsNoPause && { after: { settle: "0s" } }),
     check: [
       ...[...checks, ...system.checks].map(formatCheck),

@@ -47,7 +47,7 @@ export class Admission {
     const fault = this.faultCalled(draw.fault);
     this.matches.note(draw, view);
     const drawn = fault.resolve(view, draw.parameters, draw.rng);
-    const target = typeof drawn === "string" ? drawn : this.#fit(fault, drawn);
+    const target = typeof drawn === "string" ? drawn : this.#fit(fault, withOutage(draw, drawn));
     if (typeof target === "string") return target;
     const { effect } = target.instance;
     // A schedule without overlap did not ask for two faults that together take a quorum away.
@@ -65,14 +65,16 @@ export class Admission {
     this.matches.note(draw, view);
     const drawn = this.faultCalled(draw.fault).resolve(view, draw.parameters, draw.rng);
     if (typeof drawn === "string") return drawn;
-    return this.#whyNeeded(draw, drawn, view) ?? this.complete(draw.fault, drawn);
+    return this.#whyNeeded(draw, drawn, view) ?? this.complete(draw.fault, withOutage(draw, drawn));
   }
 
   /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
   complete(name: string, instance: Instance): Target | string {
     const fault = this.faultCalled(name);
-    const effect = fault.effectOf?.(instance, this.#known) ?? instance.effect;
-    if (typeof effect === "string") return effect;
+    const own = fault.effectOf?.(instance, this.#known) ?? instance.effect;
+    if (typeof own === "string") return own;
+    const { excused } = instance.effect;
+    const effect = excused === undefined ? own : { ...own, excused };
     // A member that leaves by the system's own commands may lose its files, as on a real disk.
     const isErased = this.#known.roster !== undefined && effect.away !== undefined;
     const whyNot = hasLimits(this.#options.spec, this.#known.hasRealDisks || isErased)
@@ -116,4 +118,10 @@ export class Admission {
     const current = withShards(topology, electorates?.());
     return whyNotSurvivable(current, effects(), effect, this.#options.survivesDataLoss);
   }
+}
+
+/** The effect carries the excuse, so that a replay and the verdict have it too. */
+function withOutage({ outage }: FaultCall, instance: Instance): Instance {
+  if (outage === undefined) return instance;
+  return { ...instance, effect: { ...instance.effect, excused: instance.targets } };
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { injectsIn } from "../plan/fault-kinds.ts";
-import type { FaultCall, NemesisSpec } from "../plan/nemesis-spec.ts";
+import type { FaultCall, FaultSpec, NemesisSpec } from "../plan/nemesis-spec.ts";
 import { isPlanned, planFaults } from "../plan/plan-faults.ts";
 import { namesRole, subsetsIn } from "../targets/roles.ts";
 import { Entry } from "./leaves/entry.ts";
@@ -10,6 +10,7 @@ import { replay } from "./leaves/replay.ts";
 import { Script } from "./leaves/script.ts";
 import type { Scope } from "./scope.ts";
 import {
+  drawn,
   forEachNode,
   parallel,
   repeat,
@@ -39,11 +40,11 @@ export function compileSchedule(scope: Scope, endLoad: () => void): Task {
   if (spec.sequential === true) {
     assert(pacing !== undefined, "a sequential schedule can observe the load");
     const pacer = new Pacer(scope, faults, { ...pacing, onEnd: endLoad }, rng.fork("sequence"));
-    const pass = faults.map((entry, at) => {
-      const task = inTurn([entry], pacer.inject(entry, at));
-      return entry.unless === "covered" ? unlessCovered(scope, entry, task) : task;
+    const pass = faults.map((entry): [FaultSpec, Task] => {
+      const task = inTurn([entry], pacer.inject(entry));
+      return [entry, entry.unless === "covered" ? unlessCovered(scope, entry, task) : task];
     });
-    return sequence(quiet, repeat(sequence(...pass, pacer.endPass)));
+    return sequence(quiet, repeat(sequence(drawn(new Map(pass), pacer.beginPass), pacer.endPass)));
   }
   const windows = planFaults(spec, durationMs, rng, scope.injector.ids);
   const entries = faults.flatMap((entry, at) => {

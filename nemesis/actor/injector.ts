@@ -38,6 +38,8 @@ export type Injection = Target &
   Pick<FaultRunOptions, "id" | "timing" | "leader" | "cause"> &
   Pick<SimulatorTiming, "unreserved" | "direct"> & {
     readonly draws?: string | undefined;
+    /** What the history says about its place in the schedule. */
+    readonly labels?: Pick<FaultValues["inject"], "situation" | "partOf">;
     readonly baseline?: Baseline | undefined;
     /** The length that the schedule asks for, if it is fixed. */
     readonly plannedMs?: number | undefined;
@@ -110,9 +112,14 @@ export class Injector {
     return this.active.isUnproven("lose-messages");
   }
 
+  /** A start that fails shows in the checks of the node's service. */
+  startAgain(node: string): void {
+    this.#sharedControl.forInstance("exits").start(node, () => undefined);
+  }
+
   /** Creates an instance, which the caller starts. */
   add(injection: Injection, untilNs: number, onFinished: () => void): FaultRun {
-    const { draws: replayed, baseline, plannedMs, ...given } = injection;
+    const { draws: replayed, baseline, plannedMs, labels, ...given } = injection;
     const { clock, simulated, restartMs } = this.#options;
     const unreserved = given.unreserved ?? baseline !== undefined;
     const world = given.direct === true ? simulated : undefined;
@@ -133,7 +140,8 @@ export class Injector {
       isGivenUp: () => this.isGivenUp,
       emit: (line) => {
         if (line.f === "inject" && this.#excusesService(given)) this.#excusing.add(run);
-        this.emit(line.f === "inject" ? this.#withLeadsAndGroups(line.value, given) : line);
+        if (line.f !== "inject") this.emit(line);
+        else this.emit(this.#withLeadsAndGroups({ ...line.value, ...labels }, given));
       },
       onPhase: () => {
         if (run.phase !== "finished") return this.#onEffect(run);

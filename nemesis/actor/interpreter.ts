@@ -57,3 +57,13 @@ export function atMoment(clock: Clock, ns: number, call: () => void): Timer {
   // Subtract half a nanosecond: the delay in milliseconds is inexact, and an integer clock rounds up.
   return clock.setTimer(Math.max(0, ns - clock.now() - 0.5) / 1e6, call);
 }
+
+/** Waits until the condition is met, or until `untilMs` on the same clock. */
+export function* poll(
+  clock: { nowMs(): number },
+  isMet: () => boolean,
+  untilMs: number = Number.POSITIVE_INFINITY,
+  everyMs = 100,
+): Routine {
+  while (!isMet() && clock.nowMs() < untilMs) yield* sleep(everyMs);
+}

@@ -138,6 +138,11 @@ export class Nemesis {
     this.#stopAll([this.#whole], () => confirm(begin));
   }
 
+  /** Starts a node that has exited, unless a fault keeps it down. */
+  startAgain(node: string): void {
+    this.#injector.startAgain(node);
+  }
+
   /** Stops retrying failed heals. Call it when the nodes have become unreachable. */
   giveUpHealing(): void {
     this.#injector.isGivenUp = true;

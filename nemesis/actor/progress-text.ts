@@ -27,7 +27,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
   const namesEdge = onEdge === "traps" || (onEdge !== undefined && f === "inject");
   const nodes = namesEdge ? edgeName(detail as Edge) : nodesText(targets, effect);
   if (f === "inject") {
-    const cause = causeText(value.trigger);
+    const cause = value.situation ? oneLine(`(${value.situation})`) : causeText(value.trigger);
     return [name, nodes, leadsText(value.leads), ...(namesEdge ? [] : settings(detail)), cause]
       .filter(Boolean)
       .join(" ");

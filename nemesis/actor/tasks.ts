@@ -46,6 +46,13 @@ export function sequence(...tasks: Task[]): Task {
   });
 }
 
+/** Runs the tasks that `draw` chooses for this turn, in its order. */
+export function drawn<Key>(tasks: ReadonlyMap<Key, Task>, draw: () => readonly Key[]): Task {
+  return parentOf([...tasks.values()], function* () {
+    return yield* sequence(...draw().flatMap((key) => tasks.get(key) ?? [])).run();
+  });
+}
+
 /** Starts the tasks in order. Ends when all have ended. */
 export function parallel(scope: Scope, tasks: readonly Task[]): Task {
   return parentOf(tasks, function* () {

@@ -1,7 +1,7 @@
 import type { Link } from "../../cluster/interfaces/control.ts";
 import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { ClusterView, Fault } from "../fault.ts";
+import type { ClusterView, Fault, Observation } from "../fault.ts";
 import { provenByProbes } from "../probes/link-probe.ts";
 import { drawEntry, wordsSchema } from "../targets/draw-words.ts";
 import {
@@ -60,7 +60,12 @@ export const fault: Fault = {
     groups: groupsSchema,
     nodes: {
       ...nodesSchema,
-      description: "With `shape: isolate`: the nodes to cut off from the rest. Default: `random`.",
+      description: "With `shape: isolate` or `one-way`: the nodes to cut off. Default: `random`.",
+    },
+    from: {
+      ...nodesSchema,
+      description:
+        "With `shape: isolate` and `nodes`: the nodes that they lose, such as `{ peers: leader }`. Default: all others.",
     },
   },
   // Either `shape` or `groups` is required, which `checkNemesis` enforces.
@@ -76,17 +81,19 @@ export const fault: Fault = {
     const shape = groups === undefined ? String(drawEntry(parameters["shape"], rng)) : "groups";
     const drawn =
       groups === undefined
-        ? drawShape(shape, parameters["nodes"], view, rng)
+        ? drawShape(shape, parameters, view, rng)
         : drawGroups(groups as Json[], view, rng);
     if (typeof drawn === "string") return drawn;
     if (drawn.links.length === 0)
       return `the partition (${shape}) cuts no links in a cluster of this size`;
     const [{ targets }, cut] = [drawn, withOutside(drawn, view)];
     const heard = shape === "deafen-leader" ? { heardForMs: rng.int(50, 200) } : {};
-    return unlessCut({ targets, detail: { shape, ...heard }, effect: { cut } }, view);
+    const others = drawn.others && { others: drawn.others };
+    return unlessCut({ targets, detail: { shape, ...heard, ...others }, effect: { cut } }, view);
   },
 
-  detail: () => ({
+  detail: (nodes) => ({
+    others: { title: "a list of nodes", type: "array", items: { enum: nodes } },
     shape: { enum: [...shapes, "groups"] },
     heardForMs: { title: "a number of milliseconds", type: "integer", minimum: 0, maximum: 10_000 },
   }),
@@ -118,7 +125,12 @@ export const fault: Fault = {
   ...provenByProbes,
 };
 
-type Drawn = { readonly targets: readonly NodeName[]; readonly links: readonly Link[] };
+type Drawn = {
+  readonly targets: readonly NodeName[];
+  readonly links: readonly Link[];
+  /** Set if the targets lose only these nodes. */
+  readonly others?: readonly NodeName[];
+};
 
 /** A node that joins during the partition would connect its sides, so it shares the cuts of a node that is not a victim. */
 function withOutside({ targets, links }: Drawn, { nodes, outside = [] }: ClusterView): Link[] {
@@ -137,20 +149,36 @@ function drawGroups(groups: readonly Json[], view: ClusterView, rng: Rng): Drawn
   return { targets: view.nodes.filter((node) => links.some(({ from }) => from === node)), links };
 }
 
+function drawAround(
+  shape: string,
+  { nodes: chosen, from }: Observation,
+  view: ClusterView,
+  rng: Rng,
+): Drawn | string {
+  const targets = drawNodes(chosen, view, rng, () => null);
+  if (typeof targets === "string") return targets;
+  const lost = from === undefined ? view.nodes : drawNodes(from, view, rng, () => null);
+  if (typeof lost === "string") return lost;
+  const others = lost.filter((node) => !targets.includes(node));
+  const links = betweenGroups(view.nodes, [targets, others]);
+  if (shape === "isolate") return { targets, links, ...(from !== undefined && { others }) };
+  const isMute = rng.chance(1, 2);
+  return { targets, links: links.filter((link) => targets.includes(link.from) === isMute) };
+}
+
 /** `targets` are the nodes that are cut off, or all nodes if the shape has no victim. */
 function drawShape(
   shape: string,
-  chosen: Json | undefined,
+  parameters: Observation,
   view: ClusterView,
   rng: Rng,
 ): Drawn | string {
   const { nodes, leader } = view;
-  if (shape === "isolate" && chosen !== undefined) {
-    const targets = drawNodes(chosen, view, rng, () => null);
-    if (typeof targets === "string") return targets;
-    const others = nodes.filter((node) => !targets.includes(node));
-    return { targets, links: betweenGroups(nodes, [targets, others]) };
-  }
+  if (
+    parameters["nodes"] !== undefined &&
+    (shape === "isolate" || parameters["shape"] === "one-way")
+  )
+    return drawAround(shape, parameters, view, rng);
   const shuffled = rng.shuffle(nodes);
   const random = rng.pick(nodes);
   const victim = leaderShapes.includes(shape) ? leader : random;

@@ -1,5 +1,12 @@
 import type { Observation } from "../fault.ts";
-import type { FaultCall, Inject, NemesisSpec, ScriptStep, Step } from "./nemesis-spec.ts";
+import type {
+  FaultCall,
+  FaultSpec,
+  Inject,
+  NemesisSpec,
+  ScriptStep,
+  Step,
+} from "./nemesis-spec.ts";
 
 /** A place where a schedule asks for a fault. `given` holds its parameters, or the detail of a scripted instance. */
 export type Entry = {
@@ -9,6 +16,7 @@ export type Entry = {
   readonly targets?: readonly string[];
   /** The schedule of the phase that has this entry. */
   readonly schedule?: NemesisSpec;
+  readonly optional?: true;
 };
 
 /** A schedule and those of its phases. */
@@ -19,7 +27,12 @@ export function schedulesOf(spec: NemesisSpec): NemesisSpec[] {
 /** Every entry of a schedule, whether random or scripted. */
 export function entriesOf({ faults, script = [], steps = [], phases = [] }: NemesisSpec): Entry[] {
   return [
-    ...faults.map(entryOf),
+    ...faults.flatMap((entry) =>
+      callsOf(entry).map((call) => ({
+        ...entryOf(call),
+        ...(entry.optional && { optional: entry.optional }),
+      })),
+    ),
     ...script.filter((step) => step.action === "inject").map(scriptedEntryOf),
     ...injectsIn(steps).map(entryOf),
     ...phases.flatMap(({ schedule }) => entriesOf(schedule).map((one) => ({ ...one, schedule }))),
@@ -30,19 +43,25 @@ export function injectsIn(steps: readonly Step[]): Inject[] {
   return steps.flatMap(({ act }) => (act?.kind === "inject" ? act : []));
 }
 
+/** An entry's own fault, and those of its script. */
+export function callsOf(entry: FaultSpec): FaultCall[] {
+  return [entry, ...injectsIn(entry.steps ?? [])];
+}
+
 /** The distinct fault types in a schedule. */
 export function faultKinds(spec: NemesisSpec): string[] {
   return [...new Set(entriesOf(spec).map(({ fault }) => fault))];
 }
 
-/** The fault types that a run must show. A swarm omits some at random, and each that it keeps leaves a record. */
+/** The fault types that a run must show. A swarm and `optional` omit some, and each that they keep leaves a record. */
 export function kindsRequested(
   spec: NemesisSpec,
   records: readonly { readonly fault: string }[],
 ): string[] {
   const isDrawn = ({ swarm, script }: NemesisSpec) => swarm === true && script === undefined;
-  if (!schedulesOf(spec).some(isDrawn)) return faultKinds(spec);
-  const certain = entriesOf(spec).filter(({ schedule = spec }) => !isDrawn(schedule));
+  const all = entriesOf(spec);
+  const certain = all.filter(({ schedule = spec, optional }) => !isDrawn(schedule) && !optional);
+  if (certain.length === all.length) return faultKinds(spec);
   return [...new Set([...records, ...certain].map(({ fault }) => fault))];
 }
 
@@ -66,12 +85,22 @@ export function narrowEntries(spec: NemesisSpec, narrow: Narrow): NemesisSpec {
 function narrowOwnEntries(spec: NemesisSpec, narrow: Narrow): NemesisSpec {
   const { faults, script, steps } = spec;
   if (steps !== undefined) return { ...spec, steps: narrowSteps(steps, narrow) };
-  if (script === undefined) return { ...spec, faults: faults.flatMap((one) => left(one, narrow)) };
+  if (script === undefined)
+    return { ...spec, faults: faults.flatMap((one) => narrowFault(one, narrow)) };
   const injected = script
     .filter((step) => step.action === "inject")
     .filter((step) => narrow(scriptedEntryOf(step)) !== null);
   const ids = new Set(injected.map(({ id }) => id));
   return { ...spec, script: script.filter(({ id }) => ids.has(id)) };
+}
+
+/** An entry without a part of its script would not be the situation that it names. */
+function narrowFault(entry: FaultSpec, narrow: Narrow): FaultSpec[] {
+  const { steps } = entry;
+  const kept = left(entry, narrow);
+  if (steps === undefined) return kept;
+  if (injectsIn(steps).some((act) => narrow(entryOf(act)) === null)) return [];
+  return kept.map((one) => ({ ...one, steps: narrowSteps(steps, narrow) }));
 }
 
 /** Keeps the waits of removed steps, so that the other steps run at the same times. */

@@ -5,7 +5,12 @@ import type { FaultLimits, Instance, Observation } from "../fault.ts";
 export type Range = { readonly from: number; readonly to: number };
 
 /** A fault with its own parameters, as given. Durations are in milliseconds, and ranges are `Range`s. */
-export type FaultCall = { readonly fault: string; readonly parameters: Observation };
+export type FaultCall = {
+  readonly fault: string;
+  readonly parameters: Observation;
+  /** The system owes no service while this fault is active. */
+  readonly outage?: "allowed";
+};
 
 /** One entry of `nemesis.faults`. Its instances run in sequence until the quiet period at the end. */
 export type FaultSpec = FaultCall & {
@@ -19,10 +24,18 @@ export type FaultSpec = FaultCall & {
   readonly afterMs?: Range;
   /** How long an instance lasts, milliseconds. */
   readonly forMs: Range;
-  /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. */
-  readonly until?: "failover";
+  /** In a sequential schedule: the fault is healed after a failover, and `forMs` is the limit. Or the load ends during it. */
+  readonly until?: "failover" | "end";
   /** In a sequential schedule: when the entry is left out. */
   readonly unless?: "covered" | "unavailable";
+  /** In a sequential schedule: the name under which the entry is a claim. */
+  readonly situation?: string;
+  /** In a sequential schedule: neighbours with the same label run in a random order. */
+  readonly shuffle?: string;
+  /** In a sequential schedule: the entry runs only if there is time, and on one leader or edge. */
+  readonly optional?: true;
+  /** In a sequential schedule: what happens after `forMs` or the failover, while the fault is still active. */
+  readonly steps?: readonly Step[];
 };
 
 /** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */
@@ -82,6 +95,8 @@ export type NemesisSpec = {
   readonly faults: readonly FaultSpec[];
   /** Whether `faults` run in order, each when the system has recovered from the previous one. */
   readonly sequential?: boolean;
+  /** With `sequential`: the healthy time between two faults. */
+  readonly gapMs?: Range;
   /** `faultLimits` in YAML. Default: `within`. The fingerprints of stored campaign shards include the name of this field. */
   readonly atlas?: FaultLimits;
   /** Whether each run uses a random variation of this schedule (`nemesis/plan/vary-schedule.ts`). */

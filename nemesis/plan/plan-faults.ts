@@ -31,9 +31,9 @@ export function planFaults(
     .sort((one, other) => one.fromMs - other.fromMs);
   const kept = spec.overlap ? drafts : oneAtATime(drafts, endMs);
   return kept.map(({ entry, ...window }) => {
-    const { fault, parameters } = entry;
+    const { fault, parameters, outage } = entry;
     const id = ids.next(fault, entry);
-    return { id, fault, parameters, ...window, rng: rng.fork(id) };
+    return { id, fault, parameters, ...(outage && { outage }), ...window, rng: rng.fork(id) };
   });
 }
 

@@ -1,12 +1,24 @@
+import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Instance } from "../fault.ts";
 import { schedulesOf } from "./fault-kinds.ts";
-import type { NemesisSpec } from "./nemesis-spec.ts";
+import type { FaultSpec, NemesisSpec } from "./nemesis-spec.ts";
 
 /** An instance on a node that is not known to lead must not be reported as one on the leader. */
 export function withoutLeader(instance: Instance): Instance {
   const { detail } = instance;
   if (detail["shape"] !== "isolate-leader") return instance;
   return { ...instance, detail: { ...detail, shape: "isolate" } };
+}
+
+/** The entries of one pass, with the neighbours that share a `shuffle` label in random order. */
+export function drawPass(entries: readonly FaultSpec[], rng: Rng): FaultSpec[] {
+  const groups: FaultSpec[][] = [];
+  for (const entry of entries.filter(({ until }) => until !== "end")) {
+    const last = groups.at(-1);
+    if (entry.shuffle !== undefined && entry.shuffle === last?.[0]?.shuffle) last.push(entry);
+    else groups.push([entry]);
+  }
+  return groups.flatMap((group) => rng.shuffle(group));
 }
 
 /** Whether the schedule, or that of a phase, is sequential. */

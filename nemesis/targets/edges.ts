@@ -30,3 +30,17 @@ export function matchingEdges(
     .filter((edge) => edge.callee === (callee ?? edge.callee))
     .map((edge) => ({ caller: edge.caller, callee: edge.callee }));
 }
+
+/** The services that call this one or name it in `depends_on`, and that a fault may kill. */
+export function callersOf(
+  callee: string,
+  { edges = [], topology }: Pick<ClusterView, "edges" | "topology">,
+): string[] {
+  const { excluded = [], unkillable = [], dependsOn = {} } = topology.application ?? {};
+  const calls = (caller: string): boolean =>
+    dependsOn[caller]?.includes(callee) === true ||
+    edges.some((edge) => edge.caller === caller && edge.callee === callee);
+  return Object.keys(topology.roles ?? {}).filter(
+    (name) => calls(name) && ![callee, ...excluded, ...unkillable].includes(name),
+  );
+}

@@ -3,7 +3,7 @@ import type { Json, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { traitsOf } from "../known-faults.ts";
 import type { FaultCall } from "../plan/nemesis-spec.ts";
-import { isSubset, type Subset } from "./subsets.ts";
+import { isRelative, isSubset, type Subset } from "./subsets.ts";
 
 /**
  * The roles that script steps can name. `follower` and `other-follower` are two nodes that are neither the current nor the old
@@ -24,7 +24,13 @@ export function nodeKeysOf(fault: unknown): readonly string[] {
   return traitsOf(fault).hasOwnTo ? ["nodes"] : nodeParameters;
 }
 
-export function subsetsIn({ fault, parameters }: FaultCall): Subset[] {
+/** The subsets that name a role, shard or zone. */
+export function subsetsIn(call: FaultCall): Subset[] {
+  return mappingsIn(call).filter((subset) => !isRelative(subset));
+}
+
+/** The selectors that are mappings. */
+export function mappingsIn({ fault, parameters }: FaultCall): Subset[] {
   return nodeKeysOf(fault).flatMap((key) => [parameters[key] as unknown].flat(2).filter(isSubset));
 }
 
@@ -56,6 +62,7 @@ export function withCast<Call extends FaultCall>(call: Call, cast: Cast): Call {
   const { fault, parameters } = call;
   const put = (value: Json): Json => {
     if (Array.isArray(value)) return value.map(put);
+    if (isSubset(value) && value.peers !== undefined) return { ...value, peers: put(value.peers) };
     return Object.entries(cast).find(([role]) => role === roleIn(value))?.[1] ?? value;
   };
   const putIn = (value: Json, key: string) =>

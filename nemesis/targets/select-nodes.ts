@@ -11,7 +11,15 @@ import {
 import { marked } from "../effect.ts";
 import type { ClusterView } from "../fault.ts";
 import { drawEntry, orListOf } from "./draw-words.ts";
-import { electoratesOf, isSubset, ledNodes, nodesOf, type Subset, subsetName } from "./subsets.ts";
+import {
+  electoratesOf,
+  isRelative,
+  isSubset,
+  ledNodes,
+  nodesOf,
+  type Subset,
+  subsetName,
+} from "./subsets.ts";
 
 type Word = (typeof selectors)[number];
 
@@ -35,7 +43,7 @@ export const nodesSchema: object = {
     },
   ),
   description:
-    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. `{ role: meta, pick: leader }` picks within a `role`, `shard` or `zone`. Default: `random`.",
+    "The target nodes: `leader`, `follower`, `minority`, `majority`, `random`, `all` or a node name. `each` is every node in turn, and `event-node` is the node where a trigger's event happened. `[n1, n2]` picks one of the two, and `[[n1, n2]]` targets both. `{ role: meta, pick: leader }` picks within a `role`, `shard` or `zone`. `{ peers: leader }` is the other nodes of that node's role and shard, and `{ callers: db }` is the services that use a service. Default: `random`.",
 };
 
 /** Parses one of the words, a node's name, a subset, or a list of names and subsets. */
@@ -121,11 +129,12 @@ export function selectNodes(
 export function namesIn(list: readonly Json[], view: ClusterView, rng: Rng): NodeName[] | string {
   const { application, roles = {} } = view.topology;
   const services = new Map(application && Object.entries(roles));
-  const picked = list.map((one) =>
-    isSubset(one)
-      ? pickFrom(one, view, rng, () => null)
-      : (services.get(String(one)) ?? [String(one)]),
-  );
+  const picked = list.map((one) => {
+    if (!isSubset(one)) return services.get(String(one)) ?? [String(one)];
+    const nodes = pickFrom(one, view, rng, () => null);
+    // A node may have no peers, which leaves the rest of the list.
+    return typeof nodes === "string" && isRelative(one) && list.length > 1 ? [] : nodes;
+  });
   return picked.find((one) => typeof one === "string") ?? picked.flat();
 }
 

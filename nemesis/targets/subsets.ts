@@ -1,7 +1,9 @@
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
+import { labelOf } from "../../cluster/interfaces/topology.ts";
 import type { ClusterView, ElectorateView } from "../fault.ts";
+import { callersOf } from "./edges.ts";
 
-export const subsetKeys = ["role", "shard", "zone"] as const;
+export const subsetKeys = ["role", "shard", "zone", "peers", "callers"] as const;
 
 /** A selector such as `{ role: meta, pick: leader }`. It picks among the nodes that match all of its other keys. */
 export type Subset = { readonly [Key in (typeof subsetKeys)[number]]?: string | number } & {
@@ -10,6 +12,11 @@ export type Subset = { readonly [Key in (typeof subsetKeys)[number]]?: string | 
 
 export function isSubset(value: unknown): value is Subset {
   return typeof value === "object" && value !== null && subsetKeys.some((key) => key in value);
+}
+
+/** Whether its nodes depend on another node or service, and so on the moment. */
+export function isRelative({ peers, callers }: Subset): boolean {
+  return (peers ?? callers) !== undefined;
 }
 
 /** Such as `role meta in zone a`. */
@@ -26,13 +33,43 @@ export function nodesOf(subset: Subset, view: ClusterView): readonly NodeName[] 
     const known = view.electorates.flatMap((one) => one.shard ?? []).join(", ");
     return `no node reported the shard ${shard} (reported: ${known || "none"})`;
   }
+  const related = relatedNodes(subset, view);
+  if (typeof related === "string") return related;
   const nodes = view.nodes.filter(
     (node) =>
       members.includes(node) &&
+      related.every((some) => some.includes(node)) &&
       (role === undefined || roles?.[role]?.includes(node)) &&
       (zone === undefined || zones?.[zone]?.includes(node)),
   );
   return nodes.length > 0 ? nodes : `${subsetName(subset)} has no nodes`;
+}
+
+function relatedNodes(
+  { peers, callers }: Subset,
+  view: ClusterView,
+): (readonly NodeName[])[] | string {
+  const node = peers === "leader" ? view.leader : peers;
+  if (node === null) return "no leader known";
+  const services = callers === undefined ? null : callersOf(String(callers), view);
+  return [
+    ...(node === undefined ? [] : [peersOf(String(node), view)]),
+    ...(services === null ? [] : [services.flatMap((name) => view.topology.roles?.[name] ?? [])]),
+  ];
+}
+
+/** The other nodes that hold the same data: those of its role, and of the shards that it leads or else belongs to. */
+export function peersOf(node: NodeName, view: ClusterView): NodeName[] {
+  const { roles } = view.topology;
+  const own = view.electorates.filter(({ nodes }) => nodes.length > 1 && nodes.includes(node));
+  const led = own.filter(({ leader }) => leader === node);
+  const shared = led.length > 0 ? led : own;
+  return (view.nodes.includes(node) ? view.nodes : []).filter(
+    (other) =>
+      other !== node &&
+      labelOf(roles, other) === labelOf(roles, node) &&
+      (shared.length === 0 || shared.some(({ nodes }) => nodes.includes(other))),
+  );
 }
 
 /** The electorates whose leaders and followers a subset can pick. */

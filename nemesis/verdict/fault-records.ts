@@ -25,6 +25,9 @@ export type FaultRecord = {
   /** Present if the cluster has several leaders: what the targets led at the injection. */
   readonly leads?: readonly Electorate[];
   readonly trigger?: Triggered;
+  readonly situation?: string;
+  /** For a step in the script of an entry: the id of that entry's own fault. */
+  readonly partOf?: string;
   /** Set on a skipped fault if a part of the schedule never happened, so that the run is vacuous. */
   readonly unmet?: Unmet;
   /** When the injection began, in nanoseconds since the start of the run. Null if it never began. */
@@ -87,7 +90,8 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   /** The injection begins. */
   readonly inject: Fields<
     "fault" | "targets" | "detail" | "effect" | "groups" | "leader" | "leads" | "trigger"
-  >;
+  > &
+    Fields<"situation" | "partOf">;
   /** The injection is complete, or failed (then the heal follows immediately). */
   readonly injected: CheckedValues["healed"];
   /** The heal begins, `lateNs` after it was due. */

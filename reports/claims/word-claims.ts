@@ -90,12 +90,13 @@ function heldLabelOf(claim: SettledClaim): string {
 
 function labelOf(claim: Pick<SettledClaim, "id" | "check">): string {
   const family = familyOf(claim);
-  return claim.check ?? (family === "fault" ? "faults" : family);
+  return claim.check ?? (["fault", "situation"].includes(family) ? `${family}s` : family);
 }
 
 /** Claims about one of many, such as `failover/shard:b`, are counted. */
 function evidenceOf(held: readonly [Held, ...Held[]], all: readonly SettledClaim[]): string {
   const [first] = held;
+  if (familyOf(first) === "situation") return held.map(({ text }) => text).join(", ");
   // The main claim of a family speaks for its details, except for the contention of the load.
   const whole = held.filter((claim) =>
     [familyOf(claim), `check/${claim.check}`, "load/contention"].includes(claim.id),

@@ -1,18 +1,19 @@
+import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { leaderNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
-import type { Observation } from "../../nemesis/fault.ts";
 import { traitsOf } from "../../nemesis/known-faults.ts";
-import { leaderUseOf } from "../../nemesis/plan/leader-use.ts";
 import { nodeKeysOf, roles } from "../../nemesis/targets/roles.ts";
-import { isSubset } from "../../nemesis/targets/subsets.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
+import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
 import { checkScheduleLimits } from "./check-limits.ts";
 import { checkScript } from "./check-script.ts";
+import { checkSequential } from "./check-sequential.ts";
 import { checkSteps, refuseEventNode } from "./check-steps.ts";
 import { checkServices, checkSubsets } from "./check-subset.ts";
 import type { NemesisContext } from "./nemesis-context.ts";
+import { stepSchema } from "./nemesis-schema.ts";
 import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
@@ -35,6 +36,8 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     if (Number(durationIn(time)) >= Number(context.durationMs))
       yield unexpected(["faults", at, "at"], "a time before the end of the load", time);
     const others = time === undefined ? [] : ["old-leader"];
+    for (const one of checkEntryScript(mappingIn(fault), context))
+      yield { ...one, path: ["faults", at, ...one.path] };
     yield* checkFault(mappingIn(fault), ["faults", at], context, others);
     yield* checkWhen(mappingIn(fault), ["faults", at]);
     yield* checkEventKinds(mappingIn(fault)["when"], ["faults", at, "when"], context.events);
@@ -83,38 +86,30 @@ function* checkWhen(fault: Mapping, path: Path): Generator<Diagnostic> {
     yield { path: [...path, "after"], message: `after: ${why}`, at: "key" };
 }
 
-function* checkSequential(written: Mapping): Generator<Diagnostic> {
-  const isSequential = written["sequential"] === true;
-  for (const key of isSequential ? ["overlap", "swarm", "script"] : []) {
-    if ((written[key] ?? false) === false) continue;
-    yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
-  }
-  for (const [at, fault] of listIn(written["faults"]).map(mappingIn).entries()) {
-    const wrong = (key: string, message: string): Diagnostic => ({
-      path: ["faults", at, key],
-      message: `${key}: ${message}`,
-      at: "key",
-    });
-    if (isSequential && fault["every"] !== undefined) {
-      const message = "a sequential schedule runs its faults in order; set duration to repeat them";
-      yield wrong("every", message);
+/** The script of an entry must end, so it waits only for events that have a time limit. */
+function* checkEntryScript(entry: Mapping, context: NemesisContext): Generator<Diagnostic> {
+  const steps = listIn(entry["script"]).map(mappingIn);
+  const faults = [...context.faults.values()];
+  for (const [at, step] of steps.entries()) {
+    const { fault, until } = step;
+    const path = ["script", at];
+    const own = faults.filter(({ name }) => name === fault);
+    if (fault !== undefined && own.length === 0) {
+      const names = faults.map(({ name }) => currentName("faults", name));
+      yield unexpected([...path, "fault"], "a built-in fault", fault, names);
+      continue;
     }
-    if (isSequential && fault["at"] !== undefined)
-      yield wrong("at", "cannot be combined with sequential");
-    if (isSequential && fault["when"] !== undefined)
-      yield wrong("when", "cannot be combined with sequential; use a script with until");
-    if (!isSequential && fault["unless"] !== undefined)
-      yield wrong("unless", "needs sequential: true");
-    if (fault["until"] === undefined) continue;
-    if (!isSequential) yield wrong("until", "needs sequential: true");
-    else if (
-      !isSubset(fault["nodes"]) &&
-      leaderUseOf({ fault: String(fault["fault"]), parameters: fault as Observation }) !== "target"
-    ) {
-      const message = "only a fault on the leader, such as nodes: leader, can cause a failover";
-      yield wrong("until", message);
-    }
+    const problems = findSchemaProblems(
+      step,
+      stepSchema(own.length > 0 ? own : faults.slice(0, 1)),
+    );
+    yield* problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
+    if (until !== undefined && until !== "new leader" && until !== "ready")
+      yield unexpected([...path, "until"], "new leader or ready in the script of an entry", until);
+    yield* refuseEventNode(step, path, "is not available in the script of an entry");
+    yield* checkFault(step, path, context, roles);
   }
+  yield* checkSteps(steps, entry);
 }
 
 /** `others`: the names that the fault may use in addition to nodes and selectors. */
@@ -146,7 +141,11 @@ function* checkFault(
   if (fault["fault"] === "upgrade") yield* checkVersion(fault, path, versions);
   const named: Mapping = traitsOf(fault["fault"]).hasOwnTo ? { nodes: fault["nodes"] } : fault;
   const { from, to, nodes: some, direction } = named;
-  if ((from ?? to) !== undefined && (some ?? direction) !== undefined) {
+  if (
+    fault["fault"] !== "partition" &&
+    (from ?? to) !== undefined &&
+    (some ?? direction) !== undefined
+  ) {
     yield { path, message: "expected from and to, or nodes and direction, got both" };
   }
   if (nodes === undefined) return;
@@ -155,6 +154,8 @@ function* checkFault(
   const known = [...new Set([...selectors, ...others, ...names])];
   for (const key of nodeKeysOf(fault["fault"])) {
     yield* checkSubsets(named[key], [...path, key], topology);
+    for (const { peers } of [named[key]].flat(2).map(mappingIn))
+      yield* checkNodes(peers, [...path, key], nodes, ["leader", ...others, ...nodes]);
     const refused = [...checkServices(named[key], [...path, key], topology)];
     yield* refused;
     if (refused.length > 0 || named[key] === "each" || named[key] === "event-node") continue;
@@ -179,9 +180,18 @@ function* checkEdge(
     yield* checkNodes(fault[key], [...path, key], services, services);
 }
 
-function* checkPartition({ shape, groups, nodes }: Mapping, path: Path): Generator<Diagnostic> {
-  if (nodes !== undefined && shape !== "isolate") {
-    yield { path: [...path, "nodes"], message: "nodes: needs shape: isolate", at: "key" };
+function* checkPartition(
+  { shape, groups, nodes, from }: Mapping,
+  path: Path,
+): Generator<Diagnostic> {
+  if (nodes !== undefined && shape !== "isolate" && shape !== "one-way") {
+    yield {
+      path: [...path, "nodes"],
+      message: "nodes: needs shape: isolate or one-way",
+      at: "key",
+    };
+  } else if (from !== undefined && (nodes === undefined || shape !== "isolate")) {
+    yield { path: [...path, "from"], message: "from: needs nodes and shape: isolate", at: "key" };
   } else if (shape === undefined && groups === undefined) {
     yield { path, message: "missing key shape (or groups, to name the sides)" };
   } else if (shape !== undefined && groups !== undefined) {

@@ -6,10 +6,10 @@ import { checkTrigger } from "./trigger.ts";
 /** These roles exist only after a leader change. */
 const lateRoles: readonly string[] = ["old-leader", "new-leader"];
 
-/** Checks the rules for a step-by-step script that a schema cannot express. Takes the unvalidated steps. */
-export function* checkSteps(steps: readonly Mapping[]): Generator<Diagnostic> {
-  const begun = new Set<string>();
-  let hasNewLeader = false;
+/** Checks the rules for a step-by-step script that a schema cannot express. Takes the unvalidated steps, and their entry if they have one. */
+export function* checkSteps(steps: readonly Mapping[], entry?: Mapping): Generator<Diagnostic> {
+  const begun = new Set<string>(entry ? [String(entry["fault"])] : []);
+  let hasNewLeader = entry?.["until"] === "failover";
   let hasEvent = false;
   for (const [at, step] of steps.entries()) {
     const { until, heal, fault, id = fault } = step;

@@ -1,6 +1,6 @@
 import { leaderNames, reservedNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import { labelOf, type Topology } from "../../cluster/interfaces/topology.ts";
-import { isSubset, subsetKeys, subsetName } from "../../nemesis/targets/subsets.ts";
+import { isRelative, isSubset, subsetKeys, subsetName } from "../../nemesis/targets/subsets.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { mapping, oneOf } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
@@ -38,14 +38,33 @@ export function* checkSubsets(
   for (const [at, entry] of listIn(value).entries())
     yield* checkSubsets(entry, [...path, at], topology, path.includes("groups"));
   if (!isMapping(value)) return;
-  const pick = oneOf([...selectors, ...(allowsEach ? ["each"] : []), ...leaderNames]);
-  const schema = mapping("a selector", { role: name, shard: name, zone: name, pick });
+  const pick = oneOf([
+    ...selectors,
+    ...(allowsEach && !isRelative(value) ? ["each"] : []),
+    ...leaderNames,
+  ]);
+  const schema = mapping("a selector", {
+    role: name,
+    shard: name,
+    zone: name,
+    peers: name,
+    callers: name,
+    pick,
+  });
   const problems = findSchemaProblems(value, schema);
   yield* problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
   if (problems.length > 0) return;
   if (!isSubset(value))
     yield { path, message: `expected one of the keys ${subsetKeys.join(", ")}` };
   if (topology === undefined) return;
+  const services = Object.keys((topology.application && topology.roles) ?? {});
+  if ("callers" in value && !services.includes(String(value["callers"])))
+    yield unexpected(
+      [...path, "callers"],
+      "a service of an application",
+      value["callers"],
+      services,
+    );
   const lists: (readonly string[])[] = [];
   for (const key of ["role", "zone"] as const) {
     if (!(key in value)) continue;

@@ -24,6 +24,7 @@ export type NemesisConfig = Partial<Pick<NemesisSpec, "overlap" | "sequential" |
   readonly script?: readonly WrittenMoment<ScriptStep>[] | readonly StepConfig[];
   readonly every?: string;
   readonly end?: string;
+  readonly gap?: string;
 };
 type WrittenMoment<Step> = Step extends ScriptStep
   ? Omit<Step, "atMs"> & { readonly at: string }
@@ -34,8 +35,14 @@ type StepConfig = Observation & {
   readonly fault?: string;
   readonly id?: string;
   readonly heal?: string;
+  readonly outage?: "allowed";
 };
-type WrittenFault = { readonly fault: string; readonly when?: WrittenTrigger } & Observation;
+type WrittenFault = Observation &
+  Pick<FaultSpec, "fault" | "until" | "unless" | "situation" | "shuffle" | "outage"> & {
+    readonly when?: WrittenTrigger;
+    readonly optional?: boolean;
+    readonly script?: readonly StepConfig[];
+  };
 
 export function parseNemesis(written: NemesisConfig): NemesisSpec {
   const { quiet = {}, overlap = false, faultLimits, swarm, faults = [], script, every } = written;
@@ -46,6 +53,7 @@ export function parseNemesis(written: NemesisConfig): NemesisSpec {
     },
     overlap,
     ...(written.sequential && { sequential: true }),
+    ...(written.gap !== undefined && { gapMs: parseDurationRange(written.gap) }),
     ...(faultLimits && { atlas: faultLimits }),
     ...(swarm && { swarm }),
     faults: faults.map(parseFault),
@@ -68,26 +76,40 @@ function parseMoment({ at, ...step }: WrittenMoment<ScriptStep>): ScriptStep {
   return { atMs: parseExactMs(at), ...step };
 }
 
-function parseStep({ until, after = "0s", fault, heal, id, ...written }: StepConfig): Step {
-  const parameters = parseParameters(written);
+function parseStep({ until, after = "0s", fault, heal, id, outage, ...written }: StepConfig): Step {
+  const call = { parameters: parseParameters(written), ...(outage && { outage }) };
   return {
     ...(until && { until: until === "new leader" ? until : parseTrigger(until) }),
     afterMs: parseDurationRange(after),
     ...(heal !== undefined && { act: { kind: "heal", id: heal } }),
-    ...(fault !== undefined && { act: { kind: "inject", id: id ?? fault, fault, parameters } }),
+    ...(fault !== undefined && { act: { kind: "inject", id: id ?? fault, fault, ...call } }),
   };
 }
 
 function parseFault({ fault, at, every, when, after, until, ...written }: WrittenFault): FaultSpec {
-  const { for: lasting, unless, ...parameters } = written;
+  const {
+    for: lasting,
+    unless,
+    situation,
+    shuffle,
+    optional,
+    outage,
+    script,
+    ...parameters
+  } = written;
   return {
     fault,
     ...(at !== undefined && { atMs: parseDurationMs(String(at)) }),
     ...(every !== undefined && { everyMs: parseDurationRange(String(every)) }),
     ...(when && { when: parseTrigger(when) }),
     ...(after !== undefined && { afterMs: parseDurationRange(String(after)) }),
-    ...(until === "failover" && { until }),
-    ...((unless === "covered" || unless === "unavailable") && { unless }),
+    ...(until && { until }),
+    ...(unless && { unless }),
+    ...(situation && { situation }),
+    ...(shuffle && { shuffle }),
+    ...(optional && { optional }),
+    ...(outage && { outage }),
+    ...(script && { steps: script.map(parseStep) }),
     forMs: parseDurationRange(String(lasting)),
     parameters: parseParameters(parameters),
   };
@@ -106,11 +128,12 @@ export function formatNemesis(
 ): object {
   // The schedules of phases are written in the phases.
   const { phases: _, ...own } = nemesis;
-  const { quiet, script, steps, everyMs, endMs, atlas, faults: entries, ...asWritten } = own;
+  const { quiet, script, steps, everyMs, endMs, gapMs, atlas, faults: entries, ...asWritten } = own;
   return {
     quiet: { first: formatDuration(quiet.firstMs), last: formatDuration(quiet.lastMs) },
     ...asWritten,
     ...(atlas && { faultLimits: atlas }),
+    ...(gapMs && { gap: formatDurationRange(gapMs) }),
     ...(everyMs && { every: formatDurationRange(everyMs) }),
     ...(endMs !== undefined && { end: formatDuration(endMs) }),
     ...(script && {
@@ -119,9 +142,7 @@ export function formatNemesis(
     ...(steps && { script: steps.map((step) => formatStep(step, faults)) }),
     ...(script === undefined &&
       steps === undefined && {
-        faults: entries.map((entry) =>
-          formatFault(entry, faultNamed(entry.fault, faults)?.parameters),
-        ),
+        faults: entries.map((entry) => formatFault(entry, faults)),
       }),
   };
 }
@@ -135,24 +156,25 @@ function formatStep({ until, afterMs, act }: Step, faults: Registries["faults"])
       fault: act.fault,
       ...formatParameters(act.parameters, faultNamed(act.fault, faults)?.parameters),
       id: act.id,
+      ...(act.outage && { outage: act.outage }),
     }),
   };
 }
 
 function formatFault(
-  { fault, atMs, everyMs, when, afterMs, until, unless, forMs, parameters }: FaultSpec,
-  schemas?: Readonly<Record<string, object>>,
+  { fault, atMs, everyMs, when, afterMs, forMs, parameters, steps, ...asWritten }: FaultSpec,
+  faults: Registries["faults"],
 ): object {
   return {
     fault,
-    ...formatParameters(parameters, schemas),
+    ...formatParameters(parameters, faultNamed(fault, faults)?.parameters),
     at: atMs === undefined ? undefined : formatDuration(atMs),
     every: everyMs && formatDurationRange(everyMs),
     when: when && formatTrigger(when),
     after: afterMs && formatDurationRange(afterMs),
-    until,
-    unless,
+    ...asWritten,
     for: formatDurationRange(forMs),
+    script: steps?.map((step) => formatStep(step, faults)),
   };
 }
 

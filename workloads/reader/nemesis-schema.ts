@@ -41,6 +41,39 @@ const timing = {
   ),
 };
 
+const outage = key(
+  oneOf(["allowed"]),
+  "With `allowed`, the system owes no service until this fault is healed, and no failover.",
+);
+
+const inSequence = {
+  until: key(
+    oneOf(["failover", "end"]),
+    "With `sequential`: `failover` heals a fault on the leader after a failover, and `for` is then the time limit. `end` ends the load during the last fault.",
+  ),
+  unless: key(
+    oneOf(["covered", "unavailable"]),
+    "With `sequential`: leaves the entry out if this fault has already hit its role, shard or zone (`covered`), or if the system `needs` its targets (`unavailable`).",
+  ),
+  situation: key(sentence, "With `sequential`: makes the entry a claim with this name."),
+  optional: key(
+    boolean,
+    "With `sequential`: whether the entry runs only if there is time. Default: `false`.",
+  ),
+  shuffle: key(
+    kebabCase,
+    "With `sequential`: neighbouring entries with the same label run in an order that the seed chooses.",
+  ),
+  // `checkNemesis` checks the steps, because their schema in each fault would make this one many times as large.
+  script: key(
+    { title: "a list of steps", type: "array", items: { title: "a step", type: "object" } },
+    "With `sequential`: the steps that follow `for` or the failover, while the fault is still active.",
+  ),
+};
+
+/** The keys of an entry that need `sequential`. */
+export const sequenceKeys: readonly string[] = Object.keys(inSequence);
+
 const custom = customFault("");
 
 /** The schema of a `nemesis:` mapping. A file in `nemesis/schedules` also has a name and a summary. */
@@ -62,6 +95,10 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     sequential: key(
       boolean,
       "Whether the faults run in order, each after the system has recovered from the previous fault. Without a `duration`, the load ends after the last fault. Cannot be combined with `overlap`, `swarm` or `script`. Default: `false`.",
+    ),
+    gap: key(
+      durationRange,
+      "With `sequential`: the healthy time between two faults. Default: `1500ms..2500ms`, or `200ms..400ms` in an application.",
     ),
     swarm: key(
       boolean,
@@ -116,14 +153,8 @@ export function faultSchema({ name, parameters, required }: Fault): Schema {
       fault: key({ const: currentName("faults", name) }, "The name of the fault."),
       ...parameters,
       ...timing,
-      until: key(
-        oneOf(["failover"]),
-        "With `sequential`: heals a fault on the leader after a failover. `for` is then the time limit.",
-      ),
-      unless: key(
-        oneOf(["covered", "unavailable"]),
-        "With `sequential`: leaves the entry out if this fault has already hit its role, shard or zone (`covered`), or if the system `needs` its targets (`unavailable`).",
-      ),
+      ...inSequence,
+      outage,
       for: key(
         withAlias(aliases.keys.for, durationRange),
         "How long each injection lasts, such as the time until a killed node restarts. It may be longer than the run.",
@@ -133,7 +164,7 @@ export function faultSchema({ name, parameters, required }: Fault): Schema {
 }
 
 /** Each fault takes its own parameters; a step without one heals, or only waits. */
-function stepSchema(faults: readonly Fault[]): Schema {
+export function stepSchema(faults: readonly Fault[]): Schema {
   const waits = {
     until: key(
       triggerSchema,
@@ -157,7 +188,7 @@ function stepSchema(faults: readonly Fault[]): Schema {
         { const: currentName("faults", name) },
         "The fault to inject. Add its parameters to the same step.",
       );
-      const properties = { fault, ...waits, ...parameters, id };
+      const properties = { fault, ...waits, ...parameters, id, outage };
       return { additionalProperties: false, required, properties };
     }),
   };

@@ -25,7 +25,9 @@ export function inStoredForm(source: YamlSource): YamlSource {
     value: {
       ...value,
       ...(Array.isArray(faults) && {
-        faults: faults.map((entry) => writeOut(entry, { for: shortCrashLasts })),
+        faults: faults.map((entry) =>
+          withStoredSteps(writeOut(entry, { for: shortCrashLasts }), entry),
+        ),
       }),
       ...(Array.isArray(script) && {
         script: script.map((step) => writeOut(withStoredId(step, script), {})),
@@ -38,6 +40,14 @@ export function inStoredForm(source: YamlSource): YamlSource {
       return source.locate(short ? { ...finding, path: [list, at, ...short, ...rest] } : finding);
     },
   };
+}
+
+/** The steps of an entry can heal its fault by the name in `written`. */
+function withStoredSteps(entry: unknown, written: unknown): unknown {
+  const { script } = mappingIn(entry);
+  if (!Array.isArray(script)) return entry;
+  const steps = script.map((step) => writeOut(withStoredId(step, [written, ...script]), {}));
+  return { ...mappingIn(entry), script: steps };
 }
 
 /** A step without an `id` is healed by the name of its fault. */

@@ -1,23 +1,14 @@
 import { basename } from "node:path";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultFilesIn } from "../../../workloads/fault-files.ts";
+import { sequenceKeys } from "../../../workloads/reader/nemesis-schema.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
 import { majoritySize } from "../../interfaces/topology.ts";
 import { type FailingRun, type Injection, without } from "./failing-run.ts";
 
-const timingKeys = [
-  "at",
-  "every",
-  "when",
-  "after",
-  "until",
-  "unless",
-  "for",
-  aliases.keys.for,
-  "id",
-];
+const timingKeys = ["at", "every", "when", "after", ...sequenceKeys, "for", aliases.keys.for, "id"];
 
 /** The entry or step of the schedule that most likely caused this injection. */
 export function sourceOf({ workload }: FailingRun, injection: Injection): Mapping {
@@ -28,6 +19,7 @@ export function sourceOf({ workload }: FailingRun, injection: Injection): Mappin
   const entries = [workload["nemesis"], ...phases, ...phases.map(({ faults }) => faults)]
     .map(mappingIn)
     .flatMap(({ faults, script }) => [...listIn(faults), ...listIn(script)].map(mappingIn))
+    .flatMap((entry) => [entry, ...listIn(entry["script"]).map(mappingIn)])
     .filter((entry) => basename(String(entry["fault"])) === fault && entry["action"] === undefined);
   const score = (entry: Mapping): number => {
     const words = [...Object.values(entry), mappingIn(entry["when"])["event"]].flat();
@@ -35,6 +27,7 @@ export function sourceOf({ workload }: FailingRun, injection: Injection): Mappin
     return (
       values.filter((value) => words.includes(value)).length +
       (leads?.some(({ shard }) => shard === shardIn(entry)) ? 1 : 0) +
+      (entry["situation"] === injection.situation ? 4 : 0) +
       (isTriggered === (trigger !== undefined) ? 2 : 0) +
       (Number(durationIn(entry["at"])) <= fromMs ? Number(durationIn(entry["at"])) / 1e9 : 0)
     );
@@ -53,6 +46,11 @@ export type Naming = {
 
 /** The fault and parameters of an entry that repeats an injection. Numbers keep the ranges of the original entry. */
 export function byRole(run: FailingRun, injection: Injection, naming: Naming): Mapping {
+  const entry = without(entryFor(run, injection, naming), "outage");
+  return injection.effect?.excused ? { ...entry, outage: "allowed" } : entry;
+}
+
+function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mapping {
   const { fault, targets, leader } = injection;
   const source = sourceOf(run, injection);
   const { from: _, others, point, ...detail } = injection.detail;
@@ -84,8 +82,17 @@ export function byRole(run: FailingRun, injection: Injection, naming: Naming): M
       return { fault, shape: "isolate", nodes: role };
     if (shape === "halves" && targets.includes(leader ?? ""))
       return { fault, shape: "leader-in-minority" };
-    if (shape !== "isolate") return entry;
-    return role === "leader" ? { fault, shape: "isolate-leader" } : { ...entry, nodes: role };
+    if (shape !== "isolate") return source["nodes"] ? { ...entry, nodes: role } : entry;
+    // Where `leader` may be that of another shard, its peers are named. The new leader loses the old one too.
+    if (Array.isArray(others))
+      return {
+        ...entry,
+        nodes: role,
+        ...(role !== "leader" && { from: [[...others, ...targets]] }),
+      };
+    return role === "leader"
+      ? { fault, shape: "isolate-leader" }
+      : { ...without(entry, "from"), nodes: role };
   }
   if (Array.isArray(others)) {
     const to = roleOf(

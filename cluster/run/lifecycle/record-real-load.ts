@@ -16,7 +16,7 @@ import { membersOf, tolerates } from "../../interfaces/topology.ts";
 import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { isOfWarmUp } from "../verdict/checks/check-phases.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/checks/failed-restarts.ts";
-import { isCrash } from "../verdict/checks/node-exits.ts";
+import { isCrash, lackedDependency } from "../verdict/checks/node-exits.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
 import {
   type ClientsAndNemesis,
@@ -153,6 +153,20 @@ export function emptyLoad(
   };
 }
 
+/** The exits since the last call. A service that exited for want of a dependency is started again, as by a restart policy. */
+function collectExits(
+  { request, cluster, env }: LoadOptions,
+  { nemesis }: ClientsAndNemesis,
+): ProcessExit[] {
+  const records = nemesis.records();
+  return cluster.unexpectedExits().map((seen) => {
+    const exit = withPowerLoss(seen, records, env.clock.now());
+    if (!isCrash(exit) || !lackedDependency(exit, records, request.terms.topology)) return exit;
+    nemesis.startAgain(exit.node);
+    return { ...exit, isStartedAgain: true };
+  });
+}
+
 /** Whether every node has crashed, and no fault has restarted one. */
 function areAllGone(cluster: Cluster, exits: readonly ProcessExit[]): boolean {
   const hasEnded = (node: string) =>
@@ -186,10 +200,7 @@ async function runUntilEnd(
   let areOutOfReach = false;
   const watcher = setInterval(() => {
     actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
-    const records = actors.nemesis.records();
-    const seen = cluster
-      .unexpectedExits()
-      .map((exit) => withPowerLoss(exit, records, env.clock.now()));
+    const seen = collectExits(options, actors);
     exits.push(...seen);
     for (const { node, reason, isOutOfReach } of seen) {
       if (isOutOfReach !== true) onProgress(`${node} exited: ${reason}`);

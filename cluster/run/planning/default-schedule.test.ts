@@ -7,6 +7,8 @@ const injected = ({ records }: VirtualRun): string[] =>
 const heldSeconds = ({ records }: VirtualRun): number[] =>
   records.map(({ injectedAt, healBeganAt }) => ((healBeganAt ?? 0) - (injectedAt ?? 0)) / 1e9);
 const all = "n1,n2,n3,n4,n5";
+/** Where the seed puts the three faults on the leader. */
+const onLeaders = <One>(faults: One[]): One[] => faults.filter((_, at) => [0, 1, 5].includes(at));
 
 for (const [reveals, source] of [
   ["status", "reported"],
@@ -16,10 +18,10 @@ for (const [reveals, source] of [
     const run = runVirtualSystem({ reveals, failoverMs: 15_000 });
 
     t.equal(run.verdict, "valid", run.sentence);
-    t.same(injected(run).slice(0, 3), ["partition n1", "kill n2", "pause n1"]);
-    t.equal(injected(run).at(-1), `kill ${all}`);
-    for (const seconds of heldSeconds(run).slice(0, 3))
-      t.ok(seconds > 17 && seconds < 21, `${seconds} s`);
+    t.same(onLeaders(injected(run)), ["pause n1", "kill n2", "partition n1"]);
+    t.equal(injected(run).at(-2), `kill ${all}`);
+    for (const seconds of onLeaders(heldSeconds(run)))
+      t.ok(seconds > 16 && seconds < 18, `${seconds} s`);
     t.match(run.exercised, {
       leader: source,
       restarts: 6,
@@ -37,7 +39,7 @@ t.test("a faster system gets a shorter run", async (t) => {
   const { verdict, durationMs } = runVirtualSystem({ failoverMs: 500 });
 
   t.equal(verdict, "valid");
-  t.ok(durationMs < 55_000, `${durationMs} ms`);
+  t.ok(durationMs < 75_000, `${durationMs} ms`);
 });
 
 t.test(
@@ -58,7 +60,7 @@ t.test("no failover is required of a system that declares none", async (t) => {
   const run = runVirtualSystem({ failoverMs: Infinity }, { hasFailover: false });
 
   t.equal(run.verdict, "valid", run.sentence);
-  t.same(injected(run).slice(0, 3), ["partition n1", "kill n1", "pause n1"]);
+  t.same(onLeaders(injected(run)), ["pause n1", "kill n1", "partition n1"]);
   t.same(run.exercised?.failovers, []);
 });
 
@@ -70,11 +72,26 @@ t.test("without a known leader, each node is targeted in turn", async (t) => {
     const run = runVirtualSystem(behavior, { survives: ["kill"], allowsRestartAll: false });
 
     t.equal(run.verdict, "valid", run.sentence);
-    t.same(injected(run), ["kill n1", "kill n2", "kill n3", "kill n4", "kill n5"]);
-    t.match(run.exercised, { leader, failovers: { length: 0 }, restarts: 5, fullRestarts: 0 });
+    t.same(injected(run).slice(0, 5), ["kill n1", "kill n2", "kill n3", "kill n4", "kill n5"]);
+    t.match(run.exercised, { leader, failovers: { length: 0 }, fullRestarts: 0 });
     t.equal((heldSeconds(run)[0] ?? 0) > 15, leader === "unknown", "held until writes resume");
   }
 });
+
+t.test(
+  "an isolation without a known leader lasts as long as earlier failovers suggest",
+  async (t) => {
+    const isolations = (failoverMs: number): number[] => {
+      const run = runVirtualSystem({ reveals: "nothing", failoverMs });
+      return heldSeconds(run)
+        .filter((_, at) => run.records[at]?.situation === "leader-cut-off-from-peers")
+        .map(Math.floor);
+    };
+    t.ok(isolations(1000).every((seconds) => seconds >= 10 && seconds < 14));
+    t.ok(isolations(15_000).every((seconds) => seconds > 22));
+    t.equal(isolations(1000).length, 5);
+  },
+);
 
 t.test("the next fault waits until a resumed node is ready, or accepts writes again", async (t) => {
   const leaderless = { reveals: "node", isLeaderless: true, lacksReadyProbe: true } as const;
@@ -117,7 +134,7 @@ t.test("a long duration repeats the schedule", async (t) => {
   const { verdict, exercised } = runVirtualSystem({}, {}, { duration: "150s" });
 
   t.equal(verdict, "valid");
-  t.ok(Number(exercised?.failovers.length) >= 9 && Number(exercised?.fullRestarts) >= 3);
+  t.ok(Number(exercised?.failovers.length) >= 9 && Number(exercised?.fullRestarts) >= 2);
 });
 
 t.test("faults that had no turn are one reason, and are listed as skipped", async (t) => {
@@ -135,10 +152,10 @@ t.test("a slow restart delays the next fault, and does not count against recover
   const run = runVirtualSystem({ readyAfterMs: 90_000 }, { timeouts });
 
   t.equal(run.verdict, "valid", run.sentence);
-  t.equal(injected(run).length, 7);
+  t.same(run.exercised?.skipped, []);
   t.match(
     run.checks.find(({ checker }) => checker === "recovery"),
-    { stats: { met: 1 } },
+    { stats: { met: 2 } },
   );
 });
 
@@ -192,7 +209,7 @@ t.test("lost messages do not count if the clients bypass the proxy", async (t) =
 t.test("an anomaly skips the remaining faults, but not the heal or the final reads", async (t) => {
   const run = runVirtualSystem({ failoverMs: 25_000, anomalyAtMs: 5000 });
 
-  t.same(injected(run), ["partition n1"]);
+  t.same(injected(run), ["pause n1"]);
   t.match(run.records[0], { healed: true, healBeganAt: 8e9 });
   t.match(
     run.checks.find(({ checker }) => checker === "availability")?.summary,

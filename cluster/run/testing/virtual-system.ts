@@ -34,6 +34,7 @@ const registries = await loadRegistries();
 
 /** How a five-node store behaves. */
 export type Behavior = {
+  readonly seed?: number;
   /** From the loss of the leader until the next node takes over. */
   readonly failoverMs?: number;
   /** `status`: nodes report their role. `node`: responses name their node. `nothing`: neither. */
@@ -111,7 +112,7 @@ export function runVirtualSystem(
       terms,
       bug: null,
       faults,
-      seed: 1,
+      seed: behavior.seed ?? 1,
       onProgress: null,
     },
     control,

@@ -22,7 +22,7 @@ export type Compose = Pick<System, "parts" | "variables"> & {
   readonly run: Pick<ContainerPlan, "images" | "ownImages">;
   readonly containers: Readonly<Record<NodeName, NodeContainer>>;
   /** The services that are nodes. */
-  readonly services: Readonly<Record<string, { nodes: readonly NodeName[]; isStore: boolean }>>;
+  readonly services: Readonly<Record<string, TestedService>>;
   readonly isRestarted: boolean;
   /** The longest time that a health check allows a service to take. */
   readonly healthyWithinMs: number;
@@ -31,6 +31,12 @@ export type Compose = Pick<System, "parts" | "variables"> & {
   readonly problems: readonly Problem[];
   /** Differences from how Compose would run the file. */
   readonly notes: readonly Problem[];
+};
+
+type TestedService = {
+  readonly nodes: readonly NodeName[];
+  readonly isStore: boolean;
+  readonly dependsOn: readonly string[];
 };
 
 type Choice = SourceOptions & {
@@ -78,7 +84,11 @@ export function readCompose(file: string, text: string, choice: Choice): Compose
     services: Object.fromEntries(
       services.map((one) => [
         one.name,
-        { nodes: nodesOf(one.name), isStore: isStore(one, entries) },
+        {
+          nodes: nodesOf(one.name),
+          isStore: isStore(one, entries),
+          dependsOn: dependenciesOf(one).map(({ name }) => name),
+        },
       ]),
     ),
     containers: byNode(services, (service, node) => ({

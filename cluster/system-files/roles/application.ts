@@ -60,6 +60,7 @@ export function withServiceRoles(written: SystemConfig, { services }: Compose): 
     application: {
       excluded: names.filter((name) => own(name).faults === false),
       unkillable: names.filter((name) => !isKillable(name)),
+      dependsOn: mapValues(services, ({ dependsOn }) => dependsOn),
     },
   };
 }

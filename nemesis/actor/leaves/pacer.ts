@@ -1,20 +1,22 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import { traitsOf } from "../../known-faults.ts";
-import { leaderUseOf } from "../../plan/leader-use.ts";
+import { aimsAtLeader } from "../../plan/leader-use.ts";
 import type { FaultSpec, Range } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
-import { hasRoomForFailover, quietOf, withoutLeader } from "../../plan/sequence.ts";
+import { drawPass, hasRoomForFailover, quietOf, withoutLeader } from "../../plan/sequence.ts";
 import { callWithinMs } from "../../targets/edges.ts";
 import { namesRole, withCast } from "../../targets/roles.ts";
 import { tooLate } from "../../verdict/fault-records.ts";
 import type { Seat } from "../../verdict/seat.ts";
 import type { FaultRun } from "../fault-run.ts";
-import { type Routine, resultOf, sleep } from "../interpreter.ts";
+import { poll, type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
+import { Episode } from "./episode.ts";
 import { forEachEdge, untilCallsResume } from "./pace-edges.ts";
+import { type Strike, Takeovers } from "./takeovers.ts";
 
 const pollMs = 100;
 /** A `ready` probe may start a process in the node. */
@@ -25,8 +27,6 @@ const gapMs: Range = { from: 1500, to: 2500 };
 const applicationGapMs: Range = { from: 200, to: 400 };
 /** A fault lasts this much longer after the failover, so that clients use the old and the new leader side by side. */
 const overlapMs: Range = { from: 2000, to: 4000 };
-/** Where no failover can be observed, a write this long after the injection takes its place. */
-const blindHoldMs = 4000;
 /** A schedule with few faults repeats for this long, because a few seconds of load would prove little. */
 const loadMsMin = 30_000;
 /** A slow system gets this many passes to acknowledge enough writes for a verdict. */
@@ -35,6 +35,10 @@ const passesMax = 3;
 const holdMsMin = 1000;
 /** A fault whose effect was not seen is tried this often in total. */
 const attemptsMax = 3;
+/** In one pass, no optional entry starts after the others have taken this long. */
+const optionalMsMax = 25_000;
+/** In a load with a duration, optional entries leave this much time to each of the others. */
+const attemptMs = 4000;
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
@@ -67,6 +71,14 @@ export class Pacer {
   /** The seats that have had their turn. */
   readonly #tried = new Set<string>();
   #latestId: string | undefined;
+  /** The entries of this pass, and the time that its optional ones have taken. */
+  #order: readonly FaultSpec[] = [];
+  #optionalMs = 0;
+  /** Whether the system has recovered, and no fault has begun since. */
+  #isRested = false;
+  /** The longest time from the restart of a node until it was ready. */
+  #restartMs = 0;
+  readonly #takeovers: Takeovers;
 
   constructor(scope: Scope, entries: readonly FaultSpec[], load: Load, rng: Rng) {
     const { spec, durationMs } = scope.options;
@@ -74,66 +86,110 @@ export class Pacer {
     this.#entries = entries;
     this.#load = load;
     this.#rng = rng;
+    this.#takeovers = new Takeovers(scope, load.leadership);
     this.#endMs = scope.startedNs / 1e6 + durationMs - spec.quiet.lastMs;
     // A short load may shorten the default, but not what the schedule asks for.
     this.#gapMs = scope.injector.calls ? 0 : quietOf(spec).firstMs - spec.quiet.firstMs;
   }
 
-  /** Runs the entry at this index, with its retries. */
-  inject(entry: FaultSpec, index: number): Task {
-    const task: Task = { run: (turn) => this.#run(task, entry, index, turn) };
+  /** Returns the entries of the next pass, in order. */
+  readonly beginPass = (): readonly FaultSpec[] => {
+    this.#order = drawPass(this.#entries, this.#rng.fork(`pass-${this.#pass}`));
+    this.#optionalMs = 0;
+    return this.#order;
+  };
+
+  /** Runs the entry, with its retries. */
+  inject(entry: FaultSpec): Task {
+    const task: Task = { run: (turn) => this.#run(task, entry, turn) };
     return task;
   }
 
-  *#run(task: Task, entry: FaultSpec, index: number, turn: Turn | undefined): Routine<true> {
+  *#run(task: Task, entry: FaultSpec, turn: Turn | undefined): Routine<true> {
     const scope = this.#scope;
     const { nodes } = scope.known;
-    const { leadership, waitsForWriters } = this.#load;
-    const later = this.#entries
-      .slice(index + 1)
+    const later = this.#order
+      .slice(this.#order.indexOf(entry) + 1 || Infinity)
+      .filter(({ optional }) => !optional)
       .flatMap((one) => forEachEdge(scope, one))
       .flatMap((one) => (namesRole(one.parameters, "each") ? nodes.map(() => one) : one));
     later.unshift(...Array<FaultSpec>(turn?.leftCount ?? 0).fill(entry));
-    this.#pending = [...forEachEdge(scope, entry), ...later].map((one) => ({
+    const own =
+      entry.optional && !this.#hasSpareTime(later.length) ? [] : forEachEdge(scope, entry);
+    this.#pending = [...this.#inOrder(entry, own), ...later].map((one) => ({
       entry: one,
       count: 1,
     }));
+    const startedMs = scope.nowMs();
     while (this.#pending.length > later.length && !turn?.runs.at(-1)?.isStuck) {
-      const healedNs = scope.nowNs();
-      yield* this.#untilRecovered(Math.min(this.#gapMs, this.#shareMs() / 3));
-      // No later fault fits either, so wait for the stop.
-      if (this.#endMs - scope.nowMs() < holdMsMin) yield* resultOf(() => undefined);
-      const leader = leadership.leaderAt(scope.nowNs());
-      if (leader === null || leadership.isDivided)
-        this.#pending.unshift(...this.#forEachLeader(this.#pending.splice(0, 1)));
-      // The regular clients of an application may have left a replica that `hasServedSince` still reaches.
-      if (waitsForWriters && !scope.options.hasServedSince)
-        this.#writers = leadership.writersSince(healedNs);
-      const seat = leadership.targets().find(({ name }) => name === this.#pending[0]?.seat);
-      for (const { seat: name } of this.#pending) if (name !== undefined) this.#tried.add(name);
-      const limitMs = this.#limitMs(entry, seat);
-      const attempt = this.#pending.shift() as Attempt;
-      const run = this.#begin(attempt, turn?.node, seat ? seat.leader : leader);
-      if (run === undefined) {
-        task.obstacle = "the fault was skipped";
-        yield* sleep(pollMs);
-      } else {
-        turn?.runs.push(run);
-        this.#latestId = run.id;
-        const hit = leadership
-          .seats()
-          .filter(({ name, isServing }) => isServing || name === seat?.name)
-          .flatMap((one) => (run.instance.targets.includes(one.leader ?? "") ? one.name : []));
-        yield* this.#hold(run, entry, limitMs, hit);
-        // A node that leads several shards needs only one fault for all of them.
-        if (run.isEffective)
-          this.#pending = this.#pending.filter((one) => !hit.some((name) => name === one.seat));
-        else if (attempt.count < attemptsMax && !traitsOf(entry.fault).onEdge)
-          this.#pending.unshift({ ...attempt, count: attempt.count + 1 });
-      }
-      this.#gapMs = drawMs(scope.injector.calls ? applicationGapMs : gapMs, this.#rng);
+      const hasBegun = yield* this.#attempt(entry, turn);
+      if (hasBegun && isOnce(entry)) this.#pending.splice(0, this.#pending.length - later.length);
+      if (hasBegun) continue;
+      task.obstacle = "the fault was skipped";
+      yield* sleep(pollMs);
     }
+    if (entry.optional) this.#optionalMs += scope.nowMs() - startedMs;
+    // A pass must take time even if it leaves everything out.
+    if (own.length === 0) yield* sleep(pollMs);
     return true;
+  }
+
+  /** Makes the first pending attempt, once the system has recovered. Returns whether its fault began. */
+  *#attempt(entry: FaultSpec, turn: Turn | undefined): Routine<boolean> {
+    const scope = this.#scope;
+    const { leadership, waitsForWriters } = this.#load;
+    const healedNs = scope.nowNs();
+    if (!this.#isRested) yield* this.#untilRecovered(Math.min(this.#gapMs, this.#shareMs() / 3));
+    // No later fault fits either, so wait for the stop.
+    if (this.#endMs - scope.nowMs() < holdMsMin) yield* resultOf(() => undefined);
+    const anyLeader = leadership.leaderAt(scope.nowNs());
+    if (anyLeader === null || leadership.isDivided)
+      this.#pending.unshift(
+        ...this.#inOrder(entry, this.#forEachLeader(this.#pending.splice(0, 1))),
+      );
+    // The regular clients of an application may have left a replica that `hasServedSince` still reaches.
+    if (waitsForWriters && !scope.options.hasServedSince && !this.#isRested)
+      this.#writers = leadership.writersSince(healedNs);
+    const seat = leadership.targets().find(({ name }) => name === this.#pending[0]?.seat);
+    for (const { seat: name, entry } of this.#pending)
+      if (name !== undefined && !entry.optional) this.#tried.add(name);
+    const limitMs = this.#limitMs(entry, seat);
+    const attempt = this.#pending.shift() as Attempt;
+    const begun = yield* this.#begin(attempt, turn?.node, seat ? seat.leader : anyLeader);
+    this.#isRested = begun === undefined && entry.optional === true;
+    if (begun !== undefined) {
+      const { run, episode } = begun;
+      turn?.runs.push(run);
+      this.#latestId = run.id;
+      const hit = this.#takeovers.seatsHitBy(run, seat?.name);
+      const strike = yield* this.#hold(run, entry, limitMs, hit);
+      if (entry.until === "end") yield* this.#endLoad();
+      for (const { healedNs, instance } of yield* episode.play(strike))
+        if (instance.effect.down && healedNs !== null && entry.steps === undefined)
+          this.#restartMs = Math.max(this.#restartMs, scope.nowMs() - healedNs / 1e6);
+      // A node that leads several shards needs only one fault for all of them.
+      if (run.isEffective)
+        this.#pending = this.#pending.filter((one) => !hit.some((name) => name === one.seat));
+      else if (attempt.count < attemptsMax && !traitsOf(entry.fault).onEdge)
+        this.#pending.unshift({ ...attempt, count: attempt.count + 1 });
+    }
+    this.#gapMs = drawMs(this.#gaps(scope.injector.calls && applicationGapMs), this.#rng);
+    return begun !== undefined;
+  }
+
+  /** An entry that runs only once gets a random one of its edges or leaders. */
+  #inOrder<Aim>(entry: FaultSpec, aims: readonly Aim[]): readonly Aim[] {
+    return isOnce(entry) ? this.#rng.shuffle(aims) : aims;
+  }
+
+  #gaps(byDefault: Range = gapMs): Range {
+    return this.#scope.options.spec.gapMs ?? byDefault;
+  }
+
+  /** Whether an optional entry may start, with this many other attempts to follow it. */
+  #hasSpareTime(laterCount: number): boolean {
+    const leftMs = this.#endMs - this.#scope.nowMs();
+    return this.#optionalMs < optionalMsMax && leftMs >= (laterCount + 2) * attemptMs;
   }
 
   *#endPass(): Routine<boolean> {
@@ -150,21 +206,24 @@ export class Pacer {
       this.#pass < passesMax &&
       leadership.targets().some(({ name }) => !this.#tried.has(name));
     this.#pass += 1;
-    this.#gapMs = drawMs(gapMs, this.#rng);
-    if (this.#entries.length > 0 && (isTimed || shortMs > 0 || needsWrites || hasNewSeat))
+    this.#gapMs = drawMs(this.#gaps(), this.#rng);
+    if (this.#order.length > 0 && (isTimed || shortMs > 0 || needsWrites || hasNewSeat))
       return true;
     if (isTimed) return false;
     // Clients keep working while the system recovers, so that the `recovery` check sees how long it takes.
     yield* this.#untilRecovered(0);
     yield* sleep(Math.max(shortMs, quietOf(spec).lastMs));
+    const last = this.#entries.find(({ until }) => until === "end");
+    this.#gapMs = 0;
+    if (last !== undefined) yield* this.inject(last).run();
     onEnd();
     return false;
   }
 
   #skipPending(): void {
     if (this.#pass > 1) return;
-    for (const { fault, parameters } of new Set(this.#pending.map(({ entry }) => entry)))
-      if (!namesRole(parameters, "each")) this.#scope.skip(fault, tooLate);
+    for (const { fault, parameters, optional } of new Set(this.#pending.map(({ entry }) => entry)))
+      if (!namesRole(parameters, "each") && !optional) this.#scope.skip(fault, tooLate);
   }
 
   /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. */
@@ -178,28 +237,28 @@ export class Pacer {
       this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
       (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
     const { calls } = scope.injector;
-    yield* this.#poll(isRecovered, untilMs);
+    yield* poll(scope, isRecovered, untilMs);
     const isWhole = (): boolean =>
       scope.options.hasServedSince?.(sinceNs) !== false && isRecovered();
     // Asking now lets the operations run during the healthy time.
     isWhole();
     if (calls === undefined) yield* sleep(healthyMs);
     else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latestId });
-    yield* this.#poll(isWhole, untilMs);
+    yield* poll(scope, isWhole, untilMs);
     const hasTimedOut = !isWhole() && untilMs < this.#endMs;
     // A later restart would repair a client that never reconnects, and hide the bug.
     if (calls !== undefined && (calls.hasBrokenEdge || hasTimedOut)) {
       // As in the first pass, the remaining faults count as skipped.
       this.#pass = 1;
-      this.#load.onEnd();
-      yield* resultOf(() => undefined);
+      yield* this.#endLoad();
     }
     yield* this.#untilReady(untilMs);
   }
 
   /** A node that was isolated or paused may need as long to rejoin as a restarted one. */
   *#untilReady(untilMs: number): Routine {
-    const { control } = this.#scope.options;
+    const scope = this.#scope;
+    const { control } = scope.options;
     const awaited = control.nodes.filter((node) => control.isReady && !this.#absent.has(node));
     const probeAtMs = new Map(awaited.map((node) => [node, 0]));
     const probe = (node: NodeName): void => {
@@ -209,71 +268,72 @@ export class Pacer {
         else probeAtMs.set(node, this.#scope.nowMs() + readyPollMs);
       });
     };
-    yield* this.#poll(() => {
-      for (const [node, atMs] of probeAtMs) if (this.#scope.nowMs() >= atMs) probe(node);
-      return probeAtMs.size === 0;
-    }, untilMs);
+    yield* poll(
+      scope,
+      () => {
+        for (const [node, atMs] of probeAtMs) if (this.#scope.nowMs() >= atMs) probe(node);
+        return probeAtMs.size === 0;
+      },
+      untilMs,
+    );
     for (const node of probeAtMs.keys()) this.#absent.add(node);
   }
 
   /** Returns undefined if the fault was skipped. */
-  #begin({ entry, guessed, seat }: Attempt, each: NodeName | undefined, leader: NodeName | null) {
+  *#begin(
+    { entry, guessed, seat }: Attempt,
+    each: NodeName | undefined,
+    leader: NodeName | null,
+  ): Routine<{ readonly run: FaultRun; readonly episode: Episode } | undefined> {
     const scope = this.#scope;
     const id = scope.injector.ids.next(entry.fault, [entry, each, guessed, seat]);
-    const draw = { ...withCast(entry, { each }), rng: this.#rng.fork(id) };
-    const target = scope.admission.resolveAlone(draw, guessed ?? leader);
-    if (typeof target === "string") return scope.skip(entry.fault, target, id);
+    const episode = new Episode(entry, guessed ?? leader, {
+      ...{ scope, leadership: this.#load.leadership, takeovers: this.#takeovers },
+      ...{ rng: this.#rng.fork(`${id}/steps`), restartMs: this.#restartMs },
+    });
+    const draw = { ...withCast(entry, { ...episode.cast, each }), rng: this.#rng.fork(id) };
+    const own = scope.admission.resolveAlone(draw, guessed ?? leader);
+    const target = typeof own === "string" ? own : ((yield* episode.prepare()) ?? own);
+    // An optional entry that does not apply is no gap in the schedule.
+    if (typeof target === "string")
+      return entry.optional ? undefined : scope.skip(entry.fault, target, id);
     const isGuess = guessed !== undefined && guessed !== leader;
-    const instance = isGuess ? withoutLeader(target.instance) : target.instance;
-    const plannedMs = entry.until === undefined ? entry.forMs.from : undefined;
-    return scope.begin({ id, ...target, instance, timing: { kind: "probe" }, leader, plannedMs });
+    const { until, situation, forMs } = entry;
+    const run = scope.begin({
+      id,
+      ...target,
+      instance: isGuess ? withoutLeader(target.instance) : target.instance,
+      timing: { kind: "probe" },
+      leader,
+      plannedMs: until === undefined ? forMs.from : undefined,
+      ...(situation && { labels: { situation } }),
+    });
+    return { run, episode };
   }
 
-  /** Keeps the fault active for `limitMs`, or until shortly after the failover. Then waits until it is healed. */
-  *#hold(run: FaultRun, entry: FaultSpec, limitMs: number, hit: readonly string[]): Routine {
-    const { onProgress } = this.#scope.options;
-    yield* this.#poll(() => run.injectedNs !== null || run.phase === "finished");
+  /** Keeps the fault active for `limitMs`, or until shortly after the failover. A script follows the failover at once. */
+  *#hold(run: FaultRun, entry: FaultSpec, limitMs: number, hit: string[]): Routine<Strike> {
+    const scope = this.#scope;
+    yield* poll(scope, () => run.injectedNs !== null || run.phase === "finished");
     // A fault on an edge counts from the first call that it affects.
     const awaitsCall = traitsOf(entry.fault).onEdge === "traps";
-    if (awaitsCall) yield* this.#poll(() => !run.isUnproven, this.#scope.nowMs() + callWithinMs);
-    const sinceNs = awaitsCall && !run.isUnproven ? this.#scope.nowNs() : (run.injectedNs ?? 0);
+    if (awaitsCall) yield* poll(scope, () => !run.isUnproven, scope.nowMs() + callWithinMs);
+    const sinceNs = awaitsCall && !run.isUnproven ? scope.nowNs() : (run.injectedNs ?? 0);
+    const strike = { run, sinceNs, hit };
     const waits = entry.until === "failover" && run.phase === "active";
-    const leader = this.#load.leadership.leaderAt(sinceNs);
-    const isSpared = hit.length === 0 && leader !== null && !run.instance.targets.includes(leader);
-    const what =
-      this.#load.leadership.knowsLeader && !isSpared ? "a failover" : "writes to continue";
-    if (waits) onProgress?.(`${run.id}: waiting up to ${Math.round(limitMs / 1000)} s for ${what}`);
-    const hasTakenOver = (): boolean => waits && this.#hasTakenOver(run, sinceNs, hit);
-    yield* this.#poll(() => run.phase !== "active" || hasTakenOver(), sinceNs / 1e6 + limitMs);
-    const longerMs = Math.min(drawMs(overlapMs, this.#rng), this.#shareMs() / 2);
-    yield* sleep(hasTakenOver() ? longerMs : 0);
-    run.end();
-    yield* this.#poll(() => run.phase === "finished");
+    const isReplaced = waits && (yield* this.#takeovers.until(strike, limitMs));
+    if (!waits) yield* poll(scope, () => run.phase !== "active", sinceNs / 1e6 + limitMs);
+    const gaps = scope.options.spec.gapMs;
+    const overlap = gaps === undefined ? overlapMs : { from: 2 * gaps.from, to: 2 * gaps.to };
+    const longerMs = Math.min(drawMs(overlap, this.#rng), this.#shareMs() / 2);
+    yield* sleep(isReplaced && entry.steps === undefined ? longerMs : 0);
+    return strike;
   }
 
-  #hasTakenOver(
-    { instance: { targets, effect } }: FaultRun,
-    sinceNs: number,
-    hit: readonly string[],
-  ): boolean {
-    const { leadership } = this.#load;
-    if (this.#scope.known.nodes.length === 1) return true;
-    const hasFailedOver = ({ failovers }: Pick<Seat, "failovers">): boolean =>
-      failovers.some(({ to, at }) => at > sinceNs && !targets.includes(to));
-    const due = leadership
-      .seats()
-      .filter(({ name, canFailOver }) => canFailOver && hit.includes(name));
-    if (due.length > 0) return due.every(hasFailedOver);
-    if (leadership.isDivided) return this.#scope.nowNs() - sinceNs >= blindHoldMs * 1e6;
-    if (leadership.knowsLeader) {
-      if (hasFailedOver(leadership)) return true;
-      // If the fault missed the leader, no failover is coming.
-      const leader = leadership.leaderAt(this.#scope.nowNs());
-      if (leader === null || targets.includes(leader)) return false;
-    }
-    // An isolated leader may keep acknowledging writes, and these responses do not say who sent them.
-    if (leadership.source === "unknown" && effect.cut !== undefined) return false;
-    return leadership.hasWrittenSince(sinceNs + blindHoldMs * 1e6, targets[0]);
+  /** Never returns, because the end of the load stops the schedule and heals its faults. */
+  *#endLoad(): Routine {
+    this.#load.onEnd();
+    yield* resultOf(() => undefined);
   }
 
   /** The first failover of each seat gets all the time that it needs. Otherwise the faults share what is left of the load. */
@@ -300,13 +360,13 @@ export class Pacer {
     const seats = this.#load.leadership.targets().map(({ name }) => ({ seat: name }));
     const aims = seats.length > 0 ? seats : this.#scope.known.nodes.map((guessed) => ({ guessed }));
     return attempts.flatMap((attempt) =>
-      (attempt.guessed ?? attempt.seat) === undefined && leaderUseOf(attempt.entry) === "target"
+      (attempt.guessed ?? attempt.seat) === undefined && aimsAtLeader(attempt.entry)
         ? aims.map((aim) => ({ ...attempt, ...aim }))
         : attempt,
     );
   }
+}
 
-  *#poll(isMet: () => boolean, untilMs = Infinity): Routine {
-    while (!isMet() && this.#scope.nowMs() < untilMs) yield* sleep(pollMs);
-  }
+function isOnce({ optional, until }: FaultSpec): boolean {
+  return optional === true || until === "end";
 }

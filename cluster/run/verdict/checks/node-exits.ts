@@ -1,8 +1,10 @@
 import type { Anomaly } from "porcupine-ts";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Exit, ProcessExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { labelOf, type Topology } from "../../../interfaces/topology.ts";
 
 /** Raft relies on this: see figure 2, State. */
 const goesOn = "a node recovers from its state on disk";
@@ -51,4 +53,23 @@ export function startsAgain(exits: readonly ProcessExit[]): Readonly<Record<stri
 
 function firstLine(text: string): string {
   return text.split("\n", 1)[0] ?? "";
+}
+
+/** A service may notice a missing dependency only after that has returned. */
+const graceNs = 10e9;
+
+/** Whether another role or service was down at the exit, under a fault that allows an outage. The node is then started again. */
+export function lackedDependency(
+  exit: ProcessExit,
+  records: readonly FaultRecord[],
+  { roles }: Topology,
+): boolean {
+  const isOfOtherRole = (node: NodeName) => labelOf(roles, node) !== labelOf(roles, exit.node);
+  return records.some(
+    ({ effect: { excused, down = [] }, injectedAt, healedAt, healed }) =>
+      excused !== undefined &&
+      down.some(isOfOtherRole) &&
+      (injectedAt ?? Infinity) <= exit.atNs &&
+      (healed === null || (healed && exit.atNs <= (healedAt ?? 0) + graceNs)),
+  );
 }

@@ -66,7 +66,8 @@ function ofSystem(run: ClaimRun): Evidence {
   const { failovers, failoverNeedsMs } = exercised;
   const limitMs = failoverLimitMs(workload.nemesis) ?? Number.POSITIVE_INFINITY;
   const held = load.records.filter(
-    (record) => record.effective === true && heldNs(record) >= limitMs * 1e6,
+    (record) =>
+      record.effective === true && !record.effect.excused && heldNs(record) >= limitMs * 1e6,
   );
   // Without a known leader, only the writes during a long fault show that the other nodes took over.
   const survived = leadership.knowsLeader ? [] : held.filter((record) => wasWritten(load, record));

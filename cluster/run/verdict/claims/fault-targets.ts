@@ -1,6 +1,6 @@
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
-import { isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
+import { isRelative, isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { placeClaims } from "../../../../reports/claims/application-claims.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
@@ -25,7 +25,10 @@ export const targetClaims: Family = {
     const { faults, sequential } = workload.nemesis;
     return [
       ...(sequential ? [scheduleEntry(plan)] : []),
-      ...faults.flatMap((entry) => [...subsetEntries(entry, plan), ...edgeEntries(entry, plan)]),
+      // A situation has its own claim.
+      ...faults
+        .filter(({ situation, optional }) => !(situation ?? optional))
+        .flatMap((entry) => [...subsetEntries(entry, plan), ...edgeEntries(entry, plan)]),
       ...(topology.application ? [] : Object.entries(topology.roles ?? {}).map(roleEntry)),
     ];
   },
@@ -79,7 +82,7 @@ function roleEntry([role, nodes]: [string, readonly string[]]): Entry {
 function subsetEntries({ fault, unless, parameters }: FaultSpec, plan: ClaimPlan): Entry[] {
   const { topology, workload, mayExceedLimits } = plan;
   const subset = parameters["nodes"];
-  if (!isSubset(subset) || subset.shard !== undefined) return [];
+  if (!isSubset(subset) || subset.shard !== undefined || isRelative(subset)) return [];
   const { role, zone } = subset;
   const isInside = (node: string): boolean =>
     (role === undefined || topology.roles?.[role]?.includes(node) === true) &&

@@ -36,11 +36,11 @@ export function noOperations(window: FaultWindow, { timeline, topology }: ClaimR
  */
 export function tooFewUnder(kind: string, own: readonly FaultWindow[], run: ClaimRun): Gap[] {
   const { exchanges, quorumLosses } = run.timeline;
-  // A sequential schedule assesses faults on the leader by the failover.
+  // A sequential schedule assesses faults on a leader by the failover. In a situation, a system may refuse all requests.
   const isSequential = hasSequence(run.workload.nemesis);
   const isChecked = own.some(
-    ({ from, to, record: { targets, leader = "" } }) =>
-      !(isSequential && targets.includes(leader)) &&
+    ({ from, to, record: { targets, leader = "", leads = [], situation } }) =>
+      !(isSequential && (targets.includes(leader) || leads.length > 0 || situation)) &&
       to - from >= windowMinNs &&
       !quorumLosses.some((loss) => loss.from < to && from < loss.to),
   );
@@ -50,7 +50,8 @@ export function tooFewUnder(kind: string, own: readonly FaultWindow[], run: Clai
     let found = 0;
     for (const exchange of exchanges) {
       const isIn = (span: Span): boolean => isWithin(exchange.call.time, span);
-      if (counts(exchange) && own.some(isIn) && !quorumLosses.some(isIn)) found += 1;
+      const window = counts(exchange) ? own.find(isIn) : undefined;
+      if (window && (window.record.effect.excused || !quorumLosses.some(isIn))) found += 1;
       if (found === okPerKindMin) break;
     }
     return found;

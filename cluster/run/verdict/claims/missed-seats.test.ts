@@ -11,7 +11,7 @@ for (const names of [["shards", "shard"], []] as const) {
   t.test(`each ${kind} shard fails over`, async (t) => {
     const run = runVirtualSystem({ shards, names }, {}, { keys: { count: 20 } });
     t.equal(run.verdict, "valid");
-    t.same(firstTargets(run, 4), ["partition n1", "partition n3", "kill n2", "kill n4"]);
+    t.same(firstTargets(run, 4), ["pause n1", "pause n3", "kill n2", "kill n4"]);
     t.match(run.exercised?.failovers, [
       { from: "n1", to: "n2" },
       { from: "n3", to: "n4" },
@@ -23,7 +23,7 @@ for (const names of [["shards", "shard"], []] as const) {
   t.test(`faults hit the ${kind} shard that has all the keys`, async (t) => {
     const run = runVirtualSystem({ shards, names, busy: ["b"] });
     t.equal(run.verdict, "valid");
-    t.same(firstTargets(run, 3), ["partition n3", "kill n4", "pause n3"]);
+    t.same(firstTargets(run, 2), ["pause n3", "kill n4"]);
     t.same(run.exercised?.shardsLeftOut?.idle, names.length === 0 ? undefined : ["a"]);
   });
 
@@ -40,7 +40,14 @@ for (const names of [["shards", "shard"], []] as const) {
 t.test("shards over the limit are named, and must be known not to hold all the keys", async (t) => {
   const many = { ...Object.fromEntries([..."abcde"].map((name) => [name, shards.a])), z: shards.b };
   const file = { survives: ["kill"] };
-  const blind = runVirtualSystem({ shards: many, names: ["shards"], busy: ["a"] }, file);
+  // A fault on a random node could cause a failover in the last shard.
+  const faults = [
+    { fault: "kill", nodes: "leader", until: "failover", for: "30s" },
+    { fault: "kill", nodes: "all", for: "1s" },
+  ];
+  const blind = runVirtualSystem({ shards: many, names: ["shards"], busy: ["a"] }, file, {
+    nemesis: { sequential: true, faults },
+  });
   t.same(firstTargets(blind, 2), ["kill n1", "kill n1,n2,n3,n4,n5"], "one fault for five shards");
   t.match(blind, {
     vacuous: [/may all have gone to .*\(z\)/],
@@ -68,7 +75,7 @@ t.test("the leader of another shard is not a script's new leader", async (t) => 
 
 t.test("a shard that seems idle may get forwarded writes", async (t) => {
   const run = runVirtualSystem({ shards, names: ["shards"], busy: ["b"] });
-  t.same([run.verdict, ...firstTargets(run, 2)], ["valid", "partition n3", "partition n1"]);
+  t.same([run.verdict, ...firstTargets(run, 2)], ["valid", "pause n3", "pause n1"]);
 });
 
 t.test("a fault at the very start waits to see which claimant serves writes", async (t) => {

@@ -14,6 +14,7 @@ import { loadClaims } from "./load.ts";
 import { operationClaims } from "./operations.ts";
 import { readBackClaims } from "./read-back.ts";
 import { recoveryClaims } from "./recovery.ts";
+import { situationClaims } from "./situations.ts";
 
 /** The first gap is printed with the verdict, so causes go before their consequences. */
 const families: readonly Family[] = [
@@ -23,6 +24,7 @@ const families: readonly Family[] = [
   failoverClaims,
   targetClaims,
   faultClaims,
+  situationClaims,
   recoveryClaims,
   operationClaims,
   contentionClaims,

@@ -23,7 +23,10 @@ t.test(
 
     t.equal(verdict, "valid");
     t.same(
-      faults.slice(6, -2).map(({ fault, targets }) => `${fault} ${targets}`),
+      faults
+        .filter(({ situation }) => !situation)
+        .slice(5, -2)
+        .map(({ fault, targets }) => `${fault} ${targets}`),
       ["kill n4", "partition n4", "kill n5", "partition n5", "kill n1,n4", "kill n2"],
     );
     t.match(exercised?.skipped, [

@@ -98,7 +98,7 @@ function seatsIn(
 export function entriesOnEachLeader({ nemesis }: Workload): FaultSpec[] {
   return schedulesOf(nemesis)
     .flatMap(({ sequential, faults }) => (sequential === true ? faults : []))
-    .filter((entry) => leaderUseOf(entry) === "target");
+    .filter((entry) => leaderUseOf(entry) === "target" && !entry.optional);
 }
 
 export function declareShards(claimants: readonly string[]): string {

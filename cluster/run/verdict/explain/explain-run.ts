@@ -159,6 +159,7 @@ function faultResult(record: FaultRecord, shortened: FaultResult["shortened"]): 
     skipped,
     ...(record.skipCode !== undefined && { skipCode: record.skipCode }),
     ...(record.leads !== undefined && { leads: record.leads }),
+    ...(record.situation !== undefined && { situation: record.situation }),
     ...(record.trigger !== undefined && { trigger: record.trigger }),
     ...(record.display !== undefined && { display: record.display }),
     ...(shortened?.plannedMs !== undefined && { shortened }),

@@ -57,7 +57,12 @@ function spared({ run, claims }: Evaluation): Exercised["skipped"] {
   );
   // A sequential schedule records a skip for each of its remaining entries.
   const lateCount = run.load.records.filter(({ skipCode }) => skipCode === "too-late").length;
-  const late = lateCount === 0 ? [] : run.workload.nemesis.faults.slice(-lateCount);
+  const late =
+    lateCount === 0
+      ? []
+      : run.workload.nemesis.faults
+          .filter(({ optional, until }) => !optional && until !== "end")
+          .slice(-lateCount);
   const zones = late
     .filter(({ unless }) => unless)
     .flatMap(subsetsIn)

@@ -1,0 +1,32 @@
+import t from "tap";
+import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import type { ProcessExit } from "../../../interfaces/exits.ts";
+import { lackedDependency } from "./node-exits.ts";
+
+const topology = { groups: [], roles: { api: ["api"], db: ["db-1", "db-2"] } };
+const stop = {
+  effect: { down: ["db-1"], excused: ["db-1"] },
+  injectedAt: 10e9,
+  healedAt: 20e9,
+  healed: true,
+};
+const isExcused = (node: string, seconds: number, changes = {}) =>
+  lackedDependency(
+    { node, atNs: seconds * 1e9 } as ProcessExit,
+    [{ ...stop, ...changes } as Partial<FaultRecord> as FaultRecord],
+    topology,
+  );
+
+t.test("an exit is excused while another service is down, and shortly afterwards", async (t) => {
+  t.same(
+    [9, 11, 29, 31].map((seconds) => isExcused("api", seconds)),
+    [false, true, true, false],
+  );
+  t.ok(isExcused("api", 50, { healed: null }), "the dependency is not ready yet");
+});
+
+t.test("a peer that is down, or a fault that allows no outage, excuses nothing", async (t) => {
+  t.notOk(isExcused("db-2", 11));
+  t.notOk(isExcused("api", 11, { effect: { down: ["db-1"] } }));
+  t.notOk(isExcused("api", 21, { healed: false }), "it never came back");
+});

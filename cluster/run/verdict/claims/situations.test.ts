@@ -1,0 +1,68 @@
+import t from "tap";
+import { parse } from "yaml";
+import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts";
+
+const cut = { fault: "partition", shape: "isolate-leader", until: "failover", for: "30s" };
+const kill = { fault: "kill", nodes: "new-leader" };
+const run = (faults: object[], behavior: Behavior = {}, keys = {}) =>
+  runVirtualSystem(behavior, {}, { nemesis: { sequential: true, faults }, ...keys });
+const claimOf = ({ claims }: ReturnType<typeof run>) =>
+  claims?.find(({ id }) => id === "situation/own");
+
+t.test("a script follows the failover, while the entry's fault is active", async (t) => {
+  const result = run([{ situation: "own", ...cut, script: [kill, { after: "1s" }] }]);
+  const [first, second] = result.records;
+
+  t.match(claimOf(result), { need: "required", status: "held" });
+  t.same([first?.targets, second?.targets], [["n1"], ["n2"]]);
+  t.ok(Number(second?.injectedAt) < Number(first?.healBeganAt));
+});
+
+t.test("a situation whose second fault found no target is untested", async (t) => {
+  const entry = { situation: "own", ...cut, for: "3s", script: [kill] };
+  const result = run([entry], { failoverMs: Infinity });
+
+  t.match(claimOf(result), { status: "untested", reason: /not all of its faults took effect/ });
+  t.equal(result.verdict, "vacuous");
+});
+
+t.test("a situation without writes is untested", async (t) => {
+  const entry = { situation: "own", fault: "kill", nodes: "n3", for: "1s" };
+  const result = run([entry], {}, { operations: [{ f: "read" }] });
+
+  t.match(claimOf(result), { status: "untested", reason: /no client sent a write/ });
+});
+
+t.test("a random node does not stand in for an unknown leader", async (t) => {
+  const result = run([{ situation: "own", optional: true, ...cut }], { reveals: "nothing" });
+
+  t.match(claimOf(result), { need: "optional", status: "untested", reason: /random node/ });
+});
+
+t.test("`outage: allowed` excuses the service until the heal, also in a replay", async (t) => {
+  const hangs = (_: unknown, nowMs: number) => nowMs > 2500 && nowMs < 47_000;
+  const entry = { fault: "partition", shape: "isolate", nodes: "n3", for: "45s" };
+  const later = { fault: "pause", nodes: "n4", for: "2s" };
+  const excused = run([{ ...entry, outage: "allowed" }, later], { hangs });
+  const replayed = runVirtualSystem({ hangs }, {}, { nemesis: parse(excused.schedule) });
+
+  t.not(run([entry, later], { hangs }).verdict, "valid");
+  t.equal(excused.verdict, "valid", excused.sentence);
+  t.equal(replayed.verdict, "valid", replayed.sentence);
+});
+
+t.test("mistakes in an entry's script are refused with their line", async (t) => {
+  const cases: [object, RegExp][] = [
+    [{ script: [{ fault: "kil" }] }, /own.yaml:\d+:\d+.*did you mean kill/],
+    [{ script: [{ fault: "kill", node: "n1" }] }, /unknown key node/],
+    [{ script: [{ heal: "pause" }] }, /no earlier step injects pause/],
+    [{ script: [{ until: { log: "x" } }] }, /new leader or ready/],
+    [{ script: [{ fault: "kill", nodes: { peers: "n9" } }] }, /expected one of leader/],
+    [{ script: [{ fault: "kill", nodes: { callers: "db" } }] }, /a service of an application/],
+    [{ from: "n2" }, /from: needs nodes and shape: isolate/],
+    [{ until: "end" }, /end needs the last entry/],
+  ];
+  for (const [keys, message] of cases) t.throws(() => run([{ ...cut, ...keys }, cut]), message);
+  const timed = { faults: [{ fault: "kill", for: "1s", situation: "own" }] };
+  t.throws(() => runVirtualSystem({}, {}, { nemesis: timed }), /situation: needs sequential/);
+});

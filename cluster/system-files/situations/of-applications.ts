@@ -1,0 +1,127 @@
+import { formatDuration } from "../../../workloads/yaml/units.ts";
+import { callDefaultMs } from "../timeouts.ts";
+import type { Shape, Situation, Written } from "./situation.ts";
+
+/**
+ * Workers must keep up with the rate, or a fault would hit calls from long before it. Few, patient clients slow down with the
+ * application. More clients would fill its queue with abandoned requests, so that it could never recover.
+ */
+export const applicationLoad = { rate: "40/s", clients: 10, clientsMax: 10 } as const;
+export const applicationOperationMs = 5000;
+
+/** Time for a caller to act on its timeout. */
+const marginMs = 500;
+
+const gracefully = { signal: "SIGTERM" };
+
+function servicesOf({ roles = {}, application }: Shape) {
+  const { excluded = [], unkillable = [] } = application ?? {};
+  const all = Object.keys(roles).filter((name) => !excluded.includes(name));
+  const killable = all.filter((name) => !unkillable.includes(name));
+  return { all, killable, stores: all.filter((name) => unkillable.includes(name)) };
+}
+
+function hasEdges(shape: Shape): boolean {
+  return servicesOf(shape).all.length > 1;
+}
+
+function kill(role: string) {
+  return { fault: "kill", nodes: { role }, for: "200ms" };
+}
+
+const starts = { optional: true, shuffle: "starts", outage: "allowed" };
+
+/** `restarted` selects and stops the services that start while `dependency` is down. */
+function startWithout(
+  situation: string,
+  dependency: string,
+  restarted: object,
+  shape: Shape,
+): Written {
+  return {
+    ...{ situation, ...starts, ...kill(dependency) },
+    ...(servicesOf(shape).stores.includes(dependency) && gracefully),
+    script: [
+      { fault: "kill", ...restarted, id: "restart" },
+      { heal: "restart" },
+      { until: "ready", after: "2s..3s" },
+    ],
+  };
+}
+
+/**
+ * The default schedule of an application. A restart can empty a stale cache, or repair a client that never reconnects. The
+ * faults that restart nothing therefore come last.
+ */
+export const ofApplications: readonly Situation[] = [
+  {
+    entries: (shape) => {
+      const { all, killable } = servicesOf(shape);
+      const stops = all.map((role) => ({ ...kill(role), ...gracefully }));
+      return [...stops, ...killable.map(kill)].map((one) => ({ ...one, shuffle: "services" }));
+    },
+  },
+  // A kill gets one chance on each connection, whereas the other faults hit many calls.
+  { applies: hasEdges, entries: () => [1, 2].map(() => ({ fault: "kill-caller", for: "200ms" })) },
+  {
+    applies: hasEdges,
+    entries: (shape) =>
+      servicesOf(shape).all.map((name) =>
+        startWithout(`start-without-${name}`, name, { nodes: { callers: name } }, shape),
+      ),
+  },
+  // `callers` leaves out the stores that must be stopped gracefully.
+  {
+    entries: (shape) => {
+      const { all, stores } = servicesOf(shape);
+      return stores.flatMap((role) =>
+        all
+          .filter((name) => shape.application?.dependsOn?.[role]?.includes(name))
+          .map((name) =>
+            startWithout(
+              `start-${role}-without-${name}`,
+              name,
+              { nodes: { role }, ...gracefully },
+              shape,
+            ),
+          ),
+      );
+    },
+  },
+  {
+    applies: (shape) => hasEdges(shape) && shape.allowsRestartAll,
+    entries: (shape) => {
+      const { killable, stores } = servicesOf(shape);
+      const stop = (roles: readonly string[]) => ({
+        ...{ fault: "kill", nodes: [roles.map((role) => ({ role }))], outage: "allowed" },
+        ...(roles === stores && gracefully),
+      });
+      const [first, second] = [killable, stores].filter(({ length }) => length > 0).map(stop);
+      const script = second && { script: [{ ...second, id: "stores" }] };
+      return first
+        ? [{ situation: "all-start-at-once", ...starts, ...first, for: "200ms", ...script }]
+        : [];
+    },
+  },
+  {
+    entries: (shape) => {
+      const { callMs = callDefaultMs } = shape.timeouts;
+      const onEdges = [
+        { fault: "delay-responses", for: formatDuration(callMs + marginMs) },
+        { fault: "drop-requests", for: "500ms" },
+        { fault: "refuse-requests", for: "1s" },
+        { fault: "lose-responses", for: "1200ms" },
+      ];
+      return [
+        { fault: "lose-messages", replies: "20%", for: "1s" },
+        ...(hasEdges(shape) ? onEdges : []),
+      ].map((one) => ({ ...one, shuffle: "calls" }));
+    },
+  },
+  {
+    applies: hasEdges,
+    entries: () => [
+      { situation: "load-ends-during-fault", fault: "refuse-requests", until: "end", for: "1s" },
+    ],
+  },
+];

@@ -1,0 +1,94 @@
+import t from "tap";
+import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
+import { oneGroup, type Topology } from "../../interfaces/topology.ts";
+import { runVirtualSystem, type VirtualRun } from "../../run/testing/virtual-system.ts";
+
+const roles = { store: ["n1", "n2", "n3"], locks: ["n4"], router: ["n5"] };
+const routed: Topology = {
+  roles,
+  entry: roles.router,
+  groups: [
+    { name: "store", nodes: roles.store, quorum: "majority" },
+    { name: "locks", nodes: roles.locks, quorum: 1 },
+    { name: "router", nodes: roles.router, quorum: 1 },
+  ],
+};
+const held = ({ claims = [] }: VirtualRun): string[] =>
+  claims.flatMap(({ id, status }) => (status === "held" && id.split("situation/")[1]) || []);
+const faultsOf = (run: VirtualRun, name: string) =>
+  run.records.filter(({ situation }) => situation === name);
+
+t.test("seeds take turns, so that a few runs prove every situation", async (t) => {
+  const runs = [1, 2, 3, 4].map((seed) => runVirtualSystem({ seed, failoverMs: 500 }));
+  const listed = runs[0]?.claims?.filter(({ id }) => id.startsWith("situation/")) ?? [];
+
+  t.same(new Set(runs.map(({ verdict }) => verdict)), new Set(["valid"]));
+  t.equal(new Set(runs.map((run) => String(held(run)))).size, 4);
+  t.same(
+    new Set(runs.flatMap(held).map((name) => `situation/${name}`)),
+    new Set(listed.map(({ id }) => id)),
+  );
+});
+
+t.test("behind a router, the leader loses everything else, and is then killed", async (t) => {
+  const run = runVirtualSystem({}, { topology: () => routed });
+  const [cut, kill] = faultsOf(run, "leader-cut-off-from-peers");
+  const leader = cut?.targets[0];
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.same(
+    cut?.effect.cut?.flatMap(({ from, to }) => (from === leader ? to : [])),
+    [...roles.store, "n4"].filter((node) => node !== leader),
+  );
+  t.match(kill, { fault: "kill", targets: [leader], partOf: cut?.id });
+  t.match(
+    run.claims?.find(({ id }) => id.endsWith("cut-off-from-peers")),
+    { need: "required", status: "held" },
+  );
+});
+
+t.test("without `restartAll`, no situation takes more nodes than `needs` allows", async (t) => {
+  const topology = {
+    groups: [
+      {
+        name: "all",
+        nodes: oneGroup(["n1", "n2", "n3", "n4", "n5"]).groups[0]?.nodes ?? [],
+        quorum: 4,
+      },
+    ],
+  };
+  for (const seed of [1, 2]) {
+    const file = { allowsRestartAll: false, topology: () => topology };
+    const run = runVirtualSystem({ seed, readyAfterMs: 1500 }, file);
+    const injected = run.records.filter(({ injectedAt }) => injectedAt !== null);
+    for (const { id, injectedAt } of injected) {
+      const active = injected.filter(
+        (one) =>
+          Number(one.injectedAt) <= Number(injectedAt) &&
+          Number(injectedAt) < Number(one.healedAt) + (one.effect.down ? 1.5e9 : 0),
+      );
+      const effects = active.map(({ effect: { excused: _, ...effect } }) => effect);
+      t.ok(hasQuorums(topology, effects), `seed ${seed}, ${id}`);
+    }
+    t.ok(held(run).length > 3);
+  }
+});
+
+t.test("the load ends during the last fault", async (t) => {
+  const run = runVirtualSystem({});
+  const [last] = faultsOf(run, "load-ends-during-fault");
+  const calls = run.evidence.load.ops.filter(({ intended }) => intended !== undefined);
+  const endMs = Number(/^end: (\d+)/.exec(run.schedule)?.[1]);
+
+  t.equal(last, run.records.at(-1));
+  t.ok(Number(last?.injectedAt) < endMs * 1e6 && endMs * 1e6 <= Number(last?.healBeganAt));
+  t.ok(calls.every(({ time }) => time < endMs * 1e6 + 1e6 || time >= Number(last?.healedAt)));
+});
+
+t.test("with a short duration, the situations that do not fit are optional", async (t) => {
+  const run = runVirtualSystem({}, {}, { duration: "30s" });
+  const claim = run.claims?.find(({ id }) => id === "situation/load-ends-during-fault");
+
+  t.equal(run.verdict, "valid");
+  t.match(claim, { need: "optional", status: "untested", reason: /`duration`/ });
+});

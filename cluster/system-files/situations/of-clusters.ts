@@ -1,0 +1,290 @@
+import { formatDuration } from "../../../workloads/yaml/units.ts";
+import { spareCount } from "../../interfaces/topology.ts";
+import type { Shape, Situation, Written } from "./situation.ts";
+
+const isolate = { fault: "partition", shape: "isolate" };
+const loseMessages = { fault: "lose-messages", replies: "10%", for: "2s..3s" };
+const powerLoss = { fault: "power-loss", survives: "none" };
+/** A store that syncs on a timer may have done so just before one of them. */
+const blackouts = (): Written[] => [1, 2].map(() => ({ ...powerLoss, nodes: "all", for: "1s" }));
+const noService = { outage: "allowed" };
+
+/** How long a fault on the leader lasts. */
+function untilFailover({ hasFailover, timeouts }: Shape) {
+  return hasFailover
+    ? { until: "failover", for: formatDuration(timeouts.failoverMs) }
+    : { for: "8s" };
+}
+
+/** The keys of a situation that runs if there is time. */
+function optional(situation: string, shape: Shape) {
+  return { situation, optional: true, shuffle: "situations", ...withinNeeds(shape) };
+}
+
+function withinNeeds({ allowsRestartAll }: Shape) {
+  return !allowsRestartAll && { unless: "unavailable" };
+}
+
+/** Whether two nodes of one group may be missing at once. The sizes of shards are not known before the run. */
+function mayLoseTwo({ allowsRestartAll, groups, shards }: Shape): boolean {
+  return allowsRestartAll || (!shards && groups.every((group) => spareCount(group) >= 2));
+}
+
+/** The nodes that clients do not talk to: the stores behind a router, or a coordination service. */
+function innerNodes({ nodes, entry = nodes }: Shape): string[] {
+  return nodes.filter((node) => !entry.includes(node));
+}
+
+/** The roles that may coordinate another one. Clients talk to none of them, and some other role is behind the entry or is it. */
+function innerRoles(shape: Shape): string[] {
+  const { roles = {} } = shape;
+  const inner = innerNodes(shape);
+  return Object.keys(roles).filter((role) => roles[role]?.every((node) => inner.includes(node)));
+}
+
+function hasRouters(shape: Shape): boolean {
+  return innerNodes(shape).length > 0;
+}
+
+function restartInterrupted(shape: Shape): Written {
+  const node = shape.nodes.length === 1 ? "all" : shape.hasFailover ? "follower" : "leader";
+  return {
+    ...optional("restart-interrupted", shape),
+    ...{ fault: "kill", nodes: node, for: "500ms..2s" },
+    script: [{ heal: "kill" }, { after: "0ms..300ms", fault: "kill", nodes: node, id: "again" }],
+  };
+}
+
+const lastFault = { situation: "load-ends-during-fault", until: "end", for: "1s..2s" };
+
+export const ofOneNode: readonly Situation[] = [
+  {
+    entries: (shape) => {
+      const kill = () => ({ fault: "kill", nodes: "all", for: "1s..2s" });
+      const pause = { fault: "pause", nodes: "all", for: "5s" };
+      const faults = [kill(), pause, kill(), loseMessages, kill()];
+      return [...faults.map((one) => ({ ...one, shuffle: "faults" })), restartInterrupted(shape)];
+    },
+  },
+  { entries: blackouts },
+  { entries: () => [{ ...lastFault, fault: "kill", nodes: "all" }] },
+];
+
+/**
+ * The default schedule of a cluster. Kills and pauses come first, because they show how long a failover takes. Power losses
+ * come late, so that the final reads cover the writes that they may have lost.
+ */
+export const ofClusters: readonly Situation[] = [
+  {
+    entries: (shape) =>
+      ["kill", "pause"].map((fault) => ({
+        ...{ fault, nodes: "leader", shuffle: "leader" },
+        ...untilFailover(shape),
+      })),
+  },
+  // Routers keep sending writes to the leader. If they also decide the failover, only the kill causes one.
+  {
+    applies: hasRouters,
+    entries: (shape) => {
+      const from = [[{ peers: "leader" }, ...innerNodes(shape)]];
+      const kill = { after: "1s..2s", fault: "kill", nodes: "leader", ...noService };
+      const script = [kill, { heal: "partition" }, { until: "new leader" }];
+      return [
+        {
+          ...{ situation: "leader-cut-off-from-peers", shuffle: "network", ...withinNeeds(shape) },
+          ...{ ...isolate, nodes: "leader", from, ...noService, ...untilFailover(shape) },
+          ...(shape.hasFailover && shape.isPromised("kill") && { script }),
+        },
+      ];
+    },
+  },
+  {
+    applies: (shape) => !isIsolationOptional(shape),
+    entries: (shape) => [
+      {
+        ...(!hasRouters(shape) && { situation: "leader-cut-off-from-peers" }),
+        ...{ fault: "partition", shape: "isolate-leader", shuffle: "network" },
+        ...untilFailover(shape),
+      },
+    ],
+  },
+  {
+    entries: (shape) =>
+      [
+        loseMessages,
+        // A random node may have a role without traffic, so that no delay would be seen.
+        {
+          fault: "slow-links",
+          ...(shape.roles && { nodes: "all" }),
+          delayUpTo: "100ms",
+          for: "2s..3s",
+        },
+        { fault: "partition", shape: "halves", for: "4s", ...withinNeeds(shape) },
+      ].map((one) => ({ ...one, shuffle: "network" })),
+  },
+  {
+    entries: ({ roles = {} }) =>
+      Object.keys(roles).flatMap((role) =>
+        [{ fault: "kill" }, isolate].map((fault) => ({
+          ...{ ...fault, nodes: { role, pick: "random" } },
+          ...{ unless: "covered", for: "4s" },
+        })),
+      ),
+  },
+  {
+    entries: (shape) =>
+      Object.keys(shape.zones ?? {}).map((zone) => ({
+        ...(shape.isPromised("kill") ? { fault: "kill" } : isolate),
+        ...{ nodes: { zone }, unless: "unavailable", ...untilFailover(shape) },
+      })),
+  },
+  {
+    applies: isIsolationOptional,
+    entries: (shape) => [
+      {
+        ...optional("leader-isolated", shape),
+        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+      },
+    ],
+  },
+  {
+    entries: (shape) =>
+      innerRoles(shape).map((role) => ({
+        ...optional(`leader-loses-${role}`, shape),
+        ...{ ...isolate, nodes: "leader", from: { role }, ...noService, ...untilFailover(shape) },
+      })),
+  },
+  {
+    applies: ({ nodes }) => nodes.length > 2,
+    entries: (shape) => [
+      {
+        ...optional("leader-loses-one-peer", shape),
+        ...{ ...isolate, nodes: "leader", from: { peers: "leader", pick: "random" } },
+        ...{ ...noService, ...untilFailover(shape) },
+      },
+    ],
+  },
+  {
+    entries: (shape) => [
+      {
+        ...optional("leader-loses-one-direction", shape),
+        ...{ fault: "partition", shape: "one-way", nodes: "leader" },
+        ...{ ...noService, ...untilFailover(shape) },
+      },
+    ],
+  },
+  {
+    applies: (shape) => shape.hasFailover && mayLoseTwo(shape),
+    entries: (shape) => [
+      {
+        ...optional("new-leader-fails", shape),
+        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+        script: [
+          { heal: "partition" },
+          { after: "0ms..500ms", fault: "kill", nodes: "new-leader", ...noService },
+          { until: "new leader" },
+        ],
+      },
+      // The old leader has writes on its disk that no other node has, and may lead again.
+      {
+        ...optional("old-leader-restarts-and-new-leader-fails", shape),
+        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+        script: [
+          { fault: "kill", nodes: "leader", id: "old" },
+          { heal: "old" },
+          { heal: "partition" },
+          {
+            until: "ready",
+            after: "200ms..500ms",
+            fault: "kill",
+            nodes: "new-leader",
+            ...noService,
+          },
+          { until: "new leader" },
+        ],
+      },
+      {
+        ...optional("lagging-follower-returns", shape),
+        ...{ ...isolate, nodes: "follower", ...noService, for: "1s..3s" },
+        script: [
+          { fault: "kill", nodes: "leader", ...noService },
+          { heal: "partition" },
+          { until: "new leader" },
+        ],
+      },
+    ],
+  },
+  // Slow links widen the time in which a new leader serves requests before it has caught up.
+  {
+    applies: ({ hasFailover }) => hasFailover,
+    entries: (shape) => [
+      {
+        ...optional("failover-on-slow-links", shape),
+        ...{ fault: "slow-links", nodes: "all", delayUpTo: "100ms", for: "500ms" },
+        script: [{ fault: "kill", nodes: "leader", ...noService }, { until: "new leader" }],
+      },
+      {
+        ...optional("old-leader-messages-arrive-late", shape),
+        ...{
+          fault: "clog",
+          nodes: "leader",
+          direction: "both",
+          ...noService,
+          ...untilFailover(shape),
+        },
+        script: [{ after: "0ms..200ms", heal: "clog" }],
+      },
+    ],
+  },
+  { entries: (shape) => [restartInterrupted(shape)] },
+  {
+    applies: ({ allowsRestartAll, nodes }) => allowsRestartAll && nodes.length > 2,
+    entries: (shape) => [
+      {
+        ...optional("restart-without-one-node", shape),
+        ...{ ...isolate, nodes: "follower", ...noService, for: "200ms" },
+        script: [
+          { fault: "kill", nodes: { peers: "follower" } },
+          { heal: "kill" },
+          { until: "ready", after: "1s..2s" },
+        ],
+      },
+    ],
+  },
+  {
+    applies: ({ allowsRestartAll }) => allowsRestartAll,
+    entries: (shape) => [
+      ...innerRoles(shape).map((role) => startWithout(role, shape)),
+      { fault: "kill", nodes: "all", for: "1s" },
+      ...blackouts(),
+    ],
+  },
+  {
+    applies: ({ allowsRestartAll }) => !allowsRestartAll,
+    entries: (shape) => [{ ...powerLoss, nodes: "leader", ...untilFailover(shape) }],
+  },
+  {
+    entries: (shape) => [
+      {
+        ...{ ...lastFault, ...withinNeeds(shape) },
+        ...(shape.isPromised("partition") ? isolate : { fault: "kill" }),
+      },
+    ],
+  },
+];
+
+/** Behind routers, the leader is cut off from its peers instead. A kill still shows a failover that the system owes. */
+function isIsolationOptional(shape: Shape): boolean {
+  return hasRouters(shape) && shape.allowsRestartAll && shape.isPromised("kill");
+}
+
+/** One node of each other role starts while this role is down. */
+function startWithout(role: string, shape: Shape): Written {
+  const others = Object.keys(shape.roles ?? {}).filter((name) => name !== role);
+  const nodes = [others.map((name) => ({ role: name, pick: "random" }))];
+  return {
+    ...optional(`start-without-${role}`, shape),
+    ...{ fault: "kill", nodes: { role }, ...noService, for: "200ms" },
+    script: [{ fault: "kill", nodes, id: "others" }, { heal: "others" }, { after: "2s..4s" }],
+  };
+}

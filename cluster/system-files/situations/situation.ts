@@ -1,0 +1,34 @@
+import type { Timeouts } from "../../interfaces/timeouts.ts";
+import type { Topology } from "../../interfaces/topology.ts";
+
+/** What the system file says about the system, as far as it decides which faults make sense. */
+export type Shape = Topology & {
+  /** The nodes that start inside the cluster. */
+  readonly nodes: readonly string[];
+  readonly timeouts: Timeouts;
+  readonly hasFailover: boolean;
+  /** If false, the nodes that are down, cut off or starting must never break `needs`. */
+  readonly allowsRestartAll: boolean;
+  readonly isPromised: (fault: string) => boolean;
+};
+
+type Step = { readonly fault?: string; readonly [key: string]: unknown };
+
+/** An entry of a sequential schedule, as it is written in YAML. One with a `situation` is a claim of its own. */
+export type Written = Step & { readonly fault: string; readonly script?: readonly Step[] };
+
+/** A row of the default run's table. */
+export type Situation = {
+  /** Default: always. */
+  readonly applies?: (shape: Shape) => boolean;
+  readonly entries: (shape: Shape) => readonly Written[];
+};
+
+/** The entries of the rows that apply, in order, unless they have a fault that the system does not promise to survive. */
+export function entriesFor(table: readonly Situation[], shape: Shape): Written[] {
+  const isPromised = ({ fault }: Step): boolean => fault === undefined || shape.isPromised(fault);
+  return table
+    .filter(({ applies }) => applies === undefined || applies(shape))
+    .flatMap(({ entries }) => entries(shape))
+    .filter((entry) => [entry, ...(entry.script ?? [])].every(isPromised));
+}

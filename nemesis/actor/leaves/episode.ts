@@ -1,0 +1,147 @@
+import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import { injectsIn } from "../../plan/fault-kinds.ts";
+import type { FaultSpec, Inject } from "../../plan/nemesis-spec.ts";
+import { drawMs } from "../../plan/plan-faults.ts";
+import { failoverLimitMs } from "../../plan/sequence.ts";
+import { wholeView } from "../../probes/view-cluster.ts";
+import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
+import { peersOf } from "../../targets/subsets.ts";
+import type { Leadership } from "../../verdict/leadership.ts";
+import type { Target } from "../admission.ts";
+import type { FaultRun } from "../fault-run.ts";
+import type { Baseline } from "../injector.ts";
+import { poll, type Routine, resultOf, sleep } from "../interpreter.ts";
+import type { Scope } from "../scope.ts";
+import { patienceMs, type Strike, type Takeovers } from "./takeovers.ts";
+
+/** The limit of `until: new leader` in a schedule that has no other. */
+const failoverDefaultMs = 30_000;
+
+type Options = {
+  readonly scope: Scope;
+  readonly leadership: Leadership;
+  readonly takeovers: Takeovers;
+  readonly rng: Rng;
+  /** The longest time from a restart until its nodes were ready. */
+  readonly restartMs: number;
+};
+
+/** Runs the script of a sequential schedule's entry. Its roles are the leader and its peers. */
+export class Episode {
+  cast: Cast = {};
+  readonly #entry: FaultSpec;
+  readonly #options: Options;
+  readonly #prepared = new Map<Inject, Target & { readonly baseline: Baseline | undefined }>();
+  /** By the ids of their steps. */
+  readonly #strikes = new Map<string, Strike>();
+
+  constructor(entry: FaultSpec, leader: NodeName | null, options: Options) {
+    this.#entry = entry;
+    this.#options = options;
+    if (leader === null || entry.steps === undefined) return;
+    const peers = peersOf(leader, wholeView(options.scope.known, leader));
+    this.cast = castRoles(peers, leader, null, options.rng);
+  }
+
+  /** Probes the targets before the entry's own fault can hide them. Returns why a step is impossible, or null. */
+  *prepare(): Routine<string | null> {
+    const { scope, leadership } = this.#options;
+    for (const act of injectsIn(this.#entry.steps ?? [])) {
+      if (namesRole(act.parameters, "new-leader") || namesRole(act.parameters, "old-leader")) {
+        if (!leadership.knowsLeader) return "no leader known";
+        continue;
+      }
+      const target = this.#resolve(act);
+      if (typeof target === "string") return target;
+      const baseline = yield* resultOf<Baseline | null>((done) =>
+        scope.injector.probeAhead(target, done),
+      );
+      this.#prepared.set(act, { ...target, baseline: baseline ?? undefined });
+    }
+    return null;
+  }
+
+  /** Runs the steps after the entry's own fault, and heals everything. Returns the faults, when they are verified as healed. */
+  *play(first: Strike): Routine<FaultRun[]> {
+    const { scope, rng } = this.#options;
+    const { fault, steps = [] } = this.#entry;
+    this.#strikes.set(fault, first);
+    for (const { until, afterMs, act } of first.run.phase === "active" ? steps : []) {
+      if (until === "new leader") yield* this.#untilNewLeader();
+      else if (until !== undefined) yield* this.#untilReady();
+      yield* sleep(drawMs(afterMs, rng));
+      if (act?.kind === "inject") yield* this.#inject(act, first);
+      const run = act?.kind === "heal" ? this.#strikes.get(act.id)?.run : undefined;
+      run?.end();
+      if (run) yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");
+    }
+    const runs = this.#runs();
+    for (const run of runs) run.end();
+    yield* poll(scope, () => runs.every(({ phase }) => phase === "finished"));
+    return runs;
+  }
+
+  *#inject(act: Inject, first: Strike): Routine {
+    const { scope, takeovers } = this.#options;
+    const id = scope.injector.ids.next(act.fault, [this.#entry, act]);
+    this.#recast(first);
+    const target = this.#prepared.get(act) ?? this.#resolve(act);
+    if (typeof target === "string") {
+      if (!this.#entry.optional) scope.skip(act.fault, target, id);
+      return;
+    }
+    const { situation } = this.#entry;
+    const run = scope.begin({
+      id,
+      ...target,
+      timing: { kind: this.#prepared.get(act)?.baseline ? "now" : "probe" },
+      leader: this.cast.leader,
+      labels: { ...(situation && { situation }), partOf: first.run.id },
+    });
+    const hit = takeovers.seatsHitBy(run);
+    yield* this.#until(() => run.injectedNs !== null || run.phase === "finished");
+    this.#strikes.set(act.id, { run, sinceNs: run.injectedNs ?? 0, hit });
+  }
+
+  #resolve(act: Inject): Target | string {
+    const { scope, rng } = this.#options;
+    const draw = { ...withCast(act, this.cast), rng: rng.fork(act.id) };
+    return scope.admission.resolveAlone(draw, this.cast.leader ?? null);
+  }
+
+  /** Follows the failovers from the leader that the entry began with. */
+  #recast({ sinceNs }: Strike): void {
+    for (const { from, to, at } of this.#options.leadership.failovers)
+      if (at > sinceNs && from === this.cast.leader)
+        this.cast = { ...this.cast, leader: to, "old-leader": from, "new-leader": to };
+  }
+
+  /** An earlier fault on the same nodes may have caused the failover already. */
+  *#untilNewLeader(): Routine {
+    const { scope, takeovers } = this.#options;
+    const strikes = [...this.#strikes.values()];
+    const latest = strikes.at(-1) as Strike;
+    const isReplaced = (strike: Strike): boolean =>
+      String(strike.run.instance.targets) === String(latest.run.instance.targets) &&
+      takeovers.hasHappened(strike);
+    if (strikes.some(isReplaced)) return;
+    yield* takeovers.until(latest, failoverLimitMs(scope.options.spec) ?? failoverDefaultMs);
+  }
+
+  /** A node may be unable to start while the other faults last. */
+  *#untilReady(): Routine {
+    const { scope, restartMs } = this.#options;
+    const isReady = (): boolean => this.#runs().every(({ phase }) => phase !== "verifying");
+    yield* poll(scope, isReady, scope.nowMs() + patienceMs(restartMs));
+  }
+
+  /** The next step must follow closely, to hit a window such as a start. */
+  #until(isMet: () => boolean): Routine {
+    return poll(this.#options.scope, isMet, Infinity, 10);
+  }
+
+  #runs(): FaultRun[] {
+    return [...this.#strikes.values()].map(({ run }) => run);
+  }
+}

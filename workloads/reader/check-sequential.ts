@@ -1,0 +1,46 @@
+import type { Observation } from "../../nemesis/fault.ts";
+import { leaderUseOf } from "../../nemesis/plan/leader-use.ts";
+import { isSubset } from "../../nemesis/targets/subsets.ts";
+import type { Diagnostic } from "../yaml/diagnostic.ts";
+import { listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
+import { sequenceKeys } from "./nemesis-schema.ts";
+
+/** Checks the keys that need a sequential schedule, and those that exclude one. Takes the unvalidated schedule. */
+export function* checkSequential(written: Mapping): Generator<Diagnostic> {
+  const isSequential = written["sequential"] === true;
+  for (const key of isSequential ? ["overlap", "swarm", "script"] : []) {
+    if ((written[key] ?? false) === false) continue;
+    yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
+  }
+  if (!isSequential && written["gap"] !== undefined)
+    yield { path: ["gap"], message: "gap: needs sequential: true", at: "key" };
+  const faults = listIn(written["faults"]).map(mappingIn);
+  for (const [at, fault] of faults.entries()) {
+    const wrong = (key: string, message: string): Diagnostic => ({
+      path: ["faults", at, key],
+      message: `${key}: ${message}`,
+      at: "key",
+    });
+    if (isSequential && fault["every"] !== undefined) {
+      const message = "a sequential schedule runs its faults in order; set duration to repeat them";
+      yield wrong("every", message);
+    }
+    if (isSequential && fault["at"] !== undefined)
+      yield wrong("at", "cannot be combined with sequential");
+    if (isSequential && fault["when"] !== undefined)
+      yield wrong("when", "cannot be combined with sequential; use a script with until");
+    for (const key of isSequential ? [] : sequenceKeys)
+      if (fault[key] !== undefined) yield wrong(key, "needs sequential: true");
+    if (!isSequential) continue;
+    if (fault["until"] === "end" && (at < faults.length - 1 || "script" in fault))
+      yield wrong("until", "end needs the last entry, without a script");
+    else if (
+      fault["until"] === "failover" &&
+      !isSubset(fault["nodes"]) &&
+      leaderUseOf({ fault: String(fault["fault"]), parameters: fault as Observation }) !== "target"
+    ) {
+      const message = "only a fault on the leader, such as nodes: leader, can cause a failover";
+      yield wrong("until", message);
+    }
+  }
+}
