@@ -141,10 +141,10 @@ export function replyOf({ reply, output, problem, exit }: ProcessEnd): unknown {
   }
   const { result, error } = parsed;
   if (error === undefined) return result;
-  const [, place] = /^file:\S*\/(\S+:\d+)$/m.exec(output) ?? [];
-  const isUnplaced = error.startsWith("SyntaxError") && !error.includes("(at ");
+  const [, printed] = /^file:\S*\/(\S+:\d+)$/m.exec(output) ?? [];
+  const place = parsed.place ?? (error.startsWith("SyntaxError") ? printed : undefined);
   const [, remedy = ""] = remedies.find(([pattern]) => pattern.test(error)) ?? [];
-  throw new Error(error.slice(0, 1000) + (isUnplaced && place ? ` (at ${place})` : "") + remedy);
+  throw new Error(error.slice(0, 1000) + (place ? ` (at ${place})` : "") + remedy);
 }
 
 /** Node's own errors for common mistakes do not say what to do. */

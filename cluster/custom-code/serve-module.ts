@@ -2,7 +2,11 @@ import { writeFileSync } from "node:fs";
 import { register } from "node:module";
 import { pathToFileURL } from "node:url";
 
-export type ModuleReply = { readonly result?: unknown; readonly error?: string };
+export type ModuleReply = {
+  readonly result?: unknown;
+  readonly error?: string;
+  readonly place?: string | undefined;
+};
 
 /** Loads a user's module, replies with the outcome of `use`, and exits. The reply is on descriptor 3, so the module is free to print. */
 export async function serveModule<Module>(
@@ -11,7 +15,9 @@ export async function serveModule<Module>(
 ): Promise<void> {
   const exit = process.exit;
   // Node prints the line of a syntax error only if nobody catches it.
-  process.on("uncaughtExceptionMonitor", (error) => reply({ error: describe(error) }));
+  process.on("uncaughtExceptionMonitor", (error) =>
+    reply({ error: String(error), place: placeOf(error) }),
+  );
   register("./resolve-hook.js", import.meta.url);
   reply({ result: await use(await import(pathToFileURL(file).href)) });
   // Timers and sockets that the user's code left open must not delay the result.
@@ -22,10 +28,9 @@ function reply(message: ModuleReply): void {
   writeFileSync(3, JSON.stringify(message));
 }
 
-/** The error, and the first place in its stack that is outside Whitewater and Node. */
-function describe(error: unknown): string {
+/** The first place in the stack that is outside Whitewater and Node. */
+function placeOf(error: unknown): string | undefined {
   const own = [new URL("..", import.meta.url), new URL(".", import.meta.resolve("porcupine-ts"))];
   const places = String((error as Error)?.stack).match(/(file:\/\/|(?<=[( ])\/)\S+:\d+(?=:\d)/g);
-  const place = places?.find((one) => !own.some(({ href }) => one.startsWith(href)));
-  return place === undefined ? String(error) : `${error} (at ${place.replace(/.*\//, "")})`;
+  return places?.find((one) => !own.some(({ href }) => one.startsWith(href)))?.replace(/.*\//, "");
 }

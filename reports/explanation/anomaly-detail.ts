@@ -1,4 +1,5 @@
 import type { Anomaly, AnomalyDetail, AnsweredCopy } from "porcupine-ts";
+import { withClients } from "../wording/describe.ts";
 
 /**
  * Returns an anomaly's structured detail, or null if it has none that an explanation needs.
@@ -93,8 +94,37 @@ export function inPastTense(observed: string): string {
   return observed.replace(/\b(?:leads|follows|hold|differ)\b/g, (word) => past[word] ?? word);
 }
 
-/** Older runs have other words for the states that an operation could have met. */
-export function inCurrentWords(expected: string): string {
-  const [, states] = /^one order of the others has state (.+) there$/.exec(expected) ?? [];
-  return states === undefined ? expected : `${states}, in one order of the other operations`;
+/** Adapts a checker's text for the page: it drops positions, and replaces the wording of older runs. */
+export function inWords(text: string): string {
+  return withClients(text)
+    .replace(
+      /^one order of the others has state (.+) there$/,
+      "$1, in one order of the other operations",
+    )
+    .replace(/\.\s*$/, "")
+    .replace(/ at index \d+| \(index \d+\)/g, "")
+    .replace(/\b(\d+)000 ms\b/g, "$1 s");
+}
+
+type ReasonParts = {
+  readonly whole: string;
+  /** What follows `, but`. */
+  readonly objection: string;
+  /** What follows the name of the operation, if the reason begins with one. */
+  readonly predicate: string | undefined;
+  readonly namesIndexes: boolean;
+};
+
+/** A model's `reason` is free text, also in new runs. One that lacks the usual form is used whole. */
+export function partsOfReason(reason = ""): ReasonParts {
+  const whole = inWords(reason);
+  const [, rest] = /^\w+ at index \d+ (.+)$/.exec(reason) ?? [];
+  const predicate = rest && inWords(rest).replace(/"([\w.:/-]+)"/g, "$1");
+  const objection = whole.replace(/^.*?, but /, "");
+  return { whole, objection, predicate, namesIndexes: /\bindex/.test(whole) };
+}
+
+/** A model's description of a state, in the notation of the page. */
+export function stateInWords(state: string): string {
+  return withClients(state).replace(/^"([\w.:/-]+)" at version (\d+)$/, "$1 (version $2)");
 }

@@ -19,13 +19,13 @@ import {
 import { type SuspectView, suspectView } from "../wording/suspect.ts";
 import { endOf, type Lookup, seenBy } from "./anomaly-analysis.ts";
 import type { AnomalyClass } from "./anomaly-classes.ts";
+import { inWords } from "./anomaly-detail.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
 import { headOf, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./core/comparison.ts";
 import { coreLabel } from "./core/core-labels.ts";
 import { type CoreLine, coreLines } from "./core/core-lines.ts";
 import { type StruckOrders, struckOrders } from "./core/core-orders.ts";
-import { inWords } from "./explain-any.ts";
 import { type LockChanges, lockChanges } from "./locks/lock-changes.ts";
 import { type Holding, holdingOf } from "./locks/lock-holding.ts";
 import { withRequest } from "./locks/lock-words.ts";

@@ -1,5 +1,5 @@
 import type { PairedOperation } from "../operations/operation.ts";
-import { isRead, withClients } from "../wording/describe.ts";
+import { isRead } from "../wording/describe.ts";
 import {
   type Case,
   type Explanation,
@@ -13,7 +13,7 @@ import {
   who,
 } from "./anomaly-analysis.ts";
 import { classOfKind } from "./anomaly-classes.ts";
-import { inCurrentWords } from "./anomaly-detail.ts";
+import { inWords, partsOfReason } from "./anomaly-detail.ts";
 
 /** A longer reason from the checker appears only on the page. */
 const reasonMax = 180;
@@ -32,10 +32,10 @@ export function explainAny(one: Case): Explanation {
   if (rival !== null && kind !== "unordered" && isBefore(rival, culprit) && kind !== "phantom") {
     return { class: kind, text: `${claim}, but ${earlierResult(rival, culprit)}`, rival };
   }
-  const reason = inWords(anomaly.reason ?? "");
-  if (reason !== "" && reason.length <= reasonMax && !/\bindex/.test(reason)) {
+  const { whole, objection, namesIndexes } = partsOfReason(anomaly.reason);
+  if (whole !== "" && whole.length <= reasonMax && !namesIndexes) {
     // For a single operation, the start of the reason repeats the claim.
-    const why = anomaly.core?.length === 1 ? reason.replace(/^.*?, but /, "") : reason;
+    const why = anomaly.core?.length === 1 ? objection : whole;
     return { class: kind, text: `${claim}, but ${why}`, rival };
   }
   if (anomaly.core === undefined || anomaly.core.length < 2 || rival === null) {
@@ -64,12 +64,4 @@ function earlierResult(rival: PairedOperation, culprit: PairedOperation): string
   if (!isRead(rival)) return `${named(rival)} had been acknowledged at ${at}`;
   const client = rival.process === culprit.process ? "the same client" : who(rival);
   return `${client} had already read ${seenBy(rival)}${fromNode(rival)} at ${at}`;
-}
-
-/** Adapts the checker's text for the page: it says clients instead of processes, and drops positions. */
-export function inWords(text: string): string {
-  return withClients(inCurrentWords(text))
-    .replace(/\.\s*$/, "")
-    .replace(/ at index \d+| \(index \d+\)/g, "")
-    .replace(/\b(\d+)000 ms\b/g, "$1 s");
 }

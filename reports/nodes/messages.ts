@@ -14,6 +14,8 @@ export type Messages = {
   readonly term: readonly number[];
   /** Its other fields in a few words. */
   readonly fields: readonly number[];
+  /** How many log entries it carries. */
+  readonly entries: readonly number[];
   /** Nanoseconds since the run began; -1 where the sender has no record of it. */
   readonly sent: readonly number[];
   /** -1 where the receiver has no record of it. */
@@ -182,6 +184,7 @@ function columnsOf(rows: readonly Row[]): Omit<Messages, "windows" | "omitted"> 
       return typeof term === "number" ? term : -1;
     }),
     fields: rows.map((row) => word(fieldsOf(lineOf(row)))),
+    entries: rows.map((row) => Number.parseInt(String(lineOf(row)["entries"]), 10) || 0),
     sent: rows.map(({ send }) => send?.mono ?? -1),
     received: rows.map(({ recv }) => recv?.mono ?? -1),
     fate: rows.map(({ fate }) => messageFates.indexOf(fate)),

@@ -8,7 +8,7 @@ import { chromeTrace } from "../exports/chrome-trace.ts";
 import { formatRunMarkdown } from "../exports/run-markdown.ts";
 import { readNemesisLines } from "../nodes/read-recordings.ts";
 import { matchRows, noFilter } from "../page/filter/filter.ts";
-import { laneName } from "../page/timeline/draw/lane-name.ts";
+import { laneNames } from "../page/timeline/draw/lane-name.ts";
 import type { CheckerResult } from "../result.ts";
 import { phasedRun } from "../testing/phased-run.ts";
 import { viewModel } from "../view-model.ts";
@@ -55,7 +55,7 @@ t.test("the search selects a group or a phase", async (t) => {
 });
 
 t.test("lanes, explanations and exports name groups and phases", async (t) => {
-  t.match(laneName(run.table, 0, { from: 0, to: 1 }, view.groups), /^(writers|readers) \d+$/);
+  t.match(laneNames(run.table, 0, { from: 0, to: 1 }, view.groups)[0], /^(writers|readers) \d+$/);
   t.match(view.focuses[0]?.sentence, /client \d+ is in group (writers|readers)/);
   t.match(sentenceFor({ ...run.result, ops: run.ops }), /client \d+ is in group/);
   t.match(formatRunMarkdown(run.result, view), /\| \\<b>chaos\\<\/b> +\| 10\.00 s +\| 10\.00 s/);

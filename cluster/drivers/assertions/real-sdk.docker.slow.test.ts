@@ -95,7 +95,10 @@ t.test("a campaign passes, and lists what was never true", requireSdk, async (t)
     ...flags,
   );
   t.equal(code, 0, stdout + stderr);
-  t.match(stdout.replace(/\s+/g, " "), '(1 of 4 assertions): "a value is large" was never true.');
+  t.match(
+    stdout.replace(/\s+/g, " "),
+    /No run tested: the assertion "a value is large" .*\(never true\)/,
+  );
 });
 
 t.test("a build without the SDK is vacuous", requireSdk, async (t) => {

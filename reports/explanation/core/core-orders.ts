@@ -1,14 +1,8 @@
 import type { Anomaly, DeadEnd } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
-import {
-  asVersioned,
-  formatCount,
-  formatValue,
-  isRead,
-  withClients,
-} from "../../wording/describe.ts";
+import { asVersioned, formatCount, formatValue, isRead } from "../../wording/describe.ts";
 import { isBefore, isOverBefore, seenBy } from "../anomaly-analysis.ts";
-import { inWords as inPageWords } from "../explain-any.ts";
+import { partsOfReason, stateInWords } from "../anomaly-detail.ts";
 
 /** One possible order of the core, and the point at which it fails. */
 type StruckOrder = {
@@ -49,11 +43,12 @@ export function struckOrders(
   const ofEach = ({ orders: some }: DeadEnd): number | null =>
     some === orders.orders ? all : all === orders.orders ? some : null;
   const letters = new Map(named.map(({ index }, place) => [index, letterOf(place)]));
+  const predicate = core.length === 1 ? partsOfReason(reason).predicate : undefined;
   const struck = orders.deadEnds.flatMap((deadEnd) => {
     if (!deadEnd.order.every((index) => letters.has(index))) return [];
     const placed = withEarlier(deadEnd.order, named);
     const rest = named.filter(({ index }) => !placed.includes(index));
-    const alone = core.length === 1 ? whyAlone(reason, letters.get(deadEnd.order[0] ?? -1)) : null;
+    const alone = predicate && `${letters.get(deadEnd.order[0] ?? -1)} ${predicate}`;
     return {
       letters: placed.map((index) => letters.get(index) ?? ""),
       rest: rest.map(({ index }) => letters.get(index) ?? ""),
@@ -70,13 +65,6 @@ function countOrders(left: readonly PairedOperation[]): number {
   return left
     .filter((next) => !left.some((other) => isOverBefore(other, next)))
     .reduce((sum, next) => sum + countOrders(left.filter((other) => other !== next)), 0);
-}
-
-/** The checker's reason for an operation that is impossible by itself, with its name replaced by its letter. */
-function whyAlone(reason: string | undefined, letter: string | undefined): string | null {
-  const [, rest] = /^\w+ at index \d+ (.+)$/.exec(reason ?? "") ?? [];
-  if (rest === undefined) return null;
-  return `${letter} ${inPageWords(rest).replace(/"([\w.:/-]+)"/g, "$1")}`;
 }
 
 /** Inserts, before each operation of the order, the other operations that ended before it began. */
@@ -135,7 +123,7 @@ function whyOf(
   if (before === undefined && isPreceded)
     return `${letter} ${needs}, but no order reaches that state`;
   const when = before === undefined ? "initially" : `after ${letters.get(before)}`;
-  const some = states.map(inWords);
+  const some = states.map(stateInWords);
   if (moreStates === 0) return `${letter} ${needs}, but ${when} the state is ${some.join(" or ")}`;
   const all = formatCount(states.length + moreStates);
   return `${letter} ${needs}, but ${when} none of the ${all} possible states matches (for example ${some[0]})`;
@@ -155,9 +143,4 @@ function needOf(operation: PairedOperation): string {
   return outcome === "ok"
     ? `needs a state that allows ${f} ${formatValue(input)}`
     : `was rejected (${error})`;
-}
-
-/** A state as the checker describes it, with "process" replaced by "client". */
-function inWords(state: string): string {
-  return withClients(state).replace(/^"([\w.:/-]+)" at version (\d+)$/, "$1 (version $2)");
 }

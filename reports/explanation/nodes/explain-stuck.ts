@@ -11,7 +11,7 @@ import {
   named,
   outcomeOf,
 } from "../anomaly-analysis.ts";
-import { inWords } from "../explain-any.ts";
+import { inWords } from "../anomaly-detail.ts";
 import { joinClauses } from "../join-clauses.ts";
 import { insideClause } from "../raft/broken-invariant.ts";
 import { ruleOf } from "../raft/rules.ts";

@@ -57,7 +57,7 @@ export function failedRestarts({
 }
 
 export function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
-  // The probe of a kill or a pause consists of the answers alone.
+  // The probe of a kill or a pause consists only of the responses.
   const answers = Object.entries(look?.["answers"] ?? look ?? {});
   return answers.flatMap(([node, kind]) => (kind === "silent" || kind === "refused" ? node : []));
 }

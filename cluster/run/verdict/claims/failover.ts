@@ -136,7 +136,7 @@ function awaitsEach(workload: Workload): boolean {
   return entriesOnEachLeader(workload).some(({ until }) => until === "failover");
 }
 
-/** The seats whose failover the schedule waited for in vain. */
+/** The seats whose failover the schedule waited for, and did not see. */
 function missedSeats({ leadership, workload }: ClaimRun): Seat[] {
   if (!isAwaited(workload)) return [];
   const due = [

@@ -89,7 +89,7 @@ function promisesEachFault({ workload: { nemesis }, records }: ClaimRun): boolea
   return !(isSwarm && records.some(({ trigger, effective }) => trigger?.kind && effective));
 }
 
-/** Whether the run has to show this kind, now that the swarm is drawn and the checked range is known. */
+/** Whether the run has to show this kind, now that the swarm is chosen and the checked range is known. */
 function isOwed(kind: string, own: readonly FaultRecord[], run: ClaimRun): boolean {
   const { workload, records, isWhole } = run;
   if (!(isWhole ? kindsRequested(workload.nemesis, records).includes(kind) : own.length > 0))

@@ -47,7 +47,7 @@ function ofFinalReads({ workload, ops, timeline, isRealCluster, liveness }: Clai
   const witnesses = reads?.failed === 0 ? Math.min(reads.total, served.length) : 0;
   // Sweeps would pay for this with every seed, and the clients of built-in systems name the keys that they write.
   const neverRead = isRealCluster && liveness ? unreadWrites(ops, modelOf(workload)) : 0;
-  const text = `no read of their keys succeeded after ${plural(neverRead, "acknowledged write")}, so a loss could not show`;
+  const text = `no read of their keys succeeded after ${plural(neverRead, "acknowledged write")}, so no check could detect their loss`;
   return {
     witnesses,
     shown: `${plural(witnesses, "final read")} succeeded`,
@@ -109,7 +109,7 @@ function ofDurability(run: ClaimRun): Evidence | SettledClaim {
   const last = losses.at(-1);
   const isRead = last === undefined || isReadAfter(last, run);
   const shown = `data was read after ${plural(losses.length, "power loss", "power losses")} at ${times}${lost}`;
-  // Only the checks can tell whether that data was right.
+  // Only the checks can decide whether that data was right.
   const failed = run.checks.find(
     (check) => ["invalid", "unknown"].includes(check.verdict) && !isOfService(check),
   );

@@ -2,7 +2,7 @@ import { clientName, isByPosition } from "../../../wording/notation.ts";
 import { axisHeight, gutter, type Row, toX } from "../model/layout.ts";
 import type { Scene } from "../model/scene.ts";
 import { fit, measure } from "./draw-marks.ts";
-import { laneName } from "./lane-name.ts";
+import { laneNames } from "./lane-name.ts";
 
 const labelGap = 6;
 
@@ -107,10 +107,9 @@ function drawLaneNames(
   for (let lane = 0; lane < view.laneCount; lane += every) {
     const y = middleOf(lane);
     if (taken.some((other) => Math.abs(other - y) < namePx)) continue;
-    const name = laneName(table, lane, viewport, view.groups);
-    const short = name.replace(" …", "");
-    const text = [name, short].find((one) => measure(context, one) <= room);
-    context.fillText(text ?? fit(context, short.replace("client ", ""), room), right, y);
+    const names = laneNames(table, lane, viewport, view.groups);
+    const text = names.find((one) => measure(context, one) <= room);
+    context.fillText(text ?? fit(context, names.at(-1) ?? "", room), right, y);
   }
 }
 

@@ -10,22 +10,22 @@ export type MessageStyle = {
 };
 
 /** Recognizes the message names of a Raft implementation in which replies end in `Reply`. */
-export function styleOf({ dictionary, type, fields, fate }: Messages, row: number): MessageStyle {
+export function styleOf({ dictionary, type, entries, fate }: Messages, row: number): MessageStyle {
   const name = dictionary[type[row] ?? 0] ?? "";
   const lower = name.toLowerCase();
   const isReply = lower.endsWith("reply") || lower.endsWith("response");
   return {
-    kind: kindOf(lower, isReply ? "" : (dictionary[fields[row] ?? 0] ?? "")),
+    kind: kindOf(lower, isReply ? 0 : (entries[row] ?? 0)),
     isReply,
     fate: messageFates[fate[row] ?? 0] ?? "unknown",
   };
 }
 
-function kindOf(name: string, fields: string): MessageKind {
+function kindOf(name: string, entryCount: number): MessageKind {
   if (name.includes("vote") || name.includes("timeoutnow")) return "vote";
   if (name.includes("snapshot")) return "snapshot";
   if (!name.includes("append")) return "other";
-  return /\bentries [1-9]/.test(fields) ? "entries" : "heartbeat";
+  return entryCount > 0 ? "entries" : "heartbeat";
 }
 
 /** Tooltip lines with a message's content, sender and fate. */
