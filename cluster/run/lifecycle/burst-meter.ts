@@ -2,7 +2,10 @@ import { isReadOnly, isServed, type Op } from "porcupine-ts";
 
 /** What the clients did in one period of load. */
 export type Burst = {
+  readonly sent: number;
   readonly served: number;
+  /** The rate of served operations, up to the last of them. Later ones may only have timed out in a queue. */
+  readonly perSecond: number;
   /** The acknowledged writes. */
   readonly writes: number;
   /** The median time until an operation ended, whatever its outcome. */
@@ -35,8 +38,12 @@ export class BurstMeter {
     const ends = this.#ends ?? [];
     this.#ends = null;
     const times = ends.map(({ call, end }) => (end.time - call.time) / 1e6).sort((a, b) => a - b);
+    const served = ends.filter(({ end }) => isServed(end));
+    const servingNs = (served.at(-1)?.end.time ?? 0) - (ends[0]?.call.time ?? 0);
     return {
-      served: ends.filter(({ end }) => isServed(end)).length,
+      sent: this.sent,
+      served: served.length,
+      perSecond: (served.length * 1e9) / Math.max(1, servingNs),
       writes: ends.filter(({ call, end }) => end.type === "ok" && !isReadOnly(call)).length,
       responseMs: times[Math.floor(times.length / 2)] ?? 0,
     };

@@ -28,7 +28,7 @@ function store(pace: Pace, keys: object = fewWrites, file: Partial<System> = {})
 }
 
 /** Each write adds a job. */
-function application(pace: Pace) {
+function application(pace: Pace, keys = {}) {
   const jobs: number[] = [];
   const drained = [{ name: "drained", place: "s.yaml", nodes: ["n1"], run: "q", expect: "0" }];
   return runVirtualSystem(
@@ -45,19 +45,19 @@ function application(pace: Pace) {
       }),
       commandChecks: { drained, invariants: [] },
     },
-    { ...fewWrites, operations: [{ f: "write" }] },
+    { ...fewWrites, operations: [{ f: "write" }], ...keys },
   );
 }
 
 /** The nodes in `paces` apply each write late. */
-function replicated(paces: Record<string, Pace>) {
+function replicated(paces: Record<string, Pace>, coldUntilMs = 0) {
   const applied: { node: string; key: unknown; value: unknown; atMs: number }[] = [];
   const serves: Behavior["serves"] = ({ f, key, value }, nowMs, home) => {
     if (f === "write") {
       applied.push({ node: "n1", key, value, atMs: nowMs });
       for (const [node, pace] of Object.entries(paces))
         applied.push({ node, key, value, atMs: pace(nowMs) });
-      return { afterMs: 40 };
+      return { afterMs: nowMs < coldUntilMs ? 450 : 40 };
     }
     const node = home in paces ? home : "n1";
     const last = applied.findLast(
@@ -81,6 +81,7 @@ t.test("the rate becomes about half of what the bottleneck sustains", async (t) 
     ["workers", 20, application(inTurn(20))],
     // Half of the operations are writes.
     ["replicas", 60, replicated({ n2: inTurn(30) })],
+    ["replicas", 60, replicated({ n2: inTurn(30) }, 500)],
     ["replicas", 60, replicated({ n2: inTurn(30), n3: () => Infinity })],
   ] as const;
   for (const [of, capacity, run] of cases) {
@@ -129,11 +130,21 @@ t.test("a stuck system gets the full load, and is found", async (t) => {
 });
 
 t.test("the rate stays high enough for the minimum of writes", async (t) => {
-  const { fittedRate = {} } = store(inTurn(25), short);
+  const { fittedRate = {} } = application(inTurn(10), {
+    duration: "10s",
+    check: [{ checker: "stats" }],
+  });
 
-  t.ok(Number(fittedRate.perSecond) > 100 / 3);
+  t.equal(fittedRate.perSecond, 20);
   t.match(describeFittedRate(fittedRate), /although .* a lower rate would test too little/);
   t.equal(application(inTurn(3)).fittedRate?.perSecond, 5);
+});
+
+t.test("a store that is too slow for the minimum of writes raises no alarm", async (t) => {
+  const { fittedRate, verdict } = store(inTurn(4), {});
+
+  t.ok(Number(fittedRate?.perSecond) < 4);
+  t.not(verdict, "invalid");
 });
 
 t.test("a slow store passes the whole default run only with a fitted rate", async (t) => {

@@ -11,6 +11,8 @@ import type { StagesOptions } from "./stages-options.ts";
 // such as a job's timer, takes the same time after each burst. Only a lack of throughput takes longer after a larger one.
 
 const firstBurst = 20;
+/** In smaller bursts, a closed loop may be slow only because its clients and the system are cold. */
+const warmBurst = 160;
 const burstMsMax = 2000;
 /** A shorter burst says too little about what the system sustains. */
 const burstMsMin = 400;
@@ -41,7 +43,9 @@ export function* fitRate(options: StagesOptions): Routine {
   const operationsPerWrite = total("served") / Math.max(1, total("writes"));
   const floor = Math.ceil((terms.writesMin * operationsPerWrite) / seconds);
   const wanted = Math.floor(shareOfCapacity * (bottleneck?.perSecond ?? Infinity));
-  const perSecond = Math.max(wanted, floor, rateMin);
+  // A backlog can be waited for, but requests that time out would pile up and look like an outage.
+  const ceiling = bottleneck?.of === "requests" ? Math.ceil(1.5 * wanted) || 1 : Infinity;
+  const perSecond = Math.min(Math.max(wanted, floor, rateMin), ceiling);
   const offered = workload.ratePerSecond ?? Infinity;
   const line = { ...(perSecond < offered && { perSecond }), ...(bottleneck && { bottleneck }) };
   actors.interpreter.setRate(line.perSecond);
@@ -51,7 +55,7 @@ export function* fitRate(options: StagesOptions): Routine {
 
 /** Measures the workers and the replicas, if the run can see their backlog. Adds each burst to `bursts`. */
 function* findBacklog(options: StagesOptions, bursts: Timed[]): Routine<Bottleneck | undefined> {
-  const { actors, clock, subject, isOver } = options;
+  const { actors, clock, subject, workload, isOver } = options;
   const endNs = clock.now() + measureMsMax * 1e6;
   const mayLag = actors.lookups ?? actors.replicas ?? subject.commandChecks?.drained[0];
   let previousMs = 0;
@@ -63,10 +67,12 @@ function* findBacklog(options: StagesOptions, bursts: Timed[]): Routine<Bottlene
     const longerMs = ms - previousMs;
     const hasGrown = size > firstBurst && longerMs >= swamped.longerMs;
     if ((hasGrown || end === "late") && steps >= swamped.steps)
-      return { of, perSecond: rateOf(burst.served, burst.ms + ms) };
+      return { of, perSecond: Math.round((1000 * burst.served) / (burst.ms + ms)) };
     // A backlog that never moves may be a bug, which the full load should meet.
     if (end === "idle" && steps === 0) break;
-    if (burst.ms >= (longerMs <= burst.ms / 8 ? burstMsMin : burstMsMax)) break;
+    const isFullSpeed = workload.ratePerSecond !== undefined || size >= warmBurst;
+    const follows = isFullSpeed && burst.ms >= burstMsMin && longerMs <= burst.ms / 8;
+    if (follows || burst.ms >= burstMsMax) break;
     previousMs = ms;
   }
   return undefined;
@@ -79,17 +85,20 @@ function* findBacklog(options: StagesOptions, bursts: Timed[]): Routine<Bottlene
 function* findQueueing(options: StagesOptions, last?: Timed): Routine<Bottleneck | undefined> {
   const { actors, workload } = options;
   const slowMs = workload.timeoutMs / 4;
-  if (last === undefined || last.responseMs <= slowMs) return undefined;
-  // The system may still be working on requests that timed out.
-  if (last.responseMs > 3 * slowMs) yield* sleep(burstMsMax);
-  actors.interpreter.setRate(rateMin);
+  if (last === undefined || last.responseMs <= slowMs || last.served === 0) return undefined;
+  // The system may still be working on the requests that timed out.
+  const workOff = ({ sent, served }: Burst): Routine =>
+    sleep(Math.min(measureMsMax / 2, (1000 * (sent - served)) / last.perSecond));
+  yield* workOff(last);
+  actors.interpreter.setRate(Math.min(rateMin, shareOfCapacity * last.perSecond));
   const light = yield* runBurst(options, rateMin);
   actors.interpreter.setRate(undefined);
   const isFasterThan = ({ responseMs }: Burst): boolean =>
     light.served > 0 && responseMs > Math.max(slowMs, 2 * light.responseMs);
   if (!isFasterThan(last)) return undefined;
   const full = yield* runBurst(options, firstBurst);
-  const perSecond = Math.max(...[last, full].map(({ served, ms }) => rateOf(served, ms)));
+  yield* workOff(full);
+  const perSecond = Math.round(Math.max(last.perSecond, full.perSecond));
   return isFasterThan(full) ? { of: "requests", perSecond } : undefined;
 }
 
@@ -108,8 +117,4 @@ function* runBurst({ actors, clock, isOver }: StagesOptions, size: number): Rout
   // The load may call back while it is still stopping its groups.
   yield* sleep(0);
   return { ...meter.stop(), ms: passedMs() };
-}
-
-function rateOf(operations: number, ms: number): number {
-  return Math.round((1000 * operations) / ms);
 }
