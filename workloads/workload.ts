@@ -49,6 +49,7 @@ export type Workload = Contention & {
     readonly heal: true;
     readonly settleMs: number;
     readonly readEveryKey: boolean;
+    readonly lastWrite?: true;
   };
   readonly check: readonly CheckSpec[];
   /** In the simulator, whether each link and client has its own random stream. Absent: `shared`. */

@@ -39,7 +39,15 @@ export function resultOfWatch<Name extends string>(
 
 /** Returns the time of the nemesis's last action on the nodes, in nanoseconds. */
 export function healedAt(ops: readonly Op[]): number {
-  const markers = ["liveness", "availability", "phase", "group", "round", "last-round"];
+  const markers = [
+    "liveness",
+    "availability",
+    "phase",
+    "group",
+    "round",
+    "last-round",
+    "last-write",
+  ];
   return ops.findLast(({ process, f }) => process === "nemesis" && !markers.includes(f))?.time ?? 0;
 }
 

@@ -122,7 +122,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
     nemesis: scheduleOf(system, topology, nodes),
-    ...(needsNoPause && { after: { settle: "0s" } }),
+    after: { ...(needsNoPause && { settle: "0s" }), lastWrite: true },
     check: [
       ...[...checks, ...system.checks].map(formatCheck),
       ...general.filter(({ checker }) => !system.checks.some((own) => own.checker === checker)),

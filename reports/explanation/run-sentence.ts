@@ -133,6 +133,8 @@ function unknownReason(pieces: ResultPieces): string {
   const check = pieces.checks.find(({ verdict }) => verdict === "unknown");
   if (check !== undefined)
     return `${checkName(check)}: ${withoutStop(withClients(check.summary))}.`;
+  const claim = pieces.claims?.find((one) => one.status === "undecided");
+  if (claim?.status === "undecided") return `${withoutStop(claim.reason)}.`;
   return `${withoutStop(pieces.environment[0] ?? "no check reached a verdict")}.`;
 }
 

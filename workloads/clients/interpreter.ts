@@ -1,16 +1,18 @@
 import { isReadOnly, isServed } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Routine } from "../../nemesis/actor/interpreter.ts";
 import type { LoadPhase } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
 import { finalTurns } from "./final-turns.ts";
+import { type LastWritesPlan, runLastWrites } from "./last-writes.ts";
 import { Load, type LoadOptions } from "./load.ts";
 import { createReadBack, type ReadBackContext } from "./read-back.ts";
 import { withTwins } from "./repeated-calls.ts";
-import type { FinalReadsOutcome } from "./run-lines.ts";
+import type { FinalReadsOutcome, LastWrites } from "./run-lines.ts";
 import { type ServeEachPlan, serveEach } from "./serve-each.ts";
-import { createWorkers, type Worker, type WorkersOptions } from "./workers.ts";
+import { createWorkers, type Worker, type Workers, type WorkersOptions } from "./workers.ts";
 
 type OperationCounts = {
   readonly ok: number;
@@ -65,6 +67,8 @@ export type Interpreter = {
     onEnd: (outcome: FinalReadsOutcome) => void,
     context?: ReadBackContext,
   ): void;
+  /** After everything that is checked. These writes are neither journaled nor counted, so that no check sees them. */
+  runLastWrites(plan: LastWritesPlan): Routine<LastWrites>;
   /** When the system last served a write, or a read if the workload has no writes. */
   servedNs(): number;
   counts(): OperationCounts;
@@ -88,18 +92,14 @@ const patienceMs = 500;
 export function createInterpreter(options: InterpreterOptions): Interpreter {
   const { workload, generator, clock, rng, nodes = [] } = options;
   const { timeoutMs } = workload;
-  let hasWrites = false;
   let hasBackedOff = false;
-  let servedNs = Number.NEGATIVE_INFINITY;
-  const observe: typeof generator.observe = (caller, invocation, completion) => {
-    const isWrite = !isReadOnly(invocation);
-    hasWrites ||= isWrite;
-    if (isWrite === hasWrites && isServed(completion)) servedNs = clock.now();
-    generator.observe(caller, invocation, completion);
-  };
+  const { observe, servedNs } = followService(options);
   const { record, start: readBack } = createReadBack(workload.check ?? [], nodes, options.record);
   const observed = { ...generator, observe };
-  const single = createWorkers({ ...options, generator: observed, timeoutMs, record });
+  /** Set once the operations are no longer journaled. */
+  let finalCounts: ReturnType<Workers["counts"]> | undefined;
+  const journal: typeof record = (line) => finalCounts ?? record(line);
+  const single = createWorkers({ ...options, generator: observed, timeoutMs, record: journal });
   const workers = withTwins(single, rng.fork("twins"));
   const load = new Load({ workload, nodes, workers, generator, clock, rng });
   const { threads } = load;
@@ -155,7 +155,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
       }, onEnd),
     runUntilServed: ({ sinceNs, withinMs }, onEnd) => {
       const fromNs = Math.max(sinceNs, clock.now() - recentNs);
-      const wasServed = (): boolean => servedNs >= fromNs;
+      const wasServed = (): boolean => servedNs() >= fromNs;
       if (wasServed()) return onEnd(true);
       const deadline = clock.setTimer(withinMs, () => running.stop());
       resume(wasServed, () => {
@@ -168,8 +168,26 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
       const read = generator.finalTurn ? finalTurns(generator.finalTurn, rng) : readBack;
       running = read({ ...plan, workers, threads, clock, onEnd }, generator.finalScripts());
     },
-    servedNs: () => servedNs,
-    counts: () => ({ ...workers.counts(), droppedArrivals: load.droppedArrivals }),
+    runLastWrites: (plan) => {
+      finalCounts = workers.counts();
+      workers.waitAtLeast(patienceMs);
+      return runLastWrites({ ...workload, workers: single, threads, generator, clock }, plan);
+    },
+    servedNs,
+    counts: () => ({ ...(finalCounts ?? workers.counts()), droppedArrivals: load.droppedArrivals }),
     close: workers.close,
   };
+}
+
+/** Passes each outcome to the generator, and notes when a write was last served, or a read while there are no writes. */
+function followService({ generator, clock }: InterpreterOptions) {
+  let hasWrites = false;
+  let servedNs = Number.NEGATIVE_INFINITY;
+  const observe: typeof generator.observe = (caller, invocation, completion) => {
+    const isWrite = !isReadOnly(invocation);
+    hasWrites ||= isWrite;
+    if (isWrite === hasWrites && isServed(completion)) servedNs = clock.now();
+    generator.observe(caller, invocation, completion);
+  };
+  return { observe, servedNs: () => servedNs };
 }

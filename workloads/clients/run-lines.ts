@@ -10,6 +10,7 @@ export type RunValues = FaultValues &
     readonly recovered: ServedLine;
     readonly drain: DrainLine;
     readonly availability: EndOfRun;
+    readonly "last-write": LastWrites & Pick<ServedLine, "withinMs" | "excuse">;
   };
 
 export const runLines: LineReader<RunValues> = lineReader();
@@ -41,6 +42,20 @@ export type EndOfRun = {
   readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
   /** Null: the workload has no final reads. */
   readonly reads: FinalReadsOutcome | null;
+};
+
+/** The outcome of one more write to each object that a fault interrupted. The history has no other line of these writes. */
+export type LastWrites = {
+  /** The number of objects that served a write. */
+  readonly served: number;
+  /** The others, with their last attempt. */
+  readonly stuck: readonly {
+    readonly object: string;
+    readonly f: string;
+    readonly error: string;
+  }[];
+  /** If some are stuck: whether another object served a write afterwards. */
+  readonly servesOthers: boolean;
 };
 
 export type CommandRecord = Pick<CommandCheck, "name" | "place" | "expect"> &

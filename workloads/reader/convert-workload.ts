@@ -40,7 +40,11 @@ type WrittenLoad = {
   readonly rate?: string;
   readonly timeout: string;
 };
-type WrittenAfter = { readonly settle: string; readonly readEveryKey?: boolean };
+type WrittenAfter = {
+  readonly settle: string;
+  readonly readEveryKey?: boolean;
+  readonly lastWrite?: boolean;
+};
 
 /** Turns units into numbers and fills in the defaults. */
 export function parseWorkload(
@@ -110,6 +114,7 @@ export function parseWorkload(
       readEveryKey:
         after.readEveryKey ??
         hasFinalReads(model, subject?.models[model], subject?.customOperations),
+      ...(after.lastWrite && { lastWrite: true }),
     },
     check,
     ...(written.randomStreams === "separate" && { randomStreams: "separate" }),
@@ -142,7 +147,12 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     timeout: formatDuration(timeoutMs),
     ...formatGroupsAndPhases(workload, (phase) => formatPhaseFaults(nemesis, phase, registries)),
     nemesis: formatNemesis(nemesis, registries),
-    after: { heal: true, settle: formatDuration(after.settleMs), readEveryKey: after.readEveryKey },
+    after: {
+      heal: true,
+      settle: formatDuration(after.settleMs),
+      readEveryKey: after.readEveryKey,
+      lastWrite: after.lastWrite,
+    },
     check: check.map(formatCheck),
   });
 }

@@ -39,6 +39,11 @@ export const afterKeys: KeySchemas = {
     boolean,
     "Whether to read every key at the end, so that lost writes are detected. Default: `true` if the model has a read operation.",
   ),
+  lastWrite: key(
+    boolean,
+    "Whether to write once more, after the final reads, to the objects that were being written when a fault hit. This finds locks that a fault left behind.",
+    false,
+  ),
 };
 
 const isSearch = { required: ["search"], properties: { search: { const: true } } };
@@ -95,7 +100,7 @@ export function workloadSchema(registries: Registries): Schema {
       ...when({ type: "string" }, oneOf(schedules.keys()), { $ref: "#/definitions/nemesis" }),
     },
     after: key(
-      mapping("a mapping with heal, settle, readEveryKey", afterKeys),
+      mapping("a mapping with heal, settle, readEveryKey, lastWrite", afterKeys),
       "What happens after the load ends.",
     ),
     check: {

@@ -111,7 +111,7 @@ function plainer({ workload }: FailingRun): Variation[] {
       .map((key) => ({ workload: without(workload, key), change: `without ${key}` })),
     ...inside("options", ...Object.keys(mappingIn(workload["options"]))),
     ...inside("keys", "choose", "rotateAfterOps"),
-    ...inside("after", "readEveryKey"),
+    ...inside("after", "readEveryKey", "lastWrite"),
     ...(operations.length > 2 ? operations.toReversed() : []).map((one) => ({
       workload: { ...workload, operations: operations.filter((other) => other !== one) },
       change: `without the operation ${Object.values(without(mappingIn(one), "weight")).join(" ")}`,

@@ -8,6 +8,10 @@ import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
 import type { Generator } from "../../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
+import {
+  followInterruptedWrites,
+  type InterruptedWrites,
+} from "../../../workloads/clients/interrupted-writes.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
 import { awaitedBy } from "../../../workloads/clients/read-rounds.ts";
 import {
@@ -55,6 +59,8 @@ export type ClientsAndNemesis = {
   /** Present if a check lets the replicas lag. */
   readonly replicas?: Replicas | undefined;
   readonly meter: BurstMeter;
+  /** Present if the workload has `after.lastWrite`. */
+  readonly interrupted?: InterruptedWrites | undefined;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
@@ -117,10 +123,9 @@ export function createClientsAndNemesis(options: {
   });
   const { entry = control.nodes } = topology;
   const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
-  const outages = new Outages(isReadOnly);
-  const meter = new BurstMeter();
-  const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, journal)));
-  const observed = alsoTo(events, isSimulated ? journal : real);
+  const { generator = custom.generator } = context;
+  const { followed, ...followers } = followHistory({ ...context, generator }, custom, journal);
+  const observed = alsoTo(events, followed);
   const recorder: Recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
@@ -130,7 +135,7 @@ export function createClientsAndNemesis(options: {
   const interpreter = createInterpreter({
     workload,
     nodes: entry,
-    generator: context.generator ?? custom.generator,
+    generator,
     clock: env.clock,
     originNs: 0,
     rng: rng.fork("arrivals"),
@@ -166,8 +171,21 @@ export function createClientsAndNemesis(options: {
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
   const replicas = replicasOf(context, env, entry, custom.generator);
-  const observers = { events, leadership, outages, meter, replicas, lookups: custom.lookups };
+  const observers = { events, leadership, ...followers, replicas, lookups: custom.lookups };
   return { interpreter, nemesis, recorder, ...observers, recoveryMs, failure };
+}
+
+/** The observers of the history's lines, and the journal that feeds them. */
+function followHistory(
+  { workload, terms, generator }: RunContext & { readonly generator: Generator },
+  custom: Pick<Leadership, "push">,
+  journal: Journal,
+) {
+  const [outages, meter] = [new Outages(isReadOnly), new BurstMeter()];
+  const interrupted = workload.after.lastWrite && followInterruptedWrites(generator);
+  const base = interrupted ? alsoTo(interrupted, journal) : journal;
+  const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, base)));
+  return { outages, meter, interrupted, followed: terms.isRealCluster ? real : base };
 }
 
 type Replicas = {

@@ -9,6 +9,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { Demand, EndOfRun, FinalReadsOutcome } from "../../../workloads/clients/run-lines.ts";
 import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
+import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import { fitRate } from "./fit-rate.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -24,7 +25,7 @@ export type Stages = {
 
 /**
  * The stages of a run, in order: warm-up (of an application, or to fit the rate), load under faults, heal, wait for service, settle, liveness (if
- * checked), drain, final reads. Calls `done` once, when nothing is in flight. The caller closes the actors.
+ * checked), drain, final reads, last writes. Calls `done` once, when nothing is in flight. The caller closes the actors.
  */
 export function runStages(given: StagesOptions, done: () => void): Stages {
   const { actors, clock } = given;
@@ -113,6 +114,7 @@ function runFromLoad(
     // The line `recovered` already says whether an application serves requests.
     const isKnown = served !== undefined && (isDown || reads === null);
     if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
+    if (excuse === undefined && !isDown && !reads?.failed) yield* writeLast(options);
   }
 
   function settle(ms: number, next: () => void): void {
@@ -137,6 +139,22 @@ function runFromLoad(
       endSettling?.();
     },
   };
+}
+
+/** Writes once more to the objects that the faults interrupted, because nothing else may ever need a lock that they left behind. */
+function* writeLast(options: StagesOptions): Routine {
+  const { interpreter, interrupted, recorder, recoveryMs: withinMs } = options.actors;
+  if (interrupted === undefined || options.isOver()) return;
+  const targets = interrupted.targets();
+  if (targets.length > 0)
+    options.onProgress?.("writing to the objects that the faults interrupted");
+  const deadline = startDeadline(options, withinMs);
+  const endNs = options.clock.now() + 2 * withinMs * 1e6;
+  const isOver = (): boolean => options.isOver() || options.clock.now() > endNs;
+  const outcome = yield* interpreter.runLastWrites({ targets, isDue: deadline.isDue, isOver });
+  const excuse = outcome.stuck.length > 0 ? stallExcuse(deadline) : undefined;
+  if (!options.isOver())
+    recorder.record(nemesisLine("last-write", { ...outcome, withinMs, excuse }));
 }
 
 type Service = Pick<EndOfRun, "isServing" | "unwritten">;

@@ -10,6 +10,7 @@ import { failoverClaims } from "./failover.ts";
 import type { ClaimPlan, ClaimRun, Entry, Family, Gap } from "./family.ts";
 import { targetClaims } from "./fault-targets.ts";
 import { faultClaims } from "./faults.ts";
+import { lastWriteClaims } from "./last-write.ts";
 import { loadClaims } from "./load.ts";
 import { operationClaims } from "./operations.ts";
 import { readBackClaims } from "./read-back.ts";
@@ -29,6 +30,7 @@ const families: readonly Family[] = [
   operationClaims,
   contentionClaims,
   readBackClaims,
+  lastWriteClaims,
 ];
 
 export type Claims = {

@@ -1,0 +1,54 @@
+import { entriesOf } from "../../../../nemesis/plan/fault-kinds.ts";
+import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
+import { firstFew, plural, truncated } from "../../../../reports/wording/describe.ts";
+import { writesObjects } from "../../../../workloads/clients/objects.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import type { ClaimPlan, ClaimRun, Evidence, Family } from "./family.ts";
+
+const claim: Claim = {
+  id: "situation/last-write",
+  text: "last write",
+  need: "optional",
+  source: "`after.lastWrite`",
+};
+const errorLengthMax = 100;
+
+/** That the objects which were being written when a fault hit still accept writes. */
+export const lastWriteClaims: Family = {
+  list(plan) {
+    if (!plan.workload.after.lastWrite) return [];
+    const source = whyExcluded(plan);
+    return [source === null ? { ...claim, settle } : { ...claim, need: "excluded", source }];
+  },
+};
+
+function whyExcluded({ workload, owesServiceAtEnd, customOperations }: ClaimPlan): string | null {
+  if (entriesOf(workload.nemesis).length === 0) return "the schedule has no faults";
+  if (owesServiceAtEnd === false) return "this run owes no service after its faults";
+  return writesObjects(workload, customOperations)
+    ? null
+    : "no write has a key or a `from` argument";
+}
+
+function settle({ ops }: ClaimRun): Evidence | SettledClaim {
+  const line = runLines.named(ops, "last-write").at(-1)?.value;
+  const untested = (lacking: string): Evidence => ({ witnesses: 0, shown: "", lacking });
+  if (line === undefined) return untested("the run did not end with a recovered system");
+  const { served, stuck, servesOthers, withinMs, excuse } = line;
+  const [first] = stuck;
+  if (first === undefined) {
+    const shown = `${plural(served, "interrupted object")} served another write`;
+    return { witnesses: served, shown, lacking: "no fault interrupted a write to an object" };
+  }
+  const problem =
+    `${plural(stuck.length, "object")} that a fault interrupted served no write for ${formatDuration(withinMs)}: ` +
+    `${firstFew(stuck.map(({ object }) => object))} (${first.f}: ${truncated(first.error, errorLengthMax)})`;
+  if (!servesOthers) return untested(`${problem}. No write to another object was served either`);
+  const advice =
+    excuse === undefined
+      ? "A lock may be left behind. If it expires later, raise `within` in the `recovery` check, or `timeouts.recovery`. If the error is a normal response, declare it as `rejected`"
+      : `However, ${excuse}`;
+  const reason = `${problem}. Other objects accepted writes. ${advice}`;
+  return { ...claim, status: "undecided", reason };
+}

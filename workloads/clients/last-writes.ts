@@ -1,0 +1,103 @@
+import { isServed } from "porcupine-ts";
+import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import { type Routine, resultOf, sleep } from "../../nemesis/actor/interpreter.ts";
+import type { OperationSpec } from "../operation-spec.ts";
+import { type ClosedLoopOptions, runClosedLoop } from "./closed-loop.ts";
+import type { Generator } from "./generator.ts";
+import type { Target } from "./generators/model-generator.ts";
+import type { LastWrites } from "./run-lines.ts";
+import type { Worker } from "./workers.ts";
+
+export type LastWritesPlan = {
+  readonly targets: readonly Target[];
+  /** Whether the limit has passed, so that the next round is the last. */
+  readonly isDue: () => boolean;
+  /** Whether no more writes may start. */
+  readonly isOver: () => boolean;
+};
+
+type Clients = Pick<ClosedLoopOptions, "workers" | "threads" | "clock"> & {
+  readonly generator: Generator;
+  readonly operations: readonly OperationSpec[];
+};
+
+const betweenRoundsMs = 500;
+/** Each round uses other threads, because a thread may be pinned to a node that cannot serve the write. */
+const roundsMin = 3;
+/** For a write to another object: the most operations that are drawn for one attempt, and the most attempts. */
+const control = { drawsMax: 1000, attemptsMax: 10 };
+
+/** Writes to each target until a write is served. If some never are, it finds out whether other objects accept writes. */
+export function* runLastWrites(clients: Clients, plan: LastWritesPlan): Routine<LastWrites> {
+  const { threads } = clients;
+  const stuck = new Map<Target, LastWrites["stuck"][number]>();
+  let served = 0;
+  let waiting = plan.targets;
+  for (let round = 0; waiting.length > 0 && !plan.isOver(); round++) {
+    const isLast = plan.isDue() && round + 1 >= roundsMin;
+    const first = round % threads.length;
+    const turned = { ...clients, threads: [...threads.slice(first), ...threads.slice(0, first)] };
+    yield* writeToEach(turned, { ...plan, targets: waiting }, (target, failure) => {
+      stuck.delete(target);
+      if (failure === null) served += 1;
+      else stuck.set(target, { object: target.object, ...failure });
+    });
+    waiting = isLast ? [] : [...stuck.keys()];
+    if (waiting.length > 0) yield* sleep(betweenRoundsMs);
+  }
+  const objects = [...stuck.keys()].map(({ object }) => object);
+  const servesOthers = stuck.size > 0 && (yield* writeToOther(clients, objects));
+  return { served, stuck: [...stuck.values()], servesOthers };
+}
+
+function writeToEach(
+  clients: Clients,
+  { targets, isOver }: LastWritesPlan,
+  onOutcome: (target: Target, failure: { f: string; error: string } | null) => void,
+): Routine {
+  const { generator, operations } = clients;
+  const queue = [...targets];
+  const sent = new Map<Invocation, Target>();
+
+  function draw(worker: Worker): Invocation | undefined {
+    const target = isOver() ? undefined : queue.shift();
+    if (target === undefined) return undefined;
+    // Another operation may not need the lock that the interrupted one left behind.
+    const same = operations.filter(({ f }) => f === target.write.f);
+    const write =
+      (same.length > 0 && generator.writeTo(target, worker, same)) ||
+      generator.writeTo(target, worker, operations);
+    if (write === undefined) return draw(worker);
+    if (generator.objectsOf(write).includes(target.object)) sent.set(write, target);
+    // The process owed another operation.
+    else queue.push(target);
+    return write;
+  }
+  const onAnswer: ClosedLoopOptions["onAnswer"] = (write, completion) => {
+    const [target, error] = [sent.get(write), completion.error ?? "no error given"];
+    if (target) onOutcome(target, isServed(completion) ? null : { f: write.f, error });
+  };
+  return resultOf((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
+}
+
+/** Whether the system serves a write that involves none of these objects. */
+function* writeToOther(clients: Clients, stuck: readonly string[]): Routine<boolean> {
+  const { generator } = clients;
+  let attempts = 0;
+  let isAccepted = false;
+
+  function draw(worker: Worker): Invocation | undefined {
+    if (isAccepted || attempts++ >= control.attemptsMax) return undefined;
+    for (let draws = 0; draws < control.drawsMax; draws++) {
+      const write = generator.next(worker);
+      const objects = generator.objectsOf(write);
+      if (objects.length > 0 && !objects.some((one) => stuck.includes(one))) return write;
+    }
+    return undefined;
+  }
+  const onAnswer: ClosedLoopOptions["onAnswer"] = (_write, completion) => {
+    isAccepted ||= isServed(completion);
+  };
+  yield* resultOf<void>((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
+  return isAccepted;
+}
