@@ -145,6 +145,7 @@ t.test("a store that is too slow for the minimum of writes raises no alarm", asy
 
   t.ok(Number(fittedRate?.perSecond) < 4);
   t.not(verdict, "invalid");
+  t.equal(store(inTurn(7)).fittedRate?.perSecond, 3, "the floor leaves room to recover");
 });
 
 t.test("a slow store passes the whole default run only with a fitted rate", async (t) => {

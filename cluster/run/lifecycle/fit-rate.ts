@@ -22,6 +22,8 @@ const measureMsMax = 10_000;
 const swamped = { longerMs: 500, steps: 3 };
 /** The rest of the capacity lets the system catch up after a fault. */
 const shareOfCapacity = 0.5;
+/** The requests per second that a slow store needs for status probes, and for those that timed out during a fault. */
+const spareMin = 4;
 /** At a lower rate, a short fault could meet no request. */
 const rateMin = 5;
 /** A sequential schedule repeats for at least this long if the run lacks writes. */
@@ -44,7 +46,8 @@ export function* fitRate(options: StagesOptions): Routine {
   const floor = Math.ceil((terms.writesMin * operationsPerWrite) / seconds);
   const wanted = Math.floor(shareOfCapacity * (bottleneck?.perSecond ?? Infinity));
   // A backlog can be waited for, but requests that time out would pile up and look like an outage.
-  const ceiling = bottleneck?.of === "requests" ? Math.ceil(1.5 * wanted) || 1 : Infinity;
+  const ceiling =
+    bottleneck?.of === "requests" ? Math.max(1, wanted, bottleneck.perSecond - spareMin) : Infinity;
   const perSecond = Math.min(Math.max(wanted, floor, rateMin), ceiling);
   const offered = workload.ratePerSecond ?? Infinity;
   const line = { ...(perSecond < offered && { perSecond }), ...(bottleneck && { bottleneck }) };
