@@ -66,6 +66,8 @@ export type ModelEntry = {
   readonly overwrites?: readonly string[];
   /** Matches the keys that its generator derives from a workload's keys, and that no final read covers. */
   readonly notReadBack?: RegExp;
+  /** Whether a retired process may block a key for all other processes permanently. */
+  readonly blocksKeys?: true;
   /** The default load, used when no workload defines one. */
   readonly load: Pick<Workload, "keys" | "ratePerSecond"> & {
     readonly operations: readonly OperationSpec[];

@@ -245,6 +245,7 @@ export const models: Readonly<Record<ModelName, ModelEntry>> = {
     // In a closed loop, a client releases its lock at once, so that two holders would hardly ever overlap.
     load: { ...loadOf({ acquire: 1 }, { keys: 8, rotateAfterOps: 10 }), ratePerSecond: 300 },
     generator: createMutex,
+    blocksKeys: true,
     preflight: () => [ok("acquire"), ok("release"), ok("acquire"), ok("release")],
     promises: onlyLinearizable(linearizable("mutex"), onlyOneHolder),
   },

@@ -119,7 +119,7 @@ export function createGenerator(
     objectsOf: (invocation) => objectsOf(invocation, custom),
     observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
-      if (modelGenerator.blocksKeys === true) slots.forEach(rotate);
+      if (models[model as ModelName]?.blocksKeys) slots.forEach(rotate);
     },
     retire: (write) => {
       withCustom.retire(write);

@@ -29,6 +29,7 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { BugInfo, Client, Invocation, Subject } from "../../interfaces/subject.ts";
 import { triggersOf } from "../planning/triggers.ts";
+import { whyNoLastWrite } from "../verdict/claims/last-write.ts";
 import type { PlanTerms } from "../verdict/run-terms.ts";
 import { BurstMeter } from "./burst-meter.ts";
 import { createCustomCalls } from "./custom-calls.ts";
@@ -59,7 +60,7 @@ export type ClientsAndNemesis = {
   /** Present if a check lets the replicas lag. */
   readonly replicas?: Replicas | undefined;
   readonly meter: BurstMeter;
-  /** Present if the workload has `after.lastWrite`. */
+  /** Present if the run ends with a last write. */
   readonly interrupted?: InterruptedWrites | undefined;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
@@ -182,7 +183,8 @@ function followHistory(
   journal: Journal,
 ) {
   const [outages, meter] = [new Outages(isReadOnly), new BurstMeter()];
-  const interrupted = workload.after.lastWrite && followInterruptedWrites(generator);
+  const writesLast = workload.after.lastWrite && whyNoLastWrite({ ...terms, workload }) === null;
+  const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
   const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, base)));
   return { outages, meter, interrupted, followed: terms.isRealCluster ? real : base };

@@ -38,8 +38,6 @@ export type ModelGenerator = {
   finalReads?(key: string): Invocation[];
   /** Stages of scripts that reveal the contents of these keys. The scripts of a stage may run concurrently. */
   finalScripts?(keys: readonly string[]): ReadScript[][];
-  /** Whether a retired process may block a key for all other processes permanently. */
-  readonly blocksKeys?: true;
   /** Called when the key is rotated out and will not be chosen again. */
   forgetKey?(key: string): void;
 };

@@ -19,6 +19,5 @@ export function createMutex(): ModelGenerator {
       else if (f === "acquire" && type === "ok") held.set(process, key);
       else if (f === "release" && (type === "ok" || error === "not-held")) held.delete(process);
     },
-    blocksKeys: true,
   };
 }

@@ -42,3 +42,14 @@ t.test("the claim is excluded where it cannot apply", async (t) => {
   t.match(run({}, { nemesis: undefined }).claim, { need: "excluded", source: /no faults/ });
   t.match(run({}, { operations: [{ f: "read" }] }).claim, { need: "excluded", source: /no write/ });
 });
+
+t.test("a mutex stays locked by design, so nothing writes to it again", async (t) => {
+  const client = { kind: "program", operations: ["acquire", "release"] };
+  const file = { model: "mutex", models: ["mutex"], client } as never;
+  const { claims, evidence } = runVirtualSystem({}, file, { ...keys, rate: "5/s" });
+  t.match(
+    claims?.find(({ id }) => id === "situation/last-write"),
+    { need: "excluded", source: /keeps its lock/ },
+  );
+  t.notOk(evidence.load.ops.some(({ f }) => f === "last-write"));
+});

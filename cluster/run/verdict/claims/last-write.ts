@@ -3,7 +3,10 @@ import type { Claim, SettledClaim } from "../../../../reports/claims/claim.ts";
 import { firstFew, plural, truncated } from "../../../../reports/wording/describe.ts";
 import { writesObjects } from "../../../../workloads/clients/objects.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { type ModelName, models } from "../../../../workloads/models.ts";
+import { modelOf } from "../../../../workloads/workload-model.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
+import type { RunTerms } from "../run-terms.ts";
 import type { ClaimPlan, ClaimRun, Evidence, Family } from "./family.ts";
 
 const claim: Claim = {
@@ -18,12 +21,17 @@ const errorLengthMax = 100;
 export const lastWriteClaims: Family = {
   list(plan) {
     if (!plan.workload.after.lastWrite) return [];
-    const source = whyExcluded(plan);
+    const source = whyNoLastWrite(plan);
     return [source === null ? { ...claim, settle } : { ...claim, need: "excluded", source }];
   },
 };
 
-function whyExcluded({ workload, owesServiceAtEnd, customOperations }: ClaimPlan): string | null {
+/** Null if the last write applies to a run that asks for it. */
+export function whyNoLastWrite(plan: RunTerms & Pick<ClaimPlan, "workload">): string | null {
+  const { workload, owesServiceAtEnd, customOperations } = plan;
+  // An `acquire` may wait for that lock until it times out.
+  if (models[modelOf(workload) as ModelName]?.blocksKeys)
+    return "in this model, a client that was interrupted keeps its lock";
   if (entriesOf(workload.nemesis).length === 0) return "the schedule has no faults";
   if (owesServiceAtEnd === false) return "this run owes no service after its faults";
   return writesObjects(workload, customOperations)
