@@ -101,7 +101,11 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     options: { ...check.options, ...checkOptions },
   }));
   // The system file's own checks may rely on the pause before the final reads.
-  const needsNoPause = awaitedBy(checks).length > 0 && system.checks.length === 0;
+  const isImmediate =
+    checks.length > 0 &&
+    system.customOperations.size === 0 &&
+    checks.every(({ checker }) => checkers[checker]?.soundOnPrefix);
+  const needsNoPause = (awaitedBy(checks).length > 0 || isImmediate) && system.checks.length === 0;
   const recovery = formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs);
   const general = [{ checker: "recovery", within: recovery }, { checker: "stats" }];
   return {

@@ -47,6 +47,17 @@ export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
   }
 }
 
+/** Whether the replicas still differ after `withinMs` without any client's write, and no longer change. */
+export function* staysDiverged(options: StagesOptions, withinMs: number): Routine<boolean> {
+  const { clock, isOver } = options;
+  const endNs = clock.now() + withinMs * 1e6;
+  for (;;) {
+    const { end, of } = yield* watchCatchUp(options);
+    if (end === "done" || of !== "replicas" || isOver()) return false;
+    if (clock.now() >= endNs) return end === "idle";
+  }
+}
+
 /** A command that fails shows no backlog. The warm-up reports it. */
 function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
   const { lookups } = options.actors;

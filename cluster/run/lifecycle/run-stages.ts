@@ -12,6 +12,7 @@ import { withTimestamps } from "./clients-and-nemesis.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import { fitRate } from "./fit-rate.ts";
+import { staysDiverged } from "./pending-work.ts";
 import type { StagesOptions } from "./stages-options.ts";
 import { probeService, recover, warmUp } from "./warm-up.ts";
 import { runWorkloadPhases } from "./workload-phases.ts";
@@ -81,8 +82,11 @@ function runFromLoad(
       ? (whatIsUnhealed(records) ?? undefined)
       : "the faults exceeded what it promises to survive";
     let service: Service = { isServing: null };
+    // The wait for service sends writes, which would repair what the last fault left. The final reads must see it first.
+    const mayDiverge = actors.replicas && workload.nemesis.faults.at(-1)?.until === "end";
+    const waits = isOwed && !(mayDiverge && (yield* staysDiverged(options, recoveryMs)));
     // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
-    if (!isOver() && isOwed && (served || !checksLiveness || actors.leadership.isDivided)) {
+    if (!isOver() && waits && (served || !checksLiveness || actors.leadership.isDivided)) {
       onProgress?.("waiting until the system serves requests");
       service = served
         ? { isServing: yield* recover(options, served, excuse) }

@@ -92,3 +92,32 @@ t.test("with a short duration, the situations that do not fit are optional", asy
   t.equal(run.verdict, "valid");
   t.match(claim, { need: "optional", status: "untested", reason: /`duration`/ });
 });
+
+t.test("no write follows the last fault while the replicas differ", async (t) => {
+  const writesAfterHeal = (isRepaired: boolean): number => {
+    let kills = 0;
+    const { records, evidence } = runVirtualSystem(
+      {
+        hangs: (_operation, _nowMs, count) => {
+          kills = count;
+          return false;
+        },
+        serves: (_operation, _nowMs, home) => ({
+          afterMs: 200,
+          value: home === "n5" && kills > 0 && !isRepaired ? "old" : "new",
+        }),
+      },
+      { promise: "eventual" },
+      {
+        nemesis: {
+          sequential: true,
+          faults: [{ fault: "kill", nodes: "n5", until: "end", for: "1s" }],
+        },
+      },
+    );
+    const healedAt = Number(records[0]?.healedAt);
+    return evidence.load.ops.filter(({ f, time }) => f === "write" && time > healedAt).length;
+  };
+  t.equal(writesAfterHeal(false), 0);
+  t.ok(writesAfterHeal(true) > 0);
+});

@@ -4,6 +4,8 @@ import type { Shape, Situation, Written } from "./situation.ts";
 
 const isolate = { fault: "partition", shape: "isolate" };
 const loseMessages = { fault: "lose-messages", replies: "10%", for: "2s..3s" };
+const slowLinks = { fault: "slow-links", delayUpTo: "100ms" };
+const slowCluster = { ...slowLinks, nodes: "all", direction: "both", for: "500ms" };
 const powerLoss = { fault: "power-loss", survives: "none" };
 /** A store that syncs on a timer may have done so just before one of them. */
 const blackouts = (): Written[] => [1, 2].map(() => ({ ...powerLoss, nodes: "all", for: "1s" }));
@@ -44,6 +46,10 @@ function innerRoles(shape: Shape): string[] {
 
 function hasRouters(shape: Shape): boolean {
   return innerNodes(shape).length > 0;
+}
+
+function killPeersOf(peers: string) {
+  return { fault: "kill", nodes: { peers }, ...noService };
 }
 
 function restartInterrupted(shape: Shape): Written {
@@ -113,12 +119,7 @@ export const ofClusters: readonly Situation[] = [
       [
         loseMessages,
         // A random node may have a role without traffic, so that no delay would be seen.
-        {
-          fault: "slow-links",
-          ...(shape.roles && { nodes: "all" }),
-          delayUpTo: "100ms",
-          for: "2s..3s",
-        },
+        { ...slowLinks, ...(shape.roles && { nodes: "all" }), for: "2s..3s" },
         { fault: "partition", shape: "halves", for: "4s", ...withinNeeds(shape) },
       ].map((one) => ({ ...one, shuffle: "network" })),
   },
@@ -185,27 +186,9 @@ export const ofClusters: readonly Situation[] = [
           { until: "new leader" },
         ],
       },
-      // The old leader has writes on its disk that no other node has, and may lead again.
-      {
-        ...optional("old-leader-restarts-and-new-leader-fails", shape),
-        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
-        script: [
-          { fault: "kill", nodes: "leader", id: "old" },
-          { heal: "old" },
-          { heal: "partition" },
-          {
-            until: "ready",
-            after: "200ms..500ms",
-            fault: "kill",
-            nodes: "new-leader",
-            ...noService,
-          },
-          { until: "new leader" },
-        ],
-      },
       {
         ...optional("lagging-follower-returns", shape),
-        ...{ ...isolate, nodes: "follower", ...noService, for: "1s..3s" },
+        ...{ ...isolate, nodes: "follower", ...noService, for: "1s..2s" },
         script: [
           { fault: "kill", nodes: "leader", ...noService },
           { heal: "partition" },
@@ -220,7 +203,7 @@ export const ofClusters: readonly Situation[] = [
     entries: (shape) => [
       {
         ...optional("failover-on-slow-links", shape),
-        ...{ fault: "slow-links", nodes: "all", delayUpTo: "100ms", for: "500ms" },
+        ...slowCluster,
         script: [{ fault: "kill", nodes: "leader", ...noService }, { until: "new leader" }],
       },
       {
@@ -237,17 +220,35 @@ export const ofClusters: readonly Situation[] = [
     ],
   },
   { entries: (shape) => [restartInterrupted(shape)] },
+  // A node whose peers all restart usually starts the next election, so its state becomes visible.
+  {
+    applies: ({ allowsRestartAll, hasFailover }) => allowsRestartAll && hasFailover,
+    entries: (shape) => [
+      {
+        ...optional("old-leader-is-left", shape),
+        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+        script: [
+          { fault: "kill", nodes: "leader", id: "old" },
+          { heal: "old" },
+          { heal: "partition" },
+          { until: "ready", after: "200ms..400ms", ...killPeersOf("leader") },
+          { after: "200ms..600ms" },
+        ],
+      },
+      {
+        ...optional("lagging-follower-is-left", shape),
+        ...{ ...isolate, nodes: "follower", ...noService, for: "1s..2s" },
+        script: [killPeersOf("follower"), { heal: "partition" }, { after: "200ms..600ms" }],
+      },
+    ],
+  },
   {
     applies: ({ allowsRestartAll, nodes }) => allowsRestartAll && nodes.length > 2,
     entries: (shape) => [
       {
         ...optional("restart-without-one-node", shape),
         ...{ ...isolate, nodes: "follower", ...noService, for: "200ms" },
-        script: [
-          { fault: "kill", nodes: { peers: "follower" } },
-          { heal: "kill" },
-          { until: "ready", after: "1s..2s" },
-        ],
+        script: [killPeersOf("follower"), { heal: "kill" }, { until: "ready", after: "1s..2s" }],
       },
     ],
   },
@@ -255,6 +256,15 @@ export const ofClusters: readonly Situation[] = [
     applies: ({ allowsRestartAll }) => allowsRestartAll,
     entries: (shape) => [
       ...innerRoles(shape).map((role) => startWithout(role, shape)),
+      {
+        ...optional("restart-on-slow-links", shape),
+        ...slowCluster,
+        script: [
+          { fault: "kill", nodes: "all" },
+          { heal: "kill" },
+          { until: "ready", after: "2s..3s" },
+        ],
+      },
       { fault: "kill", nodes: "all", for: "1s" },
       ...blackouts(),
     ],

@@ -35,8 +35,8 @@ const passesMax = 3;
 const holdMsMin = 1000;
 /** A fault whose effect was not seen is tried this often in total. */
 const attemptsMax = 3;
-/** In one pass, no optional entry starts after the others have taken this long. */
-const optionalMsMax = 25_000;
+/** In one pass, no optional entry starts after the others have taken this long, and this share of the pass. A slow system needs the share. */
+const optionalMax = { ms: 35_000, share: 0.25 };
 /** In a load with a duration, optional entries leave this much time to each of the others. */
 const attemptMs = 4000;
 
@@ -71,8 +71,9 @@ export class Pacer {
   /** The seats that have had their turn. */
   readonly #tried = new Set<string>();
   #latestId: string | undefined;
-  /** The entries of this pass, and the time that its optional ones have taken. */
+  /** The entries of this pass, its start, and the time that its optional ones have taken. */
   #order: readonly FaultSpec[] = [];
+  #passMs = 0;
   #optionalMs = 0;
   /** Whether the system has recovered, and no fault has begun since. */
   #isRested = false;
@@ -95,7 +96,7 @@ export class Pacer {
   /** Returns the entries of the next pass, in order. */
   readonly beginPass = (): readonly FaultSpec[] => {
     this.#order = drawPass(this.#entries, this.#rng.fork(`pass-${this.#pass}`));
-    this.#optionalMs = 0;
+    [this.#passMs, this.#optionalMs] = [this.#scope.nowMs(), 0];
     return this.#order;
   };
 
@@ -189,7 +190,11 @@ export class Pacer {
   /** Whether an optional entry may start, with this many other attempts to follow it. */
   #hasSpareTime(laterCount: number): boolean {
     const leftMs = this.#endMs - this.#scope.nowMs();
-    return this.#optionalMs < optionalMsMax && leftMs >= (laterCount + 2) * attemptMs;
+    const spareMs = Math.max(
+      optionalMax.ms,
+      optionalMax.share * (this.#scope.nowMs() - this.#passMs),
+    );
+    return this.#optionalMs < spareMs && leftMs >= (laterCount + 2) * attemptMs;
   }
 
   *#endPass(): Routine<boolean> {

@@ -8,7 +8,7 @@ import { type Behavior, runVirtualSystem } from "../../testing/virtual-system.ts
 /** Twenty seconds without faults; the final reads start at 25 s. */
 function run(behavior: Behavior, keys: object = {}, file: Partial<System> = {}) {
   const check = [{ checker: "stats" }];
-  const base = { duration: "20s", keys: { count: 4 }, nemesis: { faults: [] }, check };
+  const base = { duration: "20s", keys: { count: 4 }, nemesis: { faults: [] }, check, after: {} };
   const result = runVirtualSystem(behavior, file, { ...base, ...keys });
   return { ...result, check: result.checks.at(-1) };
 }

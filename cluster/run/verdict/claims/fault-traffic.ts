@@ -14,16 +14,18 @@ const windowMinNs = 1e9;
 const okPerKindMin = 10;
 
 /** No operation was invoked during a fault that lasted at least a second. */
-export function noOperations(window: FaultWindow, { timeline, topology }: ClaimRun): Gap[] {
+export function noOperations(window: FaultWindow, run: ClaimRun): Gap[] {
+  const { timeline, topology, workload } = run;
   const { record, from, to } = window;
   // A fault on an edge is proven by the calls that it affected.
   if (traitsOf(record.fault).onEdge || to - from < windowMinNs) return [];
   const { exchanges } = timeline;
   const first = firstPlace(exchanges.length, (at) => (exchanges[at] as Exchange).call.time >= from);
   if ((exchanges[first]?.call.time ?? Infinity) <= to) return [];
-  // All clients of an application may be waiting for the service that the fault has hit.
+  // All clients may be waiting for the node that the fault has hit. Only a timed schedule of a cluster can allow for that.
   const isWaiting = ({ call, end }: Exchange) => call.time <= from && from <= (end ?? call).time;
-  if (topology.application && exchanges.some(isWaiting)) return [];
+  if ((topology.application || hasSequence(workload.nemesis)) && exchanges.some(isWaiting))
+    return [];
   const text =
     `no operation was invoked during ${record.id}, which lasted ${formatMoment(to - from, 1)}. ` +
     "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s";
