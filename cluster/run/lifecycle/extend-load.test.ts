@@ -23,7 +23,7 @@ t.test("the extension has a limit, and the result then names the overload first"
   t.equal(run.verdict, "vacuous");
   t.match(
     run.sentence,
-    /^The machine was overloaded \(CPU pressure 95%, timer lag 200 ms\)\. The run/,
+    /^The machine was overloaded \(CPU pressure 95%, timer lag 200 ms\)\. Not a pass/,
   );
   const { extendedMs = 0 } = run.overload ?? {};
   t.ok(extendedMs > 100_000 && extendedMs < 130_000, "ten rounds, each after a wait for a write");
