@@ -42,6 +42,8 @@ port: 7000
 model: ${model}
 consistency: ${consistency}
 timeouts: { recovery: 4s }
+# This turns off the measurement of the rate, whose unrecorded reads could receive the one wrong response.
+check: [{ checker: stats, rateAtLeast: 1/s }]
 operations:
   ${operations.join("\n  ")}
 `;
