@@ -2,14 +2,21 @@ import { formatDuration } from "../../../workloads/yaml/units.ts";
 import { spareCount } from "../../interfaces/topology.ts";
 import type { Shape, Situation, Written } from "./situation.ts";
 
+const noService = { outage: "allowed" };
 const isolate = { fault: "partition", shape: "isolate" };
 const loseMessages = { fault: "lose-messages", replies: "10%", for: "2s..3s" };
 const slowLinks = { fault: "slow-links", delayUpTo: "100ms" };
-const slowCluster = { ...slowLinks, nodes: "all", direction: "both", for: "500ms" };
+const slowCluster = {
+  ...slowLinks,
+  ...noService,
+  nodes: "all",
+  direction: "both",
+  delayUpTo: "250ms",
+  for: "500ms",
+};
 const powerLoss = { fault: "power-loss", survives: "none" };
 /** A store that syncs on a timer may have done so just before one of them. */
 const blackouts = (): Written[] => [1, 2].map(() => ({ ...powerLoss, nodes: "all", for: "1s" }));
-const noService = { outage: "allowed" };
 
 /** How long a fault on the leader lasts. */
 function untilFailover({ hasFailover, timeouts }: Shape) {

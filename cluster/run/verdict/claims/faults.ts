@@ -1,7 +1,7 @@
 import { stallsIn } from "porcupine-ts";
 import { linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
-import { faultKinds, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
+import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
 import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
@@ -22,7 +22,9 @@ import { noOperations, tooFewUnder } from "./fault-traffic.ts";
 /** One claim for each kind of fault: it took effect, and clients used the system meanwhile. */
 export const faultClaims: Family = {
   list({ workload: { nemesis }, unpromisedFaults = [], hasOwnChecks, mayExceedLimits }) {
-    const scheduled = faultKinds(nemesis);
+    // An optional entry is listed by its situation, or by its faults if they happen.
+    const planned = entriesOf(nemesis).filter(({ optional }) => !optional);
+    const scheduled = [...new Set(planned.map(({ fault }) => fault))];
     const certain = hasOwnChecks || mayExceedLimits ? [] : kindsRequested(nemesis, []);
     // A sequential schedule adapts to the system, whose traffic may not pass the place of the fault.
     const mayMiss = (kind: string): boolean => {
