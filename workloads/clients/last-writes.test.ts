@@ -107,6 +107,30 @@ t.test("a custom operation takes the same id again, with new unique values", asy
   t.equal(new Set(texts).size, texts.length);
 });
 
+t.test("an operation that fails the second time on any object leaves nothing stuck", async (t) => {
+  const write = { hasKey: false, isReadOnly: false, isFinal: false, weight: 1 };
+  const id = { kind: "earlier", f: "open", path: ["result", "token"] } as const;
+  const custom = new Map<string, CustomOperation>([
+    ["open", { ...write, args: {} }],
+    ["close", { ...write, args: { id } }],
+  ]);
+  const operations = [
+    { f: "open", weight: 9 },
+    { f: "close", weight: 1 },
+  ];
+  const closed = new Set<string>();
+  const { outcome } = writeLast(
+    { model: "custom", custom, workload: { operations } },
+    ({ value }, objects) => {
+      const object = String(Object(value).id);
+      const isGone = objects.includes(object) || closed.has(object);
+      closed.add(object);
+      return isGone ? { type: "info", error: "404" } : undefined;
+    },
+  );
+  t.strictSame(outcome, { served: 0, stuck: [], servesOthers: false });
+});
+
 t.test("a fault interrupts the writes in flight, and those whose outcome it hides", async (t) => {
   const interrupted = followInterruptedWrites(
     createGenerator(models.register.load, "register", createRng(1)),

@@ -21,6 +21,8 @@ type Clients = Pick<ClosedLoopOptions, "workers" | "threads" | "clock"> & {
   readonly operations: readonly OperationSpec[];
 };
 
+type Stuck = Map<Target, LastWrites["stuck"][number]>;
+
 const betweenRoundsMs = 500;
 /** Each round uses other threads, because a thread may be pinned to a node that cannot serve the write. */
 const roundsMin = 3;
@@ -30,7 +32,7 @@ const control = { drawsMax: 1000, attemptsMax: 10 };
 /** Writes to each target until a write is served. If some never are, it finds out whether other objects accept writes. */
 export function* runLastWrites(clients: Clients, plan: LastWritesPlan): Routine<LastWrites> {
   const { threads } = clients;
-  const stuck = new Map<Target, LastWrites["stuck"][number]>();
+  const stuck: Stuck = new Map();
   let served = 0;
   let waiting = plan.targets;
   for (let round = 0; waiting.length > 0 && !plan.isOver(); round++) {
@@ -42,12 +44,26 @@ export function* runLastWrites(clients: Clients, plan: LastWritesPlan): Routine<
       if (failure === null) served += 1;
       else stuck.set(target, { object: target.object, ...failure });
     });
+    if (round === 0) yield* dropUnrepeatable(clients, plan, stuck);
     waiting = isLast ? [] : [...stuck.keys()];
     if (waiting.length > 0) yield* sleep(betweenRoundsMs);
   }
   const objects = [...stuck.keys()].map(({ object }) => object);
-  const servesOthers = stuck.size > 0 && (yield* writeToOther(clients, objects));
+  const servesOthers = stuck.size > 0 && (yield* writeToOther(clients, objects)) !== undefined;
   return { served, stuck: [...stuck.values()], servesOthers };
+}
+
+/** An operation such as a delete fails the second time on any object. Its errors then say nothing about a fault. */
+function* dropUnrepeatable(clients: Clients, plan: LastWritesPlan, stuck: Stuck): Routine {
+  const touched = plan.targets.map(({ object }) => object);
+  for (const f of new Set([...stuck.values()].map((one) => one.f))) {
+    const other = yield* writeToOther(clients, touched, f);
+    let isRefused = false;
+    yield* writeToEach(clients, { ...plan, targets: other ? [other] : [] }, (_, failure) => {
+      isRefused = failure !== null;
+    });
+    for (const [target, one] of stuck) if (isRefused && one.f === f) stuck.delete(target);
+  }
 }
 
 function writeToEach(
@@ -80,24 +96,29 @@ function writeToEach(
   return resultOf((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
 }
 
-/** Whether the system serves a write that involves none of these objects. */
-function* writeToOther(clients: Clients, stuck: readonly string[]): Routine<boolean> {
+/** A write that involves none of these objects, if the system serves one. With `f`, it is a write of that operation. */
+function* writeToOther(
+  clients: Clients,
+  stuck: readonly string[],
+  f?: string,
+): Routine<Target | undefined> {
   const { generator } = clients;
   let attempts = 0;
-  let isAccepted = false;
+  let accepted: Target | undefined;
 
   function draw(worker: Worker): Invocation | undefined {
-    if (isAccepted || attempts++ >= control.attemptsMax) return undefined;
+    if (accepted || attempts++ >= control.attemptsMax) return undefined;
     for (let draws = 0; draws < control.drawsMax; draws++) {
       const write = generator.next(worker);
       const objects = generator.objectsOf(write);
+      if (write.f !== (f ?? write.f)) continue;
       if (objects.length > 0 && !objects.some((one) => stuck.includes(one))) return write;
     }
     return undefined;
   }
-  const onAnswer: ClosedLoopOptions["onAnswer"] = (_write, completion) => {
-    isAccepted ||= isServed(completion);
+  const onAnswer: ClosedLoopOptions["onAnswer"] = (write, completion) => {
+    if (isServed(completion)) accepted ??= { object: generator.objectsOf(write)[0] ?? "", write };
   };
   yield* resultOf<void>((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
-  return isAccepted;
+  return accepted;
 }

@@ -163,7 +163,11 @@ function collectExits(
     const exit = withPowerLoss(seen, records, env.clock.now());
     if (!isCrash(exit) || !lackedDependency(exit, records, request.terms.topology)) return exit;
     nemesis.startAgain(exit.node);
-    return { ...exit, isStartedAgain: true };
+    return {
+      ...exit,
+      isStartedAgain: true,
+      reason: "a dependency was down, so it is started again",
+    };
   });
 }
 

@@ -17,6 +17,9 @@ import type { StagesOptions } from "./stages-options.ts";
 import { probeService, recover, warmUp } from "./warm-up.ts";
 import { runWorkloadPhases } from "./workload-phases.ts";
 
+/** The last fault outlasts the load by this long, or the pending retries of the last writes would repair the replicas. */
+const retriesEndMs = 3000;
+
 export type Stages = {
   /** Call once `isOver` is true. No new operation starts, and those in flight end. */
   end(): void;
@@ -63,6 +66,7 @@ function runFromLoad(
   const { interpreter, nemesis, recorder, recoveryMs } = actors;
   const checksLiveness = workload.check.some(({ checker }) => checker === "liveness");
   const probe = served && probeService(options, served);
+  const mayDiverge = actors.replicas && workload.nemesis.faults.at(-1)?.until === "end";
   let endSettling: (() => void) | undefined;
   let isLoading = true;
   let endPhases: (() => void) | undefined;
@@ -71,6 +75,7 @@ function runFromLoad(
     isLoading = false;
     options.onLoadEnd?.();
     endPhases?.();
+    if (mayDiverge && !isOver()) yield* resultOf((next) => settle(retriesEndMs, next));
     onProgress?.("healing all faults");
     yield* resultOf((next) => nemesis.stop(next));
     if (probe) yield* probe.stop();
@@ -83,7 +88,6 @@ function runFromLoad(
       : "the faults exceeded what it promises to survive";
     let service: Service = { isServing: null };
     // The wait for service sends writes, which would repair what the last fault left. The final reads must see it first.
-    const mayDiverge = actors.replicas && workload.nemesis.faults.at(-1)?.until === "end";
     const waits = isOwed && !(mayDiverge && (yield* staysDiverged(options, recoveryMs)));
     // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
     if (!isOver() && waits && (served || !checksLiveness || actors.leadership.isDivided)) {

@@ -47,7 +47,11 @@ function settle({ ops }: ClaimRun): Evidence | SettledClaim {
   const [first] = stuck;
   if (first === undefined) {
     const shown = `${plural(served, "interrupted object")} served another write`;
-    return { witnesses: served, shown, lacking: "no fault interrupted a write to an object" };
+    return {
+      witnesses: served,
+      shown,
+      lacking: "no fault interrupted a write that can be repeated",
+    };
   }
   const problem =
     `${plural(stuck.length, "object")} that a fault interrupted served no write for ${formatDuration(withinMs)}: ` +
