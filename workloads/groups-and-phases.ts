@@ -99,3 +99,6 @@ export function pinnedNodes({ groups = [] }: Pick<Clients, "groups">): (string |
     Array.from({ length: group.clients }, () => (followsRole(group) ? undefined : group.node)),
   );
 }
+
+/** Below this rate, the gaps between random arrivals could leave a short fault with too few requests. */
+export const poissonRateMin = 20;

@@ -1,6 +1,6 @@
 import { checkers } from "porcupine-ts";
 import { awaitedBy } from "../../workloads/clients/read-rounds.ts";
-import { defaultContention } from "../../workloads/groups-and-phases.ts";
+import { defaultContention, poissonRateMin } from "../../workloads/groups-and-phases.ts";
 import { loadOf } from "../../workloads/model-entry.ts";
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
 import type { OperationSpec } from "../../workloads/operation-spec.ts";
@@ -11,7 +11,7 @@ import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
 import { applicationLoad, ofApplications } from "./situations/of-applications.ts";
 import { ofClusters, ofOneNode } from "./situations/of-clusters.ts";
-import { entriesFor } from "./situations/situation.ts";
+import { entriesFor, type Shape } from "./situations/situation.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -35,9 +35,6 @@ const promisedWith: Readonly<Record<string, string>> = {
 /** The number of shards is unknown before the run. With a shard on every node, this leaves about 1 shard in 400 without a key. */
 const keysPerNode = 6;
 
-/** At a lower rate, the gaps between random arrivals could leave a short fault without a request. */
-const poissonRateMin = 5;
-
 const customLoad = loadOf({}, { keys: 5, rotateAfterOps: 300 });
 
 /** Whether the system file makes a promise that no system is assumed to make. */
@@ -56,10 +53,29 @@ function scheduleOf(system: System, topology: Topology, all: readonly string[]):
       ? promises(system, fault)
       : !unpromised.includes(promisedWith[fault] ?? fault);
   const nodes = all.filter((node) => !topology.spares?.includes(node));
-  const shape = { ...topology, nodes, timeouts, hasFailover, allowsRestartAll, isPromised };
+  const shape = {
+    ...topology,
+    nodes,
+    timeouts,
+    hasFailover,
+    allowsRestartAll,
+    isPromised,
+    entryLeads: entryLeads(system, topology),
+  };
   if (topology.application) return { sequential: true, faults: entriesFor(ofApplications, shape) };
   const faults = entriesFor(nodes.length === 1 ? ofOneNode : ofClusters, shape);
   return { sequential: true, gap: "500ms..1s", faults };
+}
+
+function entryLeads(
+  { leaders, client }: System,
+  { entry = [] }: Topology,
+): NonNullable<Shape["entryLeads"]> {
+  const requests = entry.map((node) => leaders?.[node]);
+  if (requests.every((one) => one && one.group !== undefined)) return "yes";
+  // A client program may report a leader for any node that has no request.
+  const isReported = client.kind === "http" && Object.values(leaders ?? {}).some(Boolean);
+  return requests.every((one) => one === false || (one === null && isReported)) ? "no" : "maybe";
 }
 
 /** The default faults that a system does not promise to survive. */

@@ -65,7 +65,10 @@ export class Admission {
     this.matches.note(draw, view);
     const drawn = this.faultCalled(draw.fault).resolve(view, draw.parameters, draw.rng);
     if (typeof drawn === "string") return drawn;
-    return this.#whyNeeded(draw, drawn, view) ?? this.complete(draw.fault, withOutage(draw, drawn));
+    return (
+      this.whyNeeded(draw, lostBy({ instance: drawn })) ??
+      this.complete(draw.fault, withOutage(draw, drawn))
+    );
   }
 
   /** Returns a scripted instance with its full effect, or the reason why it is skipped. */
@@ -94,9 +97,10 @@ export class Admission {
     return typeof instance === "string" ? instance : { fault, instance };
   }
 
-  /** Implements `unless: unavailable`. */
-  #whyNeeded(draw: Draw, { targets }: Instance, view: ClusterView): string | null {
+  /** Implements `unless: unavailable`, for an entry that takes these nodes away. */
+  whyNeeded(draw: Omit<Draw, "rng">, targets: readonly NodeName[]): string | null {
     if (draw.unless !== "unavailable") return null;
+    const view = wholeView(this.#known, null);
     const group = withShards(view.topology, view.electorates).groups.find(
       (one) => spareCount(one, targets) < 0,
     );
@@ -118,6 +122,11 @@ export class Admission {
     const current = withShards(topology, electorates?.());
     return whyNotSurvivable(current, effects(), effect, this.#options.survivesDataLoss);
   }
+}
+
+/** Nodes on slow links still count towards a quorum. */
+export function lostBy({ instance }: Pick<Target, "instance">): NodeName[] {
+  return instance.effect.slow ? [] : [...instance.targets];
 }
 
 /** The effect carries the excuse, so that a replay and the verdict have it too. */

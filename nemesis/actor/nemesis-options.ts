@@ -9,6 +9,7 @@ import type { NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
 import type { Requests, Simulated } from "./exact-replay.ts";
+import type { Routine } from "./interpreter.ts";
 
 export type NemesisOptions = Requests & {
   readonly spec: NemesisSpec;
@@ -33,6 +34,8 @@ export type NemesisOptions = Requests & {
   };
   /** Whether each entry node of an application has served each of its operations since then. Asking sends them. */
   readonly hasServedSince?: ((sinceNs: number) => boolean) | undefined;
+  /** Whether an application finishes background work again. It has its own time limit. */
+  readonly resumesWork?: (() => Routine<boolean>) | undefined;
   /** The source of the events that `when` and `until` wait for. */
   readonly events?: RunEvents | undefined;
   readonly rng: Rng;

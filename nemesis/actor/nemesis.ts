@@ -57,8 +57,8 @@ export class Nemesis {
   }
 
   /** Starts a held nemesis. The times of its schedule count from now. */
-  start(hasServedSince?: NemesisOptions["hasServedSince"]): void {
-    this.#options = { ...this.#options, hasServedSince };
+  start(probes: Pick<NemesisOptions, "hasServedSince" | "resumesWork"> = {}): void {
+    this.#options = { ...this.#options, ...probes };
     const { spec, durationMs, rng, clock } = this.#options;
     this.#whole.scope.stop(this.#whole.tree);
     this.#heldNs = clock.now() - this.#injector.startedNs;

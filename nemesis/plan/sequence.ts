@@ -26,10 +26,13 @@ export function hasSequence(spec: NemesisSpec): boolean {
   return schedulesOf(spec).some(({ sequential }) => sequential === true);
 }
 
-/** How long the schedule waits for a failover; null if none of its faults does. */
+/** How long the schedule waits for a failover; null if none of its faults is certain to, where one is owed. */
 export function failoverLimitMs(spec: NemesisSpec): number | null {
   const faults = schedulesOf(spec).flatMap((schedule) => schedule.faults);
-  return faults.find(({ until }) => until === "failover")?.forMs.to ?? null;
+  return (
+    faults.find(({ until, optional, outage }) => until === "failover" && !optional && !outage)
+      ?.forMs.to ?? null
+  );
 }
 
 /** The fault-free time at each end of the load. At the start it shows the leader, and at the end how the system recovers. */

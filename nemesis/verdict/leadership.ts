@@ -49,6 +49,7 @@ export class Leadership {
   readonly #inferredFailovers: Failover[] = [];
   /** The leader according to the writes. */
   #leader: Claim | null = null;
+  #lastWriteNs = -1;
   #isReported = false;
   #areShardsNamed = false;
   #hasFaults = false;
@@ -164,6 +165,11 @@ export class Leadership {
     return [...this.#writes].some(([node, { invokedAt }]) => node !== but && invokedAt >= sinceNs);
   }
 
+  /** Whether a write was in flight at or after this moment, whatever its outcome. */
+  hasSentWriteSince(sinceNs: number): boolean {
+    return this.#invokedAt.size > 0 || this.#lastWriteNs >= sinceNs;
+  }
+
   /** Where several nodes accept writes: those that have acknowledged a write that was invoked after this moment. */
   writersSince(sinceNs: number): NodeName[] {
     if (this.source !== "several") return [];
@@ -189,6 +195,7 @@ export class Leadership {
     const invokedAt = this.#invokedAt.get(op.process);
     if (invokedAt === undefined) return;
     this.#invokedAt.delete(op.process);
+    this.#lastWriteNs = op.time;
     this.#areShardsNamed ||= op.shard !== undefined;
     const shard = this.#shardMap.shardOf(op);
     if (shard !== undefined) this.#failing[isServed(op) ? "delete" : "add"](shard);

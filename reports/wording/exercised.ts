@@ -34,7 +34,7 @@ export function exercisedLines(result: RunResult): Line[] {
 
 function describeExits({ services }: ApplicationResult): Line[] {
   const exited = services.flatMap(({ service, exits }) => (exits ? `${exits} of ${service}` : []));
-  return exited.length === 0 ? [] : [["Exits", `${firstFew(exited)}, covered by a restart policy`]];
+  return exited.length === 0 ? [] : [["Exits", `${firstFew(exited)}, started again`]];
 }
 
 /** The longest outage of writes and of reads. */

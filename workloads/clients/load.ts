@@ -10,6 +10,7 @@ import {
   groupsOf,
   type LoadPhase,
   operationsOf,
+  poissonRateMin,
 } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { loadLimitMs, type Workload } from "../workload.ts";
@@ -140,7 +141,9 @@ export class Load {
       ? this.#warmUpLoad(team)
       : groupLoad(team.group, this.#groups, phase);
     const rate = this.#ratePerSecond;
-    const load = planned && rate ? { ...planned, rate: { from: rate, to: rate } } : planned;
+    const even = Number(rate) < poissonRateMin && { arrivals: "even" as const };
+    const load =
+      planned && rate ? { ...planned, rate: { from: rate, to: rate }, ...even } : planned;
     const passedMs = (startNs - this.#current.startNs) / 1e6;
     const leftMs = (phase?.durationMs ?? loadLimitMs(this.#options.workload)) - passedMs;
     // A closed loop continues until the next phase replaces it, even if that phase starts late.

@@ -29,6 +29,7 @@ type Job = { readonly call: Call; readonly onSeen: (seen: LookupResponse | strin
 const threadCount = 8;
 /** A thread gives up its part of a round after this many failures in a row, because each may take a whole timeout. */
 const failuresMax = 3;
+const idleChecksMax = 5;
 const lookupsPerLine = 200;
 /** How many calls are generated to find one whose object is unused. */
 const draftCount = 30;
@@ -98,6 +99,27 @@ export class Lookups {
       done({ unsettled: objects.filter((one) => this.#isDue(one)).length, failed: failed.length });
     };
     this.#send(controls, () => this.#send(queues, finish));
+  }
+
+  /** Returns a check whether an object that is first called from now on reaches its final state. It records nothing. */
+  watchNewCalls(): (done: (isReached: boolean) => void) => void {
+    const knownCount = this.#objects.byRequest.size;
+    let idleCount = 0;
+    return (done) => {
+      const fresh = [...this.#objects.byRequest.values()].slice(knownCount);
+      const calls = fresh.flatMap(({ calls }) => (calls.length === 1 ? calls : []));
+      // A load that only revisits older objects cannot show progress.
+      let isReached = calls.length === 0 && ++idleCount >= idleChecksMax;
+      const jobs = calls.slice(0, threadCount).map((call): Job => {
+        const eventually = this.#options.operations.get(call.f)?.eventually || undefined;
+        const onSeen: Job["onSeen"] = (seen) => {
+          isReached ||=
+            typeof seen !== "string" && evaluate(() => eventually?.holds(call, seen)) === true;
+        };
+        return { call, onSeen };
+      });
+      this.#send([jobs], () => done(isReached));
+    };
   }
 
   /** Ends the current round when the requests in flight have ended. The remaining lookups count as failed. */

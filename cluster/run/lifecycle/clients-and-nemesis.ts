@@ -56,7 +56,7 @@ export type RunContext = {
 export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   /** Present if an operation of the workload has `eventually`. */
-  readonly lookups?: Pick<Lookups, "poll" | "stop"> | undefined;
+  readonly lookups?: Pick<Lookups, "poll" | "stop" | "watchNewCalls"> | undefined;
   /** Present if a check lets the replicas lag. */
   readonly replicas?: Replicas | undefined;
   readonly meter: BurstMeter;

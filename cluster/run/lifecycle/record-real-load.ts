@@ -161,7 +161,11 @@ function collectExits(
   const records = nemesis.records();
   return cluster.unexpectedExits().map((seen) => {
     const exit = withPowerLoss(seen, records, env.clock.now());
-    if (!isCrash(exit) || !lackedDependency(exit, records, request.terms.topology)) return exit;
+    if (
+      !isCrash(exit) ||
+      !lackedDependency(exit, records, request.terms.topology, nemesis.calls?.edges)
+    )
+      return exit;
     nemesis.startAgain(exit.node);
     return {
       ...exit,

@@ -8,7 +8,7 @@ import type { CheckerResult, RunResult } from "../../../reports/result.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import { writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
-import { pinnedNodes } from "../../../workloads/groups-and-phases.ts";
+import { pinnedNodes, poissonRateMin } from "../../../workloads/groups-and-phases.ts";
 import { type ModelName, models } from "../../../workloads/models.ts";
 import { formatWorkload } from "../../../workloads/reader/convert-workload.ts";
 import { keepChecks, keepFaults, trustChecks } from "../../custom-code/keep-checks.ts";
@@ -158,6 +158,7 @@ async function recordRate(file: string, perSecond: number | undefined): Promise<
   if (perSecond === undefined) return;
   const workload = parseDocument(await readFile(file, "utf8"));
   workload.set("rate", `${perSecond}/s`);
+  if (perSecond < poissonRateMin) workload.delete("arrivals");
   await writeFile(file, String(workload));
 }
 

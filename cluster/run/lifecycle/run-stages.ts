@@ -13,6 +13,7 @@ import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import { fitRate } from "./fit-rate.ts";
 import { staysDiverged } from "./pending-work.ts";
+import { resumesWork } from "./resumed-work.ts";
 import type { StagesOptions } from "./stages-options.ts";
 import { probeService, recover, warmUp } from "./warm-up.ts";
 import { runWorkloadPhases } from "./workload-phases.ts";
@@ -121,7 +122,7 @@ function runFromLoad(
     const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
     // The line `recovered` already says whether an application serves requests.
     const isKnown = served !== undefined && (isDown || reads === null);
-    if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
+    if (waits && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
     if (excuse === undefined && !isDown && !reads?.failed) yield* writeLast(options);
   }
 
@@ -134,7 +135,10 @@ function runFromLoad(
     const timer = clock.setTimer(ms, endSettling);
   }
 
-  if (nemesis.isHeld) nemesis.start(probe?.hasServedSince);
+  if (nemesis.isHeld)
+    nemesis.start(
+      probe && { hasServedSince: probe.hasServedSince, resumesWork: () => resumesWork(options) },
+    );
   interpreter.start(() => extendLoad(() => new Routines(clock).spawn(afterLoad(), done)));
   const { phases } = workload;
   if (phases !== undefined) endPhases = runWorkloadPhases({ actors, phases, clock, onProgress });

@@ -25,6 +25,10 @@ function hasEdges(shape: Shape): boolean {
   return servicesOf(shape).all.length > 1;
 }
 
+function mayStopSeveral(shape: Shape): boolean {
+  return hasEdges(shape) && shape.allowsRestartAll;
+}
+
 function kill(role: string) {
   return { fault: "kill", nodes: { role }, for: "200ms" };
 }
@@ -64,7 +68,7 @@ export const ofApplications: readonly Situation[] = [
   // A kill gets one chance on each connection, whereas the other faults hit many calls.
   { applies: hasEdges, entries: () => [1, 2].map(() => ({ fault: "kill-caller", for: "200ms" })) },
   {
-    applies: hasEdges,
+    applies: mayStopSeveral,
     entries: (shape) =>
       servicesOf(shape).all.map((name) =>
         startWithout(`start-without-${name}`, name, { nodes: { callers: name } }, shape),
@@ -72,6 +76,7 @@ export const ofApplications: readonly Situation[] = [
   },
   // `callers` leaves out the stores that must be stopped gracefully.
   {
+    applies: mayStopSeveral,
     entries: (shape) => {
       const { all, stores } = servicesOf(shape);
       return stores.flatMap((role) =>
@@ -89,7 +94,7 @@ export const ofApplications: readonly Situation[] = [
     },
   },
   {
-    applies: (shape) => hasEdges(shape) && shape.allowsRestartAll,
+    applies: mayStopSeveral,
     entries: (shape) => {
       const { killable, stores } = servicesOf(shape);
       const stop = (roles: readonly string[]) => ({

@@ -121,3 +121,27 @@ t.test("no write follows the last fault while the replicas differ", async (t) =>
   t.equal(writesAfterHeal(false), 0);
   t.ok(writesAfterHeal(true) > 0);
 });
+
+t.test("a situation's steps count towards `needs` on the nodes that really run", async (t) => {
+  const topology = (nodes: readonly string[]) => ({ groups: [{ name: "all", nodes, quorum: 4 }] });
+  const file = { allowsRestartAll: false, nodesDefault: 7, nodeCounts: [5, 7], topology };
+  const names = held(runVirtualSystem({ failoverMs: 300 }, file, { nodes: 5 }));
+
+  t.ok(names.includes("failover-on-slow-links"), "slow links take no node away");
+  t.notOk(names.includes("new-leader-fails") || names.includes("lagging-follower-returns"));
+});
+
+t.test("a full isolation stays owed unless the entry nodes are known to be routers", async (t) => {
+  const isOwed = (file: object) =>
+    runVirtualSystem({}, { topology: () => routed, ...file }).evidence.workload.nemesis.faults.some(
+      ({ parameters, optional }) => parameters["shape"] === "isolate-leader" && !optional,
+    );
+  t.same([isOwed({}), isOwed({ leaders: { n5: false } })], [true, false]);
+});
+
+t.test("an optional wait for a failover requires none", async (t) => {
+  t.equal(
+    runVirtualSystem({ failoverMs: Infinity }, { survives: ["slow-links"] }).verdict,
+    "valid",
+  );
+});

@@ -4,7 +4,7 @@ import type { Shape, Situation, Written } from "./situation.ts";
 
 const noService = { outage: "allowed" };
 const isolate = { fault: "partition", shape: "isolate" };
-const loseMessages = { fault: "lose-messages", replies: "10%", for: "2s..3s" };
+const loseMessages = { fault: "lose-messages", replies: "10%", for: "3s" };
 const slowLinks = { fault: "slow-links", delayUpTo: "100ms" };
 const slowCluster = {
   ...slowLinks,
@@ -30,8 +30,8 @@ function optional(situation: string, shape: Shape) {
   return { situation, optional: true, shuffle: "situations", ...withinNeeds(shape) };
 }
 
-function withinNeeds({ allowsRestartAll }: Shape) {
-  return !allowsRestartAll && { unless: "unavailable" };
+function withinNeeds({ allowsRestartAll, nodes }: Shape) {
+  return !allowsRestartAll && nodes.length > 1 && { unless: "unavailable" };
 }
 
 /** Whether two nodes of one group may be missing at once. The sizes of shards are not known before the run. */
@@ -51,8 +51,8 @@ function innerRoles(shape: Shape): string[] {
   return Object.keys(roles).filter((role) => roles[role]?.every((node) => inner.includes(node)));
 }
 
-function hasRouters(shape: Shape): boolean {
-  return innerNodes(shape).length > 0;
+function mayHaveRouters(shape: Shape): boolean {
+  return innerNodes(shape).length > 0 && shape.entryLeads !== "yes";
 }
 
 function killPeersOf(peers: string) {
@@ -97,7 +97,7 @@ export const ofClusters: readonly Situation[] = [
   },
   // Routers keep sending writes to the leader. If they also decide the failover, only the kill causes one.
   {
-    applies: hasRouters,
+    applies: mayHaveRouters,
     entries: (shape) => {
       const from = [[{ peers: "leader" }, ...innerNodes(shape)]];
       const kill = { after: "1s..2s", fault: "kill", nodes: "leader", ...noService };
@@ -115,7 +115,7 @@ export const ofClusters: readonly Situation[] = [
     applies: (shape) => !isIsolationOptional(shape),
     entries: (shape) => [
       {
-        ...(!hasRouters(shape) && { situation: "leader-cut-off-from-peers" }),
+        ...(!mayHaveRouters(shape) && { situation: "leader-cut-off-from-peers" }),
         ...{ fault: "partition", shape: "isolate-leader", shuffle: "network" },
         ...untilFailover(shape),
       },
@@ -126,7 +126,7 @@ export const ofClusters: readonly Situation[] = [
       [
         loseMessages,
         // A random node may have a role without traffic, so that no delay would be seen.
-        { ...slowLinks, ...(shape.roles && { nodes: "all" }), for: "2s..3s" },
+        { ...slowLinks, ...(shape.roles && { nodes: "all" }), for: "3s" },
         { fault: "partition", shape: "halves", for: "4s", ...withinNeeds(shape) },
       ].map((one) => ({ ...one, shuffle: "network" })),
   },
@@ -292,7 +292,8 @@ export const ofClusters: readonly Situation[] = [
 
 /** Behind routers, the leader is cut off from its peers instead. A kill still shows a failover that the system owes. */
 function isIsolationOptional(shape: Shape): boolean {
-  return hasRouters(shape) && shape.allowsRestartAll && shape.isPromised("kill");
+  const hasRouters = mayHaveRouters(shape) && shape.entryLeads === "no";
+  return hasRouters && shape.allowsRestartAll && shape.isPromised("kill");
 }
 
 /** One node of each other role starts while this role is down. */

@@ -7,6 +7,8 @@ export type Shape = Topology & {
   readonly nodes: readonly string[];
   readonly timeouts: Timeouts;
   readonly hasFailover: boolean;
+  /** Whether the nodes that clients talk to have a leader among them. If not, they are routers. */
+  readonly entryLeads?: "yes" | "no" | "maybe";
   /** If false, the nodes that are down, cut off or starting must never break `needs`. */
   readonly allowsRestartAll: boolean;
   readonly isPromised: (fault: string) => boolean;

@@ -8,11 +8,12 @@ import { wholeView } from "../../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
 import { peersOf } from "../../targets/subsets.ts";
 import type { Leadership } from "../../verdict/leadership.ts";
-import type { Target } from "../admission.ts";
+import { lostBy, type Target } from "../admission.ts";
 import type { FaultRun } from "../fault-run.ts";
 import type { Baseline } from "../injector.ts";
 import { poll, type Routine, resultOf, sleep } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
+import type { Recovery } from "./recovery.ts";
 import { patienceMs, type Strike, type Takeovers } from "./takeovers.ts";
 
 /** The limit of `until: new leader` in a schedule that has no other. */
@@ -23,8 +24,7 @@ type Options = {
   readonly leadership: Leadership;
   readonly takeovers: Takeovers;
   readonly rng: Rng;
-  /** The longest time from a restart until its nodes were ready. */
-  readonly restartMs: number;
+  readonly recovery: Pick<Recovery, "restartMs" | "startMs">;
 };
 
 /** Runs the script of a sequential schedule's entry. Its roles are the leader and its peers. */
@@ -45,25 +45,29 @@ export class Episode {
   }
 
   /** Probes the targets before the entry's own fault can hide them. Returns why a step is impossible, or null. */
-  *prepare(): Routine<string | null> {
+  *prepare(first: Target): Routine<string | null> {
     const { scope, leadership } = this.#options;
+    const lost = lostBy(first);
     for (const act of injectsIn(this.#entry.steps ?? [])) {
       if (namesRole(act.parameters, "new-leader") || namesRole(act.parameters, "old-leader")) {
         if (!leadership.knowsLeader) return "no leader known";
+        // Any peer stands in for the next leader.
+        lost.push(this.cast.follower ?? "");
         continue;
       }
       const target = this.#resolve(act);
       if (typeof target === "string") return target;
+      lost.push(...lostBy(target));
       const baseline = yield* resultOf<Baseline | null>((done) =>
         scope.injector.probeAhead(target, done),
       );
       this.#prepared.set(act, { ...target, baseline: baseline ?? undefined });
     }
-    return null;
+    return scope.admission.whyNeeded(this.#entry, lost);
   }
 
-  /** Runs the steps after the entry's own fault, and heals everything. Returns the faults, when they are verified as healed. */
-  *play(first: Strike): Routine<FaultRun[]> {
+  /** Runs the steps after the entry's own fault, and heals everything. Returns when the heals are verified. */
+  *play(first: Strike): Routine {
     const { scope, rng } = this.#options;
     const { fault, steps = [] } = this.#entry;
     this.#strikes.set(fault, first);
@@ -79,7 +83,6 @@ export class Episode {
     const runs = this.#runs();
     for (const run of runs) run.end();
     yield* poll(scope, () => runs.every(({ phase }) => phase === "finished"));
-    return runs;
   }
 
   *#inject(act: Inject, first: Strike): Routine {
@@ -131,9 +134,16 @@ export class Episode {
 
   /** A node may be unable to start while the other faults last. */
   *#untilReady(): Routine {
-    const { scope, restartMs } = this.#options;
+    const { scope, recovery } = this.#options;
+    const { restartMs, startMs } = recovery;
+    const restarted = this.#runs().flatMap(({ healedNs, instance }) =>
+      healedNs === null ? [] : instance.targets,
+    );
+    const startedMs =
+      scope.nowMs() + Math.max(0, ...restarted.map((node) => startMs.get(node) ?? 0));
     const isReady = (): boolean => this.#runs().every(({ phase }) => phase !== "verifying");
     yield* poll(scope, isReady, scope.nowMs() + patienceMs(restartMs));
+    yield* poll(scope, () => false, startedMs);
   }
 
   /** The next step must follow closely, to hit a window such as a start. */

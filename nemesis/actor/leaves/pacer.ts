@@ -15,12 +15,11 @@ import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
 import { Episode } from "./episode.ts";
-import { forEachEdge, untilCallsResume } from "./pace-edges.ts";
+import { forEachEdge } from "./pace-edges.ts";
+import { Recovery } from "./recovery.ts";
 import { type Strike, Takeovers } from "./takeovers.ts";
 
 const pollMs = 100;
-/** A `ready` probe may start a process in the node. */
-const readyPollMs = 500;
 /** The healthy time between two faults. */
 const gapMs: Range = { from: 1500, to: 2500 };
 /** An application gets many short faults, and its call graph shows when it works again. */
@@ -64,22 +63,16 @@ export class Pacer {
   #pass = 1;
   /** The healthy time before the next fault. */
   #gapMs: number;
-  /** The nodes that accepted writes before the latest fault. Until they all do again, the next fault could break the quorum. */
-  #writers: readonly NodeName[] = [];
-  /** The nodes that were not ready within the recovery limit. Later faults do not wait for them. */
-  readonly #absent = new Set<NodeName>();
   /** The seats that have had their turn. */
   readonly #tried = new Set<string>();
-  #latestId: string | undefined;
   /** The entries of this pass, its start, and the time that its optional ones have taken. */
   #order: readonly FaultSpec[] = [];
   #passMs = 0;
   #optionalMs = 0;
   /** Whether the system has recovered, and no fault has begun since. */
   #isRested = false;
-  /** The longest time from the restart of a node until it was ready. */
-  #restartMs = 0;
   readonly #takeovers: Takeovers;
+  readonly #recovery: Recovery;
 
   constructor(scope: Scope, entries: readonly FaultSpec[], load: Load, rng: Rng) {
     const { spec, durationMs } = scope.options;
@@ -87,6 +80,7 @@ export class Pacer {
     this.#entries = entries;
     this.#load = load;
     this.#rng = rng;
+    this.#recovery = new Recovery(scope, load);
     this.#takeovers = new Takeovers(scope, load.leadership);
     this.#endMs = scope.startedNs / 1e6 + durationMs - spec.quiet.lastMs;
     // A short load may shorten the default, but not what the schedule asks for.
@@ -138,7 +132,7 @@ export class Pacer {
   /** Makes the first pending attempt, once the system has recovered. Returns whether its fault began. */
   *#attempt(entry: FaultSpec, turn: Turn | undefined): Routine<boolean> {
     const scope = this.#scope;
-    const { leadership, waitsForWriters } = this.#load;
+    const { leadership } = this.#load;
     const healedNs = scope.nowNs();
     if (!this.#isRested) yield* this.#untilRecovered(Math.min(this.#gapMs, this.#shareMs() / 3));
     // No later fault fits either, so wait for the stop.
@@ -148,9 +142,7 @@ export class Pacer {
       this.#pending.unshift(
         ...this.#inOrder(entry, this.#forEachLeader(this.#pending.splice(0, 1))),
       );
-    // The regular clients of an application may have left a replica that `hasServedSince` still reaches.
-    if (waitsForWriters && !scope.options.hasServedSince && !this.#isRested)
-      this.#writers = leadership.writersSince(healedNs);
+    if (!this.#isRested) this.#recovery.noteWriters(healedNs);
     const seat = leadership.targets().find(({ name }) => name === this.#pending[0]?.seat);
     for (const { seat: name, entry } of this.#pending)
       if (name !== undefined && !entry.optional) this.#tried.add(name);
@@ -161,13 +153,11 @@ export class Pacer {
     if (begun !== undefined) {
       const { run, episode } = begun;
       turn?.runs.push(run);
-      this.#latestId = run.id;
       const hit = this.#takeovers.seatsHitBy(run, seat?.name);
       const strike = yield* this.#hold(run, entry, limitMs, hit);
-      if (entry.until === "end") yield* this.#endLoad();
-      for (const { healedNs, instance } of yield* episode.play(strike))
-        if (instance.effect.down && healedNs !== null && entry.steps === undefined)
-          this.#restartMs = Math.max(this.#restartMs, scope.nowMs() - healedNs / 1e6);
+      if (entry.until === "end") yield* this.#endLoadAfterWrite(strike);
+      yield* episode.play(strike);
+      this.#recovery.follow(run, entry.steps !== undefined);
       // A node that leads several shards needs only one fault for all of them.
       if (run.isEffective)
         this.#pending = this.#pending.filter((one) => !hit.some((name) => name === one.seat));
@@ -231,57 +221,12 @@ export class Pacer {
       if (!namesRole(parameters, "each") && !optional) this.#scope.skip(fault, tooLate);
   }
 
-  /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. */
+  /** A later restart would repair a client that never reconnects, and hide the bug. So the load ends if an application is stuck. */
   *#untilRecovered(healthyMs: number): Routine {
-    const scope = this.#scope;
-    const { leadership, recoveryMs } = this.#load;
-    const sinceNs = scope.nowNs();
-    const untilMs = Math.min(scope.nowMs() + recoveryMs, this.#endMs);
-    const isRecovered = (): boolean =>
-      leadership.hasWrittenSince(sinceNs) &&
-      this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
-      (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
-    const { calls } = scope.injector;
-    yield* poll(scope, isRecovered, untilMs);
-    const isWhole = (): boolean =>
-      scope.options.hasServedSince?.(sinceNs) !== false && isRecovered();
-    // Asking now lets the operations run during the healthy time.
-    isWhole();
-    if (calls === undefined) yield* sleep(healthyMs);
-    else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latestId });
-    yield* poll(scope, isWhole, untilMs);
-    const hasTimedOut = !isWhole() && untilMs < this.#endMs;
-    // A later restart would repair a client that never reconnects, and hide the bug.
-    if (calls !== undefined && (calls.hasBrokenEdge || hasTimedOut)) {
-      // As in the first pass, the remaining faults count as skipped.
-      this.#pass = 1;
-      yield* this.#endLoad();
-    }
-    yield* this.#untilReady(untilMs);
-  }
-
-  /** A node that was isolated or paused may need as long to rejoin as a restarted one. */
-  *#untilReady(untilMs: number): Routine {
-    const scope = this.#scope;
-    const { control } = scope.options;
-    const awaited = control.nodes.filter((node) => control.isReady && !this.#absent.has(node));
-    const probeAtMs = new Map(awaited.map((node) => [node, 0]));
-    const probe = (node: NodeName): void => {
-      probeAtMs.set(node, Infinity);
-      control.isReady?.(node, (isReady) => {
-        if (isReady) probeAtMs.delete(node);
-        else probeAtMs.set(node, this.#scope.nowMs() + readyPollMs);
-      });
-    };
-    yield* poll(
-      scope,
-      () => {
-        for (const [node, atMs] of probeAtMs) if (this.#scope.nowMs() >= atMs) probe(node);
-        return probeAtMs.size === 0;
-      },
-      untilMs,
-    );
-    for (const node of probeAtMs.keys()) this.#absent.add(node);
+    if (yield* this.#recovery.wait(healthyMs, this.#endMs)) return;
+    // As in the first pass, the remaining faults count as skipped.
+    this.#pass = 1;
+    yield* this.#endLoad();
   }
 
   /** Returns undefined if the fault was skipped. */
@@ -294,11 +239,11 @@ export class Pacer {
     const id = scope.injector.ids.next(entry.fault, [entry, each, guessed, seat]);
     const episode = new Episode(entry, guessed ?? leader, {
       ...{ scope, leadership: this.#load.leadership, takeovers: this.#takeovers },
-      ...{ rng: this.#rng.fork(`${id}/steps`), restartMs: this.#restartMs },
+      ...{ rng: this.#rng.fork(`${id}/steps`), recovery: this.#recovery },
     });
     const draw = { ...withCast(entry, { ...episode.cast, each }), rng: this.#rng.fork(id) };
     const own = scope.admission.resolveAlone(draw, guessed ?? leader);
-    const target = typeof own === "string" ? own : ((yield* episode.prepare()) ?? own);
+    const target = typeof own === "string" ? own : ((yield* episode.prepare(own)) ?? own);
     // An optional entry that does not apply is no gap in the schedule.
     if (typeof target === "string")
       return entry.optional ? undefined : scope.skip(entry.fault, target, id);
@@ -333,6 +278,17 @@ export class Pacer {
     const longerMs = Math.min(drawMs(overlap, this.#rng), this.#shareMs() / 2);
     yield* sleep(isReplaced && entry.steps === undefined ? longerMs : 0);
     return strike;
+  }
+
+  /** At a low rate, the fault may not have met a write yet. */
+  *#endLoadAfterWrite({ sinceNs }: Strike): Routine {
+    const { leadership, recoveryMs } = this.#load;
+    yield* poll(
+      this.#scope,
+      () => leadership.hasSentWriteSince(sinceNs),
+      this.#scope.nowMs() + recoveryMs / 3,
+    );
+    yield* this.#endLoad();
   }
 
   /** Never returns, because the end of the load stops the schedule and heals its faults. */

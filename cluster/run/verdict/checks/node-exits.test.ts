@@ -5,16 +5,16 @@ import { lackedDependency } from "./node-exits.ts";
 
 const topology = { groups: [], roles: { api: ["api"], db: ["db-1", "db-2"] } };
 const stop = {
-  effect: { down: ["db-1"], excused: ["db-1"] },
+  effect: { down: ["db-1", "db-2"], excused: ["db-1"] },
   injectedAt: 10e9,
   healedAt: 20e9,
   healed: true,
 };
-const isExcused = (node: string, seconds: number, changes = {}) =>
+const isExcused = (node: string, seconds: number, changes = {}, later: object[] = [], shape = {}) =>
   lackedDependency(
     { node, atNs: seconds * 1e9 } as ProcessExit,
-    [{ ...stop, ...changes } as Partial<FaultRecord> as FaultRecord],
-    topology,
+    [{ ...stop, ...changes } as Partial<FaultRecord> as FaultRecord, ...(later as FaultRecord[])],
+    { ...topology, ...shape },
   );
 
 t.test("an exit is excused while another service is down, and shortly afterwards", async (t) => {
@@ -27,6 +27,14 @@ t.test("an exit is excused while another service is down, and shortly afterwards
 
 t.test("a peer that is down, or a fault that allows no outage, excuses nothing", async (t) => {
   t.notOk(isExcused("db-2", 11));
-  t.notOk(isExcused("api", 11, { effect: { down: ["db-1"] } }));
+  t.notOk(isExcused("api", 11, { effect: { down: ["db-1", "db-2"] } }));
+  t.notOk(isExcused("api", 11, { effect: { down: ["db-1"], excused: [] } }), "the role is up");
+  t.notOk(isExcused("api", 25, {}, [{ effect: {}, injectedAt: 24e9 }]), "the next fault began");
   t.notOk(isExcused("api", 21, { healed: false }), "it never came back");
+});
+
+t.test("in an application, only a service that uses the missing one is excused", async (t) => {
+  const using = (dependsOn: object) =>
+    isExcused("api", 11, {}, [], { application: { excluded: [], unkillable: [], dependsOn } });
+  t.same([using({ api: ["db"] }), using({ db: ["api"] })], [true, false]);
 });

@@ -2,6 +2,7 @@ import type { Anomaly } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { exitDetail } from "../../../../reports/explanation/anomaly-detail.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
+import type { Edge } from "../../../interfaces/calls.ts";
 import type { Exit, ProcessExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { labelOf, type Topology } from "../../../interfaces/topology.ts";
@@ -58,18 +59,33 @@ function firstLine(text: string): string {
 /** A service may notice a missing dependency only after that has returned. */
 const graceNs = 10e9;
 
-/** Whether another role or service was down at the exit, under a fault that allows an outage. The node is then started again. */
+/**
+ * Whether all nodes of another role or service were down at the exit or just before, under a fault that allows an outage. The node is
+ * then started again. `edges` are the calls of an application.
+ */
 export function lackedDependency(
-  exit: ProcessExit,
+  { node, atNs }: ProcessExit,
   records: readonly FaultRecord[],
-  { roles }: Topology,
+  { roles = {}, application }: Topology,
+  edges: readonly Edge[] = [],
 ): boolean {
-  const isOfOtherRole = (node: NodeName) => labelOf(roles, node) !== labelOf(roles, exit.node);
-  return records.some(
-    ({ effect: { excused, down = [] }, injectedAt, healedAt, healed }) =>
-      excused !== undefined &&
-      down.some(isOfOtherRole) &&
-      (injectedAt ?? Infinity) <= exit.atNs &&
-      (healed === null || (healed && exit.atNs <= (healedAt ?? 0) + graceNs)),
-  );
+  const own = labelOf(roles, node) ?? "";
+  const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
+    if (application === undefined) return true;
+    const from = seen.at(-1) ?? "";
+    const called = edges.flatMap(({ caller, callee }) => (caller === from ? callee : []));
+    return [...called, ...(application.dependsOn?.[from] ?? [])].some(
+      (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
+    );
+  };
+  return records.some(({ effect: { excused, down = [] }, injectedAt, healedAt, healed }) => {
+    if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
+    // The next fault may give the node another reason to exit.
+    const isNext = (one: FaultRecord): boolean =>
+      Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
+    if (healed && (atNs > Number(healedAt) + graceNs || records.some(isNext))) return false;
+    return Object.entries(roles).some(
+      ([role, nodes]) => role !== own && nodes.every((one) => down.includes(one)) && mayNeed(role),
+    );
+  });
 }

@@ -19,6 +19,8 @@ export function noOperations(window: FaultWindow, run: ClaimRun): Gap[] {
   const { record, from, to } = window;
   // A fault on an edge is proven by the calls that it affected.
   if (traitsOf(record.fault).onEdge || to - from < windowMinNs) return [];
+  // The claim of a situation counts the writes during all of its faults.
+  if (record.situation !== undefined) return [];
   const { exchanges } = timeline;
   const first = firstPlace(exchanges.length, (at) => (exchanges[at] as Exchange).call.time >= from);
   if ((exchanges[first]?.call.time ?? Infinity) <= to) return [];

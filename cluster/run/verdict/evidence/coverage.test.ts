@@ -31,9 +31,7 @@ t.test("an application's claims say what was not tested, and why", async (t) => 
   ]);
   const exercised = { application, skipped: [], failovers: [], restarts: 2 };
   const result = { exercised, nodes: load.nodes, checks: [], faults: [] };
-  t.same(exercisedLines(result as unknown as RunResult), [
-    ["Exits", "1 of api, covered by a restart policy"],
-  ]);
+  t.same(exercisedLines(result as unknown as RunResult), [["Exits", "1 of api, started again"]]);
   t.same(
     placeClaims(application).map(
       ({ id, need, status }) => `${id} ${status === "held" ? status : need}`,

@@ -1,0 +1,111 @@
+import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
+import type { FaultRun } from "../fault-run.ts";
+import { poll, type Routine, sleep } from "../interpreter.ts";
+import type { NemesisOptions } from "../nemesis-options.ts";
+import type { Scope } from "../scope.ts";
+import { untilCallsResume } from "./pace-edges.ts";
+
+/** A `ready` probe may start a process in the node. */
+const readyPollMs = 500;
+
+type Load = NonNullable<NemesisOptions["sequence"]>;
+
+/** Waits for the system between the faults of a sequential schedule, and learns how long its restarts take. */
+export class Recovery {
+  /** The longest time from the restart of a node until it was ready. */
+  restartMs = 0;
+  /** For each node of an application, the shortest time from a restart until the application worked again. */
+  readonly startMs: Map<NodeName, number> = new Map();
+  readonly #scope: Scope;
+  readonly #load: Load;
+  /** The nodes that accepted writes before the latest fault. Until they all do again, the next fault could break the quorum. */
+  #writers: readonly NodeName[] = [];
+  /** The nodes that were not ready within the recovery limit. Later faults do not wait for them. */
+  readonly #absent = new Set<NodeName>();
+  #latest: FaultRun | undefined;
+  /** Whether the latest fault had a script, whose restarted services may have missed a dependency. */
+  #isWorkInDoubt = false;
+
+  constructor(scope: Scope, load: Load) {
+    this.#scope = scope;
+    this.#load = load;
+  }
+
+  /** Call it before a fault. */
+  noteWriters(sinceNs: number): void {
+    const { leadership, waitsForWriters } = this.#load;
+    // The regular clients of an application may have left a replica that `hasServedSince` still reaches.
+    if (waitsForWriters && !this.#scope.options.hasServedSince)
+      this.#writers = leadership.writersSince(sinceNs);
+  }
+
+  /** Call it when a fault is verified as healed. */
+  follow(run: FaultRun, hasScript: boolean): void {
+    [this.#latest, this.#isWorkInDoubt] = [run, hasScript];
+    if (this.#restarted().length > 0) this.restartMs = Math.max(this.restartMs, this.#healedMs());
+  }
+
+  /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. False if an application is stuck. */
+  *wait(healthyMs: number, endMs: number): Routine<boolean> {
+    const scope = this.#scope;
+    const { leadership, recoveryMs } = this.#load;
+    const { hasServedSince, resumesWork } = scope.options;
+    const sinceNs = scope.nowNs();
+    const untilMs = Math.min(scope.nowMs() + recoveryMs, endMs);
+    const isRecovered = (): boolean =>
+      leadership.hasWrittenSince(sinceNs) &&
+      this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
+      (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
+    const { calls } = scope.injector;
+    yield* poll(scope, isRecovered, untilMs);
+    const isWhole = (): boolean => hasServedSince?.(sinceNs) !== false && isRecovered();
+    // Asking now lets the operations run during the healthy time.
+    isWhole();
+    if (calls === undefined) yield* sleep(healthyMs);
+    else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latest?.id });
+    yield* poll(scope, isWhole, untilMs);
+    if (calls !== undefined) {
+      if (calls.hasBrokenEdge || (!isWhole() && untilMs < endMs)) return false;
+      // A service without a health check is ready at once, but has started only when its calls resume.
+      for (const node of this.#restarted())
+        this.startMs.set(node, Math.min(this.#healedMs(), this.startMs.get(node) ?? Infinity));
+    }
+    if (this.#isWorkInDoubt && resumesWork && !(yield* resumesWork())) return false;
+    yield* this.#untilReady(untilMs);
+    return true;
+  }
+
+  /** The nodes that the latest fault restarted on its own. */
+  #restarted(): readonly NodeName[] {
+    const { healedNs = null, instance } = this.#latest ?? {};
+    return healedNs === null || this.#isWorkInDoubt ? [] : (instance?.effect.down ?? []);
+  }
+
+  #healedMs(): number {
+    return this.#scope.nowMs() - (this.#latest?.healedNs ?? 0) / 1e6;
+  }
+
+  /** A node that was isolated or paused may need as long to rejoin as a restarted one. */
+  *#untilReady(untilMs: number): Routine {
+    const scope = this.#scope;
+    const { control } = scope.options;
+    const awaited = control.nodes.filter((node) => control.isReady && !this.#absent.has(node));
+    const probeAtMs = new Map(awaited.map((node) => [node, 0]));
+    const probe = (node: NodeName): void => {
+      probeAtMs.set(node, Infinity);
+      control.isReady?.(node, (isReady) => {
+        if (isReady) probeAtMs.delete(node);
+        else probeAtMs.set(node, this.#scope.nowMs() + readyPollMs);
+      });
+    };
+    yield* poll(
+      scope,
+      () => {
+        for (const [node, atMs] of probeAtMs) if (this.#scope.nowMs() >= atMs) probe(node);
+        return probeAtMs.size === 0;
+      },
+      untilMs,
+    );
+    for (const node of probeAtMs.keys()) this.#absent.add(node);
+  }
+}
