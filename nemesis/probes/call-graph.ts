@@ -102,6 +102,14 @@ export class CallGraph {
     );
   }
 
+  /** Whether one of these nodes calls others, but too rarely for its silence to show that it is still starting. */
+  hasQuietCaller(nodes: readonly string[]): boolean {
+    const isBusy = (caller: string) => this.#busy.some((edge) => edge.caller === caller);
+    return this.edges.some(
+      ({ caller }) => !isBusy(caller) && this.#roles[caller]?.some((node) => nodes.includes(node)),
+    );
+  }
+
   get hasBrokenEdge(): boolean {
     return this.edges.some(({ silentAfter }) => silentAfter !== undefined);
   }

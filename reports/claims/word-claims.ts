@@ -33,7 +33,10 @@ type Untested = Extract<SettledClaim, { status: "untested" }>;
 
 /** Words the claims for the terminal, Markdown and HTML. */
 export function wordClaims(claims: readonly SettledClaim[]): WordedClaims {
-  const required = claims.filter(({ need }) => need === "required");
+  // An undecided claim keeps the run from passing, even if it is optional.
+  const required = claims.filter(
+    ({ need, status }) => need === "required" || status === "undecided",
+  );
   const heldCount = required.filter(({ status }) => status === "held").length;
   const untested = claims.filter((claim) => claim.status === "untested");
   // The first claim of a check speaks for the others.

@@ -41,6 +41,8 @@ export type LoadOptions = {
   readonly cluster: Cluster;
   readonly env: ClientEnv;
   readonly header: HistoryHeader;
+  /** When the load began, on the clock of the cluster's exits, which counts from the boot. */
+  readonly loadNs: number;
 };
 
 /**
@@ -155,7 +157,7 @@ export function emptyLoad(
 
 /** The exits since the last call. A service that exited for want of a dependency is started again, as by a restart policy. */
 function collectExits(
-  { request, cluster, env }: LoadOptions,
+  { request, cluster, env, loadNs }: LoadOptions,
   { nemesis }: ClientsAndNemesis,
 ): ProcessExit[] {
   const records = nemesis.records();
@@ -163,7 +165,12 @@ function collectExits(
     const exit = withPowerLoss(seen, records, env.clock.now());
     if (
       !isCrash(exit) ||
-      !lackedDependency(exit, records, request.terms.topology, nemesis.calls?.edges)
+      !lackedDependency(
+        { ...exit, atNs: exit.atNs - loadNs },
+        records,
+        request.terms.topology,
+        nemesis.calls?.edges,
+      )
     )
       return exit;
     nemesis.startAgain(exit.node);

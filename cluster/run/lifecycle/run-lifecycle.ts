@@ -218,7 +218,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     const loadNs = isUp ? env.clock.now() : 0;
     const began = isUp ? { loadAtMs: Date.now() } : {};
     const clock = createHostClock(originNs + loadNs);
-    const options = { request, cluster, env: { ...env, clock }, header: headerOf(request) };
+    const options = { request, cluster, env: { ...env, clock }, header: headerOf(request), loadNs };
     const executed = isUp ? await recordRealLoad(options) : emptyLoad(options, exits);
     const ended = executed.exits.map((exit) => ({ ...exit, atNs: exit.atNs - loadNs }));
     const load = { ...executed, exits: ended };

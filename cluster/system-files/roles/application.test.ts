@@ -71,7 +71,11 @@ t.test("long-running services become roles, and jobs do not", async (t) => {
 
   t.same(subject.nodeNames, ["api-1", "api-2", "primary-1", "search", "worker"]);
   t.same(topology.entry, ["api-1", "api-2"]);
-  t.same(topology.application, { excluded: [], unkillable: ["primary", "search"] });
+  t.same(topology.application, {
+    excluded: [],
+    unkillable: ["primary", "search"],
+    dependsOn: { api: ["schema"], primary: [], search: [], worker: ["api"] },
+  });
   t.same(
     plan.topology?.sidecars.map(({ name }) => name),
     ["schema", "django", "db-seed"],
@@ -88,7 +92,8 @@ t.test("long-running services become roles, and jobs do not", async (t) => {
 
 t.test("the file overrides each guess", async (t) => {
   const keys = `services: { primary: { survives: [kill] }, worker: { survives: [] }, search: { job: true }, db-seed: { job: false, faults: false } }`;
-  t.same(read(t, { keys }).topology.application, { excluded: ["db-seed"], unkillable: ["worker"] });
+  const { excluded, unkillable } = read(t, { keys }).topology.application ?? {};
+  t.same([excluded, unkillable], [["db-seed"], ["worker"]]);
 });
 
 t.test("another image replaces only the image of the entry", async (t) => {

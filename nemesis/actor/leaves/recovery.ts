@@ -66,11 +66,12 @@ export class Recovery {
     yield* poll(scope, isWhole, untilMs);
     if (calls !== undefined) {
       if (calls.hasBrokenEdge || (!isWhole() && untilMs < endMs)) return false;
-      // A service without a health check is ready at once, but has started only when its calls resume.
+      const isInDoubt = this.#isWorkInDoubt || calls.hasQuietCaller(this.#restarted());
+      if (isInDoubt && resumesWork && !(yield* resumesWork())) return false;
+      // A service without a health check is ready at once, but has started only when its work resumes.
       for (const node of this.#restarted())
         this.startMs.set(node, Math.min(this.#healedMs(), this.startMs.get(node) ?? Infinity));
     }
-    if (this.#isWorkInDoubt && resumesWork && !(yield* resumesWork())) return false;
     yield* this.#untilReady(untilMs);
     return true;
   }
