@@ -31,6 +31,8 @@ export function durationText(ms: number): string {
 /** Compose services often wait for each other's health checks, which run only every 30 s by default. */
 export const defaultStartMs = { plain: 60_000, compose: 120_000 } as const;
 
+export const callDefaultMs = 2000;
+
 export const drainDefaultMs = 60_000;
 
 /** A wait continues if a backlog shrank in this last share of its limit, up to `periods` times the limit. */

@@ -1,4 +1,5 @@
 import { nodesMax } from "../../workloads/reader/registries.ts";
+import { applicationOperationMs } from "../../workloads/situations/of-applications.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
@@ -13,7 +14,6 @@ import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
 import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
-import { applicationOperationMs } from "./situations/of-applications.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 import { parseTimeouts } from "./timeouts.ts";

@@ -5,13 +5,14 @@ import { loadOf } from "../../workloads/model-entry.ts";
 import { checksFor, type ModelName, models } from "../../workloads/models.ts";
 import type { OperationSpec } from "../../workloads/operation-spec.ts";
 import { formatCheck } from "../../workloads/reader/check-entries.ts";
+import { applicationLoad, ofApplications } from "../../workloads/situations/of-applications.ts";
+import { ofClusters, ofOneNode } from "../../workloads/situations/of-clusters.ts";
+import { entriesFor } from "../../workloads/situations/situation.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
+import type { Shape } from "../interfaces/shape.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, type Topology } from "../interfaces/topology.ts";
-import { applicationLoad, ofApplications } from "./situations/of-applications.ts";
-import { ofClusters, ofOneNode } from "./situations/of-clusters.ts";
-import { entriesFor, type Shape } from "./situations/situation.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [

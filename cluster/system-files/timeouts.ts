@@ -3,6 +3,7 @@ import { duration, key, mapping, type Schema, withDefaults } from "../../workloa
 import { parseDurationMs } from "../../workloads/yaml/units.ts";
 import { scaled } from "../interfaces/timeout-scale.ts";
 import {
+  callDefaultMs,
   defaultStartMs,
   drainDefaultMs,
   durationText,
@@ -14,8 +15,6 @@ type WithDefault = Record<"setup" | "restart" | "failover", string>;
 export type TimeoutsConfig = Readonly<
   Partial<WithDefault & Record<"start" | "call" | "drain" | "operation" | "recovery", string>>
 >;
-
-export const callDefaultMs = 2000;
 
 const keys = {
   start: key(

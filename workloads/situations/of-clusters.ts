@@ -1,6 +1,7 @@
-import { formatDuration } from "../../../workloads/yaml/units.ts";
-import { spareCount } from "../../interfaces/topology.ts";
-import type { Shape, Situation, Written } from "./situation.ts";
+import type { Shape } from "../../cluster/interfaces/shape.ts";
+import { spareCount } from "../../cluster/interfaces/topology.ts";
+import { formatDuration } from "../yaml/units.ts";
+import type { Situation, Written } from "./situation.ts";
 
 const noService = { outage: "allowed" };
 const isolate = { fault: "partition", shape: "isolate" };

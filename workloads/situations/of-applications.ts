@@ -1,6 +1,7 @@
-import { formatDuration } from "../../../workloads/yaml/units.ts";
-import { callDefaultMs } from "../timeouts.ts";
-import type { Shape, Situation, Written } from "./situation.ts";
+import type { Shape } from "../../cluster/interfaces/shape.ts";
+import { callDefaultMs } from "../../cluster/interfaces/timeouts.ts";
+import { formatDuration } from "../yaml/units.ts";
+import type { Situation, Written } from "./situation.ts";
 
 /**
  * Workers must keep up with the rate, or a fault would hit calls from long before it. Few, patient clients slow down with the

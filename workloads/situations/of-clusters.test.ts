@@ -1,7 +1,7 @@
 import t from "tap";
-import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
-import { oneGroup, type Topology } from "../../interfaces/topology.ts";
-import { runVirtualSystem, type VirtualRun } from "../../run/testing/virtual-system.ts";
+import { oneGroup, type Topology } from "../../cluster/interfaces/topology.ts";
+import { runVirtualSystem, type VirtualRun } from "../../cluster/run/testing/virtual-system.ts";
+import { hasQuorums } from "../../nemesis/verdict/quorums.ts";
 
 const roles = { store: ["n1", "n2", "n3"], locks: ["n4"], router: ["n5"] };
 const routed: Topology = {

@@ -1,5 +1,5 @@
 import t from "tap";
-import { parseTimeouts } from "../timeouts.ts";
+import { parseTimeouts } from "../../cluster/system-files/timeouts.ts";
 import { ofApplications } from "./of-applications.ts";
 import { entriesFor } from "./situation.ts";
 

@@ -1,0 +1,15 @@
+import type { Timeouts } from "./timeouts.ts";
+import type { Topology } from "./topology.ts";
+
+/** What the system file says about the system, as far as it decides which faults make sense. */
+export type Shape = Topology & {
+  /** The nodes that start inside the cluster. */
+  readonly nodes: readonly string[];
+  readonly timeouts: Timeouts;
+  readonly hasFailover: boolean;
+  /** Whether the nodes that clients talk to have a leader among them. If not, they are routers. */
+  readonly entryLeads?: "yes" | "no" | "maybe";
+  /** If false, the nodes that are down, cut off or starting must never break `needs`. */
+  readonly allowsRestartAll: boolean;
+  readonly isPromised: (fault: string) => boolean;
+};
