@@ -57,6 +57,7 @@ export async function mergeCampaigns(
   for (const part of parts) results.push(await withCopies(part, folder, onError));
   const canaries = mergeCanaries(results);
   const shrinks = results.flatMap((part) => part.shrinks ?? []);
+  const searches = results.flatMap((part) => part.searches ?? []);
   const result: CampaignResult = {
     whitewater: 1,
     name,
@@ -72,6 +73,7 @@ export async function mergeCampaigns(
     runs: results.flatMap(({ runs }) => runs),
     ...(canaries.length === 0 ? {} : { canaries }),
     ...(shrinks.length === 0 ? {} : { shrinks }),
+    ...(searches.length === 0 ? {} : { searches }),
   };
   await rewriteRunLog(folder, result.runs)
     .then(() => writeHeader(folder, result))

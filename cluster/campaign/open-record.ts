@@ -3,9 +3,11 @@ import type {
   CampaignRun,
   CanaryResult,
   Notes,
+  PlannedCell,
   ShrinkAttempt,
 } from "../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
+import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { writeHeader } from "../../reports/campaign/files/header.ts";
 import {
   readEarlierCampaigns,
@@ -35,6 +37,7 @@ export type CampaignRecord = {
   /** Writes the run to disk immediately, so that a killed campaign loses nothing. */
   add(run: CampaignRun): Promise<void>;
   replace(run: CampaignRun, by: CampaignRun): Promise<void>;
+  setSearches(searches: NonNullable<CampaignResult["searches"]>): Promise<void>;
   /** Records why the campaign ends early. The first reason counts. */
   stop(reason: string): void;
   /** Writes every file a last time. */
@@ -48,6 +51,8 @@ export async function openRecord(
     readonly before: ResumeState | null;
     readonly notes: Notes;
     readonly baseline?: Notes;
+    /** Whether the plan ends with the budget, and not with the seeds. */
+    readonly isOpenEnded?: boolean;
     readonly onError: (error: unknown) => void;
   },
 ): Promise<CampaignRecord> {
@@ -59,9 +64,10 @@ export async function openRecord(
   const { spentMs = 0, startedAt = new Date().toISOString() } = before ?? {};
   const startMs = performance.now() - spentMs;
   const runs: CampaignRun[] = [...(before?.runs ?? [])];
-  let { canaries, shrinks } = before ?? {};
+  let { canaries, shrinks, searches } = before ?? {};
   let stopped: string | undefined;
-  const planned = plannedCells(cells);
+  let isClosed = false;
+  const matrix = plannedCells(cells);
   const total = cells.length;
   const now = openStatusFile(
     folder,
@@ -79,12 +85,13 @@ export async function openRecord(
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(stopped !== undefined && { stopped }),
     ...(variants !== undefined && { variants }),
-    planned,
+    planned: known.isOpenEnded ? soFar(matrix, runs, isClosed) : matrix,
     notes,
     baseline,
     runs,
     ...(canaries !== undefined && { canaries }),
     ...(shrinks !== undefined && { shrinks }),
+    ...(searches !== undefined && { searches }),
   });
   const earlierCampaigns = await readEarlierCampaigns(folder, { name, startedAt });
   const save = saver(folder, result, earlierCampaigns);
@@ -103,6 +110,10 @@ export async function openRecord(
       shrinks = [...(shrinks ?? []), attempt];
       return trySave("header");
     },
+    setSearches: (progress) => {
+      searches = progress;
+      return trySave("header");
+    },
     add: (run) => {
       runs.push(run);
       now.done();
@@ -115,8 +126,19 @@ export async function openRecord(
     stop: (reason) => {
       stopped ??= reason;
     },
-    close: () => save("header").finally(now.close),
+    close: () => {
+      isClosed = true;
+      return save("header").finally(now.close);
+    },
   };
+}
+
+/** The runs of each cell so far. Until the campaign ends, one more is planned, so that a killed campaign counts as unfinished. */
+function soFar(matrix: readonly PlannedCell[], runs: readonly CampaignRun[], isClosed: boolean) {
+  return matrix.map((cell) => {
+    const count = runs.filter((run) => cellKey(cellName(run)) === cellKey(cell)).length;
+    return { ...cell, runs: Math.min(cell.runs, Math.max(1, count + Number(!isClosed))) };
+  });
 }
 
 /** What has changed since the last write: one more run, the fields of the header, or anything. */

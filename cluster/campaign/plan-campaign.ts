@@ -5,7 +5,8 @@ import { formatVariant } from "../../reports/wording/variant.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import type { Canary } from "../../workloads/reader/take-canaries.ts";
-import { containersOf } from "../interfaces/deployment.ts";
+import { bootLoadMsMin } from "../../workloads/search/episodes/draw-boot.ts";
+import { containersOf, hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
 import { planRun, type Registries, type RunPlan } from "../run/planning/plan-run.ts";
@@ -89,7 +90,7 @@ function firstSupported({ runs }: Canary, means: CampaignRunOptions): Cell {
 }
 
 function previewRun(run: Cell, means: CampaignRunOptions): { loadMs: number; skipped?: string } {
-  const { durationMs: loadMs } = run.workload;
+  const loadMs = loadMsOf(run, means);
   try {
     planCell(run, means);
     return { loadMs };
@@ -106,16 +107,39 @@ export function driverOf(
   return existing?.get(workload.subject) ?? driver;
 }
 
+/** Whether the run is a boot of a search on a real cluster. */
+export function isBoot(
+  cell: Cell,
+  means: Pick<CampaignRunOptions, "driver" | "existing" | "registries">,
+): boolean {
+  const subject = means.registries.subjects.get(cell.workload.subject);
+  const isReal = !driverOf(cell, means).isSimulated && !(subject && hostedOf(subject));
+  return cell.workload.search !== undefined && isReal && cell.overrides.nemesis === undefined;
+}
+
+/** Whether the campaign searches until its budget is spent, so that the seeds which it does not reach are not missed. */
+export function isOpenEnded({ runs, freshSeeds }: Campaign, means: CampaignRunOptions): boolean {
+  return (
+    freshSeeds !== undefined &&
+    Number.isFinite(means.budgetMs) &&
+    runs.every((cell) => isBoot(cell, means))
+  );
+}
+
 /** Whether the driver supports at least one of these runs. */
 export function canRunAny(cells: readonly Cell[], means: CampaignRunOptions): boolean {
   const oneOfEach = new Map(cells.map((cell) => [cellKey(cellNameOf(cell)), cell]));
   return [...oneOfEach.values()].some((cell) => previewRun(cell, means).skipped === undefined);
 }
 
+function loadMsOf(cell: Cell, means: CampaignRunOptions): number {
+  const { nemesis, durationMs } = cell.workload;
+  return nemesis.episodes?.limitMs ?? (isBoot(cell, means) ? bootLoadMsMin : durationMs);
+}
+
 function estimateMs(cell: Cell, means: CampaignRunOptions): number {
   const { isSimulated } = driverOf(cell, means);
-  const { durationMs, after } = cell.workload;
-  const loadMs = durationMs + after.settleMs;
+  const loadMs = loadMsOf(cell, means) + cell.workload.after.settleMs;
   return isSimulated ? loadMs / simulatedSpeed : loadMs + overheadMs;
 }
 

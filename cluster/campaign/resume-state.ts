@@ -16,7 +16,7 @@ import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.t
 import { InputError } from "../interfaces/errors.ts";
 import { cellNameOf, plannedCells } from "./campaign-records.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
-import { type CampaignRunOptions, canRunAny, driverOf } from "./plan-campaign.ts";
+import { type CampaignRunOptions, canRunAny, driverOf, isOpenEnded } from "./plan-campaign.ts";
 import { lacksReports } from "./rebuild-reports.ts";
 import { areTried } from "./run-canaries.ts";
 
@@ -30,7 +30,7 @@ export type ResumeState = {
   readonly runs: readonly CampaignRun[];
   /** Absent until the canaries have run. */
   readonly canaries?: readonly CanaryResult[];
-} & Pick<CampaignResult, "shrinks">;
+} & Pick<CampaignResult, "shrinks" | "searches">;
 
 /** Identifies a run. A matrix entry and its stored record have the same key. */
 export function runKey(run: CampaignRun | Cell): string {
@@ -108,9 +108,12 @@ export function whyDifferent(
   }
   const runs = found.runs.filter(wasExecuted);
   const drivers = new Map(campaign.runs.map((cell) => [runKey(cell), driverOf(cell, means).name]));
+  // An open-ended search records only the runs that it had time for.
+  const matrixOf = (cells: CampaignResult["planned"]) =>
+    isOpenEnded(campaign, means) ? cells?.map(cellKey) : cells;
   const isSame =
     found.name === campaign.name &&
-    isDeepStrictEqual(found.planned, plannedCells(campaign.runs)) &&
+    isDeepStrictEqual(matrixOf(found.planned), matrixOf(plannedCells(campaign.runs))) &&
     runs.every((run) => drivers.has(runKey(run)));
   if (!isSame) return `it contains campaign ${found.name}, which has a different matrix`;
   // The order of the dimensions matters too, because it determines which variant a seed chooses.
@@ -123,7 +126,7 @@ export function whyDifferent(
 
 /** Runs that were skipped, interrupted or failed by the environment are left out, so that they run again. */
 export function resumeStateOf({ result, spentMs }: StoredCampaign): ResumeState {
-  const { startedAt, runs, canaries, shrinks } = result;
+  const { startedAt, runs, canaries, shrinks, searches } = result;
   // If any canary did not run, all canaries run again.
   const isTried = canaries?.every((canary) => canary.runs.some(wasExecuted)) === true;
   return {
@@ -132,6 +135,7 @@ export function resumeStateOf({ result, spentMs }: StoredCampaign): ResumeState 
     runs: runs.filter(wasExecuted),
     ...(isTried && { canaries }),
     ...(shrinks && { shrinks }),
+    ...(searches && { searches }),
   };
 }
 

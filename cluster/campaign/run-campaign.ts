@@ -8,6 +8,7 @@ import {
   skipReasons,
 } from "../../reports/campaign/campaign.ts";
 import type { CampaignSummary } from "../../reports/campaign/campaign-summary.ts";
+import { cellKey, cellName } from "../../reports/campaign/cells.ts";
 import { withoutRepeatedWords } from "../../reports/campaign/files/claim-digest.ts";
 import { plural } from "../../reports/wording/describe.ts";
 import type { CampaignRun as Cell } from "../../workloads/reader/expand-matrix.ts";
@@ -16,7 +17,7 @@ import { cellNameOf, isDisturbed, runFolders, runLabel, skippedRun } from "./cam
 import { earlyStops } from "./early-stops.ts";
 import type { FolderCampaign } from "./fresh-seeds.ts";
 import { type CampaignRecord, openRecord } from "./open-record.ts";
-import { type CampaignRunOptions, driverOf } from "./plan-campaign.ts";
+import { type CampaignRunOptions, driverOf, isOpenEnded } from "./plan-campaign.ts";
 import { prioritizeRuns } from "./prioritize-runs.ts";
 import type { RemoteExecutor } from "./queue/remote-executor.ts";
 import { lacksReports, rebuildReports } from "./rebuild-reports.ts";
@@ -24,6 +25,7 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
 import { type JobRequest, type JobResult, rerunJob, runJob } from "./run-job.ts";
+import { type Guided, guideSearches } from "./search/guide-search.ts";
 import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkPauses } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
@@ -71,9 +73,10 @@ export type CampaignEnd = {
 export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd> {
   const { campaign, folder, onError } = request;
   const { canaries } = campaign;
-  const record = await openRecord(folder, campaign, request);
+  const openEnded = { isOpenEnded: isOpenEnded(campaign, request) };
+  const record = await openRecord(folder, campaign, { ...request, ...openEnded });
   await makeRoom(request);
-  const runner = jobRunner(request, record);
+  const runner = jobRunner(request, record, await guideSearches(request, record));
   const ranNow: CampaignRun[] = [];
   const execute: RunJob = async (cell, isSample) => {
     const executed = await runner(cell, isSample);
@@ -146,9 +149,15 @@ async function runJobs(
   const left = cells.values();
   let keptCount = 0;
   const compact = withoutRepeatedWords();
+  const isEndless = isOpenEnded(request.campaign, request);
+  const isSpare = (run: CampaignRun): boolean =>
+    isEndless &&
+    Object.values<unknown>(skipReasons).includes(run.skipped) &&
+    record.result().runs.some((other) => cellKey(cellName(other)) === cellKey(cellName(run)));
   const keep = async ({ run, error }: JobResult): Promise<void> => {
     if (error !== undefined) runErrors.push(error);
     keptCount++;
+    if (isSpare(run)) return;
     await record.add(compact(run));
     request.onRun?.(run);
   };
@@ -173,7 +182,7 @@ async function runJobs(
 type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;
 
 /** Returns a function that runs a cell, or skips it if the campaign is stopping. */
-function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
+function jobRunner(request: CampaignRequest, record: CampaignRecord, guide: Guided): RunJob {
   const { folder, budgetMs, drainSignal, elsewhere } = request;
   const folders = foldersOf(request);
   const stopFor = earlyStops(request.campaign, record);
@@ -197,7 +206,10 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord): RunJob {
     };
     const executed =
       reason === null
-        ? await (elsewhere?.execute(cellRequest, cell) ?? runJob(cellRequest, cell))
+        ? await guide(
+            cell,
+            (own) => elsewhere?.execute(cellRequest, own) ?? runJob(cellRequest, own),
+          )
         : { run: skippedRun(cell, driver.name, reason) };
     const { skipped, environment } = executed.run;
     if (environment !== undefined && "boot" in driver) broken = await driver.unavailable();

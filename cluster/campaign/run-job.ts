@@ -19,6 +19,7 @@ import { codeOf, isDiskFull } from "../run/execute/error-kind.ts";
 import { executeInMemory, executeRun, withFolder } from "../run/execute/executor.ts";
 import { keepResult } from "../run/execute/salvage-finding.ts";
 import type { RunPlan } from "../run/planning/plan-run.ts";
+import { folderCommand } from "../run/planning/repeat-command.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { cellNameOf, failedRun, finishedRun, skippedRun } from "./campaign-records.ts";
 import { type CampaignRunOptions, planCell } from "./plan-campaign.ts";
@@ -107,7 +108,9 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
   try {
     const flags = { ...request.flags, ...(shouldStop === undefined && { keepGoing: true }) };
     const planned = planCell(cell, { ...request, flags });
-    const plan = planned.shouldStop ? { ...planned, shouldStop } : planned;
+    // The episodes of a guided boot depend on the earlier boots, so its seed alone does not repeat it.
+    const repeat = cell.workload.search?.guide ? folderCommand(request.runDir) : planned.repeat;
+    const plan = { ...planned, repeat, ...(planned.shouldStop && { shouldStop }) };
     return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };
   } catch (error) {
     if (error instanceof InputError) {

@@ -3,7 +3,12 @@ import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
 import type { Driver } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { chooseDriver, driverOfHosted, driverOfRunning } from "./choose-driver.ts";
+import {
+  chooseDriver,
+  driverOfHosted,
+  driverOfRunning,
+  isSimulatedSearch,
+} from "./choose-driver.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
 type DriverFlags = Parameters<typeof driverOfRunning>[2] & {
@@ -65,7 +70,7 @@ export async function campaignDrivers(
   }
   if (hosted !== undefined) return { driver: hosted, existing };
   const [first] = existing.values();
-  const isSearch = all.every(({ workload }) => workload.search !== undefined);
+  const isSearch = all.every(({ workload }) => isSimulatedSearch(workload));
   const name = flags.driver === "auto" && isSearch ? "sim" : flags.driver;
   const driver = startsNone && first ? first : await chooseDriver(name, flags, onNote);
   return { driver, existing };

@@ -60,7 +60,7 @@ export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
     if (deployment?.kind === "external")
       return driverOfRunning(workload.subject, deployment, settings);
     const name =
-      settings.driver === "auto" && workload.search !== undefined ? "sim" : settings.driver;
+      settings.driver === "auto" && isSimulatedSearch(workload) ? "sim" : settings.driver;
     // For a system file, `--image` names the system's image, in which built-in nodes could not run.
     const { image: _, ...others } = settings;
     const images = deployment?.kind === "containers" ? others : settings;
@@ -68,6 +68,11 @@ export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
     return onThisMachine(driver, [workload], { ...registries, signal, onProgress });
   };
   return { ...watcher, registries: await loadRegistries(), driverFor };
+}
+
+/** The search of a built-in system runs in the simulator, unless the user names another driver. */
+export function isSimulatedSearch({ search, plots }: Workload): boolean {
+  return search !== undefined && plots === undefined;
 }
 
 /** Builds a user's program, because that decides between virtual and real time. Throws an `InputError`. */
@@ -156,21 +161,32 @@ async function loadDockerDriver(options: ImageChoice = {}): Promise<Driver> {
   return (await import("../drivers/docker/docker-driver.ts")).dockerDriver(options);
 }
 
+const ofBuiltInSearch = [
+  "clock",
+  "shape-links",
+  "disk",
+  "disk-io",
+  "power-loss",
+  "torn-writes",
+] as const;
+
 /**
  * Removes from the driver the workloads' faults that do not work on this machine. Only machine-dependent faults are tested,
  * and only the first time.
  */
 export async function onThisMachine(
   driver: AnyDriver,
-  workloads: readonly Pick<Workload, "nemesis" | "subject">[],
+  workloads: readonly Pick<Workload, "nemesis" | "subject" | "search">[],
   options: Pick<Registries, "faults" | "subjects"> &
     Parameters<NonNullable<Driver["onThisMachine"]>>[1],
 ): Promise<AnyDriver> {
   if (!("onThisMachine" in driver)) return driver;
   const { faults, subjects } = options;
-  const needs = workloads.flatMap(({ nemesis, subject }): MachineNeed[] => {
+  const needs = [...new Set(workloads)].flatMap(({ nemesis, subject, search }): MachineNeed[] => {
     const own = capabilitiesOf(nemesis, { driver, faults });
     const system = subjects.get(subject);
+    // The workload of a built-in system's search is an example for the simulator.
+    if (search && system?.search) for (const need of ofBuiltInSearch) own.add(need);
     if (system?.topology(nodeNames(system.nodesDefault), {}).zoneLatencyMs) own.add("shape-links");
     const isForeign = system?.deployment.kind === "containers";
     return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];

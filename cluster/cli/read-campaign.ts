@@ -1,7 +1,8 @@
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { stringify } from "yaml";
 import { type Campaign, loadCampaign } from "../../workloads/reader/load-campaign.ts";
 import { readWorkloads } from "../../workloads/reader/read-workloads.ts";
+import { mappingIn, parseYamlSource } from "../../workloads/yaml/yaml-source.ts";
 import { projectRoot } from "../interfaces/project.ts";
 import type { FullRegistries } from "../registry/registry.ts";
 import { findByName } from "../run/planning/find-by-name.ts";
@@ -9,10 +10,11 @@ import type { NamedFile } from "../run/prepare/named-file.ts";
 import {
   addSystem,
   isProgramFile,
+  isSystemFile,
   type WithSystems,
   withSystem,
 } from "../run/prepare/with-system.ts";
-import { defaultWorkload } from "../system-files/default-workload.ts";
+import { defaultWorkload, workloadNameOf } from "../system-files/default-workload.ts";
 import { readAllVariants } from "../system-files/read-system.ts";
 import { systemSubject } from "../system-files/system-subject.ts";
 import { readSibling } from "./terminal/read-sibling.ts";
@@ -25,10 +27,11 @@ export type ReadCampaign = {
 
 /** Reads a campaign and everything that it references. Throws a `WorkloadError` or an `InputError`. */
 export async function readCampaign(
-  named: NamedFile,
+  given: NamedFile,
   builtIn: FullRegistries,
   asked: Pick<Parameters<typeof loadCampaign>[0], "onWarning" | "overrides">,
 ): Promise<ReadCampaign> {
+  const named = isSystemFile(given) ? searchCampaignOf(given) : given;
   const workloads = readWorkloads(join(projectRoot, "workloads"));
   const context = await readSibling(named, { registries: builtIn, workloads });
   let registries: WithSystems = context.registries;
@@ -50,6 +53,18 @@ export async function readCampaign(
   const campaign = loadCampaign({ ...named, ...read, ...asked });
   rejectUnknownBugs(campaign, registries);
   return { campaign, registries: { ...registries, variants } };
+}
+
+/** The campaign of a system file is its search. The budget ends it long before the seeds do. */
+function searchCampaignOf({ file, text }: NamedFile): NamedFile {
+  const { system = basename(file, ".yaml") } = mappingIn(parseYamlSource(file, text).value);
+  const name = `${workloadNameOf(String(system))}-search`;
+  const matrix = {
+    systems: [`./${basename(file)}`],
+    workloads: ["search"],
+    seeds: { count: 5000 },
+  };
+  return { file, text: stringify({ name, ...matrix, budget: "30m" }) };
 }
 
 /** Reads all variants now, so that nothing boots if one is invalid, and later changes to the files have no effect. */

@@ -5,7 +5,7 @@ import type { Topology } from "./topology.ts";
 export type Shape = Topology & {
   /** The nodes that start inside the cluster. */
   readonly nodes: readonly string[];
-  readonly timeouts: Timeouts;
+  readonly timeouts: Pick<Timeouts, "failoverMs" | "recoveryMs" | "callMs">;
   readonly hasFailover: boolean;
   /** Whether the nodes that clients talk to have a leader among them. If not, they are routers. */
   readonly entryLeads?: "yes" | "no" | "maybe";

@@ -6,6 +6,7 @@ import type { Bug, BugFamily, NodeOptions } from "./program.ts";
 import type { Protocol } from "./protocol.ts";
 import type { ReadyProbes } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
+import type { Shape } from "./shape.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { NamedNodes, Topology } from "./topology.ts";
 import type { CheckTraces } from "./trace-check.ts";
@@ -236,6 +237,11 @@ export type Subject = NamedNodes & {
   readonly nodesDefault: number;
   /** Absent if a workload cannot set `search` for this subject. */
   readonly search?: SearchSpace;
+  /** For a system file: its default workload, and what decides its faults. A search starts from them. */
+  readonly defaults?: () => {
+    readonly workload: Readonly<Record<string, unknown>>;
+    readonly shape: Shape;
+  };
   /** Replaces `search`: completes the keys of a workload file for one seed. */
   readonly drawWorkload?: (given: Readonly<Record<string, unknown>>, seed: number) => object;
   /** The operations that the client supports, by model: `{ "versioned-kv": ["get", "put"] }`. */

@@ -23,9 +23,18 @@ export const defaultFaults: readonly string[] = [
   "slow-links",
 ];
 
+/** A system survives these only if its file says so. */
+export const optionalFaults: readonly string[] = [
+  "power-loss",
+  "data-loss",
+  "clock",
+  "disk-errors",
+];
+
 /** The entry of `survives` that covers each of the other faults. */
 const promisedWith: Readonly<Record<string, string>> = {
   clog: "slow-links",
+  "lossy-links": "slow-links",
   "kill-caller": "kill",
   "refuse-requests": "partition",
   "drop-requests": "partition",
@@ -46,15 +55,18 @@ export function promises(
   return survives?.includes(loss) === true;
 }
 
-function scheduleOf(system: System, topology: Topology, all: readonly string[]): object {
+/** What decides the faults of the default run and of a search. */
+export function shapeOf(system: System): Shape {
+  const all = nodeNames(system.nodesDefault, system);
+  const topology = system.topology(all);
   const { timeouts, hasFailover, allowsRestartAll } = system;
   const unpromised = unpromisedFaults(system);
   const isPromised = (fault: string): boolean =>
-    fault === "power-loss"
-      ? promises(system, fault)
+    optionalFaults.includes(fault)
+      ? system.survives?.includes(fault) === true
       : !unpromised.includes(promisedWith[fault] ?? fault);
   const nodes = all.filter((node) => !topology.spares?.includes(node));
-  const shape = {
+  return {
     ...topology,
     nodes,
     timeouts,
@@ -63,8 +75,11 @@ function scheduleOf(system: System, topology: Topology, all: readonly string[]):
     isPromised,
     entryLeads: entryLeads(system, topology),
   };
-  if (topology.application) return { sequential: true, faults: entriesFor(ofApplications, shape) };
-  const faults = entriesFor(nodes.length === 1 ? ofOneNode : ofClusters, shape);
+}
+
+function scheduleOf(shape: Shape): object {
+  if (shape.application) return { sequential: true, faults: entriesFor(ofApplications, shape) };
+  const faults = entriesFor(shape.nodes.length === 1 ? ofOneNode : ofClusters, shape);
   return { sequential: true, gap: "500ms..1s", faults };
 }
 
@@ -126,12 +141,7 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
   const recovery = formatDuration(system.timeouts.recoveryMs ?? recoveryDefaultMs);
   const general = [{ checker: "recovery", within: recovery }, { checker: "stats" }];
   return {
-    // A workload's name is in kebab-case, but a system may be called `MyStore` or `nats-2.9.10`.
-    name:
-      name
-        .toLowerCase()
-        .match(/[a-z0-9]+/g)
-        ?.join("-") ?? "default",
+    name: workloadNameOf(name),
     system: name,
     ...(model !== null && { model }),
     ...(topology.application && applicationLoad),
@@ -142,13 +152,23 @@ export function defaultWorkload(system: System): Readonly<Record<string, unknown
     ...(mayFitRate(system) && { fitRate: true }),
     keys: hasShards ? { ...keys, count: Math.max(keys.count, keysPerNode * nodes.length) } : keys,
     operations: mixOf(system, operations),
-    nemesis: scheduleOf(system, topology, nodes),
+    nemesis: scheduleOf(shapeOf(system)),
     after: { ...(needsNoPause && { settle: "0s" }), lastWrite: true },
     check: [
       ...[...checks, ...system.checks].map(formatCheck),
       ...general.filter(({ checker }) => !system.checks.some((own) => own.checker === checker)),
     ],
   };
+}
+
+/** A workload's name is in kebab-case, but a system may be called `MyStore` or `nats-2.9.10`. */
+export function workloadNameOf(system: string): string {
+  return (
+    system
+      .toLowerCase()
+      .match(/[a-z0-9]+/g)
+      ?.join("-") ?? "default"
+  );
 }
 
 /** A lighter load would flatter a check of performance, or miss the rate that a check requires. */

@@ -7,7 +7,7 @@ import { aliases } from "../interfaces/aliases.ts";
 import { valueBytesMax } from "../interfaces/sized-values.ts";
 import { readBytes } from "../interfaces/sizes.ts";
 import { builtInModels } from "./custom-operations.ts";
-import { defaultFaults } from "./default-workload.ts";
+import { defaultFaults, optionalFaults } from "./default-workload.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
@@ -46,9 +46,9 @@ export const guaranteeKeys: KeySchemas = {
       title: "a list of faults",
       type: "array",
       uniqueItems: true,
-      items: oneOf([...defaultFaults, "power-loss", "data-loss"]),
+      items: oneOf([...defaultFaults, ...optionalFaults]),
     },
-    "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. `power-loss` adds power losses to the default run. `data-loss` promises that a minority of nodes may forget what they acknowledged, as after a wipe. Default: all except `power-loss` and `data-loss`.",
+    "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. `power-loss` adds power losses to the default run. `data-loss` promises that a minority of nodes may forget what they acknowledged, as after a wipe. `clock` and `disk-errors` add clock skew, full disks and failed writes to a search. Default: all except these four.",
   ),
   maxValueSize: key(
     sizeSchema,

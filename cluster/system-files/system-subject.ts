@@ -10,7 +10,13 @@ import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/open-http-client.ts";
 import { ShardsError } from "./clients/read-shards.ts";
 import { RunClients } from "./clients/run-clients.ts";
-import { defaultSchedules, promises, unpromisedFaults } from "./default-workload.ts";
+import {
+  defaultSchedules,
+  defaultWorkload,
+  promises,
+  shapeOf,
+  unpromisedFaults,
+} from "./default-workload.ts";
 import type { Answered, FirstCheck } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { operationsOf, type System } from "./system.ts";
@@ -58,6 +64,7 @@ export function systemSubject(system: System): Subject {
     source: sourceOf(system),
     adminCommands: adminCommandsOf(system),
     schedules: defaultSchedules(system),
+    defaults: () => ({ workload: defaultWorkload(system), shape: shapeOf(system) }),
     timeouts: system.timeouts,
     leaderFrom: leaders.some(Boolean) || mayReportLeader ? "status" : null,
     ...(system.ready !== null && { ready: system.ready }),

@@ -5,7 +5,7 @@ import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
 import type { Roster } from "../admin/roster.ts";
 import type { ElectorateView, Fault } from "../fault.ts";
-import type { NemesisSpec } from "../plan/nemesis-spec.ts";
+import type { EpisodeLoad, NemesisSpec } from "../plan/nemesis-spec.ts";
 import type { NemesisLine } from "../verdict/fault-records.ts";
 import type { Leadership } from "../verdict/leadership.ts";
 import type { Requests, Simulated } from "./exact-replay.ts";
@@ -29,6 +29,8 @@ export type NemesisOptions = Requests & {
     readonly waitsForWriters?: boolean;
     /** The number of acknowledged writes that the run needs for a verdict. */
     readonly writesMin: number;
+    /** Gives the clients fresh keys, and the load of the episode that is about to begin. */
+    readonly onEpisode?: (load: EpisodeLoad | undefined) => void;
     /** Ends the load. */
     readonly onEnd: () => void;
   };

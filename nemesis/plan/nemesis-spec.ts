@@ -36,7 +36,12 @@ export type FaultSpec = FaultCall & {
   readonly optional?: true;
   /** In a sequential schedule: what happens after `forMs` or the failover, while the fault is still active. */
   readonly steps?: readonly Step[];
+  /** In an episode: how the load differs from the workload's own. */
+  readonly load?: EpisodeLoad;
 };
+
+export const episodeLoads = ["reads", "contended", "light"] as const;
+export type EpisodeLoad = (typeof episodeLoads)[number];
 
 /** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */
 export type ScriptStep = Injection | Heal;
@@ -97,6 +102,8 @@ export type NemesisSpec = {
   readonly sequential?: boolean;
   /** With `sequential`: the healthy time between two faults. */
   readonly gapMs?: Range;
+  /** With `sequential`: the optional entries are the episodes of a search. None starts once they have taken `limitMs`. */
+  readonly episodes?: { readonly limitMs?: number };
   /** `faultLimits` in YAML. Default: `within`. The fingerprints of stored campaign shards include the name of this field. */
   readonly atlas?: FaultLimits;
   /** Whether each run uses a random variation of this schedule (`nemesis/plan/vary-schedule.ts`). */

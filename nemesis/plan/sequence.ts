@@ -21,6 +21,10 @@ export function drawPass(entries: readonly FaultSpec[], rng: Rng): FaultSpec[] {
   return groups.flatMap((group) => rng.shuffle(group));
 }
 
+export function isEpisode({ episodes }: NemesisSpec, { optional }: FaultSpec): boolean {
+  return episodes !== undefined && optional === true;
+}
+
 /** Whether the schedule, or that of a phase, is sequential. */
 export function hasSequence(spec: NemesisSpec): boolean {
   return schedulesOf(spec).some(({ sequential }) => sequential === true);

@@ -1,7 +1,7 @@
 import type { ProtocolTrigger, RunEvent, Trigger } from "../../cluster/interfaces/run-events.ts";
 import type { Triggered } from "../verdict/fault-records.ts";
 import { schedulesOf } from "./fault-kinds.ts";
-import type { NemesisSpec } from "./nemesis-spec.ts";
+import type { NemesisSpec, Step } from "./nemesis-spec.ts";
 
 const lineLengthMax = 200;
 
@@ -12,8 +12,15 @@ export type Cause = { readonly trigger: Trigger; readonly event: RunEvent };
 export function watchedBy(spec: NemesisSpec): Trigger[] {
   return schedulesOf(spec).flatMap(({ faults, steps = [] }) => [
     ...faults.flatMap(({ when }) => when ?? []),
+    ...faults.flatMap((entry) => logTriggersIn(entry.steps ?? [])),
     ...steps.flatMap(({ until }) => (typeof until === "object" ? until : [])),
   ]);
+}
+
+export function logTriggersIn(steps: readonly Step[]): Trigger[] {
+  return steps.flatMap(({ until }) =>
+    typeof until === "object" && until.kind === "log" ? until : [],
+  );
 }
 
 /** How long each kind of event waits for its next turn, on average. 0 if every event fires. */

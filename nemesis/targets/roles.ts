@@ -54,7 +54,9 @@ export function castRoles(
 }
 
 export function namesRole(parameters: Readonly<Record<string, unknown>>, role: Role): boolean {
-  return nodeParameters.some((name) => [parameters[name]].flat(2).map(roleIn).includes(role));
+  const names = (value: unknown): boolean =>
+    roleIn(value) === role || (isSubset(value) && value.peers === role);
+  return nodeParameters.some((name) => [parameters[name]].flat(2).some(names));
 }
 
 /** Replaces the roles in parameters with node names. An empty role is left as it is, and matches no node. */

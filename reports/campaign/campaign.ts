@@ -4,6 +4,7 @@ import type { RunResult } from "../result.ts";
 import type { Tally } from "../wording/rate.ts";
 import type { ClaimDigest } from "./files/claim-digest.ts";
 import type { RunDigest } from "./files/digest.ts";
+import type { SearchProgress } from "./search-progress.ts";
 
 /** The content of `campaign.json`: every planned run, whether or not it finished. */
 export type CampaignResult = {
@@ -25,6 +26,8 @@ export type CampaignResult = {
   readonly canaries?: readonly CanaryResult[];
   /** Absent if the campaign did not try to shrink a finding. The runs of these attempts are not included in `runs`. */
   readonly shrinks?: readonly ShrinkAttempt[];
+  /** Present once a search has finished a boot of a real cluster. */
+  readonly searches?: readonly SearchProgress[];
   /** The range that was chosen for `seeds: { count: N }`, in the form that `--seeds` accepts. */
   readonly seeds?: string;
   /** The campaign's `maxVacuous`, if its file sets one. */

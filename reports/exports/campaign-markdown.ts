@@ -16,6 +16,7 @@ import { isSeen } from "../campaign/findings/findings-over.ts";
 import { findingTitle, listFindings, listTitles } from "../campaign/findings/list-findings.ts";
 import { shrunkInWords } from "../campaign/findings/shrinks.ts";
 import { campaignHeadline, type Headline, headlineMarks } from "../campaign/headline.ts";
+import { searchesInWords } from "../campaign/search-progress.ts";
 import { slowdowns, slowdownsInWords } from "../campaign/slower-campaign.ts";
 import { eventsInWords } from "../campaign/unreached-events.ts";
 import { type VariantValue, variantsOfFinding, variantValues } from "../campaign/variants.ts";
@@ -70,6 +71,7 @@ export function formatCampaignMarkdown(
       ...slowdownsInWords(slowdowns(nights)),
       ...buildsInWords(campaign),
       ...eventsInWords(campaign),
+      ...searchesInWords(campaign),
     ]),
   ];
   const groups = listed.flatMap((outcome) => group(outcome, runs));

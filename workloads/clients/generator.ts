@@ -36,6 +36,8 @@ export type Generator = {
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
   replaceBlocked(): void;
+  /** Replaces every key that has been used, if the workload lets its keys rotate. */
+  renewKeys?(): void;
   /** Generates no more writes to the object of this custom write. */
   retire(write: Invocation): void;
   /**
@@ -120,6 +122,10 @@ export function createGenerator(
     observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
       if (models[model as ModelName]?.blocksKeys) slots.forEach(rotate);
+    },
+    renewKeys: () => {
+      for (const slot of slots)
+        if (slot.operations > 0) slot.operations = keys.rotateAfterOps ?? slot.operations;
     },
     retire: (write) => {
       withCustom.retire(write);

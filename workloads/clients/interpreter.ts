@@ -2,6 +2,7 @@ import { isReadOnly, isServed } from "porcupine-ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Routine } from "../../nemesis/actor/interpreter.ts";
+import type { EpisodeLoad } from "../../nemesis/plan/nemesis-spec.ts";
 import type { LoadPhase } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { type ClosedLoopOptions, type Loop, runClosedLoop } from "./closed-loop.ts";
@@ -39,6 +40,8 @@ export type Interpreter = {
   extend(onEnd: () => void): void;
   /** If the workload has phases, the clients wait for this call, and the load lasts until `stop`. */
   enterPhase(phase: LoadPhase): void;
+  /** Replaces the keys, and changes the load until the next episode. */
+  enterEpisode(load: EpisodeLoad | undefined): void;
   /** Moves the groups that follow a role. They start when the first leader is known. */
   setLeader(leader: NodeName): void;
   /** See `Workers.reopen`. */
@@ -102,8 +105,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
   const single = createWorkers({ ...options, generator: observed, timeoutMs, record: journal });
   const workers = withTwins(single, rng.fork("twins"));
   const load = new Load({ workload, nodes, workers, generator, clock, rng });
-  const { threads } = load;
-  const pinned = new Map<NodeName, Worker>();
+  const [{ threads }, pinned] = [load, new Map<NodeName, Worker>()];
   let running: Loop = load;
 
   /** Each thread runs the operations that are chosen for it, until none is left. */
@@ -144,6 +146,7 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     hasBackedOff: () => hasBackedOff,
     extend: (onEnd) => load.extend(onEnd),
     enterPhase: (phase) => load.enter(phase),
+    enterEpisode: (name) => load.enterEpisode(name),
     setLeader: (leader) => load.setLeader(leader),
     reopenClients: workers.reopen,
     stop: () => running.stop(),

@@ -1,6 +1,7 @@
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
+import type { EpisodeLoad } from "../../nemesis/plan/nemesis-spec.ts";
 import {
   type ClientGroup,
   contentionOf,
@@ -14,6 +15,7 @@ import {
 } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { loadLimitMs, type Workload } from "../workload.ts";
+import { inEpisode } from "./episode-load.ts";
 import { GroupRunner, type GroupRunnerOptions } from "./group-runner.ts";
 import type { Team, Worker } from "./workers.ts";
 
@@ -36,6 +38,7 @@ export class Load {
   backsOff = false;
   #ratePerSecond: number | undefined;
   #current: { readonly phase: LoadPhase | undefined; readonly startNs: number } | null = null;
+  #episode: EpisodeLoad | undefined;
   #onEnd: (() => void) | null = null;
   #deadline: Timer | null = null;
   #isStopped = false;
@@ -106,6 +109,14 @@ export class Load {
     for (const team of this.#runners.keys()) this.#run(team, this.#current.startNs);
   }
 
+  enterEpisode(load: EpisodeLoad | undefined): void {
+    const { generator, clock } = this.#options;
+    generator.renewKeys?.();
+    if (load === this.#episode) return;
+    this.#episode = load;
+    for (const team of this.#runners.keys()) this.#run(team, clock.now());
+  }
+
   setLeader(leader: NodeName): void {
     const { nodes } = this.#options;
     // Clients cannot move to the leader of a role that they do not connect to.
@@ -152,7 +163,8 @@ export class Load {
     const timing = { startNs, durationMs: isOpenEnded ? Infinity : leftMs };
     const backsOff = (): boolean => this.#isExtended || this.backsOff;
     const contention = contentionOf(this.#options.workload, team.group, phase);
-    this.#runners.get(team)?.run(load && { ...load, ...contention, ...timing, backsOff });
+    const own = load && { ...load, ...contention, ...timing, backsOff };
+    this.#runners.get(team)?.run(own && inEpisode(own, this.#episode));
   }
 
   /** All of the group's operations, at the mean rate of its first phase. */

@@ -1,9 +1,11 @@
 import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { leaderNames, selectors } from "../../cluster/interfaces/selector-words.ts";
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
+import type { Fault } from "../../nemesis/fault.ts";
 import { traitsOf } from "../../nemesis/known-faults.ts";
 import { nodeKeysOf, roles } from "../../nemesis/targets/roles.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
+import type { Schema } from "../yaml/schema.ts";
 import { findSchemaProblems } from "../yaml/schema-problems.ts";
 import { durationIn, durationRangeIn, parseDurationRange } from "../yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../yaml/yaml-source.ts";
@@ -32,10 +34,10 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     yield { path: ["quiet"], message };
   }
   for (const [at, fault] of listIn(faults).entries()) {
-    const { at: time } = mappingIn(fault);
+    const { at: time, script: own } = mappingIn(fault);
     if (Number(durationIn(time)) >= Number(context.durationMs))
       yield unexpected(["faults", at, "at"], "a time before the end of the load", time);
-    const others = time === undefined ? [] : ["old-leader"];
+    const others = own !== undefined ? ["follower"] : time === undefined ? [] : ["old-leader"];
     for (const one of checkEntryScript(mappingIn(fault), context))
       yield { ...one, path: ["faults", at, ...one.path] };
     yield* checkFault(mappingIn(fault), ["faults", at], context, others);
@@ -86,10 +88,20 @@ function* checkWhen(fault: Mapping, path: Path): Generator<Diagnostic> {
     yield { path: [...path, "after"], message: `after: ${why}`, at: "key" };
 }
 
+/** A search has hundreds of steps, and a new schema is slow to look up. */
+const stepSchemas = new WeakMap<Fault, Schema>();
+
+function schemaOfStep(fault: Fault): Schema {
+  const schema = stepSchemas.get(fault) ?? stepSchema([fault]);
+  stepSchemas.set(fault, schema);
+  return schema;
+}
+
 /** The script of an entry must end, so it waits only for events that have a time limit. */
 function* checkEntryScript(entry: Mapping, context: NemesisContext): Generator<Diagnostic> {
   const steps = listIn(entry["script"]).map(mappingIn);
   const faults = [...context.faults.values()];
+  let hasLog = false;
   for (const [at, step] of steps.entries()) {
     const { fault, until } = step;
     const path = ["script", at];
@@ -99,14 +111,18 @@ function* checkEntryScript(entry: Mapping, context: NemesisContext): Generator<D
       yield unexpected([...path, "fault"], "a built-in fault", fault, names);
       continue;
     }
-    const problems = findSchemaProblems(
-      step,
-      stepSchema(own.length > 0 ? own : faults.slice(0, 1)),
-    );
+    const problems = findSchemaProblems(step, schemaOfStep((own[0] ?? faults[0]) as Fault));
     yield* problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
-    if (until !== undefined && until !== "new leader" && until !== "ready")
-      yield unexpected([...path, "until"], "new leader or ready in the script of an entry", until);
-    yield* refuseEventNode(step, path, "is not available in the script of an entry");
+    const isLog = "log" in mappingIn(until);
+    if (until !== undefined && until !== "new leader" && until !== "ready" && !isLog)
+      yield unexpected(
+        [...path, "until"],
+        "new leader, ready or log in the script of an entry",
+        until,
+      );
+    hasLog ||= isLog;
+    if (!hasLog)
+      yield* refuseEventNode(step, path, "needs an earlier step that waits for a log line");
     yield* checkFault(step, path, context, roles);
   }
   yield* checkSteps(steps, entry);
@@ -155,7 +171,12 @@ function* checkFault(
   for (const key of nodeKeysOf(fault["fault"])) {
     yield* checkSubsets(named[key], [...path, key], topology);
     for (const { peers } of [named[key]].flat(2).map(mappingIn))
-      yield* checkNodes(peers, [...path, key], nodes, ["leader", ...others, ...nodes]);
+      yield* checkNodes(peers, [...path, key], nodes, [
+        "leader",
+        "event-node",
+        ...others,
+        ...nodes,
+      ]);
     const refused = [...checkServices(named[key], [...path, key], topology)];
     yield* refused;
     if (refused.length > 0 || named[key] === "each" || named[key] === "event-node") continue;

@@ -12,8 +12,9 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
     if ((written[key] ?? false) === false) continue;
     yield { path: [key], message: `${key}: cannot be combined with sequential`, at: "key" };
   }
-  if (!isSequential && written["gap"] !== undefined)
-    yield { path: ["gap"], message: "gap: needs sequential: true", at: "key" };
+  for (const key of isSequential ? [] : ["gap", "episodes"])
+    if (written[key] !== undefined)
+      yield { path: [key], message: `${key}: needs sequential: true`, at: "key" };
   const faults = listIn(written["faults"]).map(mappingIn);
   for (const [at, fault] of faults.entries()) {
     const wrong = (key: string, message: string): Diagnostic => ({
@@ -32,6 +33,11 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
     for (const key of isSequential ? [] : sequenceKeys)
       if (fault[key] !== undefined) yield wrong(key, "needs sequential: true");
     if (!isSequential) continue;
+    const isEpisode = Boolean(written["episodes"]) && fault["optional"] === true;
+    if ("load" in fault && !isEpisode)
+      yield wrong("load", "needs optional: true, and episodes in the schedule");
+    if (isEpisode && fault["situation"] === undefined)
+      yield wrong("optional", "an episode needs a name in situation");
     if (fault["until"] === "end" && (at < faults.length - 1 || "script" in fault))
       yield wrong("until", "end needs the last entry, without a script");
     else if (

@@ -25,6 +25,7 @@ export type NemesisConfig = Partial<Pick<NemesisSpec, "overlap" | "sequential" |
   readonly every?: string;
   readonly end?: string;
   readonly gap?: string;
+  readonly episodes?: boolean | string;
 };
 type WrittenMoment<Step> = Step extends ScriptStep
   ? Omit<Step, "atMs"> & { readonly at: string }
@@ -38,7 +39,7 @@ type StepConfig = Observation & {
   readonly outage?: "allowed";
 };
 type WrittenFault = Observation &
-  Pick<FaultSpec, "fault" | "until" | "unless" | "situation" | "shuffle" | "outage"> & {
+  Pick<FaultSpec, "fault" | "until" | "unless" | "situation" | "shuffle" | "outage" | "load"> & {
     readonly when?: WrittenTrigger;
     readonly optional?: boolean;
     readonly script?: readonly StepConfig[];
@@ -46,6 +47,7 @@ type WrittenFault = Observation &
 
 export function parseNemesis(written: NemesisConfig): NemesisSpec {
   const { quiet = {}, overlap = false, faultLimits, swarm, faults = [], script, every } = written;
+  const { episodes } = written;
   return {
     quiet: {
       firstMs: parseDurationMs(quiet.first ?? "0s"),
@@ -54,6 +56,7 @@ export function parseNemesis(written: NemesisConfig): NemesisSpec {
     overlap,
     ...(written.sequential && { sequential: true }),
     ...(written.gap !== undefined && { gapMs: parseDurationRange(written.gap) }),
+    ...(episodes && { episodes: episodes === true ? {} : { limitMs: parseDurationMs(episodes) } }),
     ...(faultLimits && { atlas: faultLimits }),
     ...(swarm && { swarm }),
     faults: faults.map(parseFault),
@@ -94,6 +97,7 @@ function parseFault({ fault, at, every, when, after, until, ...written }: Writte
     shuffle,
     optional,
     outage,
+    load,
     script,
     ...parameters
   } = written;
@@ -109,6 +113,7 @@ function parseFault({ fault, at, every, when, after, until, ...written }: Writte
     ...(shuffle && { shuffle }),
     ...(optional && { optional }),
     ...(outage && { outage }),
+    ...(load && { load }),
     ...(script && { steps: script.map(parseStep) }),
     forMs: parseDurationRange(String(lasting)),
     parameters: parseParameters(parameters),
@@ -127,12 +132,15 @@ export function formatNemesis(
   { faults }: Pick<Registries, "faults">,
 ): object {
   // The schedules of phases are written in the phases.
-  const { phases: _, ...own } = nemesis;
+  const { phases: _, episodes, ...own } = nemesis;
   const { quiet, script, steps, everyMs, endMs, gapMs, atlas, faults: entries, ...asWritten } = own;
   return {
     quiet: { first: formatDuration(quiet.firstMs), last: formatDuration(quiet.lastMs) },
     ...asWritten,
     ...(atlas && { faultLimits: atlas }),
+    ...(episodes && {
+      episodes: episodes.limitMs === undefined || formatDuration(episodes.limitMs),
+    }),
     ...(gapMs && { gap: formatDurationRange(gapMs) }),
     ...(everyMs && { every: formatDurationRange(everyMs) }),
     ...(endMs !== undefined && { end: formatDuration(endMs) }),

@@ -138,6 +138,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     after,
     check,
     search: _,
+    plots: _plots,
     ...asWritten
   } = workload;
   return stringify({

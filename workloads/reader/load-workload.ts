@@ -1,6 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { withoutKinds } from "../../nemesis/plan/fault-kinds.ts";
 import { mapFaultFiles } from "../fault-files.ts";
+import { type Guide, unguided } from "../search/episodes/draw-boot.ts";
 import { withDrawnKeys } from "../search/read-search.ts";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
@@ -58,6 +59,8 @@ export type LoadOptions = {
   readonly onWarning?: OnWarning;
   /** For a search: the seed whose workload is validated and returned as the example. */
   readonly seed?: number;
+  /** For a search on a real cluster. */
+  readonly guide?: Guide | undefined;
   /** Skips the schema for a file that has already passed it. Compiling the schema takes as long as a simulated run. */
   readonly matchesSchema?: boolean;
 };
@@ -79,9 +82,10 @@ export function loadWorkload(options: LoadOptions): Workload {
       : [...checkSystem(value, registries), ...findSchemaProblems(value, schema)].map(locate);
   // A search's own keys are validated first, because its choices depend on them.
   if (isSearch) throwIfAny(schemaProblems(flagged));
-  const complete = isSearch
-    ? resolveAliases(withDrawnKeys(flagged, registries, options.seed ?? 0), schema)
-    : flagged;
+  const drawn = isSearch
+    ? withDrawnKeys(flagged, registries, options.seed ?? 0, options.guide)
+    : null;
+  const complete = drawn ? resolveAliases(drawn, schema) : flagged;
   const source = withClientsModel(complete, registries);
   const nemesis = scheduleAt(source, "nemesis", registries);
   const context = nemesisContext(source.value, registries);
@@ -115,18 +119,28 @@ export function loadWorkload(options: LoadOptions): Workload {
   const workload = parseWorkload(source.value as WorkloadConfig, spec, registries);
   throwIfAny([...checkValues(workload, source.value, registries)].map(source.locate));
   const search = isSearch ? { search: { file, text, overrides } } : {};
-  return { ...withAbsolutePaths(workload, dirname(file)), ...search };
+  return {
+    ...withAbsolutePaths(workload, dirname(file)),
+    ...search,
+    ...(drawn?.plots && { plots: drawn.plots }),
+  };
 }
 
 /** The ordinary workload that a search runs for this seed. Any other workload is returned unchanged. */
-export function workloadOfSeed(workload: Workload, seed: number, registries: Registries): Workload {
+export function workloadOfSeed(
+  workload: Workload,
+  seed: number,
+  registries: Registries,
+  isSimulated = true,
+): Workload {
   if (workload.search === undefined) return workload;
-  const { without, ...source } = workload.search;
+  const { without, guide = unguided, ...source } = workload.search;
   const { search: _, ...drawn } = loadWorkload({
     ...source,
     registries,
     seed,
-    isSimulated: true,
+    isSimulated,
+    guide: isSimulated ? undefined : guide,
     matchesSchema: true,
   });
   return without === undefined

@@ -1,6 +1,7 @@
 import { aliases, currentName } from "../../cluster/interfaces/aliases.ts";
 import { customFault } from "../../nemesis/custom-fault.ts";
 import type { Fault } from "../../nemesis/fault.ts";
+import { episodeLoads } from "../../nemesis/plan/nemesis-spec.ts";
 import { withAlias } from "../yaml/aliases.ts";
 import {
   boolean,
@@ -64,6 +65,10 @@ const inSequence = {
     kebabCase,
     "With `sequential`: neighbouring entries with the same label run in an order that the seed chooses.",
   ),
+  load: key(
+    oneOf(episodeLoads),
+    "With `episodes`: the load from this episode until the next. Default: the workload's own load.",
+  ),
   // `checkNemesis` checks the steps, because their schema in each fault would make this one many times as large.
   script: key(
     { title: "a list of steps", type: "array", items: { title: "a step", type: "object" } },
@@ -99,6 +104,10 @@ export function nemesisSchema({ faults }: Pick<Registries, "faults">): Schema {
     gap: key(
       durationRange,
       "With `sequential`: the healthy time between two faults. Default: `1500ms..2500ms`, or `200ms..400ms` in an application.",
+    ),
+    episodes: key(
+      { title: "true or a duration", ...when({ type: "boolean" }, boolean, duration) },
+      "With `sequential`: the `optional` entries are the episodes of a search. Each needs a full recovery before it, and gets fresh keys. A duration limits their total time. Default: `false`.",
     ),
     swarm: key(
       boolean,

@@ -11,6 +11,7 @@ export type RegisteredSubject = Pick<
   | "nodesDefault"
   | "firstNode"
   | "drawWorkload"
+  | "defaults"
   | "search"
   | "events"
   | "models"

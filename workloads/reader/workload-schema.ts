@@ -66,7 +66,7 @@ export function workloadSchema(registries: Registries): Schema {
     ),
     search: key(
       boolean,
-      "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. Only for built-in systems and Maelstrom programs in the simulator. Default: `false`.",
+      "Whether each seed chooses the keys that this file omits: the cluster size, options, load, faults and checks. On a real cluster, it chooses episodes of faults, and `duration` is their total time. Default: `false`.",
     ),
     randomStreams: key(
       { enum: ["shared", "separate"] },

@@ -6,6 +6,10 @@ import type { NodeOptions } from "../../cluster/interfaces/program.ts";
 import { projectRoot } from "../../cluster/interfaces/project.ts";
 import { createRng, type Rng } from "../../cluster/interfaces/rng.ts";
 import type { SearchSpace } from "../../cluster/interfaces/search-space.ts";
+import type { Shape } from "../../cluster/interfaces/shape.ts";
+import { recoveryDefaultMs } from "../../cluster/interfaces/timeouts.ts";
+import { nodeNames, oneGroup } from "../../cluster/interfaces/topology.ts";
+import { defaultContention } from "../groups-and-phases.ts";
 import type { RegisteredSubject } from "../reader/registries.ts";
 import { durationIn } from "../yaml/units.ts";
 import { type Mapping, mappingIn } from "../yaml/yaml-source.ts";
@@ -88,6 +92,40 @@ export function drawWorkload(
     check: [...load.check, ...check, { checker: "stats", okAtLeast: 10 }],
     ...given,
     options: { ...options, ...mappingIn(given["options"]) },
+  };
+}
+
+/** The same for a real cluster, whose faults come from episodes. It keeps its timeouts, which must suit a real machine. */
+export function drawRealCluster(
+  subject: Searchable,
+  given: Mapping,
+  seed: number,
+): { readonly workload: Mapping; readonly shape: Shape } | null {
+  const rng = createRng(seed).fork("search");
+  const { search, nodeCounts, nodesDefault, models } = subject;
+  const sizes = [nodesDefault, ...nodeCounts.filter((size) => size === 3)];
+  const nodes = nodeCounts.find((size) => size === given["nodes"]) ?? rng.pick(sizes);
+  const kept = Object.entries(subject.options).flatMap(([name, schema]) =>
+    /Ms$|^initialVoters$/.test(name) ? [[name, schema.default]] : [],
+  );
+  const fixed = { ...Object.fromEntries(kept), ...mappingIn(given["options"]) };
+  const chosen = drawOptions(subject, nodes, { options: fixed }, rng.fork("options"));
+  if (chosen === null) return null;
+  const { options, timing } = chosen;
+  const model = String(given["model"] ?? drawModel(Object.keys(models), false, rng.fork("model")));
+  const load = drawLoad(model, { ...search, ...timing, testsLeases: false }, rng.fork("load"));
+  const names = nodeNames(nodes, subject);
+  const recoveryMs = Math.max(timing.recoveryMs, recoveryDefaultMs);
+  const general = [{ checker: "recovery", within: `${recoveryMs}ms` }, { checker: "stats" }];
+  return {
+    workload: { nodes, options, ...load, ...defaultContention, check: [...load.check, ...general] },
+    shape: {
+      ...(subject.topology?.(names, options) ?? oneGroup(names)),
+      nodes: names,
+      timeouts: { failoverMs: recoveryMs, recoveryMs },
+      ...{ hasFailover: nodes > 1, entryLeads: "yes", allowsRestartAll: true },
+      isPromised: (fault) => search.faults.includes(fault === "disk-errors" ? "disk" : fault),
+    },
   };
 }
 

@@ -1,4 +1,5 @@
 import type { Verdict } from "porcupine-ts";
+import { groupBy } from "../../../reports/group-by.ts";
 import { median } from "../../../reports/median.ts";
 
 export type Outcome = {
@@ -65,6 +66,18 @@ export function describeSystem(bugs: readonly Measured[], correct: Runs): string
     );
   });
   return [`  correct system: ${verdicts.join(", ")}; a run lasts ${seconds} s`, ...rows].join("\n");
+}
+
+/** `foundMs` is infinite for a bug that the search missed. */
+export type Searched = { readonly series: string; readonly foundMs: number };
+
+/** For each series, the bugs that the search found within some simulated minutes. */
+export function describeSearch(bugs: readonly Searched[], budgetMs: number): string[] {
+  const limits = [...minutes.filter((limit) => limit * 60_000 < budgetMs), budgetMs / 60_000];
+  return groupBy(bugs, ({ series }) => series).map((own) => {
+    const within = (limit: number) => own.filter(({ foundMs }) => foundMs <= limit * 60_000).length;
+    return `  ${own[0].series} bugs (${own.length}): ${limits.map((limit) => `${within(limit)} in ${limit} min`).join("; ")}`;
+  });
 }
 
 function describeSpread(values: readonly number[]): string {

@@ -1,14 +1,24 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "porcupine-ts";
-import { parseInteger } from "../../cli/terminal/inputs.ts";
+import { unguided } from "../../../workloads/search/episodes/draw-boot.ts";
+import { parseInteger, parseTime } from "../../cli/terminal/inputs.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { BugInfo } from "../../interfaces/subject.ts";
 import { errorKind } from "../../run/execute/error-kind.ts";
 import { failedCheckers } from "../../run/execute/sim-summary.ts";
 import type { RunPlan } from "../../run/planning/plan-run.ts";
 import { explainRun } from "../../run/verdict/explain/explain-run.ts";
-import { describeBug, describeSystem, type Measured, type Outcome, type Runs } from "./figures.ts";
-import { builtInSystems, planDefaultRun } from "./plan.ts";
+import {
+  describeBug,
+  describeSearch,
+  describeSystem,
+  type Measured,
+  type Outcome,
+  type Runs,
+  type Searched,
+} from "./figures.ts";
+import { builtInSystems, planDefaultRun, planSearch } from "./plan.ts";
+import { feedbacks, searchVirtually } from "./search.ts";
 import { showRun } from "./show.ts";
 import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 
@@ -17,9 +27,19 @@ import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 const text = { type: "string" } as const;
 const ofRuns = { variant: text, nemesis: text, duration: text };
 const { values: flags } = parseArgs({
-  options: { only: text, seeds: text, "first-seed": text, bugs: text, show: text, ...ofRuns },
+  options: {
+    only: text,
+    seeds: text,
+    "first-seed": text,
+    bugs: text,
+    show: text,
+    search: text,
+    feedback: text,
+    ...ofRuns,
+  },
 });
-const { only, seeds = "5", "first-seed": first = "1", bugs: which, show, ...settings } = flags;
+const { only, seeds = "5", "first-seed": first = "1", bugs: which, show, ...others } = flags;
+const { search, feedback: used = "all", ...settings } = others;
 
 /** The letter of a bug's id, such as `M`. */
 const seriesOf = ({ id }: BugInfo): string => id.replace(/\d.*/, "");
@@ -61,8 +81,6 @@ async function runAll(plans: readonly RunPlan[], planted: Planted): Promise<Runs
 }
 
 async function measure(): Promise<void> {
-  if (which !== undefined && which !== "none")
-    throw new InputError(`--bugs takes only none, got ${which}. Select bugs with --only`);
   const firstSeed = parseInteger("--first-seed", first, 0, 1e9);
   const length = parseInteger("--seeds", seeds, 1, 1000);
   console.log("X: found   .: valid   u: unknown   v: vacuous   !: invalid without the bug too");
@@ -82,6 +100,34 @@ async function measure(): Promise<void> {
     }
     console.log(describeSystem(measured, correct));
   }
+}
+
+async function measureSearch(budgetMs: number): Promise<void> {
+  const feedback = feedbacks.find((one) => one === used);
+  if (feedback === undefined)
+    throw new InputError(`--feedback takes ${feedbacks.join(", ")}, got ${used}`);
+  const asked = { budgetMs, feedback, firstSeed: parseInteger("--first-seed", first, 0, 1e9) };
+  for (const { builtIn, bugs } of select(only?.split(",") ?? [])) {
+    console.log(`\n${builtIn.name}`);
+    const planBoot = await planSearch(builtIn);
+    await searchVirtually(planBoot, { builtIn, bug: null }, asked);
+    const found: Searched[] = [];
+    for (const bug of which === "none" ? [] : bugs) {
+      const { foundMs = Infinity, caughtBy = [] } =
+        (await searchVirtually(planBoot, { builtIn, bug }, asked)) ?? {};
+      const time = Number.isFinite(foundMs) ? `${(foundMs / 60_000).toFixed(1)} min` : "missed";
+      console.log(`  ${bug.id.padEnd(4)} ${time.padStart(8)}  ${caughtBy.join(", ")}`.trimEnd());
+      found.push({ series: seriesOf(bug), foundMs });
+    }
+    for (const line of describeSearch(found, budgetMs)) console.log(line);
+  }
+}
+
+async function main(): Promise<void> {
+  if (show !== undefined) return showOne(show);
+  if (which !== undefined && which !== "none")
+    throw new InputError(`--bugs takes only none, got ${which}. Select bugs with --only`);
+  await (search === undefined ? measure() : measureSearch(parseTime("--search", search, "30m")));
   const { user, system } = process.cpuUsage();
   console.log(`\nCPU time: ${Math.round((user + system) / 1e6)} s`);
 }
@@ -92,12 +138,16 @@ async function showOne(spec: string): Promise<void> {
     const bug = bugs.find(({ id }) => id === name) ?? null;
     if (bug === null && name !== builtIn.name)
       throw new InputError(`--show takes one bug or system, got ${name}`);
-    const plan = await planDefaultRun(builtIn, parseInteger("--show", seed, 0, 1e9), settings);
+    const number = parseInteger("--show", seed, 0, 1e9);
+    const plan =
+      search === undefined
+        ? await planDefaultRun(builtIn, number, settings)
+        : (await planSearch(builtIn))(number, unguided);
     await showRun(plan, { builtIn, bug });
   }
 }
 
-await (show === undefined ? measure() : showOne(show)).catch((error: unknown) => {
+await main().catch((error: unknown) => {
   if (errorKind(error) !== "badInput") throw error;
   console.error(`error: ${messageOf(error)}`);
   process.exitCode = 64;

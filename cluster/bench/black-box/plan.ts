@@ -1,4 +1,10 @@
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
+import type { Guide } from "../../../workloads/search/episodes/draw-boot.ts";
+import { planCell } from "../../campaign/plan-campaign.ts";
+import { withGuide } from "../../campaign/search/guide-search.ts";
+import { readCampaign } from "../../cli/read-campaign.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import type { Driver } from "../../interfaces/control.ts";
@@ -30,7 +36,7 @@ export async function planDefaultRun(
 ): Promise<RunPlan> {
   const { signal } = new AbortController();
   const plan = await prepareRun(
-    join(projectRoot, "cluster/bench/black-box/systems", `${builtIn.name}.yaml`),
+    fileOf(builtIn),
     { ...settings, driver: driver.name, seed },
     {
       registries: { ...registries, subjects: new Map() },
@@ -41,6 +47,30 @@ export async function planDefaultRun(
       onNote: console.error,
     },
   );
+  return withNodesOf(builtIn, plan);
+}
+
+export type PlanBoot = (seed: number, guide: Guide) => RunPlan;
+
+/** The same for the boots of `whitewater campaign systems/NAME.yaml`, whose seeds choose the variants. */
+export async function planSearch(builtIn: ProgramSubject): Promise<PlanBoot> {
+  const file = fileOf(builtIn);
+  const read = await readCampaign(
+    { file, text: readFileSync(file, "utf8") },
+    { ...registries, subjects: new Map() },
+    {},
+  );
+  const { runs, withSeed = (cell, seed) => ({ ...cell, seed }) } = read.campaign;
+  const means = { registries: read.registries, driver, flags: {} };
+  return (seed, guide) =>
+    withNodesOf(builtIn, planCell(withGuide(withSeed(runs[0] as Cell, seed), guide), means));
+}
+
+function fileOf({ name }: ProgramSubject): string {
+  return join(projectRoot, "cluster/bench/black-box/systems", `${name}.yaml`);
+}
+
+function withNodesOf(builtIn: ProgramSubject, plan: RunPlan): RunPlan {
   const variant = plan.subject.source?.variant ?? {};
   const options = mapValues(builtIn.options, (schema, name) =>
     JSON.parse(variant[name] ?? `${schema.default}`),

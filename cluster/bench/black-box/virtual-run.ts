@@ -111,6 +111,7 @@ function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     stoppedEarly: stopper.stoppedEarly(),
     hasLiveAnomaly: stopper.hasAnomaly(),
+    episodes: actors.episodes,
   };
 }
 
@@ -123,8 +124,11 @@ function dockerControl({ driver, needs }: RunPlan, world: World): Control {
     const powerLosses = Array.from({ length: world.counters(node).powerLosses }, () => loss);
     world.after(0, () => done(null, { write: "ok", powerLosses, damaged: [] }));
   };
+  const readClock: Control["readClock"] = (node, done) =>
+    world.after(0, () => done(null, world.wallMs(node)));
   return {
     ...world.control,
+    readClock,
     capabilities: driver.capabilities,
     ...(needs.has("lose-messages") && { clientTraffic }),
     ...(needs.has("power-loss") && { probeDisk }),

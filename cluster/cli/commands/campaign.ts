@@ -17,6 +17,7 @@ import { openFolder } from "../../campaign/open-folder.ts";
 import {
   type CampaignPlan,
   type CampaignRunOptions,
+  isOpenEnded,
   planCampaign,
 } from "../../campaign/plan-campaign.ts";
 import { lacksReports } from "../../campaign/rebuild-reports.ts";
@@ -74,7 +75,7 @@ const queuedDefault = 200;
 
 export function declareCampaign(command: Command): void {
   command
-    .argument("<file>", "a campaign file or a built-in campaign")
+    .argument("<file>", "a campaign file, a built-in campaign, or a system file to search")
     .option(...driverFlag, "auto")
     .option(
       "--seeds <seeds>",
@@ -123,7 +124,8 @@ Parallel runs in Docker have separate networks and volumes, but share the CPU. A
 time limit because it was short of CPU is \`unknown\`. Local processes also share ports, so the
 process driver executes one run at a time.
 
-Example:
+Examples:
+  whitewater campaign system.yaml --budget 30m
   whitewater campaign smoke --seeds 1..5 --dry-run`,
     )
     .action(async (file: string, flags: CampaignFlags) => {
@@ -174,7 +176,8 @@ async function executeCampaign(
   const { registries, budgetMs } = setup;
   const means = { ...setup, flags };
   if (flags.dryRun === true) {
-    announcePlan(output, planCampaign(campaign, means), means);
+    const plan = planCampaign(campaign, means);
+    announcePlan(output, isOpenEnded(campaign, means) ? withinBudget(plan) : plan, means);
     return exitCodes.valid;
   }
   rejectUnsupported(planCampaign(campaign, means));
@@ -198,7 +201,11 @@ async function executeCampaign(
   const { drainSignal, abortSignal } = interrupt;
   const workloads = campaign.runs.map(({ workload }) => workload);
   const onError = (error: unknown): void => output.warn(formatError(error));
-  const progress = campaignProgress(output, { ...opened, budgetMs });
+  const progress = campaignProgress(output, {
+    ...opened,
+    budgetMs,
+    isOpenEnded: isOpenEnded(campaign, means),
+  });
   try {
     const played = await runCampaign({
       ...means,
@@ -244,11 +251,10 @@ const shrinkRun: ShrinkRun = async (...args) =>
   (await import("../shrink-finding.ts")).shrinkFinding(...args);
 
 /** `nightly · 60 runs · sim driver · 2 jobs · seeds 4..23`. */
-function heading(
-  { name, runs, seeds }: FolderCampaign,
-  { driver, jobs }: CampaignRunOptions,
-): string {
-  const parts = [name, plural(runs.length, "run"), `${driver.name} driver`, plural(jobs, "job")];
+function heading(campaign: FolderCampaign, means: CampaignRunOptions): string {
+  const [{ name, runs, seeds }, { driver, jobs, budgetMs }] = [campaign, means];
+  const size = isOpenEnded(campaign, means) ? formatDuration(budgetMs) : plural(runs.length, "run");
+  const parts = [name, size, `${driver.name} driver`, plural(jobs, "job")];
   return [...parts, ...(seeds === undefined ? [] : [`seeds ${seeds}`])].join(" · ");
 }
 
@@ -281,6 +287,12 @@ async function defaultJobs(
   if (driver.isSimulated) return machine.cores;
   const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
   return driver.hasContainers ? jobsByMachine(nodes, machine) : 1;
+}
+
+/** An open-ended search plans only the runs that fit. */
+function withinBudget({ cells, played, ...plan }: CampaignPlan): CampaignPlan {
+  const runs = Math.ceil(played / cells.length);
+  return { ...plan, played, planned: played, cells: cells.map((cell) => ({ ...cell, runs })) };
 }
 
 function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOptions): void {

@@ -149,7 +149,7 @@ t.test("workflows and campaigns run the system file, and get its secrets", async
   for (const what of ["ci", "nightly", "campaign", "cron"])
     t.notMatch(await init([what, what], cwd), "init workload");
 
-  t.match(read("ci").jobs.run.steps[3], { run: / run system\.yaml /, env });
+  t.match(read("ci").jobs.run.steps[3], { run: / run search --system system\.yaml /, env });
   t.same(read("nightly").jobs.campaign.steps[4].env, env);
   t.match(read("campaign"), { workloads: ["system.yaml"], bugs: undefined });
   writeFileSync(join(cwd, "workload.yaml"), "system: ./system.yaml");

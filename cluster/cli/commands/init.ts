@@ -33,7 +33,12 @@ const templates: ReadonlyMap<string, Template> = new Map<string, Template>([
     {
       sources: ["cluster/cli/templates/ci.yml"],
       file: ".github/workflows/whitewater.yml",
-      fill: (text) => fillWorkflow(text),
+      // A system file gets one boot of the search, so that every push tries new faults.
+      fill: (text) =>
+        fillWorkflow(text).replace(
+          " run system.yaml ",
+          " run search --system system.yaml --duration 5m ",
+        ),
       next: nextForGitHub,
     },
   ],

@@ -9,6 +9,10 @@ import { missing, nameAfterFile, type Template } from "./template.ts";
 import { testedFile } from "./tested-file.ts";
 
 const folder = "cluster/cli/templates";
+const searchOfSystem = `# The search composes new sequences of faults every night, and continues from what earlier nights learned.
+# Add default to the list for the default run.
+workloads: [search]
+systems: [system.yaml]`;
 const installedCommand = "node_modules/.bin/whitewater";
 
 /** Templates for a campaign, and for running it unattended every night. */
@@ -87,12 +91,13 @@ export const unattendedTemplates: ReadonlyMap<string, Template> = new Map<string
   ],
 ]);
 
-/** A system file has no planted bugs, and the built-in schedules need a leader, which it may not have. */
+/** A system file gets the search, which chooses its own faults and runs until the budget is spent. */
 function fillCampaign(text: string, file: string): string {
   const named = nameAfterFile("campaign")(text, file);
   if (testedFile(dirname(file)) === "workload.yaml") return named;
   return named
-    .replace("[workload.yaml]", "[system.yaml]")
+    .replace(/^# With --driver sim.*\nworkloads: .*/m, searchOfSystem)
+    .replace("count: 20 }", "count: 1000 }")
     .replace(/^(?=schedules:|bugs:|expect:)/gm, "# ");
 }
 

@@ -29,10 +29,12 @@ jobs:
       - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
         with: { node-version: 22, cache: npm }
       - run: npm ci && echo "$PWD/node_modules/.bin" >> "$GITHUB_PATH"
-      # Whitewater uses earlier results to identify new findings and missed nightly runs.
+      # Whitewater uses earlier results to identify new findings and missed nightly runs, and to continue a search.
       - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
-          path: whitewater-runs/*/campaign.json
+          path: |
+            whitewater-runs/*/campaign.json
+            whitewater-runs/*/search.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: whitewater-${{ strategy.job-index }}-
       # The job fails if the campaign has a finding or proves nothing. The report is in the step summary.
@@ -41,7 +43,9 @@ jobs:
       - uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         if: always()
         with:
-          path: whitewater-runs/*/campaign.json
+          path: |
+            whitewater-runs/*/campaign.json
+            whitewater-runs/*/search.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()

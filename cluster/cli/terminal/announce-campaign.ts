@@ -29,6 +29,7 @@ import { findingTitle, listFindings } from "../../../reports/campaign/findings/l
 import { mayBe } from "../../../reports/campaign/findings/name-finding.ts";
 import { isKnownRun } from "../../../reports/campaign/findings/notes.ts";
 import { campaignHeadline, campaignOutcome } from "../../../reports/campaign/headline.ts";
+import { searchesInWords } from "../../../reports/campaign/search-progress.ts";
 import { eventsBySystem, eventsInWords } from "../../../reports/campaign/unreached-events.ts";
 import { variantsOfFinding, variantValues } from "../../../reports/campaign/variants.ts";
 import { formatCampaignMarkdown } from "../../../reports/exports/campaign-markdown.ts";
@@ -83,6 +84,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     ...vacuousRows(vacuousRuns(result).runs),
     ...buildsInWords(result).map((text) => ({ label: "Builds", text })),
     ...eventsInWords(result).map((text) => ({ label: "Coverage", text })),
+    ...searchesInWords(result).map((text) => ({ label: "Search", text })),
     // Warnings are next to the verdict that they qualify, where a long list of findings cannot push them off the screen.
     ...news.map(({ text, isAlarm }) => ({ label: isAlarm ? "WARNING" : "Note", text })),
     verdictRow(verdict, code),
@@ -109,6 +111,7 @@ export function announceCampaign(output: Output, folder: string, ended: EndedCam
     claims: tallyClaims(result),
     assertions: assertionsJson(result),
     coverage,
+    searches: result.searches,
     index,
     junit,
     canaries,

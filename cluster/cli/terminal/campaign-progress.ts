@@ -23,7 +23,12 @@ const barWidth = 20;
 /** Prints one line for each finished run and canary. On a terminal, a progress bar follows the lines until `close`. */
 export function campaignProgress(
   output: Pick<Output, "note" | "progress">,
-  { campaign, before, budgetMs }: Pick<CampaignRequest, "campaign" | "before" | "budgetMs">,
+  {
+    campaign,
+    before,
+    budgetMs,
+    isOpenEnded,
+  }: Pick<CampaignRequest, "campaign" | "before" | "budgetMs"> & { readonly isOpenEnded?: boolean },
   { isTerminal = process.stderr.isTTY, now = (): number => performance.now() }: Environment = {},
 ): Listeners & { close(): void } {
   const total = campaign.runs.length;
@@ -48,8 +53,10 @@ export function campaignProgress(
 
   function draw(): void {
     if (!isTerminal) return;
-    const bar = "█".repeat(Math.floor((barWidth * done) / total)).padEnd(barWidth, "░");
-    output.progress(`  ${bar} ${formatCount(done)}/${formatCount(total)}${remaining()}  ${status}`);
+    const share = isOpenEnded ? Math.min(1, 1 - (deadlineMs - now()) / budgetMs) : done / total;
+    const bar = "█".repeat(Math.max(0, Math.floor(barWidth * share))).padEnd(barWidth, "░");
+    const count = isOpenEnded ? plural(done, "run") : `${formatCount(done)}/${formatCount(total)}`;
+    output.progress(`  ${bar} ${count}${remaining()}  ${status}`);
   }
 
   const timer = setInterval(draw, 1000).unref();
@@ -65,7 +72,10 @@ export function campaignProgress(
         if (!isRepeated) output.note(`  – skipping the remaining runs: ${reason}`);
         return;
       }
-      const place = `[${String(++done).padStart(String(total).length)}/${total}] `;
+      done += 1;
+      const place = isOpenEnded
+        ? `[${done}] `
+        : `[${String(done).padStart(String(total).length)}/${total}] `;
       if (!isRepeated) output.note(runLine(run, place, width));
       status = "";
       draw();

@@ -19,11 +19,16 @@ export function sourceOf({ workload }: FailingRun, injection: Injection): Mappin
   const entries = [workload["nemesis"], ...phases, ...phases.map(({ faults }) => faults)]
     .map(mappingIn)
     .flatMap(({ faults, script }) => [...listIn(faults), ...listIn(script)].map(mappingIn))
-    .flatMap((entry) => [entry, ...listIn(entry["script"]).map(mappingIn)])
+    .flatMap((entry) => [
+      entry,
+      ...listIn(entry["script"]).map(
+        (step): Mapping => ({ situation: entry["situation"], ...mappingIn(step) }),
+      ),
+    ])
     .filter((entry) => basename(String(entry["fault"])) === fault && entry["action"] === undefined);
   const score = (entry: Mapping): number => {
     const words = [...Object.values(entry), mappingIn(entry["when"])["event"]].flat();
-    const isTriggered = entry["when"] !== undefined;
+    const isTriggered = entry["when"] !== undefined || "log" in mappingIn(entry["until"]);
     return (
       values.filter((value) => words.includes(value)).length +
       (leads?.some(({ shard }) => shard === shardIn(entry)) ? 1 : 0) +

@@ -1,5 +1,5 @@
 import { durationIn, formatDuration } from "../../../workloads/yaml/units.ts";
-import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
+import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { Rng } from "../../interfaces/rng.ts";
 import { namingAnomaly } from "../failure.ts";
 import { byRole, sourceOf } from "./by-role.ts";
@@ -55,7 +55,25 @@ export function systematicFaults(run: FailingRun): Variation[] {
     ...(suspects.length <= 8 ? allButOne.reverse() : []),
     suspects,
   ];
-  return [...[...subsets, ...larger].map((kept) => listing(run, kept)), ...fewerEntries(run)];
+  const listed = [...subsets, ...larger].map((kept) => listing(run, kept));
+  return [...listed.toSpliced(1, 0, ...episodesAlone(run, suspects)), ...fewerEntries(run)];
+}
+
+/** The closest episodes of a search, each with only the first faults of its boot. Its steps keep the events that they wait for. */
+function episodesAlone({ workload }: FailingRun, suspects: readonly Injection[]): Variation[] {
+  const episodes = mappingIn(workload["nemesis"])["episodes"]
+    ? entriesIn(workload).filter(({ optional }) => optional)
+    : [];
+  const closest = new Set(
+    suspects.flatMap((one) => episodes.filter(({ situation }) => situation === one.situation)),
+  );
+  const opening = entriesIn(workload).filter(({ optional, until }) => !optional && until !== "end");
+  return [...closest].slice(0, episodes.length > 1 ? 2 : 0).map((episode) => ({
+    workload: withRelaxedChecks(withEntries(workload, [...opening, episode])),
+    change: `only the episode ${episode["situation"]}`,
+    faults: suspects.filter(({ situation }) => situation === episode["situation"] || !situation)
+      .length,
+  }));
 }
 
 /** A random choice of at most `most` faults, which prefers the closest, with other times, targets, sizes or another seed. */
@@ -126,7 +144,10 @@ function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Vari
 /** A trigger hits a short window more reliably than a time does, but its event may depend on a fault that was removed. */
 function timingOf(run: FailingRun, injection: Injection, previous?: Injection, rng?: Rng) {
   const { trigger, fromMs } = injection;
-  const when = trigger?.kind ? { event: trigger.kind } : sourceOf(run, injection)["when"];
+  const { when: ofEntry, until } = sourceOf(run, injection);
+  const when = trigger?.kind
+    ? { event: trigger.kind }
+    : (ofEntry ?? (isMapping(until) ? until : undefined));
   if (trigger === undefined || when === undefined || rng?.chance(1, 4)) return { dueMs: fromMs };
   const eventMs = fromMs - trigger.delayMs;
   const gapMs = Math.max(0, eventMs - (previous?.fromMs ?? eventMs));

@@ -173,7 +173,11 @@ class Search {
 
   #failingRun(workload: Mapping, { result, anomalyNs = null }: TrialResult): FailingRun {
     if (result === undefined) throw new RangeError("a failure needs a result");
-    const loadMs = durationIn(workload["duration"]) ?? this.best.loadMs;
+    const isEpisodic = mappingIn(workload["nemesis"])["episodes"] !== undefined;
+    const loadMs =
+      durationIn(workload["duration"]) ??
+      (isEpisodic ? result.loadMs : undefined) ??
+      this.best.loadMs;
     return { workload, seed: result.seed, result, anomalyNs, loadMs };
   }
 

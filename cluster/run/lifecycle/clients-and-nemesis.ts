@@ -34,6 +34,7 @@ import type { PlanTerms } from "../verdict/run-terms.ts";
 import { BurstMeter } from "./burst-meter.ts";
 import { createCustomCalls } from "./custom-calls.ts";
 import { openObserved } from "./observe-client.ts";
+import { EpisodeWatch } from "./watch-episodes.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
 
 /** The part of a run that clients and nemesis need, on any driver. */
@@ -62,6 +63,8 @@ export type ClientsAndNemesis = {
   readonly meter: BurstMeter;
   /** Present if the run ends with a last write. */
   readonly interrupted?: InterruptedWrites | undefined;
+  /** Present in a search. */
+  readonly episodes?: EpisodeWatch | undefined;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
@@ -102,8 +105,7 @@ export function createClientsAndNemesis(options: {
   const { topology, recoveryMs } = terms;
   const rng = createRng(seed);
   const failure: ClientsAndNemesis["failure"] = { error: null };
-  const isSimulated = !terms.isRealCluster;
-  const isPolled = subject.leaderFrom !== "traces";
+  const [isSimulated, isPolled] = [!terms.isRealCluster, subject.leaderFrom !== "traces"];
   const leadership = new Leadership(control.nodes.length, topology);
   const onFailure = (error: Error): void => {
     failure.error = error;
@@ -111,6 +113,10 @@ export function createClientsAndNemesis(options: {
   };
   const roster = control.members && new Roster(control.nodes, topology);
   const { status } = requestsOf(subject, options.eventsEnv ?? env);
+  const { entry = control.nodes } = topology;
+  const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
+  const { generator = custom.generator } = context;
+  const { followed, ...followers } = followHistory({ ...context, generator }, custom, journal);
   const events = watchEvents({
     triggers: triggersOf(workload),
     control: roster ? { ...control, nodes: roster.nodes } : control,
@@ -120,12 +126,9 @@ export function createClientsAndNemesis(options: {
     isDivided: () => isPolled && (leadership.isDivided || leadership.writeCount === 0),
     rng: rng.fork("events"),
     needsQuiet: () => nemesis.needsQuiet(),
+    onLog: followers.episodes?.onLog,
     onFailure,
   });
-  const { entry = control.nodes } = topology;
-  const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
-  const { generator = custom.generator } = context;
-  const { followed, ...followers } = followHistory({ ...context, generator }, custom, journal);
   const observed = alsoTo(events, followed);
   const recorder: Recorder = createRecorder({
     clock: env.clock,
@@ -158,6 +161,7 @@ export function createClientsAndNemesis(options: {
       writesMin: isSimulated ? 0 : terms.writesMin,
       // A system that traces its roles elects one leader, and its nodes need no time to rejoin.
       waitsForWriters: isPolled,
+      onEpisode: interpreter.enterEpisode,
       onEnd: interpreter.stop,
     },
     rng: rng.fork("nemesis"),
@@ -187,7 +191,10 @@ function followHistory(
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
   const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, base)));
-  return { outages, meter, interrupted, followed: terms.isRealCluster ? real : base };
+  const episodes =
+    terms.isRealCluster && workload.nemesis.episodes ? new EpisodeWatch(terms.topology) : undefined;
+  const all = episodes ? alsoTo(episodes, real) : real;
+  return { outages, meter, interrupted, episodes, followed: terms.isRealCluster ? all : base };
 }
 
 type Replicas = {

@@ -19,10 +19,11 @@ import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import { notStoredAdvice } from "../../system-files/archive/not-stored.ts";
-import { triggersOf } from "../planning/triggers.ts";
+import { followsLogs } from "../planning/triggers.ts";
 import { type DriverResult, headerOf, type RunRequest } from "../run-request.ts";
 import { commandErrors } from "../verdict/checks/check-commands.ts";
 import { startsAgain } from "../verdict/checks/node-exits.ts";
+import type { ClaimRun } from "../verdict/claims/family.ts";
 import { evaluateRun } from "../verdict/evaluate-run.ts";
 import { accountForWrites } from "../verdict/evidence/account-writes.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
@@ -32,6 +33,7 @@ import { type Copies, scheduleWithCopies, withCopies, withCustomFaults } from ".
 import { whileAllLive } from "./ended-early.ts";
 import { emptyLoad, recordRealLoad } from "./record-real-load.ts";
 import { resultOf } from "./result-of.ts";
+import { saveEpisodes } from "./saved-episodes.ts";
 import { evidenceOf } from "./saved-evidence.ts";
 import { withSavedLogs } from "./saved-logs.ts";
 import { saveStarts } from "./saved-starts.ts";
@@ -89,7 +91,12 @@ export async function runLifecycle(planned: RunRequest): Promise<RunResult> {
   });
   await keepMessages(runDir, result, driverResult.loadNs);
   onProgress("writing the report");
-  const unwritten = await writeAll(runDir, scheduleWithCopies(load.schedule, copies), result);
+  const unwritten = await writeAll(
+    runDir,
+    scheduleWithCopies(load.schedule, copies),
+    result,
+    evaluation.run,
+  );
   return { ...result, environment: [...result.environment, ...unwritten] };
 }
 
@@ -142,11 +149,17 @@ async function keepMessages(runDir: string, { verdict }: RunResult, loadNs = 0):
 }
 
 /** Returns write errors instead of throwing them, so that they cannot hide a verdict. */
-async function writeAll(runDir: string, schedule: string, result: RunResult): Promise<string[]> {
+async function writeAll(
+  runDir: string,
+  schedule: string,
+  result: RunResult,
+  run: ClaimRun,
+): Promise<string[]> {
   try {
     await writeFile(join(runDir, "schedule.yaml"), schedule);
     await recordRate(join(runDir, "workload.yaml"), result.fittedRate?.perSecond);
     await writeResult(runDir, result);
+    await saveEpisodes(runDir, run);
     await writeReport(runDir, result);
     return [];
   } catch (error) {
@@ -178,7 +191,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     runDir: request.runDir,
     needs: request.needs,
     zoning: request.terms.topology,
-    followsLogs: triggersOf(workload).some(({ kind }) => kind === "log"),
+    followsLogs: followsLogs(workload),
     originNs,
     seed: request.seed,
     onProgress,

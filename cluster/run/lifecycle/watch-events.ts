@@ -23,6 +23,8 @@ export type EventOptions = {
   readonly rng?: Rng;
   /** See `Nemesis.needsQuiet`. Never called during `watchEvents` or `watch`. */
   readonly needsQuiet: () => boolean;
+  /** Gets every log line. */
+  readonly onLog?: ((node: NodeName, line: string) => void) | undefined;
   /** Called when a log pattern takes too long. */
   readonly onFailure: (error: Error) => void;
 };
@@ -71,7 +73,10 @@ class Events implements EventSource {
     this.#everyMs = options.isSimulated ? pollMs.simulated : pollMs.real;
     options.control.listen?.({
       onStart: (node) => this.#onStart(node),
-      onLog: (node, line) => this.#emit("log", node, line),
+      onLog: (node, line) => {
+        options.onLog?.(node, line);
+        this.#emit("log", node, line);
+      },
       onFailure: options.onFailure,
       ...(options.triggers.some(({ kind }) => kind === "event") && {
         onEvent: (node, kind) => {

@@ -53,16 +53,12 @@ export function planRun(options: {
   readonly repeatsEarlyStop?: boolean;
 }): RunPlan {
   const { source, file = source, flags, registries, driver, seed } = options;
-  if (options.workload.search !== undefined && !driver.isSimulated) {
-    throw new InputError(
-      `${source} is a search, which only the simulator can run. Use --driver sim`,
-    );
-  }
   // A search was loaded with the complete registries.
   const workload = workloadOfSeed(
     options.workload,
     seed,
     registries as Registries & ReaderRegistries,
+    driver.isSimulated === true,
   );
   const { faults } = registries;
   const found = findByName("subject", workload.subject, registries.subjects);
@@ -80,9 +76,9 @@ export function planRun(options: {
     needs.add("shape-links");
   }
   if (terms.topology.application) needs.add("calls");
-  // The default faults of a system file were not requested by the user.
-  const isRequested =
-    flags.nemesis !== undefined || registries.systemFiles?.has(resolve(file)) !== true;
+  // The default faults of a system file and the episodes of a search were not requested by the user.
+  const isChosen = registries.systemFiles?.has(resolve(file)) || workload.plots?.length;
+  const isRequested = flags.nemesis !== undefined || !isChosen;
   if (unsupported.size > 0 && isRequested && flags.skipUnsupported !== true) {
     throw new InputError(whyUnsupported(unsupported, { source, subject }));
   }

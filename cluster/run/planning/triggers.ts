@@ -13,6 +13,14 @@ export function triggersOf(workload: Workload): Trigger[] {
   ];
 }
 
+/** A search learns from the log lines, even if it waits for none. */
+export function followsLogs(workload: Workload): boolean {
+  return (
+    workload.nemesis.episodes !== undefined ||
+    triggersOf(workload).some(({ kind }) => kind === "log")
+  );
+}
+
 /** Throws an `InputError` if the workload waits for an event or a role that this system can never show. */
 export function checkTriggers(
   workload: Workload,

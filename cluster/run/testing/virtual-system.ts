@@ -96,7 +96,12 @@ export function runVirtualSystem(
   const ownLoad = ["rate", "groups", "phases"].some((key) => key in keys) && { fitRate: undefined };
   const workload = loadWorkload({
     file: "own.yaml",
-    text: stringify({ ...defaultWorkload(system), ...ownLoad, ...keys }),
+    text: stringify(
+      "search" in keys
+        ? { name: "own", system: "own", ...keys }
+        : { ...defaultWorkload(system), ...ownLoad, ...keys },
+    ),
+    seed: behavior.seed ?? 1,
     registries: { ...registries, subjects: new Map([["own", subject]]) },
   });
   const ops: Op[] = [];
@@ -142,6 +147,7 @@ export function runVirtualSystem(
     ...loadOf(ops, fiveNodes),
     ...figures,
     stoppedEarly: stoppedEarly(),
+    episodes: actors.episodes,
     shortened: actors.nemesis.shortened(),
   };
   const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };

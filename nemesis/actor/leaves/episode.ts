@@ -1,9 +1,12 @@
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import type { RunEvent, Trigger } from "../../../cluster/interfaces/run-events.ts";
+import { marked } from "../../effect.ts";
 import { injectsIn } from "../../plan/fault-kinds.ts";
 import type { FaultSpec, Inject } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
-import { failoverLimitMs } from "../../plan/sequence.ts";
+import { failoverLimitMs, isEpisode } from "../../plan/sequence.ts";
+import { type Cause, logTriggersIn } from "../../plan/triggers.ts";
 import { wholeView } from "../../probes/view-cluster.ts";
 import { type Cast, castRoles, namesRole, withCast } from "../../targets/roles.ts";
 import { peersOf } from "../../targets/subsets.ts";
@@ -18,6 +21,8 @@ import { patienceMs, type Strike, type Takeovers } from "./takeovers.ts";
 
 /** The limit of `until: new leader` in a schedule that has no other. */
 const failoverDefaultMs = 30_000;
+/** A log line gets at least the patience for an event that takes this long. */
+const logUsualMs = 2500;
 
 type Options = {
   readonly scope: Scope;
@@ -32,7 +37,14 @@ export class Episode {
   cast: Cast = {};
   readonly #entry: FaultSpec;
   readonly #options: Options;
-  readonly #prepared = new Map<Inject, Target & { readonly baseline: Baseline | undefined }>();
+  /** By the ids of their steps. A step on the event's node has one for each node. */
+  readonly #prepared = new Map<string, Target & { readonly baseline: Baseline | undefined }>();
+  /** The nodes that the faults take away, as far as they are known. */
+  readonly #lost: NodeName[] = [];
+  /** The latest match of each log trigger since the latest action began. */
+  readonly #logged = new Map<Trigger, RunEvent>();
+  #onLogged: (() => void) | undefined;
+  #cause: Cause | undefined;
   /** By the ids of their steps. */
   readonly #strikes = new Map<string, Strike>();
 
@@ -47,23 +59,35 @@ export class Episode {
   /** Probes the targets before the entry's own fault can hide them. Returns why a step is impossible, or null. */
   *prepare(first: Target): Routine<string | null> {
     const { scope, leadership } = this.#options;
-    const lost = lostBy(first);
+    const standIns: NodeName[] = [];
+    this.#lost.push(...lostBy(first));
     for (const act of injectsIn(this.#entry.steps ?? [])) {
+      if (namesRole(act.parameters, "event-node")) {
+        for (const node of scope.known.nodes)
+          yield* this.#probe(act, { ...this.cast, "event-node": node });
+        continue;
+      }
       if (namesRole(act.parameters, "new-leader") || namesRole(act.parameters, "old-leader")) {
         if (!leadership.knowsLeader) return "no leader known";
         // Any peer stands in for the next leader.
-        lost.push(this.cast.follower ?? "");
+        standIns.push(this.cast.follower ?? "");
         continue;
       }
-      const target = this.#resolve(act);
+      const target = yield* this.#probe(act, this.cast);
       if (typeof target === "string") return target;
-      lost.push(...lostBy(target));
-      const baseline = yield* resultOf<Baseline | null>((done) =>
-        scope.injector.probeAhead(target, done),
-      );
-      this.#prepared.set(act, { ...target, baseline: baseline ?? undefined });
+      this.#lost.push(...lostBy(target));
     }
-    return scope.admission.whyNeeded(this.#entry, lost);
+    return scope.admission.whyNeeded(this.#entry, [...this.#lost, ...standIns]);
+  }
+
+  *#probe(act: Inject, cast: Cast): Routine<Target | string> {
+    const target = this.#resolve(act, cast);
+    if (typeof target === "string") return target;
+    const baseline = yield* resultOf<Baseline | null>((done) =>
+      this.#options.scope.injector.probeAhead(target, done),
+    );
+    this.#prepared.set(keyOf(act, cast), { ...target, baseline: baseline ?? undefined });
+    return target;
   }
 
   /** Runs the steps after the entry's own fault, and heals everything. Returns when the heals are verified. */
@@ -71,15 +95,25 @@ export class Episode {
     const { scope, rng } = this.#options;
     const { fault, steps = [] } = this.#entry;
     this.#strikes.set(fault, first);
+    const watches = logTriggersIn(steps).map((trigger) =>
+      scope.watch(trigger, (event) => {
+        this.#logged.set(trigger, event);
+        this.#onLogged?.();
+      }),
+    );
     for (const { until, afterMs, act } of first.run.phase === "active" ? steps : []) {
+      this.#cause = undefined;
       if (until === "new leader") yield* this.#untilNewLeader();
-      else if (until !== undefined) yield* this.#untilReady();
+      else if (until?.kind === "ready") yield* this.#untilReady();
+      else if (until !== undefined && !(yield* this.#untilLogged(until))) break;
       yield* sleep(drawMs(afterMs, rng));
+      if (act !== undefined) this.#logged.clear();
       if (act?.kind === "inject") yield* this.#inject(act, first);
       const run = act?.kind === "heal" ? this.#strikes.get(act.id)?.run : undefined;
       run?.end();
       if (run) yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");
     }
+    for (const unwatch of watches) unwatch?.();
     const runs = this.#runs();
     for (const run of runs) run.end();
     yield* poll(scope, () => runs.every(({ phase }) => phase === "finished"));
@@ -89,16 +123,20 @@ export class Episode {
     const { scope, takeovers } = this.#options;
     const id = scope.injector.ids.next(act.fault, [this.#entry, act]);
     this.#recast(first);
-    const target = this.#prepared.get(act) ?? this.#resolve(act);
+    const prepared = this.#prepared.get(keyOf(act, this.cast));
+    const found = prepared ?? this.#resolve(act, this.cast);
+    const target = typeof found === "string" ? found : (this.#whyNotNow(found) ?? found);
     if (typeof target === "string") {
       if (!this.#entry.optional) scope.skip(act.fault, target, id);
       return;
     }
+    this.#lost.push(...lostBy(target));
     const { situation } = this.#entry;
     const run = scope.begin({
       id,
       ...target,
-      timing: { kind: this.#prepared.get(act)?.baseline ? "now" : "probe" },
+      timing: { kind: prepared?.baseline ? "now" : "probe" },
+      cause: this.#cause,
       leader: this.cast.leader,
       labels: { ...(situation && { situation }), partOf: first.run.id },
     });
@@ -107,10 +145,44 @@ export class Episode {
     this.#strikes.set(act.id, { run, sinceNs: run.injectedNs ?? 0, hit });
   }
 
-  #resolve(act: Inject): Target | string {
+  #resolve(act: Inject, cast: Cast): Target | string {
     const { scope, rng } = this.#options;
-    const draw = { ...withCast(act, this.cast), rng: rng.fork(act.id) };
-    return scope.admission.resolveAlone(draw, this.cast.leader ?? null);
+    const draw = { ...withCast(act, cast), rng: rng.fork(act.id) };
+    return scope.admission.resolveAlone(draw, cast.leader ?? null);
+  }
+
+  /** The node of an event is known only now. It may be needed, or another fault may have stopped it. */
+  #whyNotNow(target: Target): string | null {
+    const { options, admission } = this.#options.scope;
+    const active = this.#runs().filter(({ phase }) => phase === "active");
+    const stopped = stoppedBy(active);
+    if (
+      isEpisode(options.spec, this.#entry) &&
+      stoppedBy([target]).some((one) => stopped.includes(one))
+    )
+      return "its target is already stopped";
+    return admission.whyNeeded(this.#entry, [...this.#lost, ...lostBy(target)]);
+  }
+
+  /** Resumes at the line itself, because the window after it may last only milliseconds. Returns whether the line came. */
+  *#untilLogged(trigger: Trigger): Routine<boolean> {
+    const { scope, recovery, takeovers } = this.#options;
+    const limitMs = patienceMs(Math.max(logUsualMs, recovery.restartMs, takeovers.longestMs));
+    yield* resultOf((done) => {
+      const resume = (): void => {
+        timer.cancel();
+        this.#onLogged = undefined;
+        done();
+      };
+      const timer = scope.options.clock.setTimer(limitMs, resume);
+      this.#onLogged = () => this.#logged.has(trigger) && resume();
+      this.#onLogged();
+    });
+    const event = this.#logged.get(trigger);
+    if (event === undefined) return false;
+    this.#cause = { trigger, event };
+    this.cast = { ...this.cast, "event-node": event.node };
+    return true;
   }
 
   /** Follows the failovers from the leader that the entry began with. */
@@ -154,4 +226,13 @@ export class Episode {
   #runs(): FaultRun[] {
     return [...this.#strikes.values()].map(({ run }) => run);
   }
+}
+
+function keyOf({ id, parameters }: Inject, cast: Cast): string {
+  return namesRole(parameters, "event-node") ? `${id}/${cast["event-node"]}` : id;
+}
+
+function stoppedBy(faults: readonly Pick<Target, "instance">[]): NodeName[] {
+  const effects = faults.map(({ instance }) => instance.effect);
+  return [...marked(effects, "down"), ...marked(effects, "paused")];
 }

@@ -4,7 +4,13 @@ import { traitsOf } from "../../known-faults.ts";
 import { aimsAtLeader } from "../../plan/leader-use.ts";
 import type { FaultSpec, Range } from "../../plan/nemesis-spec.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
-import { drawPass, hasRoomForFailover, quietOf, withoutLeader } from "../../plan/sequence.ts";
+import {
+  drawPass,
+  hasRoomForFailover,
+  isEpisode,
+  quietOf,
+  withoutLeader,
+} from "../../plan/sequence.ts";
 import { callWithinMs } from "../../targets/edges.ts";
 import { namesRole, withCast } from "../../targets/roles.ts";
 import { tooLate } from "../../verdict/fault-records.ts";
@@ -38,6 +44,9 @@ const attemptsMax = 3;
 const optionalMax = { ms: 35_000, share: 0.25 };
 /** In a load with a duration, optional entries leave this much time to each of the others. */
 const attemptMs = 4000;
+
+/** The fresh keys of an episode get some values before its first fault. */
+const freshKeysMs: Range = { from: 100, to: 400 };
 
 type Load = NonNullable<NemesisOptions["sequence"]>;
 
@@ -111,6 +120,7 @@ export class Pacer {
     later.unshift(...Array<FaultSpec>(turn?.leftCount ?? 0).fill(entry));
     const own =
       entry.optional && !this.#hasSpareTime(later.length) ? [] : forEachEdge(scope, entry);
+    if (own.length === 0 && isEpisode(scope.options.spec, entry)) return true;
     this.#pending = [...this.#inOrder(entry, own), ...later].map((one) => ({
       entry: one,
       count: 1,
@@ -180,10 +190,10 @@ export class Pacer {
   /** Whether an optional entry may start, with this many other attempts to follow it. */
   #hasSpareTime(laterCount: number): boolean {
     const leftMs = this.#endMs - this.#scope.nowMs();
-    const spareMs = Math.max(
-      optionalMax.ms,
-      optionalMax.share * (this.#scope.nowMs() - this.#passMs),
-    );
+    const { episodes } = this.#scope.options.spec;
+    const spareMs = episodes
+      ? (episodes.limitMs ?? Infinity)
+      : Math.max(optionalMax.ms, optionalMax.share * (this.#scope.nowMs() - this.#passMs));
     return this.#optionalMs < spareMs && leftMs >= (laterCount + 2) * attemptMs;
   }
 
@@ -217,11 +227,13 @@ export class Pacer {
 
   #skipPending(): void {
     if (this.#pass > 1) return;
+    const { episodes } = this.#scope.options.spec;
     for (const { fault, parameters, optional } of new Set(this.#pending.map(({ entry }) => entry)))
-      if (!namesRole(parameters, "each") && !optional) this.#scope.skip(fault, tooLate);
+      if (!namesRole(parameters, "each") && (!optional || episodes))
+        this.#scope.skip(fault, tooLate);
   }
 
-  /** A later restart would repair a client that never reconnects, and hide the bug. So the load ends if an application is stuck. */
+  /** A later restart would repair a client that never reconnects, and hide the bug. So the load ends if an application or a search is stuck. */
   *#untilRecovered(healthyMs: number): Routine {
     if (yield* this.#recovery.wait(healthyMs, this.#endMs)) return;
     // As in the first pass, the remaining faults count as skipped.
@@ -247,6 +259,10 @@ export class Pacer {
     // An optional entry that does not apply is no gap in the schedule.
     if (typeof target === "string")
       return entry.optional ? undefined : scope.skip(entry.fault, target, id);
+    if (isEpisode(scope.options.spec, entry)) {
+      this.#load.onEpisode?.(entry.load);
+      yield* sleep(drawMs(freshKeysMs, this.#rng));
+    }
     const isGuess = guessed !== undefined && guessed !== leader;
     const { until, situation, forMs } = entry;
     const run = scope.begin({

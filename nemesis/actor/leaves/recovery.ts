@@ -45,7 +45,7 @@ export class Recovery {
     if (this.#restarted().length > 0) this.restartMs = Math.max(this.restartMs, this.#healedMs());
   }
 
-  /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. False if an application is stuck. */
+  /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. False if an application or a search is stuck. */
   *wait(healthyMs: number, endMs: number): Routine<boolean> {
     const scope = this.#scope;
     const { leadership, recoveryMs } = this.#load;
@@ -72,8 +72,9 @@ export class Recovery {
       for (const node of this.#restarted())
         this.startMs.set(node, Math.min(this.#healedMs(), this.startMs.get(node) ?? Infinity));
     }
+    const hasRecovered = isWhole();
     yield* this.#untilReady(untilMs);
-    return true;
+    return scope.options.spec.episodes === undefined || (hasRecovered && this.#absent.size === 0);
   }
 
   /** The nodes that the latest fault restarted on its own. */

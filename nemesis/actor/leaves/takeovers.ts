@@ -87,6 +87,11 @@ export class Takeovers {
     return this.#leadership.source === "unknown" && instance.effect.cut !== undefined;
   }
 
+  /** The longest takeover so far. */
+  get longestMs(): number {
+    return this.#longestMs ?? 0;
+  }
+
   #usualMs(): number {
     return patienceMs(this.#longestMs ?? Infinity);
   }

@@ -4,6 +4,7 @@ import { isListOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignResult, Notes, PlannedCell } from "../campaign.ts";
 import { type CampaignSummary, summaryOf } from "../campaign-summary.ts";
 import { isShrinkAttempt } from "../findings/shrinks.ts";
+import { isSearchProgress } from "../search-progress.ts";
 import { appendCampaignLog, type RememberedCampaign, readCampaignLog } from "./campaign-log.ts";
 import { folderStamp } from "./folder-stamp.ts";
 import { headerFile } from "./header.ts";
@@ -111,6 +112,7 @@ function parseCampaign(value: unknown): CampaignResult | null {
     runs: value.runs.flatMap((run) => parseRun(run) ?? []),
     ...canariesIn(value),
     ...(Array.isArray(value.shrinks) && { shrinks: value.shrinks.filter(isShrinkAttempt) }),
+    ...(isListOf(value.searches, isSearchProgress) && { searches: value.searches }),
     ...detailsIn(value),
     ...variantsIn(value),
   };

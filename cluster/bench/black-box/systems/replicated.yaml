@@ -2,4 +2,4 @@
 extends: ./base.yaml
 leader: { http: GET /status, isLeader: "${body.role === 'leader'}", term: "${body.term}" }
 data: /data
-survives: [kill, pause, partition, lose-messages, slow-links, power-loss]
+survives: [kill, pause, partition, lose-messages, slow-links, power-loss, clock, disk-errors]

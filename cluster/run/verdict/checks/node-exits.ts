@@ -60,8 +60,8 @@ function firstLine(text: string): string {
 const graceNs = 10e9;
 
 /**
- * Whether all nodes of another role or service were down at the exit or just before, under a fault that allows an outage. The node is
- * then started again. `edges` are the calls of an application.
+ * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
+ * service, or any node or link while it was starting. The node is then started again. `edges` are the calls of an application.
  */
 export function lackedDependency(
   { node, atNs }: ProcessExit,
@@ -78,12 +78,25 @@ export function lackedDependency(
       (next) => next === role || (!seen.includes(next) && mayNeed(role, [...seen, next])),
     );
   };
-  return records.some(({ effect: { excused, down = [] }, injectedAt, healedAt, healed }) => {
+  const start = records.findLast(
+    ({ effect, healBeganAt }) => effect.down?.includes(node) && (healBeganAt ?? Infinity) <= atNs,
+  );
+  const startedNs = start?.healBeganAt ?? -Infinity;
+  return records.some(({ effect, situation, injectedAt, healedAt, healed }) => {
+    const { excused, cut = [], degraded = [] } = effect;
+    const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
     if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
     // The next fault may give the node another reason to exit.
     const isNext = (one: FaultRecord): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     if (healed && (atNs > Number(healedAt) + graceNs || records.some(isNext))) return false;
+    const isStarting =
+      situation === start?.situation &&
+      Number(injectedAt) < startedNs + graceNs &&
+      startedNs < (healedAt ?? Infinity);
+    const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
+    if (isStarting && (isCutOff || down.some((one) => mayNeed(labelOf(roles, one) ?? ""))))
+      return true;
     return Object.entries(roles).some(
       ([role, nodes]) => role !== own && nodes.every((one) => down.includes(one)) && mayNeed(role),
     );

@@ -2,7 +2,7 @@ import { stallsIn } from "porcupine-ts";
 import { linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
-import { hasSequence } from "../../../../nemesis/plan/sequence.ts";
+import { hasSequence, isEpisode } from "../../../../nemesis/plan/sequence.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
@@ -72,17 +72,25 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
     lacking: absence[0]?.text ?? "",
   };
   if (run.hasOwnChecks) return evidence;
-  const windows = run.timeline.windows.filter(({ record }) => record.fault === kind);
+  // An episode with a fault that had no effect does not count, and the other episodes make up for it.
+  const isOwn = (record: FaultRecord): boolean =>
+    record.fault === kind && !isOfEpisode(record, run);
+  if (own.length > 0 && !own.some(isOwn)) return evidence;
+  const windows = run.timeline.windows.filter(({ record }) => isOwn(record));
   const isEachPromised = promisesEachFault(run);
   const unmet = neverHappened(own.filter(({ unmet }) => isEachPromised || unmet !== "trigger"));
   const gaps = [
     ...atSpeed("missed", unmet),
     ...atSpeed("too-little", isEachPromised && isOwed(kind, own, run) ? absence : []),
     ...windows.flatMap((window) => spoiled(window, run)),
-    ...atSpeed("too-little", isEachPromised ? triggeredInVain(own) : []),
+    ...atSpeed("too-little", isEachPromised ? triggeredInVain(own.filter(isOwn)) : []),
     ...atSpeed("too-little", tooFewUnder(kind, windows, run)),
   ];
   return { ...evidence, gaps };
+}
+
+function isOfEpisode({ situation }: FaultRecord, { workload: { nemesis } }: ClaimRun): boolean {
+  return nemesis.faults.some((entry) => isEpisode(nemesis, entry) && entry.situation === situation);
 }
 
 /** A swarm that follows events cannot plan for each entry to find a target. */

@@ -3,26 +3,74 @@ import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { callsOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { aimsAtLeader } from "../../../../nemesis/plan/leader-use.ts";
 import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
+import { isEpisode } from "../../../../nemesis/plan/sequence.ts";
 import { callersOf } from "../../../../nemesis/targets/edges.ts";
 import { mappingsIn } from "../../../../nemesis/targets/roles.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import type { FaultWindow } from "../evidence/timeline.ts";
-import { type ClaimPlan, type ClaimRun, type Evidence, type Family, requiredIf } from "./family.ts";
+import {
+  type ClaimPlan,
+  type ClaimRun,
+  type Entry,
+  type Evidence,
+  type Family,
+  requiredIf,
+} from "./family.ts";
 
 /** One claim for each entry with a `situation`: all its faults took effect, and clients sent writes meanwhile. */
 export const situationClaims: Family = {
-  list: (plan) =>
-    plan.workload.nemesis.faults
-      .filter((entry) => entry.situation !== undefined && hasCallers(entry, plan))
-      .map((entry) => ({
-        id: `situation/${entry.situation}`,
-        text: String(entry.situation).replaceAll("-", " "),
-        need: requiredIf(isArranged(entry, plan)),
-        source: "`nemesis`",
-        settle: (run) => evidenceOf(entry, run),
-      })),
+  list(plan) {
+    const { nemesis } = plan.workload;
+    const named = nemesis.faults.filter(
+      (entry) => entry.situation !== undefined && !isEpisode(nemesis, entry),
+    );
+    return [
+      ...(nemesis.episodes ? [episodes] : []),
+      ...named
+        .filter((entry) => hasCallers(entry, plan))
+        .map((entry) => ({
+          id: `situation/${entry.situation}`,
+          text: String(entry.situation).replaceAll("-", " "),
+          need: requiredIf(isArranged(entry, plan)),
+          source: "`nemesis`",
+          settle: (run: ClaimRun) => evidenceOf(entry, run),
+        })),
+    ];
+  },
 };
+
+/** A search cannot know which of its episodes will find their targets, so they form one claim. */
+const episodes: Entry = {
+  id: "situation/episodes",
+  text: "episodes of the search",
+  need: "required",
+  source: "`episodes`",
+  settle(run) {
+    const begun = begunEpisodes(run);
+    const witnesses = begun.filter(({ isTested }) => isTested).length;
+    return {
+      witnesses,
+      shown: `${witnesses} of ${plural(begun.length, "episode")} took full effect during writes`,
+      lacking:
+        begun.length === 0
+          ? "no episode of the search began, because the system did not recover fully from the first faults, or no episode found its targets"
+          : "no episode of the search took full effect during writes. See the evidence of the faults in the report",
+    };
+  },
+};
+
+/** The episodes whose first fault was injected, and whether each held as a situation would. */
+export function begunEpisodes(run: ClaimRun): { situation: string; isTested: boolean }[] {
+  const { nemesis } = run.workload;
+  const begun = new Set(run.records.map(({ situation }) => situation));
+  return nemesis.faults
+    .filter((entry) => isEpisode(nemesis, entry) && begun.has(entry.situation))
+    .map((entry) => ({
+      situation: String(entry.situation),
+      isTested: evidenceOf(entry, run).witnesses > 0,
+    }));
+}
 
 /** Only the warm-up shows whether any service depends on another. */
 function hasCallers(entry: FaultSpec, { topology, beforeFaults }: ClaimPlan): boolean {
@@ -53,7 +101,11 @@ function evidenceOf(entry: FaultSpec, run: ClaimRun): Evidence {
     (all) => all.length === callsOf(entry).length && all.every(({ record }) => record.effective),
   );
   // Any other entry on an unknown leader hits each node in turn.
-  const needsLeader = optional && aimsAtLeader(entry) && run.leadership.source !== "several";
+  const needsLeader =
+    optional &&
+    !run.workload.nemesis.episodes &&
+    aimsAtLeader(entry) &&
+    run.leadership.source !== "several";
   const aimed = verified.filter(([first]) => !needsLeader || first?.record.leader !== undefined);
   const writeCounts = aimed.map((all) => writesDuring(all, run)).filter((count) => count > 0);
   const stages: [number, string][] = [

@@ -29,6 +29,7 @@ import { CoverageSection, EventsSection } from "./coverage.tsx";
 import { FindingsSection } from "./findings.tsx";
 import { GridSection } from "./grid.tsx";
 import { NotTestedSection } from "./not-tested.tsx";
+import { SearchSection } from "./search.tsx";
 import { VariantsSection } from "./variants.tsx";
 
 /** The page of a campaign. */
@@ -81,6 +82,7 @@ export function CampaignApp({ data }: { data: CampaignData }): VNode {
       ))}
       <NotTestedSection runs={analysis.untested} gaps={analysis.gaps} />
       <GridSection grid={analysis.grid} chosen={state["cell"] ?? null} onChoose={chooseCell} />
+      <SearchSection searches={result.searches ?? []} />
       {analysis.tally && <ClaimsFold tally={analysis.tally} rows={analysis.claims} />}
       <details class="fold" id="all-runs" ref={runsFold}>
         <summary>List of runs</summary>

@@ -1,0 +1,83 @@
+import { fieldsOf, isListOf, isNumber, isText } from "../schema/shapes.ts";
+import { formatDuration } from "../wording/campaign-format.ts";
+import { formatCount, plural, printable } from "../wording/describe.ts";
+
+/** What a search had reached after a boot. Every figure includes the earlier campaigns. */
+export type SearchPoint = {
+  /** The time under load. */
+  readonly loadMs: number;
+  readonly episodes: number;
+  readonly situations: number;
+  readonly templates: number;
+};
+
+/** The search of one system on a real cluster. */
+export type SearchProgress = {
+  readonly subject: string;
+  /** Where the earlier campaigns ended. */
+  readonly start: SearchPoint;
+  /** In the order of time, including the earlier campaigns. A long search keeps only some. */
+  readonly points: readonly SearchPoint[];
+  /** The time of this campaign's boots, with their starts, checks and reports. */
+  readonly bootsMs: number;
+  /** Some of the log templates that this campaign was the first to see, latest first. */
+  readonly newTemplates: readonly string[];
+};
+
+export const searchStart: SearchPoint = { loadMs: 0, episodes: 0, situations: 0, templates: 0 };
+
+export function isSearchPoint(value: unknown): value is SearchPoint {
+  return Object.keys(searchStart).every((key) => isNumber(fieldsOf(value)[key]));
+}
+
+export function isSearchProgress(value: unknown): value is SearchProgress {
+  const { subject, start, points, bootsMs, newTemplates } = fieldsOf(value);
+  const hasPoints = isSearchPoint(start) && isListOf(points, isSearchPoint);
+  return isText(subject) && hasPoints && isNumber(bootsMs) && isListOf(newTemplates, isText);
+}
+
+function since(from: SearchPoint, { points, start }: SearchProgress): SearchPoint {
+  const to = points.at(-1) ?? start;
+  return {
+    loadMs: to.loadMs - from.loadMs,
+    episodes: to.episodes - from.episodes,
+    situations: to.situations - from.situations,
+    templates: to.templates - from.templates,
+  };
+}
+
+function newsIn({ situations, templates }: SearchPoint): string {
+  if (situations + templates === 0) return "no new situation or log template";
+  return `${plural(situations, "new situation")} and ${plural(templates, "new log template")}`;
+}
+
+/** What this campaign reached, and whether the end of the search still reached anything. */
+export function searchInWords(search: SearchProgress): string {
+  const { subject, start, points, bootsMs } = search;
+  const [own, all] = [since(start, search), since(searchStart, search)];
+  const share = Math.floor((100 * own.loadMs) / Math.max(1, bootsMs));
+  const totals = `The search has now reached ${plural(all.situations, "situation")} and ${plural(all.templates, "log template")}.`;
+  const late = points.findLast(({ loadMs }) => loadMs <= 0.75 * all.loadMs);
+  return [
+    `${printable(subject)} ran ${plural(own.episodes, "episode")}, and was under load for ${formatCount(share)}% of the time.`,
+    `They reached ${newsIn(own)}.`,
+    ...(start.loadMs > 0 ? [totals] : []),
+    ...(late === undefined ? [] : [outlookOf(since(late, search))]),
+  ].join(" ");
+}
+
+function outlookOf(recent: SearchPoint): string {
+  const found = `The last ${formatDuration(Math.round(recent.loadMs / 1000) * 1000)} under load reached ${newsIn(recent)}`;
+  if (recent.templates > 0) return `${found}, so more time is likely to find more.`;
+  return recent.situations > 0
+    ? `${found}. More time tries new combinations of faults, but the logs show no new behaviour.`
+    : `${found}, so more time would mostly repeat them.`;
+}
+
+export function searchesInWords({
+  searches = [],
+}: {
+  readonly searches?: readonly SearchProgress[];
+}): string[] {
+  return searches.map(searchInWords);
+}

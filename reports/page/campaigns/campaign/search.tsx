@@ -1,0 +1,69 @@
+import type { VNode } from "preact";
+import {
+  type SearchProgress,
+  searchInWords,
+  searchStart,
+} from "../../../campaign/search-progress.ts";
+import { formatDuration } from "../../../wording/campaign-format.ts";
+import { formatCount, plural } from "../../../wording/describe.ts";
+import { Section } from "../../shared/table.tsx";
+
+const curves = { situations: "Situations", templates: "Log templates" } as const;
+
+/** What each search has reached over time. A curve that flattens shows that more time finds little. */
+export function SearchSection({ searches }: { searches: readonly SearchProgress[] }): VNode | null {
+  if (searches.length === 0) return null;
+  return (
+    <Section id="search" title="Search">
+      {searches.map((search, at) => (
+        <div key={at}>
+          <p>{searchInWords(search)}</p>
+          <div class="curves">
+            <Curve search={search} of="situations" />
+            <Curve search={search} of="templates" />
+          </div>
+          {search.newTemplates.length > 0 && (
+            <details>
+              <summary>The latest {plural(search.newTemplates.length, "new log template")}</summary>
+              <pre class="templates">{search.newTemplates.join("\n")}</pre>
+            </details>
+          )}
+        </div>
+      ))}
+      <p class="hint">
+        A situation is a sequence of faults and their targets. A log template is a line without its
+        numbers. The shaded part is this campaign.
+      </p>
+    </Section>
+  );
+}
+
+function Curve({ search, of }: { search: SearchProgress; of: keyof typeof curves }): VNode {
+  const last = search.points.at(-1) ?? searchStart;
+  const xOf = (loadMs: number): number => (100 * loadMs) / Math.max(1, last.loadMs);
+  const line = [searchStart, ...search.points].map(
+    (point) => `${xOf(point.loadMs)},${100 - (95 * point[of]) / Math.max(1, last[of])}`,
+  );
+  const fromX = xOf(search.start.loadMs);
+  const time = formatDuration(Math.round(last.loadMs / 1000) * 1000);
+  return (
+    <figure>
+      <figcaption>
+        {curves[of]}: <strong>{formatCount(last[of])}</strong>
+      </figcaption>
+      <svg
+        viewBox="0 0 100 100"
+        preserveAspectRatio="none"
+        role="img"
+        aria-label={`${curves[of]} over ${time} under load`}
+      >
+        <rect x={fromX} width={100 - fromX} height="100" />
+        <polyline points={line.join(" ")} />
+      </svg>
+      <div class="hint">
+        <span>0</span>
+        <span>{time} under load</span>
+      </div>
+    </figure>
+  );
+}

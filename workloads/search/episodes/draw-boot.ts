@@ -1,0 +1,59 @@
+import { createRng } from "../../../cluster/interfaces/rng.ts";
+import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import type { Written } from "../../situations/situation.ts";
+import { durationIn, formatDuration } from "../../yaml/units.ts";
+import type { Mapping } from "../../yaml/yaml-source.ts";
+import { drawEpisodes } from "./draw-episodes.ts";
+import { type Knowledge, noKnowledge } from "./knowledge.ts";
+import { movesOf } from "./moves.ts";
+import { entryOf, type Plot } from "./plot.ts";
+
+/** What a campaign tells one boot of its search. */
+export type Guide = {
+  readonly knowledge: Knowledge;
+  /** The time for its episodes, unless the workload has a `duration`. */
+  readonly loadMs: number;
+};
+
+/** Short boots give more variants their turn, and keep a finding's workload short. */
+export const bootLoadMsMin = 100_000;
+/** A history must fit into memory. A campaign searches for longer. */
+export const bootLoadMsMax = 3_600_000;
+
+export const unguided: Guide = { knowledge: noKnowledge, loadMs: bootLoadMsMin };
+
+/** The workload of one boot: the keys of `base` and those that the user has `given`, with episodes as its faults. */
+export function drawBoot(
+  { shape, workload: base }: { readonly shape: Shape; readonly workload: Mapping },
+  given: Mapping,
+  seed: number,
+  guide: Guide,
+): { readonly value: Mapping; readonly plots: readonly Plot[] } {
+  if (given["nemesis"] !== undefined) return { value: { ...base, ...given }, plots: [] };
+  const { duration, ...keys } = given;
+  const loadMs = Math.min(durationIn(duration) ?? guide.loadMs, bootLoadMsMax);
+  const plots = drawEpisodes(shape, guide.knowledge, loadMs, createRng(seed).fork("episodes"));
+  const { table } = movesOf(shape);
+  const isLimited = !shape.allowsRestartAll && !shape.application && shape.nodes.length > 1;
+  const episodes = plots.map((plot, at) => ({
+    ...entryOf(plot, at + 1),
+    ...(isLimited && { unless: "unavailable" }),
+  }));
+  const nemesis = {
+    ...{ sequential: true, faultLimits: "within", episodes: formatDuration(loadMs) },
+    ...(!shape.application && { gap: "200ms..600ms" }),
+    faults: [
+      ...openingOf(table, shape),
+      ...episodes,
+      ...table.filter(({ until }) => until === "end"),
+    ],
+  };
+  return { value: { ...base, nemesis, ...keys }, plots };
+}
+
+/** These faults show how long a failover and a restart take, which limits the waits of the episodes. */
+function openingOf(table: readonly Written[], { application }: Shape): Written[] {
+  const stops = table.filter(({ signal, optional }) => signal !== undefined && !optional);
+  const first = table.filter(({ optional, until }) => !optional && until !== "end").slice(0, 1);
+  return application ? stops : first;
+}

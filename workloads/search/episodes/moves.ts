@@ -1,0 +1,152 @@
+import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
+import { ofApplications } from "../../situations/of-applications.ts";
+import { ofClusters, ofOneNode } from "../../situations/of-clusters.ts";
+import { entriesFor, type Written } from "../../situations/situation.ts";
+import { injectionOf, type Step } from "./plot.ts";
+
+/** A fault that an episode can use. One that is listed twice is twice as likely. */
+export type Move = {
+  readonly step: Step;
+  /** How long it needs to have an effect. */
+  readonly lasts?: string;
+};
+
+/** What a search may do to a system. */
+export type Moves = {
+  /** The default run's schedule. */
+  readonly table: readonly Written[];
+  /** These come first, and last for the whole episode. They widen the windows that the other faults must hit. */
+  readonly conditions: readonly Move[];
+  readonly faults: readonly Move[];
+  /** Each restarts the peers of a node. */
+  readonly promotions: readonly Move[];
+  /** The faults on a node of this role that has just logged a line. */
+  readonly reactions: (role: string | undefined) => readonly Move[];
+};
+
+const isolate = { fault: "partition", shape: "isolate" };
+const gracefully = { signal: "SIGTERM" };
+const stops = [
+  { fault: "kill" },
+  { fault: "kill" },
+  { fault: "power-loss", survives: ["none", "torn"] },
+];
+const victims = ["leader", "follower", "event-node"];
+const interruptions = [...stops, { fault: "pause" }];
+
+export function movesOf(shape: Shape): Moves {
+  const allowed = (moves: readonly Move[]): Move[] =>
+    moves.filter(({ step }) => shape.isPromised(promiseOf(step)));
+  const { table, conditions, faults, promotions, reactions } = shape.application
+    ? inApplication(shape)
+    : inCluster(shape);
+  return {
+    table,
+    conditions: allowed(conditions),
+    faults: allowed(faults),
+    promotions: allowed(promotions),
+    reactions: (role) => allowed(reactions(role)),
+  };
+}
+
+/** A slow disk destroys nothing, but it needs the disks that a power loss needs. */
+function promiseOf({ fault, kind }: Step): string {
+  if (fault !== "disk") return String(fault);
+  return kind === "slow" ? "power-loss" : "disk-errors";
+}
+
+function on(faults: readonly Step[], ...targets: readonly unknown[]): Move[] {
+  return targets.flatMap((nodes) => faults.map((fault) => ({ step: { ...fault, nodes } })));
+}
+
+function inCluster(shape: Shape): Moves {
+  const isSingle = shape.nodes.length === 1;
+  const [leader, ...some] = isSingle ? ["all"] : ["leader", "follower"];
+  const conditions = [
+    { step: { fault: "lose-messages", replies: "20%" }, lasts: "500ms..1s" },
+    ...on([{ fault: "disk", kind: "slow", slowBy: "50ms..300ms" }], leader, "all"),
+    ...on([{ fault: "clock", offset: "-90s..90s", strobe: "200ms..2s" }], leader, "all"),
+  ];
+  const diskErrors = on([{ fault: "disk", kind: ["full", "write-errors"] }], leader, ...some);
+  const reactions = () => on([...interruptions, ...(isSingle ? [] : [isolate])], "event-node");
+  if (isSingle) {
+    const faults = [
+      ...on([...interruptions, { fault: "kill", ...gracefully }], "all"),
+      ...diskErrors,
+    ];
+    return { table: entriesFor(ofOneNode, shape), conditions, faults, promotions: [], reactions };
+  }
+  const links = [
+    { fault: "slow-links", direction: "both", delayUpTo: "50ms..300ms" },
+    { fault: "lossy-links", direction: "both", loss: "10%..40%" },
+  ];
+  return {
+    table: entriesFor(ofClusters, shape),
+    conditions: [...conditions, ...on(links, "all")],
+    faults: [...ofReplicas(shape), ...ofRoles(shape), ...diskErrors],
+    promotions:
+      shape.allowsRestartAll && shape.hasFailover
+        ? on([{ fault: "kill" }], ...victims.map((peers) => ({ peers })))
+        : [],
+    reactions,
+  };
+}
+
+function ofReplicas({ allowsRestartAll }: Shape): Move[] {
+  const shapes = ["isolate-leader", "deafen-leader", "leader-in-minority", "bridge"];
+  const several = allowsRestartAll ? ["all", { peers: "leader" }, { peers: "follower" }] : [];
+  return [
+    ...on(interruptions, "leader", "new-leader", "follower"),
+    ...on(stops, ...several),
+    ...on([{ fault: "kill", ...gracefully }], "leader"),
+    ...on([isolate, isolate, isolate], "leader", "new-leader", "follower"),
+    ...on(
+      [
+        { ...isolate, from: "follower" },
+        { fault: "partition", shape: "one-way" },
+      ],
+      "leader",
+    ),
+    ...on([{ fault: "partition", shape: "one-way" }], "follower"),
+    ...on([{ fault: "clog" }], "leader", "leader", "follower"),
+    ...shapes.map((name) => ({ step: { fault: "partition", shape: name } })),
+  ];
+}
+
+function ofRoles({ roles = {}, zones = {}, allowsRestartAll }: Shape): Move[] {
+  return [
+    ...Object.keys(roles).flatMap((role) => [
+      ...on([{ fault: "kill" }, { fault: "pause" }, isolate], { role, pick: "random" }),
+      ...on([{ ...isolate, from: { role } }], "leader"),
+      ...(allowsRestartAll ? on([{ fault: "kill" }], { role }) : []),
+    ]),
+    ...Object.keys(zones).flatMap((zone) => on([{ fault: "kill" }, isolate], { zone })),
+  ];
+}
+
+function inApplication(shape: Shape): Moves {
+  const { roles = {}, application: { excluded = [], unkillable = [] } = {} } = shape;
+  const table = entriesFor(ofApplications, shape);
+  const ofService = (role = ""): Move[] => {
+    if (excluded.includes(role) || roles[role] === undefined) return [];
+    const kills = unkillable.includes(role) ? [] : [{ fault: "kill" }, { fault: "kill" }];
+    const faults = [...kills, { fault: "kill", ...gracefully }, { fault: "pause" }];
+    return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));
+  };
+  const calls = table
+    .filter(({ fault, until }) => fault !== "kill" && until === undefined)
+    .map((entry) => ({ step: injectionOf(entry), lasts: String(entry["for"]) }));
+  const onEdges = calls.filter(({ step }) => traitsOf(step.fault).onEdge);
+  const services = Object.keys(roles).flatMap(ofService);
+  // About half of the faults hit calls, however many services there are.
+  const copies = Math.ceil(services.length / Math.max(1, onEdges.length));
+  return {
+    table,
+    conditions: calls.filter((move) => !onEdges.includes(move)),
+    faults: [...services, ...Array.from({ length: copies }, () => onEdges).flat()],
+    promotions: [],
+    // The same line may come from a data store that must not be killed, so the role decides and not the node.
+    reactions: ofService,
+  };
+}

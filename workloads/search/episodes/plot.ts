@@ -1,0 +1,93 @@
+import type { EpisodeLoad } from "../../../nemesis/plan/nemesis-spec.ts";
+import type { Written } from "../../situations/situation.ts";
+import { isMapping, type Mapping } from "../../yaml/yaml-source.ts";
+
+/** A step of a script, as it is written in YAML. */
+export type Step = Mapping & {
+  readonly fault?: string;
+  readonly id?: string;
+  readonly heal?: string;
+  readonly until?: string | { readonly log: string };
+  readonly after?: string;
+};
+
+/** An episode as one list of steps, of which the first injects a fault. A search can cut it after any step and continue from there. */
+export type Plot = {
+  readonly steps: readonly Step[];
+  readonly load?: EpisodeLoad | undefined;
+  /** The name of a situation from the default run's table. */
+  readonly situation?: string | undefined;
+  /** The log template that a step waits for. */
+  readonly aim?: string | undefined;
+};
+
+/** The keys that say when a fault happens, and what the system owes meanwhile. */
+const keysOfCourse = ["id", "until", "after", "for", "outage", "script"];
+const keysOfEntry = ["situation", "optional", "shuffle", "unless"];
+
+/** What a step or an entry injects: the fault and its parameters. */
+export function injectionOf(step: Mapping): Step {
+  const others = [...keysOfCourse, ...keysOfEntry];
+  return Object.fromEntries(Object.entries(step).filter(([key]) => !others.includes(key)));
+}
+
+export function injectionsIn(steps: readonly Step[]): Step[] {
+  return steps.filter(({ fault }) => fault !== undefined);
+}
+
+export function idOf({ id, fault }: Step): string {
+  return id ?? String(fault);
+}
+
+/** The injections that no step heals. */
+export function activeIn(steps: readonly Step[]): Step[] {
+  return injectionsIn(steps).filter((one) => !steps.some(({ heal }) => heal === idOf(one)));
+}
+
+/** The steps up to this number of injections and heals. The heals after the last step count too. */
+export function cutAfter(steps: readonly Step[], actions: number): Step[] {
+  const ends = steps.flatMap(({ fault, heal }, at) => ((fault ?? heal) ? at + 1 : []));
+  if (actions <= ends.length) return steps.slice(0, ends[actions - 1]);
+  return [...steps, ...activeIn(steps).map((one) => ({ heal: idOf(one) }))];
+}
+
+export function plotOf(entry: Written): Plot {
+  const { until, script, outage, situation } = entry;
+  const first = { ...injectionOf(entry), ...(outage !== undefined && { outage }) };
+  const hold: Step =
+    until === "failover"
+      ? { until: "new leader", ...(script === undefined && { after: "1s..2s" }) }
+      : { after: String(entry["for"]) };
+  return { steps: [first, hold, ...(script ?? [])], situation: situation as string | undefined };
+}
+
+/** The entry of a sequential schedule. `number` makes its name unique. */
+export function entryOf(plot: Plot, number: number): Mapping {
+  const [first, second = {}, ...others] = plot.steps;
+  const { after, ...next } = second;
+  const isHold = second.until === undefined && after !== undefined;
+  const script = [isHold ? next : second, ...others].filter((one) => Object.keys(one).length > 0);
+  return {
+    ...{ situation: `${number}. ${nameOf(plot)}`, optional: true, ...first },
+    for: isHold ? after : "1ms",
+    ...(plot.load && { load: plot.load }),
+    ...(script.length > 0 && { script }),
+  };
+}
+
+/** Such as `kill leader, then partition isolate follower`. Episodes that differ only in their times, heals and loads share it. */
+export function nameOf({ steps, situation }: Plot): string {
+  return situation ?? injectionsIn(steps).map(wordsOf).join(", then ");
+}
+
+function wordsOf(step: Step): string {
+  const { fault, shape, kind, nodes, from } = step;
+  const target = (selector: unknown): string[] => {
+    if (Array.isArray(selector)) return selector.flatMap(target);
+    if (!isMapping(selector)) return typeof selector === "string" ? [selector] : [];
+    const { role, zone, peers, callers } = selector;
+    return [String(role ?? zone ?? (peers ? `peers of ${peers}` : `callers of ${callers}`))];
+  };
+  const words = [shape ?? fault, ...target(kind), ...target(nodes)];
+  return [...words, ...(from ? ["from", ...target(from)] : [])].join(" ");
+}
