@@ -1,6 +1,8 @@
 import t from "tap";
+import type { ProgramSubject } from "../../interfaces/subject.ts";
 import { failedCheckers } from "../../run/execute/sim-summary.ts";
-import { builtInSystems, planDefaultRun, type Settings } from "./plan.ts";
+import { builtInSystems, planDefaultRun, planSearch, type Settings } from "./plan.ts";
+import { searchVirtually } from "./search.ts";
 import { evaluateVirtual, runVirtually } from "./virtual-run.ts";
 
 async function runDefault(system: string, id?: string, settings?: Settings) {
@@ -49,3 +51,13 @@ t.test(
     t.match(plan.workload, { nodes: 5, options: { leaseReads: true } });
   },
 );
+
+t.test("the search finds a crash that needs a kill right after a log line", async (t) => {
+  const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
+  const bug = builtIn.bugs.find(({ id }) => id === "M42") ?? null;
+  const settings = { budgetMs: 1_800_000, feedback: "lines", firstSeed: 1 } as const;
+
+  t.match(await searchVirtually(await planSearch(builtIn), { builtIn, bug }, settings), {
+    caughtBy: ["exits"],
+  });
+});

@@ -57,3 +57,27 @@ t.test("the fault that coincides with an application's failed calls is tried fir
 
   t.equal(systematicFaults(run)[1]?.change, "only kill-1");
 });
+
+t.test("the closest episode of a search is tried alone, after the opening fault", async (t) => {
+  const opening = { fault: "kill", nodes: "leader", until: "failover" };
+  const episodes = ["1. a", "2. b", "3. c"].map((situation) => ({
+    situation,
+    optional: true,
+    fault: "pause",
+  }));
+  const closing = { situation: "end", fault: "kill", until: "end" };
+  const workload = {
+    nemesis: { sequential: true, episodes: true, faults: [opening, ...episodes, closing] },
+  };
+  const faults = episodes.map(({ situation, fault }, at) => ({
+    ...{ id: `pause-${at}`, fault, situation, targets: ["n1"], detail: {}, effective: true },
+    ...{ injectedAt: (at + 1) * 1e10, healedAt: (at + 1.1) * 1e10 },
+  }));
+  const result = { nodes: ["n1", "n2"], faults, checks: [] };
+  const run = { workload, result, anomalyNs: 22e9, loadMs: 40_000 } as unknown as FailingRun;
+
+  t.same(systematicFaults(run)[1]?.workload["nemesis"], {
+    ...workload.nemesis,
+    faults: [opening, episodes[1]],
+  });
+});

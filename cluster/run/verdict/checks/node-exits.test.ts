@@ -38,3 +38,28 @@ t.test("in an application, only a service that uses the missing one is excused",
     isExcused("api", 11, {}, [], { application: { excluded: [], unkillable: [], dependsOn } });
   t.same([using({ api: ["db"] }), using({ db: ["api"] })], [true, false]);
 });
+
+t.test(
+  "a node that starts while it is cut off may exit, unlike one that was running",
+  async (t) => {
+    const cut = {
+      effect: { cut: [{ from: "db-1", to: "db-2" }], excused: ["db-1"] },
+      situation: "a",
+    };
+    const restart = {
+      effect: { down: ["db-1"] },
+      situation: "a",
+      injectedAt: 11e9,
+      healBeganAt: 12e9,
+    };
+    const slow = { ...cut, effect: { slow: cut.effect.cut, excused: ["db-1"] } };
+
+    t.ok(isExcused("db-1", 13, cut, [restart]));
+    t.notOk(isExcused("db-1", 13, cut));
+    t.notOk(isExcused("db-1", 13, slow, [restart]), "slow links still connect it");
+    t.notOk(
+      isExcused("db-1", 22, cut, [{ ...restart, healBeganAt: 21e9 }]),
+      "it started after the heal",
+    );
+  },
+);

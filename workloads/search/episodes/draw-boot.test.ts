@@ -1,0 +1,80 @@
+import t from "tap";
+import { runVirtualSystem, type VirtualRun } from "../../../cluster/run/testing/virtual-system.ts";
+import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
+
+const search = { search: true, duration: "60s" };
+const claimOf = ({ claims }: VirtualRun) => claims?.find(({ id }) => id === "situation/episodes");
+const firstFaults = ({ records }: VirtualRun) =>
+  records.filter(({ situation = "", partOf }) => /^\d/.test(situation) && partOf === undefined);
+
+t.test("a boot runs many episodes, each on fresh keys, as one claim", async (t) => {
+  const run = runVirtualSystem({ failoverMs: 500 }, {}, search);
+  const startsNs = firstFaults(run).map(({ injectedAt }) => Number(injectedAt));
+  const keysBetween = (fromNs: number, toNs: number) =>
+    run.evidence.load.ops.flatMap(({ type, time, key }) =>
+      type === "invoke" && fromNs <= time && time < toNs ? [key] : [],
+    );
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.ok(startsNs.length >= 6);
+  t.match(claimOf(run), { need: "required", status: "held" });
+  t.notOk(run.claims?.some(({ id }) => /^situation\/\d/.test(id)));
+  for (const startNs of startsNs) {
+    const before = keysBetween(0, startNs - 2e9);
+    t.notOk(keysBetween(startNs, startNs + 5e8).some((key) => before.includes(key)));
+  }
+});
+
+t.test("no episode starts before a full recovery, and such a boot is no pass", async (t) => {
+  const hangs = (_: unknown, nowMs: number) => nowMs > 20_000 && nowMs < 65_000;
+  const run = runVirtualSystem({ failoverMs: 500, hangs }, {}, search);
+
+  t.not(run.verdict, "valid");
+  t.same(
+    firstFaults(run).filter(({ injectedAt }) => Number(injectedAt) > 22e9),
+    [],
+  );
+});
+
+t.test("without `restartAll`, no episode takes more nodes than `needs` allows", async (t) => {
+  const groups = [{ name: "all", nodes: ["n1", "n2", "n3", "n4", "n5"], quorum: 4 }];
+  const file = { allowsRestartAll: false, topology: () => ({ groups }) };
+  const run = runVirtualSystem({ readyAfterMs: 1500 }, file, search);
+  const injected = run.records.filter(({ injectedAt }) => injectedAt !== null);
+
+  t.ok(firstFaults(run).length >= 4);
+  for (const { id, injectedAt } of injected) {
+    const active = injected.filter(
+      (one) =>
+        Number(one.injectedAt) <= Number(injectedAt) &&
+        Number(injectedAt) < Number(one.healedAt) + (one.effect.down ? 1.5e9 : 0),
+    );
+    t.ok(
+      hasQuorums(
+        { groups },
+        active.map(({ effect: { excused: _, ...effect } }) => effect),
+      ),
+      id,
+    );
+  }
+});
+
+t.test("an episode has its own load, and ends if its log line never comes", async (t) => {
+  const aimed = { until: { log: "never printed" }, fault: "kill", nodes: "event-node" };
+  const episode = { optional: true, fault: "pause", nodes: "follower", for: "4s" };
+  const faults = [
+    { ...episode, situation: "1. reads", load: "reads" },
+    { ...episode, situation: "2. aimed", script: [aimed] },
+  ];
+  const run = runVirtualSystem({}, {}, { nemesis: { sequential: true, episodes: true, faults } });
+  const [withReads, usual] = firstFaults(run).map(({ injectedAt, healedAt }) => {
+    const calls = run.evidence.load.ops.filter(
+      ({ type, time }) => type === "invoke" && Number(injectedAt) < time && time < Number(healedAt),
+    );
+    return calls.filter(({ f }) => f === "read").length / calls.length;
+  });
+
+  t.ok(Number(withReads) > Number(usual) + 0.2, `${withReads} and ${usual}`);
+  t.notOk(run.records.some(({ fault }) => fault === "kill"));
+  t.match(claimOf(run), { status: "held", evidence: /^1 of 2 episodes/ });
+});
