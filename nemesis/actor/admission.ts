@@ -124,9 +124,11 @@ export class Admission {
   }
 }
 
-/** Nodes on slow links still count towards a quorum. */
-export function lostBy({ instance }: Pick<Target, "instance">): NodeName[] {
-  return instance.effect.slow ? [] : [...instance.targets];
+/** Nodes with only these marks are still running and connected. */
+const presentMarks: readonly string[] = ["excused", "slow", "lossy", "skewed", "disks"];
+
+export function lostBy({ instance: { effect, targets } }: Pick<Target, "instance">): NodeName[] {
+  return Object.keys(effect).every((mark) => presentMarks.includes(mark)) ? [] : [...targets];
 }
 
 /** The effect carries the excuse, so that a replay and the verdict have it too. */

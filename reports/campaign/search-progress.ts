@@ -60,7 +60,7 @@ export function searchInWords(search: SearchProgress): string {
   const late = points.findLast(({ loadMs }) => loadMs <= 0.75 * all.loadMs);
   return [
     `${printable(subject)} ran ${plural(own.episodes, "episode")}, and was under load for ${formatCount(share)}% of the time.`,
-    `They reached ${newsIn(own)}.`,
+    `It reached ${newsIn(own)}.`,
     ...(start.loadMs > 0 ? [totals] : []),
     ...(late === undefined ? [] : [outlookOf(since(late, search))]),
   ].join(" ");

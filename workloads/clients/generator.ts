@@ -15,7 +15,8 @@ import type {
   ReadScript,
   Target,
 } from "./generators/model-generator.ts";
-import { createKeyChooser, createWeightedChooser } from "./key-chooser.ts";
+import { createWeightedChooser } from "./key-chooser.ts";
+import { KeySlots } from "./key-slots.ts";
 import { objectsOf } from "./objects.ts";
 import { createValues } from "./unique-values.ts";
 
@@ -36,7 +37,7 @@ export type Generator = {
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
   replaceBlocked(): void;
-  /** Replaces every key that has been used, if the workload lets its keys rotate. */
+  /** Replaces every key that has been used, if the workload lets its keys rotate. From then on, some reads go to earlier keys. */
   renewKeys?(): void;
   /** Generates no more writes to the object of this custom write. */
   retire(write: Invocation): void;
@@ -51,9 +52,6 @@ export type Generator = {
   readonly finalTurn?: (caller: Caller) => Invocation | undefined;
 };
 
-/** A slot holds one key at a time, and rotation replaces it: `k3`, then `k3-1`, `k3-2` and so on. */
-type Slot = { generation: number; operations: number; key: string };
-
 export function createGenerator(
   { keys, operations }: Pick<Workload, "keys" | "operations">,
   model: string,
@@ -64,37 +62,27 @@ export function createGenerator(
   const createModel = models[model as ModelName]?.generator ?? createUniqueValues;
   const { uniqueValue, withSizes } = createValues(operations, rng.fork("sizes"));
   const functions = operations.map(({ f }) => f);
+  const slots = new KeySlots({ keys, operations }, rng.fork("keys"), (key) =>
+    modelGenerator.forgetKey?.(key),
+  );
+  const { draw: drawKey, touched } = slots;
   const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions };
   const withCustom = withCustomOperations(createModel(draws), custom, draws);
   const modelGenerator = withSizes(withCustom);
-  const keyRng = rng.fork("keys");
-  const counts = new Set(operations.map((operation) => operation.keys ?? keys.count));
-  const choosers = new Map(
-    [...counts].map((count) => [count, createKeyChooser({ ...keys, count }, keyRng)]),
-  );
   const chooseOperation = createOperationChooser(rng.fork("operations"));
-  const slots: Slot[] = Array.from({ length: Math.max(...counts) }, (_, index) => ({
-    generation: 0,
-    operations: 0,
-    key: `k${index}`,
-  }));
-  const touched: string[] = [];
+  let revisits: Rng | undefined;
 
-  function drawKey(operation: OperationSpec): string {
-    const index = choosers.get(operation.keys ?? keys.count)?.() ?? 0;
-    const slot = slots[index] as Slot;
-    if (slot.operations >= (keys.rotateAfterOps ?? Infinity)) rotate(slot, index);
-    if (slot.operations === 0) touched.push(slot.key);
-    slot.operations += 1;
-    return slot.key;
+  /** A replica's wrong state shows only while that replica serves the key, which may be long after the key's last write. */
+  function revisitedKey(operation: OperationSpec): string | undefined {
+    const isRead = operation.f === finalFunctionOf(model) && isReadOnly(operation);
+    return isRead && revisits?.chance(1, 3) ? slots.drawRecent(revisits) : undefined;
   }
 
   function writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]) {
     const { object, write } = target;
     // Some models add a suffix to the key that they were given.
     const [key, index] = /^k(\d+)(-\d+)?/.exec(write.key ?? object) ?? [];
-    const slot = slots[Number(index)];
-    if (slot !== undefined && slot.key === key) slot.operations += 1;
+    slots.count(key, Number(index));
     for (const one of [chooseOperation(mix), ...mix.filter(({ f }) => f === write.f), ...mix]) {
       if (one.shape === "read") continue;
       const built = modelGenerator.build(one, key ?? drawKey(one), caller, target);
@@ -103,34 +91,26 @@ export function createGenerator(
     return undefined;
   }
 
-  function rotate(slot: Slot, index: number): void {
-    modelGenerator.forgetKey?.(slot.key);
-    slot.generation += 1;
-    slot.operations = 0;
-    slot.key = `k${index}-${slot.generation}`;
-  }
-
   return {
     next: (caller, mix = operations) => {
       const owed = modelGenerator.owed?.(caller);
       if (owed !== undefined) return owed;
       const operation = chooseOperation(mix);
-      return modelGenerator.build(operation, drawKey(operation), caller);
+      return modelGenerator.build(operation, revisitedKey(operation) ?? drawKey(operation), caller);
     },
     writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
     objectsOf: (invocation) => objectsOf(invocation, custom),
     observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
-      if (models[model as ModelName]?.blocksKeys) slots.forEach(rotate);
+      if (models[model as ModelName]?.blocksKeys) slots.replace(() => true);
     },
     renewKeys: () => {
-      for (const slot of slots)
-        if (slot.operations > 0) slot.operations = keys.rotateAfterOps ?? slot.operations;
+      revisits ??= rng.fork("revisits");
+      slots.renew();
     },
     retire: (write) => {
       withCustom.retire(write);
-      const index = slots.findIndex(({ key }) => key === write.key);
-      if (index >= 0 && !custom.get(write.f)?.ignoresKey) rotate(slots[index] as Slot, index);
+      if (!custom.get(write.f)?.ignoresKey) slots.replace((key) => key === write.key);
     },
     finalScripts: () => modelGenerator.finalScripts?.(touched),
     finalReads: () => {

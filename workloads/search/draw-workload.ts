@@ -109,7 +109,11 @@ export function drawRealCluster(
     /Ms$|^initialVoters$/.test(name) ? [[name, schema.default]] : [],
   );
   const fixed = { ...Object.fromEntries(kept), ...mappingIn(given["options"]) };
-  const chosen = drawOptions(subject, nodes, { options: fixed }, rng.fork("options"));
+  const milder = {
+    ...subject,
+    search: { ...search, options: mapValues(search.options, upperHalf) },
+  };
+  const chosen = drawOptions(milder, nodes, { options: fixed }, rng.fork("options"));
   if (chosen === null) return null;
   const { options, timing } = chosen;
   const model = String(given["model"] ?? drawModel(Object.keys(models), false, rng.fork("model")));
@@ -127,6 +131,12 @@ export function drawRealCluster(
       isPromised: (fault) => search.faults.includes(fault === "disk-errors" ? "disk" : fault),
     },
   };
+}
+
+/** The smallest sizes, such as a snapshot after every entry, would swamp a real disk. */
+function upperHalf<Value>(values: readonly Value[]): readonly Value[] {
+  const middle = values.map(Number).sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? 0;
+  return values.filter((value) => typeof value !== "number" || value >= middle);
 }
 
 /** Chooses faults that continue for the whole load, and the checks of progress that fit them. */

@@ -1,4 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import type { CampaignRun } from "../../../reports/campaign/campaign.ts";
@@ -91,7 +91,7 @@ t.test("each boot knows the earlier ones, also those of earlier nights", async (
   t.match(searchesInWords(first.result), [
     /2 new log templates\. .* more time is likely to find more/,
   ]);
-  t.match(searchesInWords(second.result), [/They reached no new situation or log template\./]);
+  t.match(searchesInWords(second.result), [/It reached no new situation or log template\./]);
   t.match(second.result.searches, [
     { start: { episodes: 2 }, points: { length: 4 }, newTemplates: { length: 0 } },
   ]);
@@ -106,4 +106,15 @@ t.test("a damaged state is reported, and the night before it is used", async (t)
   t.match(notes, [/ignores .*second.search\.json, which is damaged/]);
   t.match(result.searches, [{ start: { episodes: 2 } }]);
   t.ok(Number(guides[0]?.loadMs) > 100_000, "the last boot takes the rest of the budget");
+});
+
+t.test("a stored episode that is not valid restarts the search, and fails no boot", async (t) => {
+  const file = join(root, "third/search.json");
+  const stored = JSON.parse(readFileSync(file, "utf8"));
+  for (const [, line] of stored.searches[0].knowledge.lines) line.cause.push({ heal: "nothing" });
+  writeFileSync(file, JSON.stringify(stored));
+  const { notes, known } = await night("fourth", ["voting"]);
+
+  t.match(notes, [/damaged, so the search starts afresh/]);
+  t.same(known, [[]]);
 });

@@ -7,6 +7,8 @@ import {
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
 import { bootLoadMsMin, type Guide } from "../../../workloads/search/episodes/draw-boot.ts";
 import { learn, noKnowledge } from "../../../workloads/search/episodes/knowledge.ts";
+import type { Plot } from "../../../workloads/search/episodes/plot.ts";
+import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
 import { type BootSeen, readEpisodes } from "../../run/lifecycle/saved-episodes.ts";
 import type { CampaignRecord } from "../open-record.ts";
 import { type CampaignRunOptions, isBoot, planCell } from "../plan-campaign.ts";
@@ -49,17 +51,23 @@ export async function guideSearches(means: Means, record: CampaignRecord): Promi
     if (!isBoot(cell, means)) return execute(cell);
     const { subject } = cell.workload;
     const current = (): StoredSearch => searches.get(subject) ?? newSearch(subject);
-    const { knowledge, overheadMs } = current();
-    const loadMs = loadMsOf(overheadMs, budgetMs - record.spentMs());
-    const guided = means.elsewhere ? cell : withGuide(cell, { knowledge, loadMs });
+    const loadMs = loadMsOf(current().overheadMs, budgetMs - record.spentMs());
+    const guide = (): Cell =>
+      means.elsewhere ? cell : withGuide(cell, { knowledge: current().knowledge, loadMs });
+    if (plotsOf(guide(), means) === null) {
+      means.onNote(
+        `warning: the stored search of ${subject} is damaged, so the search starts afresh`,
+      );
+      searches.delete(subject);
+    }
+    const guided = guide();
     const startedMs = record.spentMs();
     const executed = await execute(guided);
     const { runDir } = executed.run;
     const seen = runDir === null ? null : await readEpisodes(join(folder, runDir));
     if (seen === null) return executed;
-    const { plots = [] } = planCell(guided, means).workload;
     const before = current();
-    const learned = learn(before.knowledge, plots, seen.episodes);
+    const learned = learn(before.knowledge, plotsOf(guided, means) ?? [], seen.episodes);
     searches.set(subject, afterBoot(before, learned, seen, record.spentMs() - startedMs));
     const all = [...searches.values()];
     written = written.then(() => writeSearches(folder, all)).catch(means.onError);
@@ -67,6 +75,15 @@ export async function guideSearches(means: Means, record: CampaignRecord): Promi
     await record.setSearches(all.flatMap(({ progress }) => (progress.bootsMs > 0 ? progress : [])));
     return executed;
   };
+}
+
+/** Null if a stored episode is no valid part of a workload. The run itself reports any other problem. */
+function plotsOf(cell: Cell, means: Means): readonly Plot[] | null {
+  try {
+    return planCell(cell, means).workload.plots ?? [];
+  } catch (error) {
+    return error instanceof WorkloadError ? null : [];
+  }
 }
 
 function newSearch(subject: string): StoredSearch {

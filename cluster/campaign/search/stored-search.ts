@@ -10,6 +10,7 @@ import { fieldsOf, isListOf, isNumber, isRecord, isText } from "../../../reports
 import { writeWhole } from "../../../reports/write-whole.ts";
 import type { Knowledge } from "../../../workloads/search/episodes/knowledge.ts";
 import type { Step } from "../../../workloads/search/episodes/plot.ts";
+import { durationRangeIn } from "../../../workloads/yaml/units.ts";
 
 const fileName = "search.json";
 const bytesMax = 64 * 2 ** 20;
@@ -92,5 +93,6 @@ function isWritten(value: unknown): value is Written {
 
 /** The search itself checks the faults of these steps against what the system promises now. */
 function areSteps(steps: unknown): steps is Step[] {
-  return isListOf(steps, isRecord) && isText(steps[0]?.["fault"]);
+  const hasWait = ({ after = "0s" }: Step): boolean => durationRangeIn(after) !== undefined;
+  return isListOf(steps, isRecord) && isText(steps[0]?.["fault"]) && steps.every(hasWait);
 }

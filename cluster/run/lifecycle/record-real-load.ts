@@ -122,9 +122,9 @@ type Session = {
   readonly env: ClientEnv;
 };
 
-/** Writes each change of a node's role to the history, unless the nodes' traces have the roles. */
+/** Writes each change of a node's role to the history, unless the nodes' traces have the roles. Episodes need them during the run. */
 export function recordRoles(
-  { request: { subject }, env }: Session,
+  { request: { subject, workload }, env }: Session,
   { nemesis, recorder }: ClientsAndNemesis,
   nodes: readonly NodeName[],
 ): { stop(): void } {
@@ -132,7 +132,8 @@ export function recordRoles(
     subject.status(env, node, statusTimeoutMs, done);
   const { roster } = nemesis;
   return watchRoles({
-    nodes: subject.leaderFrom === "traces" ? [] : (roster?.nodes ?? nodes),
+    nodes:
+      subject.leaderFrom === "traces" && !workload.nemesis.episodes ? [] : (roster?.nodes ?? nodes),
     clock: env.clock,
     status: roster?.ofMembers(status) ?? status,
     isPaused: () => nemesis.needsQuiet(),

@@ -5,6 +5,7 @@ import type { EpisodeSeen } from "../../../workloads/search/episodes/knowledge.t
 import { templateOf } from "../../../workloads/search/episodes/log-template.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
 import { labelOf, type Topology } from "../../interfaces/topology.ts";
+import { redactFile } from "../../system-files/archive/redact.ts";
 
 type Episode = {
   readonly situation: string;
@@ -16,6 +17,7 @@ type Episode = {
 
 /** A log with random words would have no end of them. */
 const perEpisodeMax = { signals: 1000, lines: 200 };
+const lineCharsMax = 4096;
 
 /** Collects what each episode of a search shows from outside: log lines, client errors and changes of role. */
 export class EpisodeWatch {
@@ -55,8 +57,10 @@ export class EpisodeWatch {
     this.#logged.set(node, template);
     if (!episode || episode.lines.has(template) || episode.lines.size >= perEpisodeMax.lines)
       return;
+    // This template is published with the campaign, so it must not have a password that no file declares.
+    const masked = templateOf(redactFile("", text.slice(0, lineCharsMax))) ?? "";
     const role = labelOf(this.#roles, node);
-    episode.lines.set(template, { template, actions: episode.actions, role });
+    episode.lines.set(template, { template: masked, actions: episode.actions, role });
   };
 
   /** `late` are the signals that are known only after the run. */
@@ -72,7 +76,7 @@ export class EpisodeWatch {
       signals: [...signals].map((one) =>
         createHash("sha256").update(one).digest("base64url").slice(0, 8),
       ),
-      lines: [...lines.values()],
+      lines: [...lines.values()].filter(({ template }) => template !== ""),
     }));
   }
 

@@ -99,7 +99,9 @@ export class Pacer {
   /** Returns the entries of the next pass, in order. */
   readonly beginPass = (): readonly FaultSpec[] => {
     this.#order = drawPass(this.#entries, this.#rng.fork(`pass-${this.#pass}`));
-    [this.#passMs, this.#optionalMs] = [this.#scope.nowMs(), 0];
+    this.#passMs = this.#scope.nowMs();
+    // The limit of a search spans its passes.
+    if (this.#scope.options.spec.episodes === undefined) this.#optionalMs = 0;
     return this.#order;
   };
 

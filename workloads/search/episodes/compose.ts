@@ -116,11 +116,9 @@ export class Composer {
   }
 
   #fits({ step }: Move): boolean {
-    const { application, allowsRestartAll } = this.#shape;
     // A node has one disk fault at a time.
     if (step.fault === "disk") return !activeIn(this.steps).some(({ fault }) => fault === "disk");
-    const mayStopAnother = allowsRestartAll || !application || !this.steps.some(stops);
-    return mayStopAnother || !stops(step);
+    return !stopsTooMany([...this.steps, step], this.#shape);
   }
 
   /** The time after the latest action. */
@@ -138,6 +136,14 @@ export class Composer {
     const isAwaited = this.steps.slice(this.steps.indexOf(latest ?? {})).some(isWaitForLeader);
     return awaitsFailover && !isAwaited ? { until: "new leader", after } : { after };
   }
+}
+
+/** Without `restartAll`, an application loses one service in an episode. In a cluster, `needs` decides during the run. */
+export function stopsTooMany(
+  steps: readonly Step[],
+  { application, allowsRestartAll }: Shape,
+): boolean {
+  return application !== undefined && !allowsRestartAll && steps.filter(stops).length > 1;
 }
 
 function isWaitForLeader({ until, fault }: Step): boolean {

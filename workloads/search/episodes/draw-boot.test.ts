@@ -10,15 +10,19 @@ const firstFaults = ({ records }: VirtualRun) =>
 t.test("a boot runs many episodes, each on fresh keys, as one claim", async (t) => {
   const run = runVirtualSystem({ failoverMs: 500 }, {}, search);
   const startsNs = firstFaults(run).map(({ injectedAt }) => Number(injectedAt));
-  const keysBetween = (fromNs: number, toNs: number) =>
-    run.evidence.load.ops.flatMap(({ type, time, key }) =>
-      type === "invoke" && fromNs <= time && time < toNs ? [key] : [],
+  const keysBetween = (fromNs: number, toNs: number, only = "write") =>
+    run.evidence.load.ops.flatMap(({ type, f, time, key }) =>
+      type === "invoke" && f === only && fromNs <= time && time < toNs ? [key] : [],
     );
 
   t.equal(run.verdict, "valid", run.sentence);
   t.ok(startsNs.length >= 6);
   t.match(claimOf(run), { need: "required", status: "held" });
   t.notOk(run.claims?.some(({ id }) => /^situation\/\d/.test(id)));
+  t.ok(
+    keysBetween(30e9, 40e9, "read").some((key) => keysBetween(0, 20e9).includes(key)),
+    "reads return to old keys",
+  );
   for (const startNs of startsNs) {
     const before = keysBetween(0, startNs - 2e9);
     t.notOk(keysBetween(startNs, startNs + 5e8).some((key) => before.includes(key)));
@@ -43,6 +47,10 @@ t.test("without `restartAll`, no episode takes more nodes than `needs` allows", 
   const injected = run.records.filter(({ injectedAt }) => injectedAt !== null);
 
   t.ok(firstFaults(run).length >= 4);
+  t.ok(
+    injected.some(({ fault }) => /^los/.test(fault)),
+    "lost messages take no node away",
+  );
   for (const { id, injectedAt } of injected) {
     const active = injected.filter(
       (one) =>
@@ -52,7 +60,7 @@ t.test("without `restartAll`, no episode takes more nodes than `needs` allows", 
     t.ok(
       hasQuorums(
         { groups },
-        active.map(({ effect: { excused: _, ...effect } }) => effect),
+        active.map(({ effect: { excused: _, lossy: _lossy, ...effect } }) => effect),
       ),
       id,
     );

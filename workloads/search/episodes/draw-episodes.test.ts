@@ -136,3 +136,11 @@ t.test("only an episode with a new signal is kept, and its start is varied", asy
   t.same(knowledge.novel, [{ plot: plot("123ms"), signals: ["x"] }]);
   t.ok(new Set(children.map(({ steps }) => JSON.stringify(steps))).size > 5);
 });
+
+t.test("stored episodes obey a `restartAll: false` that was set later", async (t) => {
+  const plots = draw({ ...application, allowsRestartAll: false }, learned(application));
+  const stopsIn = (plot: Plot) =>
+    faultsIn([plot]).filter(({ fault = "" }) => /kill|pause/.test(fault));
+
+  t.equal(Math.max(...plots.map((plot) => stopsIn(plot).length)), 1);
+});

@@ -1,7 +1,7 @@
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { episodeLoads } from "../../../nemesis/plan/nemesis-spec.ts";
-import { Composer } from "./compose.ts";
+import { Composer, stopsTooMany } from "./compose.ts";
 import { type Knowledge, rarityOf } from "./knowledge.ts";
 import { patternOf } from "./log-template.ts";
 import { type Moves, movesOf } from "./moves.ts";
@@ -77,7 +77,7 @@ const aimed: Strategy = (context, rng) => {
   if (chosen === undefined) return undefined;
   const [aim, { cause, role }] = chosen;
   const composer = composerOf(cause, context, rng);
-  if (composer.faultCount > faultsMax || !composer.addReaction(patternOf(aim), role))
+  if (composer.faultCount >= faultsMax || !composer.addReaction(patternOf(aim), role))
     return undefined;
   const plot = completed(composer, rng.int(2, faultsMax));
   return plot && { ...plot, aim };
@@ -92,16 +92,17 @@ function completed(composer: Composer, faultCount: number): Plot | undefined {
   return composer.faultCount === 0 ? undefined : { steps: composer.finish() };
 }
 
-function allowedBy(moves: Moves, { roles = {} }: Shape): Context["isAllowed"] {
+function allowedBy(moves: Moves, shape: Shape): Context["isAllowed"] {
   const keyOf = (step: Step): string => JSON.stringify(injectionOf(step));
-  const reactions = [undefined, ...Object.keys(roles)].flatMap(moves.reactions);
+  const reactions = [undefined, ...Object.keys(shape.roles ?? {})].flatMap(moves.reactions);
   const known = new Set([
     ...[...moves.conditions, ...moves.faults, ...moves.promotions, ...reactions].map(({ step }) =>
       keyOf(step),
     ),
     ...moves.table.flatMap((entry) => injectionsIn(plotOf(entry).steps)).map(keyOf),
   ]);
-  return (steps) => injectionsIn(steps).every((step) => known.has(keyOf(step)));
+  return (steps) =>
+    !stopsTooMany(steps, shape) && injectionsIn(steps).every((step) => known.has(keyOf(step)));
 }
 
 function pickByWeight<Item>(

@@ -7,6 +7,7 @@ const topology = { groups: [], roles: { api: ["api"], db: ["db-1", "db-2"] } };
 const stop = {
   effect: { down: ["db-1", "db-2"], excused: ["db-1"] },
   injectedAt: 10e9,
+  healBeganAt: 19.9e9,
   healedAt: 20e9,
   healed: true,
 };
@@ -63,3 +64,7 @@ t.test(
     );
   },
 );
+
+t.test("a crash in the recovery from a kill of several nodes is a finding", async (t) => {
+  t.notOk(isExcused("db-1", 21, { healBeganAt: 19e9 }));
+});

@@ -58,6 +58,7 @@ function firstLine(text: string): string {
 
 /** A service may notice a missing dependency only after that has returned. */
 const graceNs = 10e9;
+const togetherNs = 1e8;
 
 /**
  * Whether the node lacked something at the exit or just before, under a fault that allows an outage: all nodes of another role or
@@ -82,7 +83,7 @@ export function lackedDependency(
     ({ effect, healBeganAt }) => effect.down?.includes(node) && (healBeganAt ?? Infinity) <= atNs,
   );
   const startedNs = start?.healBeganAt ?? -Infinity;
-  return records.some(({ effect, situation, injectedAt, healedAt, healed }) => {
+  return records.some(({ effect, situation, injectedAt, healBeganAt, healedAt, healed }) => {
     const { excused, cut = [], degraded = [] } = effect;
     const down = [...(effect.down ?? []), ...(effect.paused ?? [])].filter((one) => one !== node);
     if (excused === undefined || (injectedAt ?? Infinity) > atNs || healed === false) return false;
@@ -90,10 +91,11 @@ export function lackedDependency(
     const isNext = (one: FaultRecord): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
     if (healed && (atNs > Number(healedAt) + graceNs || records.some(isNext))) return false;
+    // Faults that are healed together, such as its own kill, do not count.
     const isStarting =
       situation === start?.situation &&
       Number(injectedAt) < startedNs + graceNs &&
-      startedNs < (healedAt ?? Infinity);
+      startedNs + togetherNs < (healBeganAt ?? Infinity);
     const isCutOff = [...cut, ...degraded].some(({ from, to }) => from === node || to === node);
     if (isStarting && (isCutOff || down.some((one) => mayNeed(labelOf(roles, one) ?? ""))))
       return true;

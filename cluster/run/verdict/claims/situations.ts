@@ -49,13 +49,20 @@ const episodes: Entry = {
   settle(run) {
     const begun = begunEpisodes(run);
     const witnesses = begun.filter(({ isTested }) => isTested).length;
+    const isLimited = run.workload.nemesis.faults.some(({ unless }) => unless === "unavailable");
+    const hasRecovered = run.records.every(({ skipCode }) => skipCode !== "too-late");
+    const whyNone = isLimited
+      ? "each would take more nodes than `needs` allows. Declare `needs` for all roles and shards, or set `restartAll: true`"
+      : "none found its targets";
+    const text = `no episode of the search began, because ${hasRecovered ? whyNone : "the load ended first"}`;
     return {
       witnesses,
       shown: `${witnesses} of ${plural(begun.length, "episode")} took full effect during writes`,
       lacking:
         begun.length === 0
-          ? "no episode of the search began, because the system did not recover fully from the first faults, or no episode found its targets"
+          ? text
           : "no episode of the search took full effect during writes. See the evidence of the faults in the report",
+      gaps: begun.length === 0 && hasRecovered ? [{ code: "no-episode", text, isFirst: true }] : [],
     };
   },
 };
