@@ -3,6 +3,7 @@ import { plainText } from "../../../interfaces/plain-text.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";
+import { inTurn } from "./exec-turns.ts";
 
 type Container = ReturnType<Engine["getContainer"]>;
 
@@ -115,7 +116,7 @@ function collect() {
 /** Null if the container is not running. */
 async function start(container: Container, command: readonly string[], errors?: PassThrough) {
   const asked = { Cmd: [...command], AttachStdout: true, AttachStderr: true };
-  const exec = await container.exec(asked).catch((error: unknown) => {
+  const exec = await inTurn(container, () => container.exec(asked)).catch((error: unknown) => {
     if (statusOf(error) === 409) return null;
     throw error;
   });

@@ -14,6 +14,7 @@ import type { Creation } from "../../real-cluster.ts";
 import { type RealNode, terminateWithinMs } from "../../real-node.ts";
 import { readContainerLog } from "../engine/container-log.ts";
 import { engineError, reasonOf, statusOf } from "../engine/engine-error.ts";
+import { pauseBetweenCommands } from "../engine/exec-turns.ts";
 import { runScript } from "../engine/run-script.ts";
 import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
@@ -180,7 +181,7 @@ async function askToStop(pod: Pod, ended: Promise<void>): Promise<void> {
 }
 
 async function pause(pod: Pod): Promise<void> {
-  const call = freezeContainer(() => pod.container.pause());
+  const call = freezeContainer(() => pauseBetweenCommands(pod.engine, pod.container));
   await reach(pod, { aim: (state) => state.Paused, what: "paused", call });
 }
 

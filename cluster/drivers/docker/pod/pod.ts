@@ -56,6 +56,7 @@ export type PodPlan = {
 
 /** A running container that owns a node's network identity, with its agent. */
 export type Holder = {
+  readonly engine: Engine;
   readonly node: string;
   /** Its address in the boot's network, which the engine assigns when the container starts. */
   readonly address: string;
@@ -116,6 +117,7 @@ export async function startHolder(engine: Engine, plan: PodPlan, node: string): 
     if (plan.topology.places[node]?.isInternal)
       await isolate(agent, node, `${IPAddress}/${IPPrefixLen}`);
     return {
+      engine,
       node,
       address: IPAddress,
       mac: MacAddress,
