@@ -26,7 +26,7 @@ export type SearchProgress = {
 
 export const searchStart: SearchPoint = { loadMs: 0, episodes: 0, situations: 0, templates: 0 };
 
-export function isSearchPoint(value: unknown): value is SearchPoint {
+function isSearchPoint(value: unknown): value is SearchPoint {
   return Object.keys(searchStart).every((key) => isNumber(fieldsOf(value)[key]));
 }
 

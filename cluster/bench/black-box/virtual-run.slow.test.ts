@@ -52,12 +52,12 @@ t.test(
   },
 );
 
-t.test("the search finds a crash that needs a kill right after a log line", async (t) => {
+t.test("the search finds a bug that needs another variant, and learns meanwhile", async (t) => {
   const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
-  const bug = builtIn.bugs.find(({ id }) => id === "M42") ?? null;
-  const settings = { budgetMs: 1_800_000, feedback: "lines", firstSeed: 1 } as const;
+  const bug = builtIn.bugs.find(({ id }) => id === "M33") ?? null;
+  const settings = { budgetMs: 1_800_000, feedback: "all", firstSeed: 1 } as const;
 
   t.match(await searchVirtually(await planSearch(builtIn), { builtIn, bug }, settings), {
-    caughtBy: ["exits"],
+    caughtBy: ["linearizable"],
   });
 });

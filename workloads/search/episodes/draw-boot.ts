@@ -18,7 +18,7 @@ export type Guide = {
 /** Short boots give more variants their turn, and keep a finding's workload short. */
 export const bootLoadMsMin = 100_000;
 /** A history must fit into memory. A campaign searches for longer. */
-export const bootLoadMsMax = 3_600_000;
+const bootLoadMsMax = 3_600_000;
 
 export const unguided: Guide = { knowledge: noKnowledge, loadMs: bootLoadMsMin };
 

@@ -12,7 +12,7 @@ export type EpisodeSeen = {
 };
 
 /** A log template. `cause` is the start of an episode after which a node of `role` logged it. */
-export type Line = {
+type Line = {
   readonly episodes: number;
   readonly aims: number;
   readonly cause: readonly Step[];
@@ -37,7 +37,7 @@ export const noKnowledge: Knowledge = {
 };
 
 /** A log with random words has no end of templates. Beyond these sizes, the search learns nothing new of that kind. */
-export const knowledgeMax = { signals: 50_000, situations: 20_000, lines: 2000, novel: 200 };
+const knowledgeMax = { signals: 50_000, situations: 20_000, lines: 2000, novel: 200 };
 
 /** Adds the episodes of one boot. `plots` are those that were drawn for it, in order. */
 export function learn(
