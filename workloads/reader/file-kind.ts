@@ -18,7 +18,7 @@ const kinds = {
     command: "whitewater campaign FILE",
   },
   schedule: {
-    keys: "faults script every quiet overlap sequential gap swarm faultLimits atlas end",
+    keys: "faults script every quiet overlap sequential gap episodes swarm faultLimits atlas end",
     needs: "faults or script",
     command: "whitewater run WORKLOAD --nemesis FILE",
   },

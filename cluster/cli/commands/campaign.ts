@@ -124,7 +124,7 @@ Parallel runs in Docker have separate networks and volumes, but share the CPU. A
 time limit because it was short of CPU is \`unknown\`. Local processes also share ports, so the
 process driver executes one run at a time.
 
-Examples:
+Example:
   whitewater campaign system.yaml --budget 30m
   whitewater campaign smoke --seeds 1..5 --dry-run`,
     )

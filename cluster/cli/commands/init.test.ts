@@ -151,7 +151,7 @@ t.test("workflows and campaigns run the system file, and get its secrets", async
 
   t.match(read("ci").jobs.run.steps[3], { run: / run search --system system\.yaml /, env });
   t.same(read("nightly").jobs.campaign.steps[4].env, env);
-  t.match(read("campaign"), { workloads: ["system.yaml"], bugs: undefined });
+  t.match(read("campaign"), { workloads: ["search"], systems: ["system.yaml"], bugs: undefined });
   writeFileSync(join(cwd, "workload.yaml"), "system: ./system.yaml");
   t.match(await init(["ci"], cwd), /gh secret set LOGIN\n.*git add \S+ workload\.yaml/s);
 });
