@@ -7,6 +7,8 @@ export type SearchPoint = {
   /** The time under load. */
   readonly loadMs: number;
   readonly episodes: number;
+  /** The episodes whose faults all took effect during writes. */
+  readonly effective: number;
   readonly situations: number;
   readonly templates: number;
 };
@@ -24,7 +26,13 @@ export type SearchProgress = {
   readonly newTemplates: readonly string[];
 };
 
-export const searchStart: SearchPoint = { loadMs: 0, episodes: 0, situations: 0, templates: 0 };
+export const searchStart: SearchPoint = {
+  loadMs: 0,
+  episodes: 0,
+  effective: 0,
+  situations: 0,
+  templates: 0,
+};
 
 function isSearchPoint(value: unknown): value is SearchPoint {
   return Object.keys(searchStart).every((key) => isNumber(fieldsOf(value)[key]));
@@ -41,6 +49,7 @@ function since(from: SearchPoint, { points, start }: SearchProgress): SearchPoin
   return {
     loadMs: to.loadMs - from.loadMs,
     episodes: to.episodes - from.episodes,
+    effective: to.effective - from.effective,
     situations: to.situations - from.situations,
     templates: to.templates - from.templates,
   };
@@ -56,11 +65,12 @@ export function searchInWords(search: SearchProgress): string {
   const { subject, start, points, bootsMs } = search;
   const [own, all] = [since(start, search), since(searchStart, search)];
   const share = Math.floor((100 * own.loadMs) / Math.max(1, bootsMs));
-  const totals = `The search has now reached ${plural(all.situations, "situation")} and ${plural(all.templates, "log template")}.`;
+  const totals = `It has now reached ${plural(all.situations, "situation")} and ${plural(all.templates, "log template")}.`;
   const late = points.findLast(({ loadMs }) => loadMs <= 0.75 * all.loadMs);
   return [
-    `${printable(subject)} ran ${plural(own.episodes, "episode")}, and was under load for ${formatCount(share)}% of the time.`,
-    `It reached ${newsIn(own)}.`,
+    `${printable(subject)} was under load for ${formatCount(share)}% of the time.`,
+    `${formatCount(own.effective)} of ${plural(own.episodes, "episode")} took full effect.`,
+    `The search reached ${newsIn(own)}.`,
     ...(start.loadMs > 0 ? [totals] : []),
     ...(late === undefined ? [] : [outlookOf(since(late, search))]),
   ].join(" ");

@@ -18,6 +18,9 @@ import type { NemesisContext } from "./nemesis-context.ts";
 import { stepSchema } from "./nemesis-schema.ts";
 import { checkEventKinds, checkTrigger } from "./trigger.ts";
 
+/** The roles of an entry's own fault, which comes before any failover. */
+const rolesAtStart = ["leader", "follower", "other-follower"];
+
 /** Checks the nemesis rules that a schema cannot express. Takes the unvalidated value, as `checkWorkload` does. */
 export function* checkNemesis(written: unknown, context: NemesisContext): Generator<Diagnostic> {
   if (!isMapping(written)) return;
@@ -37,7 +40,7 @@ export function* checkNemesis(written: unknown, context: NemesisContext): Genera
     const { at: time, script: own } = mappingIn(fault);
     if (Number(durationIn(time)) >= Number(context.durationMs))
       yield unexpected(["faults", at, "at"], "a time before the end of the load", time);
-    const others = own !== undefined ? ["follower"] : time === undefined ? [] : ["old-leader"];
+    const others = own !== undefined ? rolesAtStart : time === undefined ? [] : ["old-leader"];
     for (const one of checkEntryScript(mappingIn(fault), context))
       yield { ...one, path: ["faults", at, ...one.path] };
     yield* checkFault(mappingIn(fault), ["faults", at], context, others);
@@ -184,7 +187,8 @@ function* checkFault(
     const extra = key === "groups" ? ["event-node", "each"] : ["event-node"];
     const given = [named[key]].flat(2);
     const used = extra.filter((role) => given.includes(role));
-    yield* checkNodes(named[key], [...path, key], [...names, ...used], [...known, ...used]);
+    const inSets = [...names, ...others, ...used];
+    yield* checkNodes(named[key], [...path, key], inSets, [...known, ...used]);
   }
 }
 

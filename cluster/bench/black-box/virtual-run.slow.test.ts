@@ -52,12 +52,14 @@ t.test(
   },
 );
 
-t.test("the search finds a bug that needs another variant, and learns meanwhile", async (t) => {
+t.test("the search finds bugs that need another variant or a script", async (t) => {
   const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
-  const bug = builtIn.bugs.find(({ id }) => id === "M33") ?? null;
+  const planBoot = await planSearch(builtIn);
   const settings = { budgetMs: 1_800_000, feedback: "all", firstSeed: 1 } as const;
 
-  t.match(await searchVirtually(await planSearch(builtIn), { builtIn, bug }, settings), {
-    caughtBy: ["linearizable"],
-  });
+  for (const id of ["M33", "M8", "M17"]) {
+    const bug = builtIn.bugs.find((one) => one.id === id) ?? null;
+    const found = await searchVirtually(planBoot, { builtIn, bug }, settings);
+    t.match(found, { caughtBy: ["linearizable"] }, id);
+  }
 });

@@ -23,7 +23,7 @@ const { campaign, registries } = await readCampaign(
 const means = { registries, driver: dockerDriver(), flags: {}, jobs: 1, budgetMs: 1_800_000 };
 
 /** Runs a campaign in which each boot has one episode that logs one of these templates. */
-async function night(name: string, templates: readonly string[], budgetMs = means.budgetMs) {
+async function runSearch(name: string, templates: readonly string[], budgetMs = means.budgetMs) {
   const folder = join(root, name);
   mkdirSync(join(folder, "runs"), { recursive: true });
   const [notes, guides]: [string[], NonNullable<Cell["workload"]["search"]>["guide"][]] = [[], []];
@@ -82,16 +82,18 @@ t.test("the campaign of a system file searches until its budget is spent", async
   t.notOk(isOpenEnded(campaign, { ...means, budgetMs: Infinity }));
 });
 
-t.test("each boot knows the earlier ones, also those of earlier nights", async (t) => {
-  const first = await night("first", ["voting", "<b>snapshot *"]);
-  const second = await night("second", ["voting", "voting"]);
+t.test("each boot knows the earlier ones, also those of earlier campaigns", async (t) => {
+  const first = await runSearch("first", ["voting", "<b>snapshot *"]);
+  const second = await runSearch("second", ["voting", "voting"]);
 
   t.same(first.known, [[], ["voting"]]);
   t.same(second.known[0], ["voting", "<b>snapshot *"]);
   t.match(searchesInWords(first.result), [
     /2 new log templates\. .* more time is likely to find more/,
   ]);
-  t.match(searchesInWords(second.result), [/It reached no new situation or log template\./]);
+  t.match(searchesInWords(second.result), [
+    /2 of 2 episodes took full effect\. The search reached no new situation or log template\./,
+  ]);
   t.match(second.result.searches, [
     { start: { episodes: 2 }, points: { length: 4 }, newTemplates: { length: 0 } },
   ]);
@@ -99,9 +101,9 @@ t.test("each boot knows the earlier ones, also those of earlier nights", async (
   t.match(countRuns(second.result), { planned: 2, notRun: 0 });
 });
 
-t.test("a damaged state is reported, and the night before it is used", async (t) => {
+t.test("a damaged state is reported, and the one before it is used", async (t) => {
   writeFileSync(join(root, "second/search.json"), '{ "whitewater": 1, "searches": [{}] }');
-  const { notes, result, guides } = await night("third", ["voting"], 130_000);
+  const { notes, result, guides } = await runSearch("third", ["voting"], 130_000);
 
   t.match(notes, [/ignores .*second.search\.json, which is damaged/]);
   t.match(result.searches, [{ start: { episodes: 2 } }]);
@@ -113,7 +115,7 @@ t.test("a stored episode that is not valid restarts the search, and fails no boo
   const stored = JSON.parse(readFileSync(file, "utf8"));
   for (const [, line] of stored.searches[0].knowledge.lines) line.cause.push({ heal: "nothing" });
   writeFileSync(file, JSON.stringify(stored));
-  const { notes, known } = await night("fourth", ["voting"]);
+  const { notes, known } = await runSearch("fourth", ["voting"]);
 
   t.match(notes, [/damaged, so the search starts afresh/]);
   t.same(known, [[]]);

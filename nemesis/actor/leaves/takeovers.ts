@@ -55,7 +55,7 @@ export class Takeovers {
     const isOver = (): boolean => run.phase !== "active" || this.hasHappened(strike);
     yield* poll(scope, isOver, sinceNs / 1e6 + limitMs);
     if (!this.hasHappened(strike)) return false;
-    if (!this.#isBlind(run))
+    if (!this.#isBlind(run) && !isSpared)
       this.#longestMs = Math.max(this.#longestMs ?? 0, scope.nowMs() - sinceNs / 1e6);
     return true;
   }

@@ -8,7 +8,7 @@ import { type Knowledge, noKnowledge } from "./knowledge.ts";
 import { movesOf } from "./moves.ts";
 import { entryOf, type Plot } from "./plot.ts";
 
-/** What a campaign tells one boot of its search. */
+/** What a campaign passes to one boot of its search. */
 export type Guide = {
   readonly knowledge: Knowledge;
   /** The time for its episodes, unless the workload has a `duration`. */

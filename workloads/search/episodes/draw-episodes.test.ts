@@ -29,6 +29,7 @@ const application: Shape = {
 const shapes: Record<string, Shape> = {
   cluster,
   application,
+  five: { ...cluster, ...oneGroup([...nodes, "n4", "n5"]), nodes: [...nodes, "n4", "n5"] },
   "one node": { ...cluster, ...oneGroup(["n1"]), nodes: ["n1"] },
   routed: { ...cluster, roles, entry: ["n1"], zones: { a: ["n1"], b: ["n2", "n3"] } },
   careful: { ...cluster, allowsRestartAll: false, hasFailover: false },
@@ -83,6 +84,15 @@ t.test("stored episodes do not bring back a fault that is no longer promised", a
     new Set(faultsIn(draw(onlyKills, learned(cluster))).map(({ fault }) => fault)),
     new Set(["kill"]),
   );
+});
+
+t.test("only a cluster that may lose its quorum is made to change it", async (t) => {
+  const changes = (shape: Shape) =>
+    faultsIn(draw(shape, noKnowledge)).filter(({ id, from }) => id === "others" && from).length;
+
+  t.ok(changes(cluster) > 10);
+  t.equal(changes({ ...cluster, allowsRestartAll: false }), 0);
+  t.equal(changes({ ...cluster, hasFailover: false }), 0);
 });
 
 t.test("a data store is never killed, and an excluded service is spared", async (t) => {

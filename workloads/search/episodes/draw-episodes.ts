@@ -26,11 +26,12 @@ type Strategy = (context: Context, rng: Rng) => Plot | undefined;
 export function drawEpisodes(shape: Shape, knowledge: Knowledge, loadMs: number, rng: Rng): Plot[] {
   const moves = movesOf(shape);
   const context = { shape, moves, knowledge, isAllowed: allowedBy(moves, shape) };
-  const strategies = [fromTable, fromTable, composed, composed, varied, varied, aimed, aimed];
+  const blind = [fromTable, composed, attack];
+  const strategies = [...blind, ...blind, varied, aimed];
   return Array.from({ length: Math.ceil(loadMs / episodeMsMin) }, (_, at) => {
     const own = rng.fork(`episode-${at}`);
     const plot =
-      own.pick(strategies)(context, own) ?? own.pick([fromTable, composed])(context, own);
+      own.pick(strategies)(context, own) ?? own.pick(blind)(context, own) ?? composed(context, own);
     const load = own.pick([...episodeLoads, "reads", "own", "own"] as const);
     return plot === undefined ? [] : { ...plot, load: load === "own" ? undefined : load };
   }).flat();
@@ -47,6 +48,9 @@ const fromTable: Strategy = (context, rng) => {
   if (rng.chance(1, 2)) composer.addCondition();
   return composer.faultCount > 0 && composer.addAll(plot.steps) ? { steps: composer.steps } : plot;
 };
+
+const attack: Strategy = ({ moves: { attacks } }, rng) =>
+  attacks.length === 0 ? undefined : { steps: rng.pick(attacks) };
 
 const composed: Strategy = (context, rng) => {
   const composer = composerOf([], context, rng);
@@ -100,6 +104,7 @@ function allowedBy(moves: Moves, shape: Shape): Context["isAllowed"] {
       keyOf(step),
     ),
     ...moves.table.flatMap((entry) => injectionsIn(plotOf(entry).steps)).map(keyOf),
+    ...moves.attacks.flatMap(injectionsIn).map(keyOf),
   ]);
   return (steps) =>
     !stopsTooMany(steps, shape) && injectionsIn(steps).every((step) => known.has(keyOf(step)));

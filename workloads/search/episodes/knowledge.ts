@@ -39,7 +39,7 @@ export const noKnowledge: Knowledge = {
 /** A log with random words has no end of templates. Beyond these sizes, the search learns nothing new of that kind. */
 const knowledgeMax = { signals: 50_000, situations: 20_000, lines: 2000, novel: 200 };
 
-/** Adds the episodes of one boot. `plots` are those that were drawn for it, in order. */
+/** Adds the episodes of one boot. `plots` are those of its workload, in order. */
 export function learn(
   before: Knowledge,
   plots: readonly Plot[],

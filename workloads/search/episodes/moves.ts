@@ -3,7 +3,8 @@ import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { ofApplications } from "../../situations/of-applications.ts";
 import { ofClusters, ofOneNode } from "../../situations/of-clusters.ts";
 import { entriesFor, type Written } from "../../situations/situation.ts";
-import { injectionOf, type Step } from "./plot.ts";
+import { type Attack, attacksOn } from "./attacks.ts";
+import { injectionOf, injectionsIn, type Step } from "./plot.ts";
 
 /** A fault that an episode can use. One that is listed twice is twice as likely. */
 export type Move = {
@@ -16,6 +17,7 @@ export type Move = {
 export type Moves = {
   /** The default run's schedule. */
   readonly table: readonly Written[];
+  readonly attacks: readonly Attack[];
   /** These come first, and last for the whole episode. They widen the windows that the other faults must hit. */
   readonly conditions: readonly Move[];
   readonly faults: readonly Move[];
@@ -36,13 +38,14 @@ const victims = ["leader", "follower", "event-node"];
 const interruptions = [...stops, { fault: "pause" }];
 
 export function movesOf(shape: Shape): Moves {
-  const allowed = (moves: readonly Move[]): Move[] =>
-    moves.filter(({ step }) => shape.isPromised(promiseOf(step)));
-  const { table, conditions, faults, promotions, reactions } = shape.application
+  const isPromised = (step: Step): boolean => shape.isPromised(promiseOf(step));
+  const allowed = (moves: readonly Move[]): Move[] => moves.filter(({ step }) => isPromised(step));
+  const { table, attacks, conditions, faults, promotions, reactions } = shape.application
     ? inApplication(shape)
     : inCluster(shape);
   return {
     table,
+    attacks: attacks.filter((steps) => injectionsIn(steps).every(isPromised)),
     conditions: allowed(conditions),
     faults: allowed(faults),
     promotions: allowed(promotions),
@@ -75,7 +78,8 @@ function inCluster(shape: Shape): Moves {
       ...on([...interruptions, { fault: "kill", ...gracefully }], "all"),
       ...diskErrors,
     ];
-    return { table: entriesFor(ofOneNode, shape), conditions, faults, promotions: [], reactions };
+    const table = entriesFor(ofOneNode, shape);
+    return { table, attacks: [], conditions, faults, promotions: [], reactions };
   }
   const links = [
     { fault: "slow-links", direction: "both", delayUpTo: "50ms..300ms" },
@@ -83,6 +87,7 @@ function inCluster(shape: Shape): Moves {
   ];
   return {
     table: entriesFor(ofClusters, shape),
+    attacks: attacksOn(shape),
     conditions: [...conditions, ...on(links, "all")],
     faults: [...ofReplicas(shape), ...ofRoles(shape), ...diskErrors],
     promotions:
@@ -143,6 +148,7 @@ function inApplication(shape: Shape): Moves {
   const copies = Math.ceil(services.length / Math.max(1, onEdges.length));
   return {
     table,
+    attacks: [],
     conditions: calls.filter((move) => !onEdges.includes(move)),
     faults: [...services, ...Array.from({ length: copies }, () => onEdges).flat()],
     promotions: [],

@@ -18,6 +18,20 @@ t.test("a script follows the failover, while the entry's fault is active", async
   t.ok(Number(second?.injectedAt) < Number(first?.healBeganAt));
 });
 
+t.test("an entry and its script can each cut off a set of roles", async (t) => {
+  const isolate = (...roles: string[]) => ({
+    fault: "partition",
+    shape: "isolate",
+    nodes: [roles],
+  });
+  const script = [{ heal: "partition" }, { ...isolate("leader", "follower"), id: "next" }];
+  const entry = { ...isolate("follower", "other-follower"), for: "1s" };
+  const [first = [], second = []] = run([{ ...entry, script }]).records.map((one) => one.targets);
+
+  t.same([first.length, first.includes("n1")], [2, false]);
+  t.same([second[0], first.includes(second[1] ?? "")], ["n1", true]);
+});
+
 t.test("a situation whose second fault found no target is untested", async (t) => {
   const entry = { situation: "own", ...cut, for: "3s", script: [kill] };
   const result = run([entry], { failoverMs: Infinity });

@@ -1,0 +1,78 @@
+import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import { spareCount } from "../../../cluster/interfaces/topology.ts";
+import type { Step } from "./plot.ts";
+
+/** The steps of an episode that a random choice of faults would rarely form. */
+export type Attack = readonly Step[];
+
+const noService = { outage: "allowed" };
+const isolate = { fault: "partition", shape: "isolate", ...noService };
+const kill = { fault: "kill", ...noService };
+const slowDisk = { fault: "disk", kind: "slow", slowBy: "50ms..300ms" };
+const hindrances = [
+  { fault: "lossy-links", direction: "both", loss: "20%..50%" },
+  { fault: "slow-links", direction: "both", delayUpTo: "50ms..300ms" },
+  slowDisk,
+];
+
+/** The attacks on a cluster that fails over by itself. */
+export function attacksOn({ hasFailover, allowsRestartAll, groups, shards }: Shape): Attack[] {
+  if (!hasFailover) return [];
+  if (!allowsRestartAll) return [followerStaysDown];
+  // The sizes of shards are not known before the run. Most have three nodes.
+  const spares = [...groups.map((group) => spareCount(group)), ...(shards ? [1] : [])];
+  return [
+    followerStaysDown,
+    ...hindrances.flatMap((one) => [rejoin("leader", one), rejoin("follower", one)]),
+    ...(spares.includes(1) ? ["leader", "other-follower"] : []).flatMap((victim) =>
+      quorumChanges(victim, ["follower"]),
+    ),
+    ...(spares.includes(2) ? quorumChanges("leader", ["follower", "other-follower"]) : []),
+  ];
+}
+
+/** Service is owed. The wait ends when writes continue, so only a system that blocks on its peer keeps the fault beyond its limit. */
+const followerStaysDown: Attack = [
+  { fault: "kill", nodes: "follower" },
+  { until: "new leader", after: "1s" },
+];
+
+/** A node falls behind or diverges, and catches up with difficulty. Then it leads, so that clients see its state. */
+function rejoin(victim: string, hindrance: Step): Attack {
+  return [
+    { ...isolate, nodes: victim },
+    victim === "leader" ? { until: "new leader" } : { after: "500ms..1s" },
+    { after: "100ms..1s", ...hindrance, ...noService, nodes: victim, id: "hindrance" },
+    { heal: "partition" },
+    { after: "500ms..1500ms", heal: "hindrance" },
+    { after: "100ms..300ms", ...kill, nodes: { peers: victim } },
+    { after: "200ms..600ms", heal: "kill" },
+  ];
+}
+
+/**
+ * The cluster acknowledges writes without the `lagging` nodes. Then those serve with the victim, without its other peers.
+ * Only the victim is in both quorums, so clients miss whatever its crash has lost.
+ */
+function quorumChanges(victim: string, lagging: readonly string[]): Attack[] {
+  const after = "300ms..1s";
+  const side = { nodes: [[victim, ...lagging]], from: { peers: victim } };
+  const loseOthers = { ...isolate, ...side, id: "others" };
+  const onVictim = (step: Step) => ({ ...step, ...noService, nodes: victim });
+  const crash = (step: Step) => ({ ...onVictim(step), id: "crash" });
+  const powerLoss = crash({ fault: "power-loss", survives: ["none", "torn"] });
+  const diskErrors = onVictim({ fault: "disk", kind: ["full", "write-errors"] });
+  return [
+    [{ after, ...crash(kill) }, loseOthers],
+    [onVictim(slowDisk), { after, ...powerLoss }, loseOthers, { heal: "disk" }],
+    [diskErrors, { after, ...loseOthers }, { heal: "disk" }, crash(kill)],
+  ].map((damage) => [
+    { ...isolate, nodes: [lagging] },
+    { after: "100ms..300ms" },
+    ...damage,
+    { heal: "partition" },
+    { heal: "crash" },
+    { until: "ready" },
+    { until: "new leader", after: "100ms..300ms" },
+  ]);
+}
