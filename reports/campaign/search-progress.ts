@@ -7,8 +7,8 @@ export type SearchPoint = {
   /** The time under load. */
   readonly loadMs: number;
   readonly episodes: number;
-  /** The episodes whose faults all took effect during writes. */
-  readonly effective: number;
+  /** The episodes whose faults all took effect during writes. An older search did not count them. */
+  readonly effective?: number;
   readonly situations: number;
   readonly templates: number;
 };
@@ -29,7 +29,6 @@ export type SearchProgress = {
 export const searchStart: SearchPoint = {
   loadMs: 0,
   episodes: 0,
-  effective: 0,
   situations: 0,
   templates: 0,
 };
@@ -44,12 +43,12 @@ export function isSearchProgress(value: unknown): value is SearchProgress {
   return isText(subject) && hasPoints && isNumber(bootsMs) && isListOf(newTemplates, isText);
 }
 
-function since(from: SearchPoint, { points, start }: SearchProgress): SearchPoint {
+function since(from: SearchPoint, { points, start }: SearchProgress): Required<SearchPoint> {
   const to = points.at(-1) ?? start;
   return {
     loadMs: to.loadMs - from.loadMs,
     episodes: to.episodes - from.episodes,
-    effective: to.effective - from.effective,
+    effective: (to.effective ?? 0) - (from.effective ?? 0),
     situations: to.situations - from.situations,
     templates: to.templates - from.templates,
   };
@@ -69,7 +68,9 @@ export function searchInWords(search: SearchProgress): string {
   const late = points.findLast(({ loadMs }) => loadMs <= 0.75 * all.loadMs);
   return [
     `${printable(subject)} was under load for ${formatCount(share)}% of the time.`,
-    `${formatCount(own.effective)} of ${plural(own.episodes, "episode")} took full effect.`,
+    points.at(-1)?.effective === undefined
+      ? `It ran ${plural(own.episodes, "episode")}.`
+      : `${formatCount(own.effective)} of ${plural(own.episodes, "episode")} took full effect.`,
     `The search reached ${newsIn(own)}.`,
     ...(start.loadMs > 0 ? [totals] : []),
     ...(late === undefined ? [] : [outlookOf(since(late, search))]),

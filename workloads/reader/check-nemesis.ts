@@ -117,10 +117,11 @@ function* checkEntryScript(entry: Mapping, context: NemesisContext): Generator<D
     const problems = findSchemaProblems(step, schemaOfStep((own[0] ?? faults[0]) as Fault));
     yield* problems.map((one) => ({ ...one, path: [...path, ...one.path] }));
     const isLog = "log" in mappingIn(until);
-    if (until !== undefined && until !== "new leader" && until !== "ready" && !isLog)
+    const isKnown = until === "new leader" || until === "ready" || "writes" in mappingIn(until);
+    if (until !== undefined && !isKnown && !isLog)
       yield unexpected(
         [...path, "until"],
-        "new leader, ready or log in the script of an entry",
+        "new leader, ready, writes or log in the script of an entry",
         until,
       );
     hasLog ||= isLog;
@@ -250,6 +251,8 @@ function* checkNodes(
     yield* checkNodes(entry, [...path, at], names, Array.isArray(entry) ? names : known);
   }
   if (typeof value !== "string") return;
-  const name = leaderNames.includes(value) && known.includes("leader") ? "leader" : value;
+  // In a fixed set, `leader` is a script's role, which has no aliases.
+  const isAlias = known !== names && leaderNames.includes(value) && known.includes("leader");
+  const name = isAlias ? "leader" : value;
   if (!known.includes(name)) yield unexpected(path, `one of ${known.join(", ")}`, value, known);
 }

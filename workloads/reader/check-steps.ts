@@ -31,7 +31,7 @@ export function* checkSteps(steps: readonly Mapping[], entry?: Mapping): Generat
     }
     begun.add(id);
     for (const [key, value] of Object.entries(step)) {
-      const early = lateRoles.find((role) => value === role);
+      const early = lateRoles.find((role) => [value].flat(2).includes(role));
       if (early === undefined || hasNewLeader) continue;
       const message = `${key}: ${early} is available only after a step with until: new leader`;
       yield { path: ["script", at, key], message };

@@ -108,7 +108,7 @@ function afterBoot(
   const point: SearchPoint = {
     loadMs: last.loadMs + loadMs,
     episodes: last.episodes + episodes.length,
-    effective: last.effective + episodes.filter(({ isTested }) => isTested).length,
+    effective: (last.effective ?? 0) + episodes.filter(({ isTested }) => isTested).length,
     situations: knowledge.situations.size,
     templates: knowledge.lines.size,
   };

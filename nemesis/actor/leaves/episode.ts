@@ -30,6 +30,7 @@ type Options = {
   readonly takeovers: Takeovers;
   readonly rng: Rng;
   readonly recovery: Pick<Recovery, "restartMs" | "startMs">;
+  readonly recoveryMs: number;
 };
 
 /** Runs the script of a sequential schedule's entry. Its roles are the leader and its peers. */
@@ -105,6 +106,7 @@ export class Episode {
       this.#cause = undefined;
       if (until === "new leader") yield* this.#untilNewLeader();
       else if (until?.kind === "ready") yield* this.#untilReady();
+      else if (until?.kind === "writes") yield* this.#untilWritten(until.count);
       else if (until !== undefined && !(yield* this.#untilLogged(until))) break;
       yield* sleep(drawMs(afterMs, rng));
       if (act !== undefined) this.#logged.clear();
@@ -216,6 +218,18 @@ export class Episode {
     const isReady = (): boolean => this.#runs().every(({ phase }) => phase !== "verifying");
     yield* poll(scope, isReady, scope.nowMs() + patienceMs(restartMs));
     yield* poll(scope, () => false, startedMs);
+  }
+
+  /** Where service is owed, the wait shows whether it resumes within the limit. Otherwise it allows for a restart and an election. */
+  *#untilWritten(count: number): Routine {
+    const { scope, leadership, recovery, takeovers, recoveryMs } = this.#options;
+    const [sinceNs, countMin] = [scope.nowNs(), leadership.writeCount + count];
+    const isExcused = this.#runs().some(
+      ({ phase, instance }) => phase === "active" && instance.effect.excused,
+    );
+    const limitMs = isExcused ? patienceMs(recovery.restartMs + takeovers.longestMs) : recoveryMs;
+    const isMet = () => leadership.hasWrittenSince(sinceNs) && leadership.writeCount >= countMin;
+    yield* poll(scope, isMet, scope.nowMs() + limitMs);
   }
 
   /** The next step must follow closely, to hit a window such as a start. */

@@ -254,6 +254,7 @@ export class Pacer {
     const episode = new Episode(entry, guessed ?? leader, {
       ...{ scope, leadership: this.#load.leadership, takeovers: this.#takeovers },
       ...{ rng: this.#rng.fork(`${id}/steps`), recovery: this.#recovery },
+      recoveryMs: this.#load.recoveryMs,
     });
     const draw = { ...withCast(entry, { ...episode.cast, each }), rng: this.#rng.fork(id) };
     const own = scope.admission.resolveAlone(draw, guessed ?? leader);

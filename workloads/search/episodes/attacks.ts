@@ -31,13 +31,14 @@ export function attacksOn({ hasFailover, allowsRestartAll, groups, shards }: Sha
   ];
 }
 
-/** Service is owed. The wait ends when writes continue, so only a system that blocks on its peer keeps the fault beyond its limit. */
+/** Service is owed. Only a system that blocks on its peer keeps the fault beyond the recovery limit. */
 const followerStaysDown: Attack = [
-  { fault: "kill", nodes: "follower" },
-  { until: "new leader", after: "1s" },
+  { fault: "kill", nodes: { peers: "leader", pick: "random" }, unless: "unavailable" },
+  { after: "1s" },
+  { until: { writes: 1 }, after: "1s" },
 ];
 
-/** A node falls behind or diverges, and catches up with difficulty. Then it leads, so that clients see its state. */
+/** A node falls behind or diverges, and catches up with difficulty. Then its peers restart, so that it may lead and show its state. */
 function rejoin(victim: string, hindrance: Step): Attack {
   return [
     { ...isolate, nodes: victim },
@@ -72,7 +73,7 @@ function quorumChanges(victim: string, lagging: readonly string[]): Attack[] {
     ...damage,
     { heal: "partition" },
     { heal: "crash" },
-    { until: "ready" },
-    { until: "new leader", after: "100ms..300ms" },
+    // A write of the new quorum replaces what only the other peers have.
+    { until: { writes: 1 }, after: "300ms..1s" },
   ]);
 }

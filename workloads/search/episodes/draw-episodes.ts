@@ -10,6 +10,7 @@ import { cutAfter, injectionOf, injectionsIn, type Plot, plotOf, type Step } fro
 /** Few episodes take less time than this with their recovery, and some find no target. */
 const episodeMsMin = 1500;
 const faultsMax = 3;
+const attackTurnsMin = 10;
 
 type Context = {
   readonly shape: Shape;
@@ -49,8 +50,11 @@ const fromTable: Strategy = (context, rng) => {
   return composer.faultCount > 0 && composer.addAll(plot.steps) ? { steps: composer.steps } : plot;
 };
 
-const attack: Strategy = ({ moves: { attacks } }, rng) =>
-  attacks.length === 0 ? undefined : { steps: rng.pick(attacks) };
+/** A system with few attacks gets other episodes instead of repeats. */
+const attack: Strategy = ({ moves: { attacks } }, rng) => {
+  const steps = attacks[rng.int(0, Math.max(attacks.length, attackTurnsMin) - 1)];
+  return steps && { steps };
+};
 
 const composed: Strategy = (context, rng) => {
   const composer = composerOf([], context, rng);
@@ -88,7 +92,9 @@ const aimed: Strategy = (context, rng) => {
 };
 
 function composerOf(start: readonly Step[], { shape, moves }: Context, rng: Rng): Composer {
-  return new Composer(start, shape, moves, rng);
+  // A fault that owed service on its own cannot owe it together with others.
+  const excused = start.map((step) => (step.fault ? { ...step, outage: "allowed" } : step));
+  return new Composer(excused, shape, moves, rng);
 }
 
 function completed(composer: Composer, faultCount: number): Plot | undefined {

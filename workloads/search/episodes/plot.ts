@@ -7,7 +7,7 @@ export type Step = Mapping & {
   readonly fault?: string;
   readonly id?: string;
   readonly heal?: string;
-  readonly until?: string | { readonly log: string };
+  readonly until?: string | { readonly log: string } | { readonly writes: number };
   readonly after?: string;
 };
 

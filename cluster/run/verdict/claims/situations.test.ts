@@ -32,6 +32,20 @@ t.test("an entry and its script can each cut off a set of roles", async (t) => {
   t.same([second[0], first.includes(second[1] ?? "")], ["n1", true]);
 });
 
+t.test("a script waits for writes, up to the recovery limit if they are owed", async (t) => {
+  const script = [{ until: { writes: 1 }, after: "2s" }];
+  const entry = { fault: "kill", nodes: "follower", for: "1s", script };
+  const heldS = (keys: object, hangsUntilMs: number) => {
+    const hangs = (_: unknown, nowMs: number, kills: number) => kills > 0 && nowMs < hangsUntilMs;
+    const [first] = run([{ ...entry, ...keys }], { hangs }).records;
+    return Math.round((Number(first?.healBeganAt) - Number(first?.injectedAt)) / 1e9);
+  };
+
+  t.equal(heldS({}, 0), 3);
+  t.equal(heldS({}, 60_000), 33);
+  t.equal(heldS({ outage: "allowed" }, 60_000), 4);
+});
+
 t.test("a situation whose second fault found no target is untested", async (t) => {
   const entry = { situation: "own", ...cut, for: "3s", script: [kill] };
   const result = run([entry], { failoverMs: Infinity });
@@ -70,7 +84,9 @@ t.test("mistakes in an entry's script are refused with their line", async (t) =>
     [{ script: [{ fault: "kil" }] }, /own.yaml:\d+:\d+.*did you mean kill/],
     [{ script: [{ fault: "kill", node: "n1" }] }, /unknown key node/],
     [{ script: [{ heal: "pause" }] }, /no earlier step injects pause/],
-    [{ script: [{ until: "restart" }] }, /new leader, ready or log/],
+    [{ script: [{ until: "restart" }] }, /new leader, ready, writes or log/],
+    [{ script: [{ fault: "kill", nodes: [["primary", "follower"]] }] }, /got "primary"/],
+    [{ until: undefined, script: [{ fault: "kill", nodes: [["new-leader"]] }] }, /only after/],
     [{ script: [{ until: "ready", fault: "kill", nodes: "event-node" }] }, /waits for a log line/],
     [{ load: "reads" }, /load: needs optional: true, and episodes/],
     [{ script: [{ fault: "kill", nodes: { peers: "n9" } }] }, /expected one of leader/],
