@@ -153,13 +153,13 @@ function advised(untested: readonly Untested[]): ClaimLine[] {
   ];
 }
 
-/** A run with a finding needs no advice on how to find more. */
+/** A run with a finding needs no advice on how to find more. A missing declaration may change how the finding reads. */
 function brief(untested: readonly Untested[]): ClaimLine[] {
   const isEnd = (claim: Untested) => familyOf(claim) === "complete";
   const others = untested.filter((claim) => !isEnd(claim) && isMissing(claim) && !claim.check);
   const line = { status: "untested" as const, label: "not tested", text: namesOf(others) };
   return [
-    ...advised(untested.filter(({ id }) => id === "complete")),
+    ...advised(untested.filter(({ id, code }) => id === "complete" || code === "undeclared")),
     ...(others.length === 0 ? [] : [line]),
   ];
 }

@@ -44,6 +44,8 @@ export type Evidence = {
   readonly shown: string;
   /** Why there may be no witness, and what to change. */
   readonly lacking: string;
+  /** Set if the system file lacks a declaration, so that the advice holds however the run ends. */
+  readonly isUndeclared?: boolean;
   /** A gap makes an optional claim required, because chance did give the run its opportunity. */
   readonly gaps?: readonly Gap[];
 };

@@ -1,4 +1,5 @@
 import t from "tap";
+import { wordClaims } from "../../../../reports/claims/word-claims.ts";
 import { runVirtualSystem, type VirtualRun } from "../../testing/virtual-system.ts";
 
 const shards = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
@@ -36,6 +37,14 @@ for (const names of [["shards", "shard"], []] as const) {
     t.equal(runVirtualSystem(lonely, { hasFailover: false }).verdict, "valid");
   });
 }
+
+t.test("a run that stops early with a finding still advises to declare the shards", async (t) => {
+  const { claims = [] } = runVirtualSystem({ shards, names: [], anomalyAtMs: 20_000 });
+  const finding = { ...claims[0], id: "check/own", status: "violated", reason: "Lost write" };
+  const { lines } = wordClaims([...claims, finding as (typeof claims)[number]]);
+
+  t.match(lines.map(({ text }) => text).join("\n"), /stopped early.*report the `shards`/s);
+});
 
 t.test("shards over the limit are named, and must be known not to hold all the keys", async (t) => {
   const many = { ...Object.fromEntries([..."abcde"].map((name) => [name, shards.a])), z: shards.b };

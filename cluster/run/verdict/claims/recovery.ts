@@ -44,7 +44,7 @@ export const recoveryClaims: Family = {
     return [
       ...shards.map(shardEntry),
       ...(shardsUnknown || claimants
-        ? [optional("shards", "the availability of each shard", { lacking })]
+        ? [optional("shards", "the availability of each shard", { lacking, isUndeclared: true })]
         : []),
       ...rejoinEntries(run),
     ];
