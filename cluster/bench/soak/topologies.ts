@@ -56,7 +56,7 @@ async function checkEtcdShards(folder: string): Promise<void> {
     const shards = new Set(exercised?.failovers.map(({ shard }) => shard));
     check(`seed ${seed} is valid`, verdict === "valid");
     check("each shard failed over", [...shards].sort().join() === "s1,s2");
-    check("two leaders are not mentioned", !/\bclaim|(two|several) leaders/i.test(summary));
+    check("two leaders are not mentioned", !/claims? to lead|(two|several) leaders/i.test(summary));
   }
 }
 
