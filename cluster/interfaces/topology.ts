@@ -114,5 +114,7 @@ export function tolerates(topology: Topology, lost: readonly NodeName[]): boolea
 
 /** The nodes that are in at least one group. */
 export function membersOf(topology: Topology): NodeName[] {
-  return [...new Set(topology.groups.flatMap(({ nodes }) => nodes))];
+  const members = new Set<NodeName>();
+  for (const { nodes } of topology.groups) for (const node of nodes) members.add(node);
+  return [...members];
 }

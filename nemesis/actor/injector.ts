@@ -10,7 +10,7 @@ import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { provenByState } from "../probes/state-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
-import { excusesService } from "../verdict/excusing-faults.ts";
+import { hitsLeader } from "../verdict/excusing-faults.ts";
 import {
   type FaultLine,
   type FaultValues,
@@ -201,11 +201,13 @@ export class Injector {
     return withShards(roster?.topology() ?? topology, electorates?.());
   }
 
+  /** Without failover, no service is owed while the leader is hit. The `quorum` line says so, and `recovery` counts from the heal. */
   #excusesService({ instance: { targets, effect } }: Target): boolean {
     const { sequence, clock, hasFailover = true } = this.#options;
+    if (hasFailover) return false;
     const leaders = sequence?.leadership.leadersAt(clock.now()) ?? [null];
     const effects = [...this.begun(), effect];
-    return excusesService({ ...this.#topology(), targets, effects, leaders, hasFailover });
+    return hitsLeader({ ...this.#topology(), targets, effects, leaders });
   }
 
   #leadsOf({ instance }: Target): Pick<FaultValues["inject"], "leads"> {

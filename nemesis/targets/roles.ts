@@ -31,7 +31,11 @@ export function subsetsIn(call: FaultCall): Subset[] {
 
 /** The selectors that are mappings. */
 export function mappingsIn({ fault, parameters }: FaultCall): Subset[] {
-  return nodeKeysOf(fault).flatMap((key) => [parameters[key] as unknown].flat(2).filter(isSubset));
+  // This runs for every fault of a sweep, and `flat` is slow.
+  const mayHaveOne = (key: string): boolean => typeof parameters[key] === "object";
+  return nodeKeysOf(fault)
+    .filter(mayHaveOne)
+    .flatMap((key) => [parameters[key] as unknown].flat(2).filter(isSubset));
 }
 
 /** A subset with `pick: each` is cast like `each`, and only limits which nodes get a turn. */

@@ -66,10 +66,18 @@ export function hasQuorums(topology: Topology, effects: readonly Effect[]): bool
   // Roles or shards without any `needs` promise nothing under a fault, even one that stops no node.
   if (groups.every(({ isDefault }) => isDefault) && !isPlainMajority(topology))
     return effects.length === 0;
-  const missing = new Set(missingMarks.flatMap((mark) => marked(effects, mark)));
+  const missing = new Set<NodeName>();
+  for (const mark of missingMarks) for (const node of marked(effects, mark)) missing.add(node);
   const alive = membersOf(topology).filter((node) => !missing.has(node));
+  const areEnough = (nodes: readonly NodeName[]): boolean =>
+    groups.every(
+      (group) => group.nodes.filter((node) => nodes.includes(node)).length >= quorumSize(group),
+    );
+  const cuts = marked(effects, "cut");
+  if (!areEnough(alive)) return false;
+  if (cuts.length === 0) return true;
   const cutFrom = new Map(alive.map((node) => [node, new Set<NodeName>()]));
-  for (const { from, to } of marked(effects, "cut")) {
+  for (const { from, to } of cuts) {
     cutFrom.get(from)?.add(to);
     cutFrom.get(to)?.add(from);
   }
@@ -80,9 +88,7 @@ export function hasQuorums(topology: Topology, effects: readonly Effect[]): bool
    * search gives up on a contrived set of cuts. The system then owes nothing.
    */
   function hasClique(candidates: readonly NodeName[]): boolean {
-    const isMet = (group: Group): boolean =>
-      group.nodes.filter((node) => candidates.includes(node)).length >= quorumSize(group);
-    if (++steps > searchStepsMax || !groups.every(isMet)) return false;
+    if (++steps > searchStepsMax || !areEnough(candidates)) return false;
     let worst = { node: "", peers: candidates };
     for (const node of candidates) {
       const cut = cutFrom.get(node);

@@ -74,8 +74,9 @@ export function createGenerator(
 
   /** A replica's wrong state shows only while that replica serves the key, which may be long after the key's last write. */
   function revisitedKey(operation: OperationSpec): string | undefined {
+    if (revisits === undefined) return undefined;
     const isRead = operation.f === finalFunctionOf(model) && isReadOnly(operation);
-    return isRead && revisits?.chance(1, 3) ? slots.drawRecent(revisits) : undefined;
+    return isRead && revisits.chance(1, 3) ? slots.drawRecent(revisits) : undefined;
   }
 
   function writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]) {

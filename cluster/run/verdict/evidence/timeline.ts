@@ -38,10 +38,11 @@ export class Timeline {
 
   /** The responses that served a request, in the order of their invocations. */
   get served(): readonly Op[] {
-    this.#served ??= this.exchanges
-      .map(({ end }) => end)
-      .filter((end): end is Op => end !== null && isServed(end));
-    return this.#served;
+    if (this.#served !== undefined) return this.#served;
+    const served: Op[] = [];
+    for (const { end } of this.exchanges) if (end !== null && isServed(end)) served.push(end);
+    this.#served = served;
+    return served;
   }
 
   get windows(): readonly FaultWindow[] {
