@@ -30,7 +30,12 @@ export function eventCoverageOf(
   bursts: readonly Burst[],
   faults: readonly FaultResult[],
 ): EventCoverage {
-  const seen = new Set(bursts.map(({ kind }) => kind));
+  const seen = new Map<string, Burst[]>();
+  for (const burst of bursts) {
+    const ofKind = seen.get(burst.kind);
+    if (ofKind === undefined) seen.set(burst.kind, [burst]);
+    else ofKind.push(burst);
+  }
   const reached = kinds.filter((kind) => seen.has(kind));
   const met = new Map<string, Set<string>>();
   for (const band of faultBands(faults, Number.POSITIVE_INFINITY)) {
@@ -40,8 +45,10 @@ export function eventCoverageOf(
     const [start, end] = [band.from - marginMs * 1e6, band.to + marginMs * 1e6];
     const ofFault = met.get(band.kind) ?? new Set();
     met.set(band.kind, ofFault);
-    for (const { node, kind, from, to } of bursts) {
-      if (from <= end && to >= start && (nodes?.includes(node) ?? true)) ofFault.add(kind);
+    const meets = ({ node, from, to }: Burst): boolean =>
+      from <= end && to >= start && (nodes?.includes(node) ?? true);
+    for (const [kind, ofKind] of seen) {
+      if (!ofFault.has(kind) && ofKind.some(meets)) ofFault.add(kind);
     }
   }
   const digits = (of: Set<string>): string => reached.map((kind) => Number(of.has(kind))).join("");

@@ -35,10 +35,17 @@ export class EventQueue {
 
   /** Cancels an event. Does nothing if the event has already fired. */
   cancel(event: SimEvent): void {
-    const place = this.#events.lastIndexOf(event);
+    const events = this.#events;
+    const times = this.#times;
+    let place = events.lastIndexOf(event);
     if (place === -1) return;
-    this.#events.splice(place, 1);
-    this.#times.splice(place, 1);
+    // `splice` would allocate a list of what it removed, and most timers are cancelled.
+    for (; place < events.length - 1; place++) {
+      events[place] = events[place + 1] as SimEvent;
+      times[place] = times[place + 1] as number;
+    }
+    events.pop();
+    times.pop();
   }
 
   /** Fires all events that are due up to this time. Returns early if `stop` returns true after an event. */
