@@ -84,6 +84,11 @@ export function suspendsService({ impaired, degraded, throttled, excused }: Effe
   return (impaired ?? degraded ?? throttled ?? excused) !== undefined;
 }
 
+/** Whether the fault changes no node and no link, so that only client traffic shows it. */
+export function hitsOnlyClients(effect: Effect): boolean {
+  return Object.keys(effect).every((mark) => mark === "excused");
+}
+
 /** The links under any mark. Null if the effect has no mark for links. */
 export function linksIn(effect: Effect): Link[] | null {
   const used = Object.keys(effect).filter((mark) => marks[mark as Mark] === "links");

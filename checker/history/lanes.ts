@@ -63,10 +63,14 @@ export class Lanes {
     this.#ignoredNs = ignoredNs;
   }
 
-  /** The requests that are still in flight have waited until the latest line. */
   get unserved(): Unserved[] {
+    return [...this.#ended, ...this.open];
+  }
+
+  /** What has not ended. The requests that are still in flight have waited until the latest line. */
+  get open(): Unserved[] {
     const lanes = [this.#requests, ...this.#reads.values(), ...this.#writes.values()];
-    return [...this.#ended, ...lanes.flatMap((lane) => this.#unservedIn(lane))];
+    return lanes.flatMap((lane) => this.#unservedIn(lane));
   }
 
   /** Removes and returns what has ended, for a reader that must not keep it. */

@@ -96,19 +96,7 @@ export class Outages {
   }
 
   get all(): Outage[] {
-    const all: Outage[] = [];
-    for (const unserved of this.#lanes.unserved) {
-      const { of, f, shard, last, next } = unserved;
-      if (of === "requests") continue;
-      for (const period of outagesOf(unserved, this.#lanes, this.#idleNs)) {
-        const { fromNs, waits, quiet } = period;
-        const failed = waits.findLast(({ hasFailed }) => hasFailed);
-        if (failed === undefined && askedNs(period) <= latencyNsMax) continue;
-        const toNs = endOf(period, next);
-        all.push({ of, f, shard, fromNs, toNs, last, next, failed, waits, quiet });
-      }
-    }
-    return all;
+    return this.#outagesIn(this.#lanes.unserved);
   }
 
   read(ops: readonly Op[]): readonly Outage[] {
@@ -120,9 +108,29 @@ export class Outages {
     this.#lanes.push(op);
   }
 
-  /** The current outages of writes, where none has been served since `sinceNs`. */
+  /** The current outages, where no request has been served since `sinceNs`. */
+  unservedSince(sinceNs: number): Outage[] {
+    return this.#outagesIn(this.#lanes.open.filter(({ last }) => (last?.endNs ?? 0) <= sinceNs));
+  }
+
+  /** Those of writes. */
   unwrittenSince(sinceNs: number): Outage[] {
-    const open = this.all.filter(({ of, next }) => of === "writes" && next === undefined);
-    return open.filter(({ last }) => (last?.endNs ?? 0) <= sinceNs);
+    return this.unservedSince(sinceNs).filter(({ of }) => of === "writes");
+  }
+
+  #outagesIn(lanes: readonly Unserved[]): Outage[] {
+    const all: Outage[] = [];
+    for (const unserved of lanes) {
+      const { of, f, shard, last, next } = unserved;
+      if (of === "requests") continue;
+      for (const period of outagesOf(unserved, this.#lanes, this.#idleNs)) {
+        const { fromNs, waits, quiet } = period;
+        const failed = waits.findLast(({ hasFailed }) => hasFailed);
+        if (failed === undefined && askedNs(period) <= latencyNsMax) continue;
+        const toNs = endOf(period, next);
+        all.push({ of, f, shard, fromNs, toNs, last, next, failed, waits, quiet });
+      }
+    }
+    return all;
   }
 }

@@ -1,3 +1,4 @@
+import type { Outages } from "porcupine-ts";
 import type { Control } from "../../cluster/interfaces/control.ts";
 import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
@@ -24,6 +25,7 @@ export type NemesisOptions = Requests & {
   /** Additional options for a sequential schedule. */
   readonly sequence?: {
     readonly leadership: Leadership;
+    readonly outages?: Pick<Outages, "unservedSince">;
     readonly recoveryMs: number;
     /** Whether a system in which several nodes accept writes has recovered only when each of them does so again. */
     readonly waitsForWriters?: boolean;

@@ -7,7 +7,7 @@ import type { FaultCall } from "../plan/nemesis-spec.ts";
 import { hasStateProof } from "../probes/state-probe.ts";
 import { findLeader, viewCluster, wholeView } from "../probes/view-cluster.ts";
 import { nodesOf, type Subset } from "../targets/subsets.ts";
-import type { Unmet } from "../verdict/fault-records.ts";
+import { tooLate, type Unmet } from "../verdict/fault-records.ts";
 import { ActiveFaults } from "./active-faults.ts";
 import { Admission } from "./admission.ts";
 import type { FaultRun } from "./fault-run.ts";
@@ -151,6 +151,15 @@ export class Scope {
 
   skip(fault: string, reason: string, id: string = this.injector.ids.next(fault)): undefined {
     this.injector.emit({ f: "skip", value: { id, fault, reason } });
+  }
+
+  /** Records a fault that the end of the load left out. */
+  skipRest(fault: string, stuck: string | undefined): void {
+    const id = this.injector.ids.next(fault);
+    this.injector.emit({
+      f: "skip",
+      value: { id, fault, reason: tooLate, ...(stuck && { stuck }) },
+    });
   }
 
   /** Records a part of the schedule that never happened. */

@@ -52,6 +52,8 @@ export type FaultRecord = {
   readonly skipped: string | null;
   /** Set if the instance was skipped only because the load had no time for it. */
   readonly skipCode?: SkipCode;
+  /** Set if the load ended early because the system had not recovered. Describes what was missing. */
+  readonly stuck?: string;
 };
 
 /** A trigger never fired, `each` missed some nodes, a phase ended without one of its faults, or a subset never matched. */
@@ -99,7 +101,7 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   /** The last line of an instance. */
   readonly judge: Fields<"effective" | "missed" | "healed" | "evidence" | "looks">;
   /** The only line of an instance that found no target. */
-  readonly skip: Fields<"fault" | "unmet"> & { readonly reason: string };
+  readonly skip: Fields<"fault" | "unmet" | "stuck"> & { readonly reason: string };
   /** The call graph of an application. */
   readonly calls: CallsLine;
 };
@@ -178,6 +180,7 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
       record.fault = value.fault ?? record.fault;
       record.skipped = value.reason ?? "";
       if (value.unmet) record.unmet = value.unmet;
+      if (value.stuck) record.stuck = value.stuck;
       break;
     }
   }

@@ -177,7 +177,7 @@ async function executeCampaign(
   const means = { ...setup, flags };
   if (flags.dryRun === true) {
     const plan = planCampaign(campaign, means);
-    announcePlan(output, isOpenEnded(campaign, means) ? withinBudget(plan) : plan, means);
+    announcePlan(output, isOpenEnded(campaign, means) ? withinBudget(plan, budgetMs) : plan, means);
     return exitCodes.valid;
   }
   rejectUnsupported(planCampaign(campaign, means));
@@ -289,10 +289,11 @@ async function defaultJobs(
   return driver.hasContainers ? jobsByMachine(nodes, machine) : 1;
 }
 
-/** An open-ended search plans only the runs that fit. */
-function withinBudget({ cells, played, ...plan }: CampaignPlan): CampaignPlan {
+/** An open-ended search plans only the runs that fit, and its last boot takes the rest of the budget. */
+function withinBudget({ cells, played, ...plan }: CampaignPlan, estimatedMs: number): CampaignPlan {
   const runs = Math.ceil(played / cells.length);
-  return { ...plan, played, planned: played, cells: cells.map((cell) => ({ ...cell, runs })) };
+  const own = cells.map((cell) => ({ ...cell, runs }));
+  return { ...plan, played, planned: played, cells: own, estimatedMs };
 }
 
 function announcePlan(output: Output, plan: CampaignPlan, means: CampaignRunOptions): void {

@@ -155,8 +155,7 @@ export function createClientsAndNemesis(options: {
     spec: workload.nemesis,
     ...faultLimits(context),
     sequence: {
-      leadership,
-      recoveryMs,
+      ...{ leadership, recoveryMs, outages: followers.outages },
       // Not in the simulator, where a longer load would change the run of a seed.
       writesMin: isSimulated ? 0 : terms.writesMin,
       // A system that traces its roles elects one leader, and its nodes need no time to rejoin.

@@ -13,7 +13,6 @@ import {
 } from "../../plan/sequence.ts";
 import { callWithinMs } from "../../targets/edges.ts";
 import { namesRole, withCast } from "../../targets/roles.ts";
-import { tooLate } from "../../verdict/fault-records.ts";
 import type { Seat } from "../../verdict/seat.ts";
 import type { FaultRun } from "../fault-run.ts";
 import { poll, type Routine, resultOf, sleep } from "../interpreter.ts";
@@ -80,6 +79,8 @@ export class Pacer {
   #optionalMs = 0;
   /** Whether the system has recovered, and no fault has begun since. */
   #isRested = false;
+  /** What the system lacked, if the load ends because it did not recover. */
+  #stuck: string | undefined;
   readonly #takeovers: Takeovers;
   readonly #recovery: Recovery;
 
@@ -232,12 +233,13 @@ export class Pacer {
     const { episodes } = this.#scope.options.spec;
     for (const { fault, parameters, optional } of new Set(this.#pending.map(({ entry }) => entry)))
       if (!namesRole(parameters, "each") && (!optional || episodes))
-        this.#scope.skip(fault, tooLate);
+        this.#scope.skipRest(fault, this.#stuck);
   }
 
   /** A later restart would repair a client that never reconnects, and hide the bug. So the load ends if an application or a search is stuck. */
   *#untilRecovered(healthyMs: number): Routine {
-    if (yield* this.#recovery.wait(healthyMs, this.#endMs)) return;
+    this.#stuck = (yield* this.#recovery.wait(healthyMs, this.#endMs)) ?? undefined;
+    if (this.#stuck === undefined) return;
     // As in the first pass, the remaining faults count as skipped.
     this.#pass = 1;
     yield* this.#endLoad();

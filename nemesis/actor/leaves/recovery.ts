@@ -45,36 +45,55 @@ export class Recovery {
     if (this.#restarted().length > 0) this.restartMs = Math.max(this.restartMs, this.#healedMs());
   }
 
-  /** Waits until writes succeed again and the nodes agree on one leader, or for the recovery limit. False if an application or a search is stuck. */
-  *wait(healthyMs: number, endMs: number): Routine<boolean> {
+  /** Waits until the system works again, or for the recovery limit. Returns what is missing if an application or a search is stuck. */
+  *wait(healthyMs: number, endMs: number): Routine<string | null> {
     const scope = this.#scope;
-    const { leadership, recoveryMs } = this.#load;
     const { hasServedSince, resumesWork } = scope.options;
     const sinceNs = scope.nowNs();
-    const untilMs = Math.min(scope.nowMs() + recoveryMs, endMs);
-    const isRecovered = (): boolean =>
-      leadership.hasWrittenSince(sinceNs) &&
-      this.#writers.every((node) => leadership.writersSince(sinceNs).includes(node)) &&
-      (!leadership.knowsLeader || leadership.leaderAt(scope.nowNs()) !== null);
+    const untilMs = Math.min(scope.nowMs() + this.#load.recoveryMs, endMs);
     const { calls } = scope.injector;
-    yield* poll(scope, isRecovered, untilMs);
-    const isWhole = (): boolean => hasServedSince?.(sinceNs) !== false && isRecovered();
+    yield* poll(scope, () => this.#missingSince(sinceNs) === null, untilMs);
+    const missing = (): string | null =>
+      hasServedSince?.(sinceNs) === false
+        ? "an entry node did not serve all its operations"
+        : this.#missingSince(sinceNs);
     // Asking now lets the operations run during the healthy time.
-    isWhole();
+    missing();
     if (calls === undefined) yield* sleep(healthyMs);
     else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latest?.id });
-    yield* poll(scope, isWhole, untilMs);
+    yield* poll(scope, () => missing() === null, untilMs);
     if (calls !== undefined) {
-      if (calls.hasBrokenEdge || (!isWhole() && untilMs < endMs)) return false;
+      if (calls.hasBrokenEdge) return "a service did not resume its calls";
+      if (missing() !== null && untilMs < endMs) return missing();
       const isInDoubt = this.#isWorkInDoubt || calls.hasQuietCaller(this.#restarted());
-      if (isInDoubt && resumesWork && !(yield* resumesWork())) return false;
+      if (isInDoubt && resumesWork && !(yield* resumesWork()))
+        return "its background work did not resume within `timeouts.drain`";
       // A service without a health check is ready at once, but has started only when its work resumes.
       for (const node of this.#restarted())
         this.startMs.set(node, Math.min(this.#healedMs(), this.startMs.get(node) ?? Infinity));
     }
-    const hasRecovered = isWhole();
+    const service = missing();
     yield* this.#untilReady(untilMs);
-    return scope.options.spec.episodes === undefined || (hasRecovered && this.#absent.size === 0);
+    if (scope.options.spec.episodes === undefined) return null;
+    const [absent] = this.#absent;
+    return service ?? (absent === undefined ? null : `${absent} was not ready`);
+  }
+
+  /** The next fault would start the recovery limit again, and so hide an outage that is still going on. */
+  #missingSince(sinceNs: number): string | null {
+    const { leadership, outages, recoveryMs } = this.#load;
+    const nowNs = this.#scope.nowNs();
+    if (!leadership.hasWrittenSince(sinceNs)) return "no write succeeded";
+    const writer = this.#writers.find((node) => !leadership.writersSince(sinceNs).includes(node));
+    if (writer !== undefined) return `${writer} accepted no write`;
+    // An outage ends when no client has asked for half of the limit.
+    const askedNs = nowNs - (recoveryMs / 2) * 1e6;
+    const outage = outages?.unservedSince(sinceNs).find(({ toNs }) => toNs > askedNs);
+    if (outage !== undefined)
+      return `no ${outage.of} succeeded${outage.shard === undefined ? "" : ` in shard ${outage.shard}`}`;
+    return leadership.knowsLeader && leadership.leaderAt(nowNs) === null
+      ? "the nodes did not agree on a leader"
+      : null;
   }
 
   /** The nodes that the latest fault restarted on its own. */

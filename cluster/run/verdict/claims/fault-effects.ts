@@ -1,5 +1,5 @@
 // Why a fault does not count as evidence, as far as its own probes tell.
-import { linksIn } from "../../../../nemesis/effect.ts";
+import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord, Unmet } from "../../../../nemesis/verdict/fault-records.ts";
 import { printable } from "../../../../reports/wording/describe.ts";
@@ -115,8 +115,8 @@ function hides(other: FaultRecord, record: FaultRecord): boolean {
     joined,
   } = other.effect;
   if (joined && [...away, ...joined].some((node) => nodes.has(node))) return true;
-  // A fault with no effect on nodes or links drops client traffic, which includes probes.
-  const losesProbes = Object.keys(other.effect).length === 0 && record.effect.cut === undefined;
+  // Probes are client traffic too.
+  const losesProbes = hitsOnlyClients(other.effect) && record.effect.cut === undefined;
   return (
     [...down, ...paused, ...retired, ...damaged, ...throttled, ...upgraded, ...impaired].some(
       (node) => nodes.has(node),

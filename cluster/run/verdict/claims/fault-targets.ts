@@ -1,10 +1,11 @@
+import { hitsOnlyClients } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { isRelative, isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { placeClaims } from "../../../../reports/claims/application-claims.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
-import { plural } from "../../../../reports/wording/describe.ts";
+import { plural, printable } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { type Edge, edgeName } from "../../../interfaces/calls.ts";
 import { observedEdges } from "../evidence/coverage.ts";
@@ -68,12 +69,12 @@ function hitEntry(
   return { ...claim, source: "`nemesis`", settle };
 }
 
-/** A fault without marks only affects client traffic, which most roles never see. */
+/** Most roles never see client traffic. */
 function roleEntry([role, nodes]: [string, readonly string[]]): Entry {
   return hitEntry(
     { id: `fault/role:${role}`, text: `faults on the role ${role}`, need: "optional" },
     ({ targets, effect }) =>
-      Object.keys(effect).length > 0 && targets.some((node) => nodes.includes(node)),
+      !hitsOnlyClients(effect) && targets.some((node) => nodes.includes(node)),
     { code: "role-not-hit", text: "no fault took effect" },
   );
 }
@@ -139,7 +140,7 @@ function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[]
 /** A sequential schedule promises each of its entries, unless a `duration` cuts it short. */
 function scheduleEntry({ workload, topology }: ClaimPlan): Entry {
   const isWhole = workload.endsWithSchedule === true || topology.application !== undefined;
-  const advice = workload.endsWithSchedule
+  const usual = workload.endsWithSchedule
     ? "The system did not recover from the previous fault within `timeouts.recovery`"
     : "Set a longer `duration`, or none";
   return {
@@ -154,6 +155,10 @@ function scheduleEntry({ workload, topology }: ClaimPlan): Entry {
         return `${[...kinds].join(", ")} (${all[0].missed ?? all[0].skipped})`;
       });
       const lateCount = records.filter(({ skipCode }) => skipCode === "too-late").length;
+      const stuck = records.find((one) => one.stuck)?.stuck;
+      const advice = stuck
+        ? `The system did not recover from the previous fault: ${printable(stuck)}. Read its logs, and raise \`timeouts.recovery\` if it is only slow`
+        : usual;
       const text = `the load ended before ${lateCount} of the faults began. ${advice}`;
       const gap = { code: "cut-short", text, speed: "missed" } as const;
       return {

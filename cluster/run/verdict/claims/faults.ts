@@ -120,7 +120,10 @@ function whyAbsent(kind: string, own: readonly FaultRecord[], run: ClaimRun): Ga
   const late = requested.filter((one) =>
     run.records.every(({ fault, skipCode }) => fault !== one || skipCode === "too-late"),
   );
-  const text = `the load ended before any ${late.join(" or ")} fault started. Set a longer \`duration\``;
+  const advice = run.records.some(({ stuck }) => stuck)
+    ? ", because the system did not recover"
+    : ". Set a longer `duration`";
+  const text = `the load ended before any ${late.join(" or ")} fault started${advice}`;
   // The schedule of an application has its own claim, which knows why it ended.
   return {
     code: "not-started",

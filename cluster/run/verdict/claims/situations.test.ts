@@ -98,3 +98,18 @@ t.test("mistakes in an entry's script are refused with their line", async (t) =>
   const timed = { faults: [{ fault: "kill", for: "1s", situation: "own" }] };
   t.throws(() => runVirtualSystem({}, {}, { nemesis: timed }), /situation: needs sequential/);
 });
+
+t.test("the next fault does not excuse reads that have not come back", async (t) => {
+  const hangs: Behavior["hangs"] = ({ f }, nowMs, kills) =>
+    f === "read" && kills > 0 && nowMs < 45_000;
+  const brief = { fault: "kill", nodes: "all", for: "1s" };
+  const sequence = run(Array(12).fill(brief), { hangs });
+  t.equal(sequence.verdict, "vacuous");
+  t.match(sequence.vacuous.join(), /served no reads for/);
+
+  const search = runVirtualSystem({ hangs }, {}, { search: true, duration: "60s" });
+  t.equal(search.verdict, "vacuous");
+  t.match(search.vacuous.join(), /did not recover from the previous fault: no reads succeeded/);
+  t.notMatch(search.vacuous.join(), /longer `duration`/);
+  t.equal(runVirtualSystem({}, {}, { search: true, duration: "60s" }).verdict, "valid");
+});

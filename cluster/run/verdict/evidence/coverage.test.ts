@@ -16,7 +16,7 @@ t.test("an application's claims say what was not tested, and why", async (t) => 
       [5, "drop-requests", "api queue", { effective: null }],
       [7, "kill", "db", { detail: { signal: "SIGTERM" } }],
       [9, "kill", "api-2"],
-      [11, "lose-messages", "api-1", { effect: {} }],
+      [11, "lose-messages", "api-1", { effect: { excused: ["api-1"] } }],
       [13, "partition", "db", { effect: { cut: [{ from: "db", to: "api-1" }] } }],
     ],
     { edges: [...busy, edge("worker", "api", 0)] },

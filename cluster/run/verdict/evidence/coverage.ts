@@ -1,4 +1,4 @@
-import { linksIn } from "../../../../nemesis/effect.ts";
+import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type {
   ApplicationResult,
@@ -34,8 +34,7 @@ export function placesOf(
     pairs.includes([...new Set([caller, callee])].sort().join()) ? { caller, callee } : [],
   );
   if (crossed.length > 0) return crossed;
-  // A fault without marks only affects client traffic.
-  const isOnClients = Object.keys(record.effect).length === 0;
+  const isOnClients = hitsOnlyClients(record.effect);
   return servicesOf([...record.targets, ...links.map(({ from }) => from)], topology).map(
     (service) => (isOnClients ? { caller: clients, callee: service } : { service }),
   );
