@@ -307,21 +307,21 @@ export class FaultRun {
       this.#again(() => this.#probeAfter(this.#deadlineNs()));
       return;
     }
-    const decide = (isOver: boolean): void => {
+    const decide = (isOver: boolean, notReady?: string[]): void => {
       const mayStayDown = this.instance.effect.damaged !== undefined;
-      if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver || mayStayDown);
+      if (isOver || this.#isPast(deadlineNs)) this.#finish(isOver || mayStayDown, notReady);
       else this.#again(() => this.#healAgain(this.#extended(deadlineNs)));
     };
     this.#proof.probeAfter(left, (isOver) =>
-      isOver ? this.#areReady(left, decide) : decide(false),
+      isOver ? this.#findNotReady(left, (late) => decide(late.length === 0, late)) : decide(false),
     );
   }
 
   /** A restarted node may open its port long before it passes the `ready` probe of its system file. */
-  #areReady({ effect: { down = [] } }: Instance, done: (areReady: boolean) => void): void {
+  #findNotReady({ effect: { down = [] } }: Instance, done: (nodes: string[]) => void): void {
     const { isReady } = this.#options.context.control;
-    if (isReady === undefined) done(true);
-    else collectByName(down, isReady, (ready) => done(Object.values(ready).every(Boolean)));
+    if (isReady === undefined) done([]);
+    else collectByName(down, isReady, (ready) => done(down.filter((node) => !ready[node])));
   }
 
   /** A node may crash after its disk was healed, because of a write that failed earlier. */
@@ -331,7 +331,7 @@ export class FaultRun {
     heal.call(fault, context, instance, () => this.#probeAfter(deadlineNs));
   }
 
-  #finish(isOver: boolean): void {
+  #finish(isOver: boolean, notReady?: string[]): void {
     const judged = this.#proof.judge();
     const isUnseen = this.isHealedByStep && !this.#wasProbed && judged.leavesTrace !== true;
     const effective = isUnseen || this.#wasInVain(judged) ? null : judged.effective;
@@ -348,6 +348,7 @@ export class FaultRun {
         effective: failure === null ? effective : false,
         ...(judged.missed !== undefined && !isUnseen && { missed: judged.missed }),
         healed: isOver,
+        ...(!isOver && notReady && { notReady }),
         evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
         looks: { ...this.#proof.looks },
       },

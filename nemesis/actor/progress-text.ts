@@ -33,8 +33,8 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       .join(" ");
   }
   if (f === "judge" && value.healed === false) {
-    if (traitsOf(fault).cutsPower)
-      return `not all of ${nodes} came back after the power loss: ${value.evidence}`;
+    if (effect.down ?? effect.paused)
+      return `not all of ${nodes} came back after the ${name}: ${value.evidence}`;
     return `${name} ${nodes} is still in effect after it was healed: ${value.evidence}`;
   }
   if (f !== "healed") return null;

@@ -41,6 +41,8 @@ export type FaultRecord = {
   /** Null while unknown, or when skipped. */
   readonly effective: boolean | null;
   readonly healed: boolean | null;
+  /** The restarted nodes that responded, but had not passed their `ready` probe at the time limit. */
+  readonly notReady?: readonly string[];
   /** The error of a failed injection. */
   readonly failure?: string;
   /** Set if the fault saw none of the system's traffic. Describes what was missing. */
@@ -99,7 +101,7 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   /** The heal begins, `lateNs` after it was due. */
   readonly heal: { readonly id: string; readonly lateNs?: number };
   /** The last line of an instance. */
-  readonly judge: Fields<"effective" | "missed" | "healed" | "evidence" | "looks">;
+  readonly judge: Fields<"effective" | "missed" | "healed" | "notReady" | "evidence" | "looks">;
   /** The only line of an instance that found no target. */
   readonly skip: Fields<"fault" | "unmet" | "stuck"> & { readonly reason: string };
   /** The call graph of an application. */

@@ -155,7 +155,7 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
   "failed-restart": {
     title: "Failed restart",
     meaning:
-      "A node did not come back after a power loss, although no fault had damaged its files.",
+      "A node did not come back after a kill, a pause or a power loss, although no fault had damaged its files.",
   },
   "failed-assertion": {
     title: "Failed assertion",

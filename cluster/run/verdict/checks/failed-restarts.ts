@@ -4,11 +4,13 @@ import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
+import { currentName } from "../../../interfaces/aliases.ts";
 import { lastLinesOfLog, type ProcessExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import type { Load } from "../../run-request.ts";
+import { isCrash } from "./node-exits.ts";
 
-/** A node with intact files that Whitewater started after a power loss, and that never became ready. */
+/** A node with intact files that Whitewater started or resumed, and that never became ready. */
 export type FailedRestart = { readonly node: NodeName; readonly record: FaultRecord };
 
 /** The shares of the wait for a node that the machine may stall, and that other faults may last, without excusing the node. */
@@ -40,20 +42,26 @@ export function failedRestarts({
   if (exits.some(({ isEnvironment }) => isEnvironment)) return [];
   const first = new Map<NodeName, FailedRestart>();
   for (const record of records) {
-    const { fault, healed, healedAt, failure, targets, looks } = record;
-    if (!traitsOf(fault).cutsPower || healed !== false || healedAt === null || failure) continue;
-    const silent = silentIn(looks.after);
-    const wasSilent = silentIn(looks.before);
-    // If all nodes respond, the `ready` probe failed, and it does not say where.
-    const missing = silent.length > 0 ? silent : targets;
-    const damaged = damagedNodes(records, healedAt);
-    if (silent.length === 0 && targets.some((node) => damaged.has(node))) continue;
-    for (const node of missing) {
-      if (damaged.has(node) || wasSilent.includes(node) || first.has(node)) continue;
-      first.set(node, { node, record });
-    }
+    const { fault, effect, healed, healedAt, failure } = record;
+    if (healed !== false || healedAt === null || failure || !(effect.down ?? effect.paused))
+      continue;
+    // A crash is a finding of its own, and may be the reason why other nodes are not ready.
+    if (!traitsOf(fault).cutsPower && exits.some(isCrash)) continue;
+    for (const node of missingAfter(record, damagedNodes(records, healedAt)))
+      if (!first.has(node)) first.set(node, { node, record });
   }
   return [...first.values()];
+}
+
+function missingAfter(record: FaultRecord, damaged: ReadonlySet<NodeName>): readonly NodeName[] {
+  const { fault, targets, looks, notReady = targets } = record;
+  const { cutsPower } = traitsOf(fault);
+  const silent = silentIn(looks.after);
+  // A node that responds may fail its `ready` probe because a damaged peer stays away.
+  if (silent.length === 0 && (cutsPower ? targets : [...damaged]).some((one) => damaged.has(one)))
+    return [];
+  const spared = [...damaged, ...(cutsPower ? silentIn(looks.before) : [])];
+  return (silent.length > 0 ? silent : notReady).filter((node) => !spared.includes(node));
 }
 
 export function silentIn(look: FaultRecord["looks"]["after"]): NodeName[] {
@@ -80,7 +88,7 @@ export function withPowerLoss(
   return isRecent ? { ...exit, isEnvironment: false } : exit;
 }
 
-/** Checks that nodes came back after power losses. Empty if they all did. `logs` has the end of each node's log. */
+/** Checks that stopped and paused nodes came back. Empty if they all did. `logs` has the end of each node's log. */
 export function checkRestarts(load: Load, logs: Readonly<Record<string, string>>): CheckerResult[] {
   const failed = failedRestarts(load).map((restart) => explain(restart, load, logs));
   const proven = failed.filter(({ excuse }) => excuse === null);
@@ -91,10 +99,16 @@ export function checkRestarts(load: Load, logs: Readonly<Record<string, string>>
   if (first.excuse !== null) {
     return [{ ...result, verdict: "unknown", summary: `${first.observed}, but ${first.excuse}` }];
   }
-  const anomalies = proven.map(({ node, observed, time }): Anomaly => {
-    const expected = "a node recovers from its files after a power loss";
-    return { kind: "gave-up", related: [], nodes: [node], time, expected, observed };
-  });
+  const anomalies = proven.map(
+    ({ node, expected, observed, time }): Anomaly => ({
+      kind: "gave-up",
+      related: [],
+      nodes: [node],
+      time,
+      expected,
+      observed,
+    }),
+  );
   const lastLines = Object.fromEntries(proven.map(({ node, lines }) => [node, lines]));
   const summary = proven.map(({ observed }) => observed).join("; ");
   return [{ ...result, verdict: "invalid", summary, anomalies, stats: { nodes, lastLines } }];
@@ -103,18 +117,27 @@ export function checkRestarts(load: Load, logs: Readonly<Record<string, string>>
 function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<string, string>>) {
   const { node, record } = restart;
   const fromNs = record.healedAt ?? 0;
-  const what = `${node} did not come back after the power loss at ${formatMoment(record.injectedAt ?? 0, 1)}`;
-  const exit = load.exits.find((one) => isPartOf(restart, one));
-  if (exit !== undefined) {
+  const { cutsPower } = traitsOf(record.fault);
+  const name = cutsPower ? "power loss" : currentName("faults", record.fault);
+  const what = `${node} did not come back after the ${name} at ${formatMoment(record.injectedAt ?? 0, 1)}`;
+  const expected = cutsPower
+    ? "a node recovers from its files after a power loss"
+    : "a node becomes ready again after a fault";
+  const exit = cutsPower && load.exits.find((one) => isPartOf(restart, one));
+  if (exit) {
     const observed = `${what}: it exited during startup with ${exit.reason.split("\n", 1)[0]}`;
-    return { node, observed, time: exit.atNs, lines: exit.lastLines, excuse: null };
+    return { node, expected, observed, time: exit.atNs, lines: exit.lastLines, excuse: null };
   }
   const judged = runLines.named(load.ops, "judge").find(({ value }) => value.id === record.id);
   const toNs = judged?.time ?? fromNs;
   const advice = "if it needs longer, raise `timeouts.restart` in the system file";
-  const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after its restart (${advice})`;
+  const start = record.effect.down ? "its restart" : "it was resumed";
+  const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after ${start} (${advice})`;
   const lines = lastLinesOfLog(logs[node] ?? "");
-  return { node, observed, time: toNs, lines, excuse: excuseOf(load, record, { fromNs, toNs }) };
+  const excuse = silentIn(record.looks.before).includes(node)
+    ? "it did not respond before that fault either"
+    : excuseOf(load, record, { fromNs, toNs });
+  return { node, expected, observed, time: toNs, lines, excuse };
 }
 
 type Stretch = { readonly fromNs: number; readonly toNs: number };

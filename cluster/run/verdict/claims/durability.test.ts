@@ -1,6 +1,7 @@
 import { checkers, type Op } from "porcupine-ts";
 import t from "tap";
 import type { Effect } from "../../../../nemesis/effect.ts";
+import { isOfRestarts } from "../../../../reports/explanation/nodes/node-checks.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { loadWorkload } from "../../../../workloads/reader/load-workload.ts";
 import type { Driver } from "../../../interfaces/control.ts";
@@ -253,6 +254,29 @@ t.test("a node that stays silent after a power loss is a finding", async (t) => 
   t.notMatch(sentence, "crashed");
   t.same(environment, []);
   t.same(checks.at(-1)?.stats?.["lastLines"], { n2: ["replaying"] });
+});
+
+t.test("a node that hangs after a kill or a pause is no failure of the environment", async (t) => {
+  const kill = fault("kill", 5, { silent: ["n2"] });
+  const pause = fault("pause", 5, { effect: { paused: nodes }, silent: ["n2"] });
+  const judged = (lines: Line[], fields: object) =>
+    lines.map((line) =>
+      line.f === "judge" ? { ...line, value: { ...(line.value as object), ...fields } } : line,
+    );
+  const failedAfter = (lines: Line[], exits: ProcessExit[] = []) => {
+    const { verdict, environment, checks } = restarted([lines], exits);
+    return [verdict, environment, checks.find(isOfRestarts)?.stats?.["nodes"]];
+  };
+  const exit = processExit({ node: "n2", atNs: 6e9, log: "panic\n", ending: endingOf(1) });
+  const silent = { n2: "silent" };
+
+  t.match(restarted([kill]).sentence, /^Failed restart: n2 did not come back after the kill at 5/);
+  t.same(failedAfter(pause), ["invalid", [], ["n2"]]);
+  t.same(failedAfter(judged(kill, { looks: {}, notReady: ["n3"] })), ["invalid", [], ["n3"]]);
+  t.same(failedAfter(kill, [{ ...exit, isStartedAgain: true }]), ["invalid", [], ["n2"]]);
+  t.equal(failedAfter(kill, [exit])[2], undefined, "`exits` reports a crash");
+  const hungBefore = judged(pause, { looks: { before: silent, after: silent } });
+  t.same(failedAfter(hungBefore), ["unknown", [], ["n2"]]);
 });
 
 t.test("a disk error at startup after a power loss is not the host's", async (t) => {
