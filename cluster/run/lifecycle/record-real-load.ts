@@ -170,7 +170,7 @@ function collectExits(
       !lackedDependency(
         { ...exit, atNs: exit.atNs - loadNs },
         records,
-        request.terms.topology,
+        request.terms,
         nemesis.calls?.edges,
       )
     )

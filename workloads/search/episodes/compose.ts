@@ -138,12 +138,22 @@ export class Composer {
   }
 }
 
-/** Without `restartAll`, an application loses one service in an episode. In a cluster, `needs` decides during the run. */
+/**
+ * Without `restartAll`, an application loses one service in an episode. In a cluster, `needs` decides during the run.
+ * A data store is stopped at most once, because a starting process may miss the signal, and would then be killed.
+ */
 export function stopsTooMany(
   steps: readonly Step[],
   { application, allowsRestartAll }: Shape,
 ): boolean {
-  return application !== undefined && !allowsRestartAll && steps.filter(stops).length > 1;
+  if (application === undefined) return false;
+  const stopped = steps
+    .filter(({ fault }) => fault === "kill")
+    .flatMap(({ nodes }) => [nodes].flat(2).map((one) => mappingIn(one)["role"]));
+  return (
+    (!allowsRestartAll && steps.filter(stops).length > 1) ||
+    application.unkillable.some((store) => stopped.filter((role) => role === store).length > 1)
+  );
 }
 
 function isWaitForLeader({ until, fault }: Step): boolean {

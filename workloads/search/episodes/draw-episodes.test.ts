@@ -104,6 +104,12 @@ t.test("a data store is never killed, and an excluded service is spared", async 
     new Set(on("db").map(({ fault, signal }) => signal ?? fault)),
     new Set(["SIGTERM", "pause"]),
   );
+  const stopsOfStore = ({ steps }: Plot) =>
+    steps.filter(
+      ({ fault, nodes }) => fault === "kill" && /"role":"db"/.test(JSON.stringify(nodes)),
+    );
+  const counts = draw(application, learned(application)).map((plot) => stopsOfStore(plot).length);
+  t.equal(Math.max(...counts), 1, "a second signal could reach it while it starts");
   t.same(on("ui"), []);
   t.notOk(faults.some(({ nodes }) => nodes === "event-node"));
 });

@@ -11,11 +11,18 @@ const stop = {
   healedAt: 20e9,
   healed: true,
 };
-const isExcused = (node: string, seconds: number, changes = {}, later: object[] = [], shape = {}) =>
+const isExcused = (
+  node: string,
+  seconds: number,
+  changes = {},
+  later: object[] = [],
+  shape = {},
+  recoveryMs = 5000,
+) =>
   lackedDependency(
     { node, atNs: seconds * 1e9 } as ProcessExit,
     [{ ...stop, ...changes } as Partial<FaultRecord> as FaultRecord, ...(later as FaultRecord[])],
-    { ...topology, ...shape },
+    { topology: { ...topology, ...shape }, recoveryMs },
   );
 
 t.test("an exit is excused while another service is down, and shortly afterwards", async (t) => {
@@ -24,6 +31,11 @@ t.test("an exit is excused while another service is down, and shortly afterwards
     [false, true, true, false],
   );
   t.ok(isExcused("api", 50, { healed: null }), "the dependency is not ready yet");
+  t.same(
+    [49, 51].map((seconds) => isExcused("api", seconds, {}, [], {}, 30_000)),
+    [true, false],
+    "without a health check, it may start for as long as the system may take to recover",
+  );
 });
 
 t.test("a peer that is down, or a fault that allows no outage, excuses nothing", async (t) => {

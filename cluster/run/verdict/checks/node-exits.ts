@@ -5,7 +5,8 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import type { Edge } from "../../../interfaces/calls.ts";
 import type { Exit, ProcessExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { labelOf, type Topology } from "../../../interfaces/topology.ts";
+import { labelOf } from "../../../interfaces/topology.ts";
+import type { PlanTerms } from "../run-terms.ts";
 
 /** Raft relies on this: see figure 2, State. */
 const goesOn = "a node recovers from its state on disk";
@@ -67,9 +68,12 @@ const togetherNs = 1e8;
 export function lackedDependency(
   { node, atNs }: ProcessExit,
   records: readonly FaultRecord[],
-  { roles = {}, application }: Topology,
+  { topology, recoveryMs }: Pick<PlanTerms, "topology" | "recoveryMs">,
   edges: readonly Edge[] = [],
 ): boolean {
+  const { roles = {}, application } = topology;
+  // A dependency without a health check counts as ready while it still starts.
+  const afterHealNs = Math.max(graceNs, recoveryMs * 1e6);
   const own = labelOf(roles, node) ?? "";
   const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
     if (application === undefined) return true;
@@ -90,7 +94,7 @@ export function lackedDependency(
     // The next fault may give the node another reason to exit.
     const isNext = (one: FaultRecord): boolean =>
       Number(one.injectedAt) > Number(healedAt) && Number(one.injectedAt) <= atNs;
-    if (healed && (atNs > Number(healedAt) + graceNs || records.some(isNext))) return false;
+    if (healed && (atNs > Number(healedAt) + afterHealNs || records.some(isNext))) return false;
     // Faults that are healed together, such as its own kill, do not count.
     const isStarting =
       situation === start?.situation &&
