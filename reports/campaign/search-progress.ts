@@ -77,9 +77,13 @@ export function searchInWords(search: SearchProgress): string {
   ].join(" ");
 }
 
+/** Fewer episodes without anything new may be chance. */
+const outlookEpisodesMin = 5;
+
 function outlookOf(recent: SearchPoint): string {
   const found = `The last ${formatDuration(Math.round(recent.loadMs / 1000) * 1000)} under load reached ${newsIn(recent)}`;
   if (recent.templates > 0) return `${found}, so more time is likely to find more.`;
+  if (recent.episodes < outlookEpisodesMin) return `${found}.`;
   return recent.situations > 0
     ? `${found}. More time tries new combinations of faults, but the logs show no new behaviour.`
     : `${found}, so more time would mostly repeat them.`;

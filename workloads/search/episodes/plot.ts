@@ -81,13 +81,17 @@ export function nameOf({ steps, situation }: Plot): string {
 }
 
 function wordsOf(step: Step): string {
-  const { fault, shape, kind, nodes, from } = step;
+  const { fault, shape, kind, nodes, from, signal } = step;
   const target = (selector: unknown): string[] => {
     if (Array.isArray(selector)) return selector.flatMap(target);
     if (!isMapping(selector)) return typeof selector === "string" ? [selector] : [];
     const { role, zone, peers, callers } = selector;
     return [String(role ?? zone ?? (peers ? `peers of ${peers}` : `callers of ${callers}`))];
   };
-  const words = [shape ?? fault, ...target(kind), ...target(nodes)];
+  const words = [
+    signal === "SIGTERM" ? "stop" : (shape ?? fault),
+    ...target(kind),
+    ...target(nodes),
+  ];
   return [...words, ...(from ? ["from", ...target(from)] : [])].join(" ");
 }
