@@ -33,7 +33,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       .join(" ");
   }
   if (f === "judge" && value.healed === false) {
-    if (effect.down ?? effect.paused)
+    if (traitsOf(fault).cutsPower || value.notReady)
       return `not all of ${nodes} came back after the ${name}: ${value.evidence}`;
     return `${name} ${nodes} is still in effect after it was healed: ${value.evidence}`;
   }

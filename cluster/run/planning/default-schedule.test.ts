@@ -159,9 +159,10 @@ t.test("a slow restart delays the next fault, and does not count against recover
 });
 
 t.test("a restart that takes too long names its key", async (t) => {
-  const { environment } = runVirtualSystem({ readyAfterMs: 70_000 });
+  const { sentence, environment } = runVirtualSystem({ readyAfterMs: 70_000 });
 
-  t.match(environment[0], /^kill-1 .*not ready within timeouts.restart \(60s\)/);
+  t.match(sentence, /^Failed restart: n\d .*not ready 60 s after its restart.*timeouts\.restart/);
+  t.same(environment, []);
 });
 
 t.test("in a timed schedule, a slow restart holds up only faults that need the node", async (t) => {

@@ -25,6 +25,7 @@ import { subjectTermsOf } from "../planning/resolve-terms.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/checks/availability.ts";
 import { checkPhases } from "../verdict/checks/check-phases.ts";
+import { checkRestarts } from "../verdict/checks/failed-restarts.ts";
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { explainRun } from "../verdict/explain/explain-run.ts";
 import type { Judged } from "../verdict/explain/judged.ts";
@@ -158,6 +159,7 @@ export function runVirtualSystem(
       const unchecked = { verdict: "valid", summary: "", anomalies: [] } as const;
       return { ...(result ?? unchecked), checker, tookMs: 0 };
     }),
+    ...checkRestarts(load, {}),
     ...checkAvailability(workload, load),
     ...checkPhases(ops),
   ];

@@ -1,3 +1,4 @@
+import type { Outage } from "porcupine-ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { FaultRun } from "../fault-run.ts";
 import { poll, type Routine, sleep } from "../interpreter.ts";
@@ -62,6 +63,10 @@ export class Recovery {
     if (calls === undefined) yield* sleep(healthyMs);
     else yield* untilCallsResume(scope, calls, { healthyMs, untilMs, after: this.#latest?.id });
     yield* poll(scope, () => missing() === null, untilMs);
+    // Reads or a shard that clients rarely ask may have recovered unnoticed, so their first request after the limit decides.
+    const isDecided = (open = this.#outagesSince(sinceNs)): boolean =>
+      open.length === 0 || open.some(({ toNs }) => toNs >= untilMs * 1e6);
+    yield* poll(scope, isDecided, endMs);
     if (calls !== undefined) {
       if (calls.hasBrokenEdge) return "a service did not resume its calls";
       if (missing() !== null && untilMs < endMs) return missing();
@@ -81,19 +86,23 @@ export class Recovery {
 
   /** The next fault would start the recovery limit again, and so hide an outage that is still going on. */
   #missingSince(sinceNs: number): string | null {
-    const { leadership, outages, recoveryMs } = this.#load;
-    const nowNs = this.#scope.nowNs();
+    const { leadership } = this.#load;
     if (!leadership.hasWrittenSince(sinceNs)) return "no write succeeded";
     const writer = this.#writers.find((node) => !leadership.writersSince(sinceNs).includes(node));
     if (writer !== undefined) return `${writer} accepted no write`;
-    // An outage ends when no client has asked for half of the limit.
-    const askedNs = nowNs - (recoveryMs / 2) * 1e6;
-    const outage = outages?.unservedSince(sinceNs).find(({ toNs }) => toNs > askedNs);
+    const [outage] = this.#outagesSince(sinceNs);
     if (outage !== undefined)
       return `no ${outage.of} succeeded${outage.shard === undefined ? "" : ` in shard ${outage.shard}`}`;
-    return leadership.knowsLeader && leadership.leaderAt(nowNs) === null
+    return leadership.knowsLeader && leadership.leaderAt(this.#scope.nowNs()) === null
       ? "the nodes did not agree on a leader"
       : null;
+  }
+
+  /** An outage ends when no client has asked for half of the limit. */
+  #outagesSince(sinceNs: number): Outage[] {
+    const { outages, recoveryMs } = this.#load;
+    const askedNs = this.#scope.nowNs() - (recoveryMs / 2) * 1e6;
+    return outages?.unservedSince(sinceNs).filter(({ toNs }) => toNs > askedNs) ?? [];
   }
 
   /** The nodes that the latest fault restarted on its own. */

@@ -67,7 +67,7 @@ export function describeLoggedError(
   return explained(finding, near ?? (band === undefined ? null : { band, effect: null }), null);
 }
 
-/** Describes a node that did not come back after a power loss. The finding's text already names the fault. */
+/** Describes a node that did not come back. The finding's text already names the fault. */
 export function describeFailedRestart(
   finding: AnomalyAnalysis,
   { nodes: [node] = [], time = 0 }: Anomaly,

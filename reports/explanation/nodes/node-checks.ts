@@ -2,7 +2,7 @@
 
 type Named = { readonly checker: string };
 
-/** Its anomalies are nodes that did not come back after a power loss. */
+/** Its anomalies are nodes that did not come back after a fault. */
 export const isOfRestarts = ({ checker }: Named): boolean => checker === "restarts";
 
 /** Its anomalies are processes that ended. */

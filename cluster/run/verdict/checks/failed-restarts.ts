@@ -42,11 +42,13 @@ export function failedRestarts({
   if (exits.some(({ isEnvironment }) => isEnvironment)) return [];
   const first = new Map<NodeName, FailedRestart>();
   for (const record of records) {
-    const { fault, effect, healed, healedAt, failure } = record;
+    const { fault, targets, effect, healed, healedAt, failure } = record;
     if (healed !== false || healedAt === null || failure || !(effect.down ?? effect.paused))
       continue;
-    // A crash is a finding of its own, and may be the reason why other nodes are not ready.
-    if (!traitsOf(fault).cutsPower && exits.some(isCrash)) continue;
+    // A crash is a finding of its own. An earlier one may be the reason why other nodes are not ready.
+    const explains = (exit: ProcessExit): boolean =>
+      isCrash(exit) && (exit.atNs < healedAt || targets.includes(exit.node));
+    if (!traitsOf(fault).cutsPower && exits.some(explains)) continue;
     for (const node of missingAfter(record, damagedNodes(records, healedAt)))
       if (!first.has(node)) first.set(node, { node, record });
   }
@@ -54,12 +56,13 @@ export function failedRestarts({
 }
 
 function missingAfter(record: FaultRecord, damaged: ReadonlySet<NodeName>): readonly NodeName[] {
-  const { fault, targets, looks, notReady = targets } = record;
+  const { fault, targets, looks } = record;
   const { cutsPower } = traitsOf(fault);
+  // Older histories do not name these nodes. Other faults can also stay in effect while their nodes work.
+  const { notReady = cutsPower ? targets : [] } = record;
   const silent = silentIn(looks.after);
   // A node that responds may fail its `ready` probe because a damaged peer stays away.
-  if (silent.length === 0 && (cutsPower ? targets : [...damaged]).some((one) => damaged.has(one)))
-    return [];
+  if (silent.length === 0 && targets.some((node) => damaged.has(node))) return [];
   const spared = [...damaged, ...(cutsPower ? silentIn(looks.before) : [])];
   return (silent.length > 0 ? silent : notReady).filter((node) => !spared.includes(node));
 }
@@ -134,26 +137,32 @@ function explain(restart: FailedRestart, load: Load, logs: Readonly<Record<strin
   const start = record.effect.down ? "its restart" : "it was resumed";
   const observed = `${what}: it was not ready ${formatMoment(toNs - fromNs, 0)} after ${start} (${advice})`;
   const lines = lastLinesOfLog(logs[node] ?? "");
-  const excuse = silentIn(record.looks.before).includes(node)
-    ? "it did not respond before that fault either"
-    : excuseOf(load, record, { fromNs, toNs });
+  const excuse = excuseOf(load, restart, { fromNs, toNs });
   return { node, expected, observed, time: toNs, lines, excuse };
 }
 
 type Stretch = { readonly fromNs: number; readonly toNs: number };
 
 /** Why the node may not be to blame for its silence. */
-function excuseOf({ ops, records }: Load, record: FaultRecord, wait: Stretch): string | null {
+function excuseOf(
+  { ops, records }: Load,
+  { node, record }: FailedRestart,
+  wait: Stretch,
+): string | null {
+  if (silentIn(record.looks.before).includes(node))
+    return "it did not respond before that fault either";
+  const [damaged] = traitsOf(record.fault).cutsPower ? [] : damagedNodes(records, wait.toNs);
+  if (damaged !== undefined) return `it may need ${damaged}, whose files a fault had damaged`;
   const shareOf = (stretches: readonly Stretch[]): number =>
     stretches
       .map(({ fromNs, toNs }) => Math.min(toNs, wait.toNs) - Math.max(fromNs, wait.fromNs))
       .reduce((sum, ns) => sum + Math.max(0, ns), 0) /
     (wait.toNs - wait.fromNs);
   if (shareOf(stallsIn(ops)) > stalledShareMax) return "this machine stalled during that time";
-  const others = records.flatMap(({ id, injectedAt, healedAt }) =>
-    id === record.id || injectedAt === null
-      ? []
-      : { fromNs: injectedAt, toNs: healedAt ?? wait.toNs },
-  );
+  const others = records.flatMap(({ id, effect, injectedAt, healedAt, healed }) => {
+    if (id === record.id || injectedAt === null) return [];
+    const isStuck = healed === false && !(effect.down ?? effect.paused);
+    return { fromNs: injectedAt, toNs: isStuck ? wait.toNs : (healedAt ?? wait.toNs) };
+  });
   return shareOf(others) > disturbedShareMax ? "other faults were active during that time" : null;
 }

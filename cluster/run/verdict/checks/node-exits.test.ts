@@ -31,11 +31,13 @@ t.test("an exit is excused while another service is down, and shortly afterwards
     [false, true, true, false],
   );
   t.ok(isExcused("api", 50, { healed: null }), "the dependency is not ready yet");
+  const application = { excluded: [], unkillable: [], dependsOn: { api: ["db"] } };
   t.same(
-    [49, 51].map((seconds) => isExcused("api", seconds, {}, [], {}, 30_000)),
+    [49, 51].map((seconds) => isExcused("api", seconds, {}, [], { application }, 30_000)),
     [true, false],
-    "without a health check, it may start for as long as the system may take to recover",
+    "a service without a health check may start for as long as the system may take to recover",
   );
+  t.notOk(isExcused("api", 49, {}, [], {}, 30_000), "a node of a cluster was ready at the heal");
 });
 
 t.test("a peer that is down, or a fault that allows no outage, excuses nothing", async (t) => {

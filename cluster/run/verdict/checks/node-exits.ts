@@ -72,8 +72,8 @@ export function lackedDependency(
   edges: readonly Edge[] = [],
 ): boolean {
   const { roles = {}, application } = topology;
-  // A dependency without a health check counts as ready while it still starts.
-  const afterHealNs = Math.max(graceNs, recoveryMs * 1e6);
+  // A service without a health check counts as ready while it still starts.
+  const afterHealNs = Math.max(graceNs, application ? recoveryMs * 1e6 : 0);
   const own = labelOf(roles, node) ?? "";
   const mayNeed = (role: string, seen: readonly string[] = [own]): boolean => {
     if (application === undefined) return true;

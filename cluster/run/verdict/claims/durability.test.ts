@@ -275,6 +275,13 @@ t.test("a node that hangs after a kill or a pause is no failure of the environme
   t.same(failedAfter(judged(kill, { looks: {}, notReady: ["n3"] })), ["invalid", [], ["n3"]]);
   t.same(failedAfter(kill, [{ ...exit, isStartedAgain: true }]), ["invalid", [], ["n2"]]);
   t.equal(failedAfter(kill, [exit])[2], undefined, "`exits` reports a crash");
+  const lateExit = { ...exit, node: "api", atNs: 70e9 };
+  t.same(failedAfter(kill, [lateExit]), ["invalid", [], ["n2"]], "its caller crashes later");
+  t.match(failedAfter(judged(kill, { looks: {} })), ["valid", [/still in effect/]], "all respond");
+  const cut = fault("partition", 2, { effect: { cut: [{ from: "n1", to: "n2" }] } });
+  const rot = fault("disk", 2, { targets: ["n3"], detail: { kind: "rot" } });
+  for (const earlier of [judged(cut, { healed: false }), rot])
+    t.equal(failedAfter([...earlier, ...kill])[0], "unknown");
   const hungBefore = judged(pause, { looks: { before: silent, after: silent } });
   t.same(failedAfter(hungBefore), ["unknown", [], ["n2"]]);
 });

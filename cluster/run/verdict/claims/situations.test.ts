@@ -113,3 +113,18 @@ t.test("the next fault does not excuse reads that have not come back", async (t)
   t.notMatch(search.vacuous.join(), /longer `duration`/);
   t.equal(runVirtualSystem({}, {}, { search: true, duration: "60s" }).verdict, "valid");
 });
+
+t.test("rare reads that came back unnoticed do not end a search", async (t) => {
+  let sinceMs = Infinity;
+  const hangs: Behavior["hangs"] = ({ f }, nowMs, kills) => {
+    if (kills > 0) sinceMs = Math.min(sinceMs, nowMs);
+    return f === "read" && nowMs >= sinceMs && nowMs < sinceMs + 24_000;
+  };
+  const operations = [
+    { f: "read", weight: 1 },
+    { f: "write", weight: 200 },
+  ];
+  const search = { search: true, duration: "80s", operations };
+
+  t.equal(runVirtualSystem({ seed: 3, hangs }, {}, search).verdict, "valid");
+});
