@@ -4,8 +4,6 @@ import type { Route } from "../cluster/interfaces/subject.ts";
 import type { NemesisSpec } from "../nemesis/plan/nemesis-spec.ts";
 import type { ClientGroup, Contention, LoadPhase } from "./groups-and-phases.ts";
 import type { KeysSpec, OperationSpec } from "./operation-spec.ts";
-import type { Guide } from "./search/episodes/draw-boot.ts";
-import type { Plot } from "./search/episodes/plot.ts";
 
 export type CheckSpec = { readonly checker: string; readonly options: CheckOptions };
 
@@ -16,8 +14,8 @@ type Search = {
   readonly overrides: Readonly<Record<string, string | number | undefined>>;
   /** Types of fault to remove from every schedule. */
   readonly without?: readonly string[];
-  /** On a real cluster: what the campaign has learned so far. */
-  readonly guide?: Guide;
+  /** On a real cluster: the time that the campaign gives the episodes of this boot, unless the file has a `duration`. */
+  readonly bootLoadMs?: number;
 };
 
 /** A parsed and validated workload file, with defaults filled in. */
@@ -60,8 +58,8 @@ export type Workload = Contention & {
   readonly randomStreams?: "shared" | "separate";
   /** Present if each seed chooses its own workload. The other fields are then only an example: call `workloadOfSeed`. */
   readonly search?: Search;
-  /** The episodes that a search drew for this boot, in the form in which it learns from them. */
-  readonly plots?: readonly Plot[];
+  /** For a search on a real cluster: the number of episodes that it drew for this boot. */
+  readonly episodeCount?: number;
 };
 
 /** The most operations in one run of a built-in store. The history is in memory, at about 1 kB per operation. */

@@ -25,7 +25,7 @@ import { removeOldRuns } from "./remove-old-runs.ts";
 import { type ResumeState, runKey } from "./resume-state.ts";
 import { areTried, runCanaries } from "./run-canaries.ts";
 import { type JobRequest, type JobResult, rerunJob, runJob } from "./run-job.ts";
-import { type Guided, guideSearches } from "./search/guide-search.ts";
+import { type Tracked, trackSearches } from "./search/track-search.ts";
 import { noTimeInWords, type ShrinkRun, shrinkFindings, shrinkPauses } from "./shrink-findings.ts";
 
 export type CampaignRequest = {
@@ -76,7 +76,7 @@ export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd
   const openEnded = { isOpenEnded: isOpenEnded(campaign, request) };
   const record = await openRecord(folder, campaign, { ...request, ...openEnded });
   await makeRoom(request);
-  const runner = jobRunner(request, record, await guideSearches(request, record));
+  const runner = jobRunner(request, record, await trackSearches(request, record));
   const ranNow: CampaignRun[] = [];
   const execute: RunJob = async (cell, isSample) => {
     const executed = await runner(cell, isSample);
@@ -182,7 +182,7 @@ async function runJobs(
 type RunJob = (cell: Cell, isSample: boolean) => Promise<JobResult>;
 
 /** Returns a function that runs a cell, or skips it if the campaign is stopping. */
-function jobRunner(request: CampaignRequest, record: CampaignRecord, guide: Guided): RunJob {
+function jobRunner(request: CampaignRequest, record: CampaignRecord, track: Tracked): RunJob {
   const { folder, budgetMs, drainSignal, elsewhere } = request;
   const folders = foldersOf(request);
   const stopFor = earlyStops(request.campaign, record);
@@ -206,7 +206,7 @@ function jobRunner(request: CampaignRequest, record: CampaignRecord, guide: Guid
     };
     const executed =
       reason === null
-        ? await guide(
+        ? await track(
             cell,
             (own) => elsewhere?.execute(cellRequest, own) ?? runJob(cellRequest, own),
           )

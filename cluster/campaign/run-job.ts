@@ -108,8 +108,10 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
   try {
     const flags = { ...request.flags, ...(shouldStop === undefined && { keepGoing: true }) };
     const planned = planCell(cell, { ...request, flags });
-    // The episodes of a guided boot depend on the earlier boots, so its seed alone does not repeat it.
-    const repeat = cell.workload.search?.guide ? folderCommand(request.runDir) : planned.repeat;
+    // The campaign chooses the length of a boot, so its seed alone does not repeat it.
+    const repeat = cell.workload.search?.bootLoadMs
+      ? folderCommand(request.runDir)
+      : planned.repeat;
     const plan = { ...planned, repeat, ...(planned.shouldStop && { shouldStop }) };
     return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };
   } catch (error) {

@@ -55,7 +55,8 @@ function fingerprintOf({
     // A search includes the text of its file. In stored shards, the built-in searches have the former key.
     const text = workload.search?.text.replace(/^system:/m, `${aliases.keys.system}:`);
     // The search of a system file has that file's path among its flags.
-    const search = workload.plots ? text : workload.search && { ...workload.search, text };
+    const search =
+      workload.episodeCount !== undefined ? text : workload.search && { ...workload.search, text };
     hash.update(JSON.stringify({ ...withoutFolders(workload), search }));
   }
   return hash.digest("hex").slice(0, 16);

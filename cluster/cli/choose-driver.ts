@@ -71,8 +71,8 @@ export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
 }
 
 /** The search of a built-in system runs in the simulator, unless the user names another driver. */
-export function isSimulatedSearch({ search, plots }: Workload): boolean {
-  return search !== undefined && plots === undefined;
+export function isSimulatedSearch({ search, episodeCount }: Workload): boolean {
+  return search !== undefined && episodeCount === undefined;
 }
 
 /** Builds a user's program, because that decides between virtual and real time. Throws an `InputError`. */

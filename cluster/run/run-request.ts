@@ -9,7 +9,6 @@ import type { ProcessExit } from "../interfaces/exits.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import type { SimOptions, SimSummary } from "./execute/sim-summary.ts";
-import type { EpisodeWatch } from "./lifecycle/watch-episodes.ts";
 import type { PlanTerms } from "./verdict/run-terms.ts";
 
 /** A fully resolved run. */
@@ -104,7 +103,7 @@ export type Load = {
   /** Present if the live check stopped the load: when, and for which anomaly. */
   readonly stoppedEarly?: { readonly atNs: number; readonly anomaly: string } | undefined;
   /** Present in a search. */
-  readonly episodes?: Pick<EpisodeWatch, "seen"> | undefined;
+  readonly logTemplates?: readonly string[] | undefined;
   /** Whether the live check has proven an anomaly. */
   readonly hasLiveAnomaly?: boolean;
   /** Absent in the simulator. */

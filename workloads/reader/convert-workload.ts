@@ -138,7 +138,7 @@ export function formatWorkload(workload: Workload, registries: Pick<Registries, 
     after,
     check,
     search: _,
-    plots: _plots,
+    episodeCount: _episodeCount,
     ...asWritten
   } = workload;
   return stringify({

@@ -1,7 +1,7 @@
 import { dirname, resolve } from "node:path";
 import { withoutKinds } from "../../nemesis/plan/fault-kinds.ts";
 import { mapFaultFiles } from "../fault-files.ts";
-import { type Guide, unguided } from "../search/episodes/draw-boot.ts";
+import { bootLoadMsMin } from "../search/episodes/draw-boot.ts";
 import { withDrawnKeys } from "../search/read-search.ts";
 import type { Workload } from "../workload.ts";
 import { resolveAliases } from "../yaml/aliases.ts";
@@ -59,8 +59,8 @@ export type LoadOptions = {
   readonly onWarning?: OnWarning;
   /** For a search: the seed whose workload is validated and returned as the example. */
   readonly seed?: number;
-  /** For a search on a real cluster. */
-  readonly guide?: Guide | undefined;
+  /** For a search on a real cluster: the time for the episodes of one boot. */
+  readonly bootLoadMs?: number | undefined;
   /** Skips the schema for a file that has already passed it. Compiling the schema takes as long as a simulated run. */
   readonly matchesSchema?: boolean;
 };
@@ -83,7 +83,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   // A search's own keys are validated first, because its choices depend on them.
   if (isSearch) throwIfAny(schemaProblems(flagged));
   const drawn = isSearch
-    ? withDrawnKeys(flagged, registries, options.seed ?? 0, options.guide)
+    ? withDrawnKeys(flagged, registries, options.seed ?? 0, options.bootLoadMs)
     : null;
   const complete = drawn ? resolveAliases(drawn, schema) : flagged;
   const source = withClientsModel(complete, registries);
@@ -122,7 +122,7 @@ export function loadWorkload(options: LoadOptions): Workload {
   return {
     ...withAbsolutePaths(workload, dirname(file)),
     ...search,
-    ...(drawn?.plots && { plots: drawn.plots }),
+    ...(drawn?.episodeCount !== undefined && { episodeCount: drawn.episodeCount }),
   };
 }
 
@@ -134,13 +134,13 @@ export function workloadOfSeed(
   isSimulated = true,
 ): Workload {
   if (workload.search === undefined) return workload;
-  const { without, guide = unguided, ...source } = workload.search;
+  const { without, bootLoadMs = bootLoadMsMin, ...source } = workload.search;
   const { search: _, ...drawn } = loadWorkload({
     ...source,
     registries,
     seed,
     isSimulated,
-    guide: isSimulated ? undefined : guide,
+    bootLoadMs: isSimulated ? undefined : bootLoadMs,
     matchesSchema: true,
   });
   return without === undefined

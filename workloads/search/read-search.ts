@@ -4,18 +4,18 @@ import type { Workload } from "../workload.ts";
 import { WorkloadError } from "../yaml/workload-error.ts";
 import { listIn, mappingIn, type YamlSource } from "../yaml/yaml-source.ts";
 import { drawRealCluster, drawWorkload } from "./draw-workload.ts";
-import { drawBoot, type Guide, unguided } from "./episodes/draw-boot.ts";
+import { drawBoot } from "./episodes/draw-boot.ts";
 
 /**
- * Adds the keys that this seed chooses to the file of a search. With a `guide`, a built-in system runs as a real cluster. Throws a
+ * Adds the keys that this seed chooses to the file of a search. With `bootLoadMs`, a built-in system runs as a real cluster. Throws a
  * `WorkloadError` if the file's keys prevent that.
  */
 export function withDrawnKeys(
   source: YamlSource,
   registries: Registries,
   seed: number,
-  guide?: Guide,
-): YamlSource & Pick<Workload, "plots"> {
+  bootLoadMs?: number,
+): YamlSource & Pick<Workload, "episodeCount"> {
   const reject = (key: string, message: string): WorkloadError =>
     new WorkloadError([source.locate({ path: [key], message: `${key}: ${message}`, at: "key" })]);
   const { search: _, ...given } = mappingIn(source.value);
@@ -24,7 +24,7 @@ export function withDrawnKeys(
   for (const key of ["groups", "phases"])
     if (key in given) throw reject(key, "cannot be combined with search");
   if (subject?.defaults)
-    return { ...source, ...drawBoot(subject.defaults(), given, seed, guide ?? unguided) };
+    return { ...source, ...drawBoot(subject.defaults(), given, seed, bootLoadMs) };
   if (subject?.search === undefined) throw reject("search", `${subject?.name} has no search`);
   for (const key of ["operations", "check"])
     if (key in given && given["model"] === undefined)
@@ -34,13 +34,13 @@ export function withDrawnKeys(
   const { script } = mappingIn(scheduleAt(source, "nemesis", registries).value);
   const isReplay = script !== undefined && listIn(script).every((step) => "at" in mappingIn(step));
   const hasOwnSchedule = given["nemesis"] !== undefined && !isReplay;
-  if (guide === undefined) {
+  if (bootLoadMs === undefined) {
     const value = drawWorkload(searchable, { given, hasOwnSchedule }, seed);
     if (value !== null) return { ...source, value };
   } else {
     const { options: _options, ...others } = given;
     const defaults = drawRealCluster(searchable, given, seed);
-    if (defaults !== null) return { ...source, ...drawBoot(defaults, others, seed, guide) };
+    if (defaults !== null) return { ...source, ...drawBoot(defaults, others, seed, bootLoadMs) };
   }
   throw reject(
     "options",

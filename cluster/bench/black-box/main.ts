@@ -1,6 +1,5 @@
 import { parseArgs } from "node:util";
 import { messageOf } from "porcupine-ts";
-import { unguided } from "../../../workloads/search/episodes/draw-boot.ts";
 import { parseInteger, parseTime } from "../../cli/terminal/inputs.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { BugInfo } from "../../interfaces/subject.ts";
@@ -18,7 +17,7 @@ import {
   type Searched,
 } from "./figures.ts";
 import { builtInSystems, planDefaultRun, planSearch } from "./plan.ts";
-import { feedbacks, searchVirtually } from "./search.ts";
+import { searchVirtually } from "./search.ts";
 import { showRun } from "./show.ts";
 import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 
@@ -34,12 +33,18 @@ const { values: flags } = parseArgs({
     bugs: text,
     show: text,
     search: text,
-    feedback: text,
     ...ofRuns,
   },
 });
-const { only, seeds = "5", "first-seed": first = "1", bugs: which, show, ...others } = flags;
-const { search, feedback: used = "all", ...settings } = others;
+const {
+  only,
+  seeds = "5",
+  "first-seed": first = "1",
+  bugs: which,
+  show,
+  search,
+  ...settings
+} = flags;
 
 /** The letter of a bug's id, such as `M`. */
 const seriesOf = ({ id }: BugInfo): string => id.replace(/\d.*/, "");
@@ -103,10 +108,7 @@ async function measure(): Promise<void> {
 }
 
 async function measureSearch(budgetMs: number): Promise<void> {
-  const feedback = feedbacks.find((one) => one === used);
-  if (feedback === undefined)
-    throw new InputError(`--feedback takes ${feedbacks.join(", ")}, got ${used}`);
-  const asked = { budgetMs, feedback, firstSeed: parseInteger("--first-seed", first, 0, 1e9) };
+  const asked = { budgetMs, firstSeed: parseInteger("--first-seed", first, 0, 1e9) };
   for (const { builtIn, bugs } of select(only?.split(",") ?? [])) {
     console.log(`\n${builtIn.name}`);
     const planBoot = await planSearch(builtIn);
@@ -142,7 +144,7 @@ async function showOne(spec: string): Promise<void> {
     const plan =
       search === undefined
         ? await planDefaultRun(builtIn, number, settings)
-        : (await planSearch(builtIn))(number, unguided);
+        : (await planSearch(builtIn))(number);
     await showRun(plan, { builtIn, bug });
   }
 }

@@ -1,9 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import type { Guide } from "../../../workloads/search/episodes/draw-boot.ts";
 import { planCell } from "../../campaign/plan-campaign.ts";
-import { withGuide } from "../../campaign/search/guide-search.ts";
 import { readCampaign } from "../../cli/read-campaign.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
@@ -50,7 +48,7 @@ export async function planDefaultRun(
   return withNodesOf(builtIn, plan);
 }
 
-export type PlanBoot = (seed: number, guide: Guide) => RunPlan;
+export type PlanBoot = (seed: number) => RunPlan;
 
 /** The same for the boots of `whitewater campaign systems/NAME.yaml`, whose seeds choose the variants. */
 export async function planSearch(builtIn: ProgramSubject): Promise<PlanBoot> {
@@ -62,8 +60,7 @@ export async function planSearch(builtIn: ProgramSubject): Promise<PlanBoot> {
   );
   const { runs, withSeed = (cell, seed) => ({ ...cell, seed }) } = read.campaign;
   const means = { registries: read.registries, driver, flags: {} };
-  return (seed, guide) =>
-    withNodesOf(builtIn, planCell(withGuide(withSeed(runs[0] as Cell, seed), guide), means));
+  return (seed) => withNodesOf(builtIn, planCell(withSeed(runs[0] as Cell, seed), means));
 }
 
 function fileOf({ name }: ProgramSubject): string {

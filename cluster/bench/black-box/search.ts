@@ -1,17 +1,10 @@
-import { bootLoadMsMin } from "../../../workloads/search/episodes/draw-boot.ts";
-import { learn, noKnowledge } from "../../../workloads/search/episodes/knowledge.ts";
 import { failedCheckers } from "../../run/execute/sim-summary.ts";
-import { episodesOf } from "../../run/lifecycle/saved-episodes.ts";
 import { explainRun } from "../../run/verdict/explain/explain-run.ts";
 import type { PlanBoot } from "./plan.ts";
 import { evaluateVirtual, type Planted, runVirtually } from "./virtual-run.ts";
 
-/** What the search may use of its earlier boots. */
-export const feedbacks = ["all", "lines", "novel", "none"] as const;
-
 export type SearchSettings = {
   readonly budgetMs: number;
-  readonly feedback: (typeof feedbacks)[number];
   readonly firstSeed: number;
 };
 
@@ -19,22 +12,14 @@ export type SearchSettings = {
 export async function searchVirtually(
   planBoot: PlanBoot,
   planted: Planted,
-  { budgetMs, feedback, firstSeed }: SearchSettings,
+  { budgetMs, firstSeed }: SearchSettings,
 ): Promise<{ readonly foundMs: number; readonly caughtBy: readonly string[] } | null> {
-  let knowledge = noKnowledge;
   for (let [spentMs, seed] = [0, firstSeed]; spentMs < budgetMs; seed++) {
-    const { lines, novel } = ["all", "lines", "novel"].includes(feedback) ? knowledge : noKnowledge;
-    const used = {
-      ...knowledge,
-      lines: feedback === "novel" ? noKnowledge.lines : lines,
-      novel: feedback === "lines" ? [] : novel,
-    };
-    const plan = planBoot(seed, { knowledge: used, loadMs: bootLoadMsMin });
+    const plan = planBoot(seed);
     const run = runVirtually(plan, planted);
     const evaluation = await evaluateVirtual(plan, run);
     const { verdict, checks } = evaluation;
     spentMs += run.durationMs;
-    knowledge = learn(knowledge, plan.workload.plots ?? [], episodesOf(evaluation.run));
     if (planted.bug === null && verdict !== "valid") {
       const { sentence } = explainRun(evaluation, { durationMs: run.durationMs });
       console.log(

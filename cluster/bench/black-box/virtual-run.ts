@@ -111,7 +111,6 @@ function recordLoad(plan: RunPlan & RunContext, world: World, logs: VirtualRun["
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     stoppedEarly: stopper.stoppedEarly(),
     hasLiveAnomaly: stopper.hasAnomaly(),
-    episodes: actors.episodes,
   };
 }
 

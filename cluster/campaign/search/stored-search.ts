@@ -6,11 +6,8 @@ import {
   isSearchProgress,
   type SearchProgress,
 } from "../../../reports/campaign/search-progress.ts";
-import { fieldsOf, isListOf, isNumber, isRecord, isText } from "../../../reports/schema/shapes.ts";
+import { fieldsOf, isListOf, isNumber, isText } from "../../../reports/schema/shapes.ts";
 import { writeWhole } from "../../../reports/write-whole.ts";
-import type { Knowledge } from "../../../workloads/search/episodes/knowledge.ts";
-import type { Step } from "../../../workloads/search/episodes/plot.ts";
-import { durationRangeIn } from "../../../workloads/yaml/units.ts";
 
 const fileName = "search.json";
 const bytesMax = 64 * 2 ** 20;
@@ -18,15 +15,14 @@ const bytesMax = 64 * 2 ** 20;
 /** All that a campaign keeps of the search of one system. */
 export type StoredSearch = {
   readonly progress: SearchProgress;
-  readonly knowledge: Knowledge;
+  /** The situations and the log templates that it has reached, oldest first. */
+  readonly knowledge: { readonly situations: readonly string[]; readonly lines: readonly string[] };
   /** The time that the latest boot spent without load. */
   readonly overheadMs: number;
 };
 
 export function writeSearches(folder: string, searches: readonly StoredSearch[]): Promise<void> {
-  const text = JSON.stringify({ whitewater: 1, searches }, (_, value) =>
-    value instanceof Map ? [...value] : value,
-  );
+  const text = JSON.stringify({ whitewater: 1, searches });
   return writeWhole(join(folder, fileName), `${text}\n`);
 }
 
@@ -52,47 +48,24 @@ function continued({ progress, ...others }: StoredSearch): StoredSearch {
   return { ...others, progress: { ...progress, start, bootsMs: 0, newTemplates: [] } };
 }
 
+/** Some files pair each name with details that no search uses. */
+type WrittenName = string | [name: string, details: unknown];
 type Written = Omit<StoredSearch, "knowledge"> & {
-  readonly knowledge: {
-    [Key in keyof Knowledge]: Knowledge[Key] extends ReadonlyMap<string, infer Value>
-      ? [string, Value][]
-      : Knowledge[Key];
-  };
+  readonly knowledge: Record<keyof StoredSearch["knowledge"], readonly WrittenName[]>;
 };
 
-function parse({
-  knowledge: { signals, situations, lines, novel },
-  ...others
-}: Written): StoredSearch {
-  const maps = {
-    signals: new Map(signals),
-    situations: new Map(situations),
-    lines: new Map(lines),
-  };
-  return { ...others, knowledge: { ...maps, novel } };
+function parse({ knowledge: { situations, lines }, ...others }: Written): StoredSearch {
+  return { ...others, knowledge: { situations: situations.map(nameIn), lines: lines.map(nameIn) } };
+}
+
+function nameIn(written: WrittenName): string {
+  return Array.isArray(written) ? written[0] : written;
 }
 
 function isWritten(value: unknown): value is Written {
   const { progress, knowledge, overheadMs } = fieldsOf(value);
-  const { signals, situations, lines, novel } = fieldsOf(knowledge);
-  const areEntries = (list: unknown, isValue: (one: unknown) => boolean): boolean =>
-    Array.isArray(list) && list.every((one) => isText(one?.[0]) && isValue(one[1]));
-  const isLine = (line: unknown): boolean => {
-    const { episodes, aims, cause } = fieldsOf(line);
-    return isNumber(episodes) && isNumber(aims) && areSteps(cause);
-  };
-  return (
-    isSearchProgress(progress) &&
-    isNumber(overheadMs) &&
-    [signals, situations].every((counts) => areEntries(counts, isNumber)) &&
-    areEntries(lines, isLine) &&
-    Array.isArray(novel) &&
-    novel.every((one) => areSteps(one?.plot?.steps) && isListOf(one.signals, isText))
-  );
-}
-
-/** The search itself checks the faults of these steps against what the system promises now. */
-function areSteps(steps: unknown): steps is Step[] {
-  const hasWait = ({ after = "0s" }: Step): boolean => durationRangeIn(after) !== undefined;
-  return isListOf(steps, isRecord) && isText(steps[0]?.["fault"]) && steps.every(hasWait);
+  const { situations, lines } = fieldsOf(knowledge);
+  const areNames = (list: unknown): boolean =>
+    Array.isArray(list) && list.map(nameIn).every(isText);
+  return isSearchProgress(progress) && isNumber(overheadMs) && [situations, lines].every(areNames);
 }

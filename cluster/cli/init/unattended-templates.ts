@@ -9,7 +9,7 @@ import { missing, nameAfterFile, type Template } from "./template.ts";
 import { testedFile } from "./tested-file.ts";
 
 const folder = "cluster/cli/templates";
-const searchOfSystem = `# The search composes new sequences of faults every night, and continues from what earlier nights learned.
+const searchOfSystem = `# The search composes new sequences of faults every night, and reports what earlier nights did not reach.
 # Add default to the list for the default run.
 workloads: [search]
 systems: [system.yaml]`;

@@ -2,7 +2,7 @@ import { appendFileSync, closeSync, openSync, writeFileSync, writeSync } from "n
 import t, { type Test } from "tap";
 import { assertionVariable } from "../../interfaces/assertions.ts";
 import { addSecret } from "../../interfaces/secrets.ts";
-import { readRecords } from "../../run/lifecycle/saved-assertions.ts";
+import { readAssertions } from "../../run/lifecycle/saved-assertions.ts";
 import { assertionsResult } from "../../run/verdict/checks/check-assertions.ts";
 import { ProgramProcess } from "../../system-files/clients/program-process.ts";
 import { type AssertionOutput, createCollector, openLocalOutput } from "./collector.ts";
@@ -34,7 +34,7 @@ async function check(t: Test, write: (writers: Writers) => unknown, untilNs = In
   } finally {
     for (const cleanUp of cleanUps.toReversed()) await cleanUp();
   }
-  return assertionsResult(await readRecords(runDir), { nodes: ["n1"], untilNs });
+  return assertionsResult(await readAssertions(runDir), { nodes: ["n1"], untilNs });
 }
 
 t.test("only a false always and a reached unreachable are failures", async (t) => {

@@ -33,8 +33,8 @@ import { whyNoLastWrite } from "../verdict/claims/last-write.ts";
 import type { PlanTerms } from "../verdict/run-terms.ts";
 import { BurstMeter } from "./burst-meter.ts";
 import { createCustomCalls } from "./custom-calls.ts";
+import { LogTemplates } from "./log-templates.ts";
 import { openObserved } from "./observe-client.ts";
-import { EpisodeWatch } from "./watch-episodes.ts";
 import { type EventSource, watchEvents } from "./watch-events.ts";
 
 /** The part of a run that clients and nemesis need, on any driver. */
@@ -64,7 +64,7 @@ export type ClientsAndNemesis = {
   /** Present if the run ends with a last write. */
   readonly interrupted?: InterruptedWrites | undefined;
   /** Present in a search. */
-  readonly episodes?: EpisodeWatch | undefined;
+  readonly logTemplates?: LogTemplates | undefined;
   readonly nemesis: Nemesis;
   readonly recorder: Recorder;
   readonly events: EventSource;
@@ -126,7 +126,7 @@ export function createClientsAndNemesis(options: {
     isDivided: () => isPolled && (leadership.isDivided || leadership.writeCount === 0),
     rng: rng.fork("events"),
     needsQuiet: () => nemesis.needsQuiet(),
-    onLog: followers.episodes?.onLog,
+    onLog: followers.logTemplates?.add,
     onFailure,
   });
   const observed = alsoTo(events, followed);
@@ -190,10 +190,9 @@ function followHistory(
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
   const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, base)));
-  const episodes =
-    terms.isRealCluster && workload.nemesis.episodes ? new EpisodeWatch(terms.topology) : undefined;
-  const all = episodes ? alsoTo(episodes, real) : real;
-  return { outages, meter, interrupted, episodes, followed: terms.isRealCluster ? all : base };
+  const logTemplates =
+    terms.isRealCluster && workload.nemesis.episodes ? new LogTemplates() : undefined;
+  return { outages, meter, interrupted, logTemplates, followed: terms.isRealCluster ? real : base };
 }
 
 type Replicas = {

@@ -110,7 +110,7 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     droppedArrivals: actors.interpreter.counts().droppedArrivals,
     exits: [...exits, ...lastExits],
     hasLiveAnomaly: stopper.hasAnomaly(),
-    episodes: actors.episodes,
+    logTemplates: actors.logTemplates?.list(),
     ...extension,
     hasBackedOff: actors.interpreter.hasBackedOff(),
     ...host,

@@ -11,7 +11,7 @@ export function readAssertions(runDir: string): Promise<SourcedRecord[]> {
   ]);
 }
 
-export async function readRecords(runDir: string): Promise<SourcedRecord[]> {
+async function readRecords(runDir: string): Promise<SourcedRecord[]> {
   const folder = join(runDir, assertionFolder);
   const files = (await readdir(folder)).map(async (name): Promise<SourcedRecord[]> => {
     const text = (await readFile(join(folder, name), "utf8")).trim();

@@ -1,13 +1,8 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { isMap, isSeq, parseDocument } from "yaml";
-import type { EpisodeSeen } from "../../../workloads/search/episodes/knowledge.ts";
-import { templateOf } from "../../../workloads/search/episodes/log-template.ts";
-import { labelOf } from "../../interfaces/topology.ts";
-import type { SourcedRecord } from "../verdict/checks/check-assertions.ts";
 import type { ClaimRun } from "../verdict/claims/family.ts";
 import { begunEpisodes } from "../verdict/claims/situations.ts";
-import { readRecords } from "./saved-assertions.ts";
 
 const fileName = "episodes.json";
 
@@ -15,39 +10,21 @@ const fileName = "episodes.json";
 export type BootSeen = {
   /** The time from the start of the load until the last fault ended. */
   readonly loadMs: number;
-  readonly episodes: readonly EpisodeSeen[];
+  readonly episodes: ReturnType<typeof begunEpisodes>;
+  readonly logTemplates: readonly string[];
 };
 
-/** What each episode of a finished run showed. */
-export function episodesOf(
-  run: ClaimRun,
-  assertions: readonly SourcedRecord[] = [],
-): EpisodeSeen[] {
-  const { load, topology } = run;
-  const exits = load.exits.map(({ node, reason, atNs }) => ({
-    atNs,
-    signal: `exit ${labelOf(topology.roles, node)} ${templateOf(reason)}`,
-  }));
-  const reached = assertions.flatMap((one) =>
-    "outcome" in one ? { atNs: one.mono, signal: `assert ${one.outcome} ${one.message}` } : [],
-  );
-  const begun = begunEpisodes(run);
-  return (load.episodes?.seen([...exits, ...reached]) ?? []).flatMap((seen) => {
-    const own = begun.find(({ situation }) => situation === seen.situation);
-    return own === undefined ? [] : { ...seen, ...own };
-  });
-}
-
-/** Saves them for the campaign. The run's workload keeps the episodes that began, so that a slower repeat runs them all. */
+/** Saves what a boot reached for the campaign. The run's workload keeps the episodes that began, so that a slower repeat runs them all. */
 export async function saveEpisodes(runDir: string, run: ClaimRun): Promise<void> {
-  if (run.load.episodes === undefined) return;
-  const seen = episodesOf(run, await readRecords(runDir).catch(() => []));
+  const { logTemplates } = run.load;
+  if (logTemplates === undefined) return;
+  const seen = begunEpisodes(run);
   const loadMs = Math.round(
     Math.max(0, ...run.load.records.map(({ healDueAt }) => healDueAt ?? 0)) / 1e6,
   );
   await writeFile(
     join(runDir, fileName),
-    JSON.stringify({ loadMs, episodes: seen } satisfies BootSeen),
+    JSON.stringify({ loadMs, episodes: seen, logTemplates } satisfies BootSeen),
   );
   const file = join(runDir, "workload.yaml");
   const workload = parseDocument(await readFile(file, "utf8"));

@@ -24,7 +24,7 @@ export type EventOptions = {
   /** See `Nemesis.needsQuiet`. Never called during `watchEvents` or `watch`. */
   readonly needsQuiet: () => boolean;
   /** Gets every log line. */
-  readonly onLog?: ((node: NodeName, line: string) => void) | undefined;
+  readonly onLog?: ((line: string) => void) | undefined;
   /** Called when a log pattern takes too long. */
   readonly onFailure: (error: Error) => void;
 };
@@ -74,7 +74,7 @@ class Events implements EventSource {
     options.control.listen?.({
       onStart: (node) => this.#onStart(node),
       onLog: (node, line) => {
-        options.onLog?.(node, line);
+        options.onLog?.(line);
         this.#emit("log", node, line);
       },
       onFailure: options.onFailure,

@@ -77,7 +77,7 @@ export function planRun(options: {
   }
   if (terms.topology.application) needs.add("calls");
   // The default faults of a system file and the episodes of a search were not requested by the user.
-  const isChosen = registries.systemFiles?.has(resolve(file)) || workload.plots?.length;
+  const isChosen = registries.systemFiles?.has(resolve(file)) || workload.episodeCount;
   const isRequested = flags.nemesis !== undefined || !isChosen;
   if (unsupported.size > 0 && isRequested && flags.skipUnsupported !== true) {
     throw new InputError(whyUnsupported(unsupported, { source, subject }));

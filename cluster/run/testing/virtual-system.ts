@@ -148,7 +148,6 @@ export function runVirtualSystem(
     ...loadOf(ops, fiveNodes),
     ...figures,
     stoppedEarly: stoppedEarly(),
-    episodes: actors.episodes,
     shortened: actors.nemesis.shortened(),
   };
   const budget = { stepsMax: 1, configurationsMax: 1, shouldStop: () => false };

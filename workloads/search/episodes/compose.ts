@@ -9,15 +9,14 @@ const [atOnce, soon, later] = ["1ms..50ms", "50ms..400ms", "500ms..2s"];
 const stopping = ["kill", "power-loss", "pause", "kill-caller"];
 const leaderShapes = ["isolate-leader", "deafen-leader", "leader-in-minority"];
 
-/** Writes an episode step by step. It can continue the start of an earlier episode. */
+/** Writes an episode step by step. */
 export class Composer {
-  readonly steps: Step[];
+  readonly steps: Step[] = [];
   readonly #shape: Shape;
   readonly #moves: Moves;
   readonly #rng: Rng;
 
-  constructor(start: readonly Step[], shape: Shape, moves: Moves, rng: Rng) {
-    this.steps = [...start];
+  constructor(shape: Shape, moves: Moves, rng: Rng) {
     this.#shape = shape;
     this.#moves = moves;
     this.#rng = rng;
@@ -52,15 +51,6 @@ export class Composer {
     }
     this.#inject(move, wait);
     if (order === "after") this.#heal(healed, {});
-  }
-
-  /** Adds a fault that follows a log line. Returns false if none fits. */
-  addReaction(pattern: string, role: string | undefined): boolean {
-    const possible = this.#moves.reactions(role).filter((move) => this.#fits(move));
-    if (possible.length === 0) return false;
-    const after = this.#rng.pick(["0ms..3ms", "0ms..3ms", "0ms..20ms", "0ms..200ms"]);
-    this.#inject(this.#rng.pick(possible), { until: { log: pattern }, after });
-    return true;
   }
 
   /** Lets the last fault act. The faults may then be healed one by one, so that some nodes must serve without the others. */
@@ -142,10 +132,7 @@ export class Composer {
  * Without `restartAll`, an application loses one service in an episode. In a cluster, `needs` decides during the run.
  * A data store is stopped at most once, because a starting process may miss the signal, and would then be killed.
  */
-export function stopsTooMany(
-  steps: readonly Step[],
-  { application, allowsRestartAll }: Shape,
-): boolean {
+function stopsTooMany(steps: readonly Step[], { application, allowsRestartAll }: Shape): boolean {
   if (application === undefined) return false;
   const stopped = steps
     .filter(({ fault }) => fault === "kill")

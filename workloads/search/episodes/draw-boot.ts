@@ -4,35 +4,25 @@ import type { Written } from "../../situations/situation.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";
 import type { Mapping } from "../../yaml/yaml-source.ts";
 import { drawEpisodes } from "./draw-episodes.ts";
-import { type Knowledge, noKnowledge } from "./knowledge.ts";
 import { movesOf } from "./moves.ts";
-import { entryOf, type Plot } from "./plot.ts";
-
-/** What a campaign passes to one boot of its search. */
-export type Guide = {
-  readonly knowledge: Knowledge;
-  /** The time for its episodes, unless the workload has a `duration`. */
-  readonly loadMs: number;
-};
+import { entryOf } from "./plot.ts";
 
 /** Short boots give more variants their turn, and keep a finding's workload short. */
 export const bootLoadMsMin = 100_000;
 /** A history must fit into memory. A campaign searches for longer. */
 const bootLoadMsMax = 3_600_000;
 
-export const unguided: Guide = { knowledge: noKnowledge, loadMs: bootLoadMsMin };
-
 /** The workload of one boot: the keys of `base` and those that the user has `given`, with episodes as its faults. */
 export function drawBoot(
   { shape, workload: base }: { readonly shape: Shape; readonly workload: Mapping },
   given: Mapping,
   seed: number,
-  guide: Guide,
-): { readonly value: Mapping; readonly plots: readonly Plot[] } {
-  if (given["nemesis"] !== undefined) return { value: { ...base, ...given }, plots: [] };
+  bootLoadMs: number = bootLoadMsMin,
+): { readonly value: Mapping; readonly episodeCount: number } {
+  if (given["nemesis"] !== undefined) return { value: { ...base, ...given }, episodeCount: 0 };
   const { duration, ...keys } = given;
-  const loadMs = Math.min(durationIn(duration) ?? guide.loadMs, bootLoadMsMax);
-  const plots = drawEpisodes(shape, guide.knowledge, loadMs, createRng(seed).fork("episodes"));
+  const loadMs = Math.min(durationIn(duration) ?? bootLoadMs, bootLoadMsMax);
+  const plots = drawEpisodes(shape, loadMs, createRng(seed).fork("episodes"));
   const { table } = movesOf(shape);
   const isLimited = !shape.allowsRestartAll && !shape.application && shape.nodes.length > 1;
   const episodes = plots.map((plot, at) => ({
@@ -48,7 +38,7 @@ export function drawBoot(
       ...table.filter(({ until }) => until === "end"),
     ],
   };
-  return { value: { ...base, nemesis, ...keys }, plots };
+  return { value: { ...base, nemesis, ...keys }, episodeCount: plots.length };
 }
 
 /** These faults show how long a failover and a restart take, which limits the waits of the episodes. */

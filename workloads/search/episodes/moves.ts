@@ -23,8 +23,6 @@ export type Moves = {
   readonly faults: readonly Move[];
   /** Each restarts the peers of a node. */
   readonly promotions: readonly Move[];
-  /** The faults on a node of this role that has just logged a line. */
-  readonly reactions: (role: string | undefined) => readonly Move[];
 };
 
 const isolate = { fault: "partition", shape: "isolate" };
@@ -34,13 +32,13 @@ const stops = [
   { fault: "kill" },
   { fault: "power-loss", survives: ["none", "torn"] },
 ];
-const victims = ["leader", "follower", "event-node"];
+const victims = ["leader", "follower"];
 const interruptions = [...stops, { fault: "pause" }];
 
 export function movesOf(shape: Shape): Moves {
   const isPromised = (step: Step): boolean => shape.isPromised(promiseOf(step));
   const allowed = (moves: readonly Move[]): Move[] => moves.filter(({ step }) => isPromised(step));
-  const { table, attacks, conditions, faults, promotions, reactions } = shape.application
+  const { table, attacks, conditions, faults, promotions } = shape.application
     ? inApplication(shape)
     : inCluster(shape);
   return {
@@ -49,7 +47,6 @@ export function movesOf(shape: Shape): Moves {
     conditions: allowed(conditions),
     faults: allowed(faults),
     promotions: allowed(promotions),
-    reactions: (role) => allowed(reactions(role)),
   };
 }
 
@@ -72,14 +69,13 @@ function inCluster(shape: Shape): Moves {
     ...on([{ fault: "clock", offset: "-90s..90s", strobe: "200ms..2s" }], leader, "all"),
   ];
   const diskErrors = on([{ fault: "disk", kind: ["full", "write-errors"] }], leader, ...some);
-  const reactions = () => on([...interruptions, ...(isSingle ? [] : [isolate])], "event-node");
   if (isSingle) {
     const faults = [
       ...on([...interruptions, { fault: "kill", ...gracefully }], "all"),
       ...diskErrors,
     ];
     const table = entriesFor(ofOneNode, shape);
-    return { table, attacks: [], conditions, faults, promotions: [], reactions };
+    return { table, attacks: [], conditions, faults, promotions: [] };
   }
   const links = [
     { fault: "slow-links", direction: "both", delayUpTo: "50ms..300ms" },
@@ -94,7 +90,6 @@ function inCluster(shape: Shape): Moves {
       shape.allowsRestartAll && shape.hasFailover
         ? on([{ fault: "kill" }], ...victims.map((peers) => ({ peers })))
         : [],
-    reactions,
   };
 }
 
@@ -133,7 +128,7 @@ function ofRoles({ roles = {}, zones = {}, allowsRestartAll }: Shape): Move[] {
 function inApplication(shape: Shape): Moves {
   const { roles = {}, application: { excluded = [], unkillable = [] } = {} } = shape;
   const table = entriesFor(ofApplications, shape);
-  const ofService = (role = ""): Move[] => {
+  const ofService = (role: string): Move[] => {
     if (excluded.includes(role) || roles[role] === undefined) return [];
     const kills = unkillable.includes(role) ? [] : [{ fault: "kill" }, { fault: "kill" }];
     const faults = [...kills, { fault: "kill", ...gracefully }, { fault: "pause" }];
@@ -152,7 +147,5 @@ function inApplication(shape: Shape): Moves {
     conditions: calls.filter((move) => !onEdges.includes(move)),
     faults: [...services, ...Array.from({ length: copies }, () => onEdges).flat()],
     promotions: [],
-    // The same line may come from a data store that must not be killed, so the role decides and not the node.
-    reactions: ofService,
   };
 }

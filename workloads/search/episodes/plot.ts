@@ -7,18 +7,16 @@ export type Step = Mapping & {
   readonly fault?: string;
   readonly id?: string;
   readonly heal?: string;
-  readonly until?: string | { readonly log: string } | { readonly writes: number };
+  readonly until?: string | { readonly writes: number };
   readonly after?: string;
 };
 
-/** An episode as one list of steps, of which the first injects a fault. A search can cut it after any step and continue from there. */
+/** An episode as one list of steps, of which the first injects a fault. */
 export type Plot = {
   readonly steps: readonly Step[];
   readonly load?: EpisodeLoad | undefined;
   /** The name of a situation from the default run's table. */
   readonly situation?: string | undefined;
-  /** The log template that a step waits for. */
-  readonly aim?: string | undefined;
 };
 
 /** The keys that say when a fault happens, and what the system owes meanwhile. */
@@ -42,13 +40,6 @@ export function idOf({ id, fault }: Step): string {
 /** The injections that no step heals. */
 export function activeIn(steps: readonly Step[]): Step[] {
   return injectionsIn(steps).filter((one) => !steps.some(({ heal }) => heal === idOf(one)));
-}
-
-/** The steps up to this number of injections and heals. The heals after the last step count too. */
-export function cutAfter(steps: readonly Step[], actions: number): Step[] {
-  const ends = steps.flatMap(({ fault, heal }, at) => ((fault ?? heal) ? at + 1 : []));
-  if (actions <= ends.length) return steps.slice(0, ends[actions - 1]);
-  return [...steps, ...activeIn(steps).map((one) => ({ heal: idOf(one) }))];
 }
 
 export function plotOf(entry: Written): Plot {
@@ -75,8 +66,13 @@ export function entryOf(plot: Plot, number: number): Mapping {
   };
 }
 
+/** The name of an entry from `entryOf` without its number. */
+export function unnumbered(situation: string): string {
+  return situation.replace(/^\d+\. /, "");
+}
+
 /** Such as `kill leader, then partition isolate follower`. Episodes that differ only in their times, heals and loads share it. */
-export function nameOf({ steps, situation }: Plot): string {
+function nameOf({ steps, situation }: Plot): string {
   return situation ?? injectionsIn(steps).map(wordsOf).join(", then ");
 }
 

@@ -1,5 +1,5 @@
 import t from "tap";
-import { patternOf, templateOf } from "./log-template.ts";
+import { LogTemplates } from "./log-templates.ts";
 
 const lines: readonly [line: string, template: string][] = [
   ["12.500000 became leader in term 3", "became leader in term *"],
@@ -16,16 +16,20 @@ const lines: readonly [line: string, template: string][] = [
     "LOG: checkpoint (wal) [x] a+b? at *",
   ],
   ["INFO\tjoined  the ring", "INFO*joined the ring"],
+  ["connecting to postgres://app:correcthorse@db", "connecting to postgres://app:*@db"],
 ];
 
-t.test("a template has no numbers or dates, and its pattern matches the line", async (t) => {
-  for (const [line, template] of lines) {
-    t.equal(templateOf(line), template);
-    const matched = lines.filter(([other]) => new RegExp(patternOf(template)).test(other));
-    t.same(matched, [[line, template]]);
-  }
-});
+t.test(
+  "a template has words, but no numbers, dates or passwords, and is listed once",
+  async (t) => {
+    const templates = new LogTemplates();
+    for (const [line] of lines) templates.add(line);
+    templates.add("13.000000 became leader in term 4");
+    templates.add("2026-01-02 03:04:05 | 200 | 1.2ms");
 
-t.test("a line without a word has no template", async (t) => {
-  t.equal(templateOf("2026-01-02 03:04:05 | 200 | 1.2ms"), null);
-});
+    t.same(
+      templates.list(),
+      lines.map(([, template]) => template),
+    );
+  },
+);

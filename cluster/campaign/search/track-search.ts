@@ -5,13 +5,12 @@ import {
   searchStart,
 } from "../../../reports/campaign/search-progress.ts";
 import type { CampaignRun as Cell } from "../../../workloads/reader/expand-matrix.ts";
-import { bootLoadMsMin, type Guide } from "../../../workloads/search/episodes/draw-boot.ts";
-import { learn, noKnowledge } from "../../../workloads/search/episodes/knowledge.ts";
-import type { Plot } from "../../../workloads/search/episodes/plot.ts";
-import { WorkloadError } from "../../../workloads/yaml/workload-error.ts";
+import { bootLoadMsMin } from "../../../workloads/search/episodes/draw-boot.ts";
+import { unnumbered } from "../../../workloads/search/episodes/plot.ts";
+import { templatesMax } from "../../run/lifecycle/log-templates.ts";
 import { type BootSeen, readEpisodes } from "../../run/lifecycle/saved-episodes.ts";
 import type { CampaignRecord } from "../open-record.ts";
-import { type CampaignRunOptions, isBoot, planCell } from "../plan-campaign.ts";
+import { type CampaignRunOptions, isBoot } from "../plan-campaign.ts";
 import type { JobResult } from "../run-job.ts";
 import { readSearches, type StoredSearch, writeSearches } from "./stored-search.ts";
 
@@ -20,29 +19,29 @@ const loadPerOverhead = 8;
 const loadMsMax = 600_000;
 /** The boot at the end of the budget gets at least this long. */
 const lastLoadMs = 20_000;
-const [pointsMax, templatesMax] = [200, 50];
+const [pointsMax, newTemplatesMax, situationsMax] = [200, 50, 20_000];
 
 type Means = CampaignRunOptions & {
   readonly folder: string;
-  /** Present if remote workers execute the runs. They get no guide. */
+  /** Present if remote workers execute the runs. Their boots have the default length. */
   readonly elsewhere?: unknown;
   readonly onNote: (line: string) => void;
   readonly onError: (error: unknown) => void;
 };
 
-/** Executes a run. It guides a boot by all earlier boots of its system, and then learns from it. */
-export type Guided = (
+/** Executes a run. For a boot of a search, it chooses the length, and records what the boot reached. */
+export type Tracked = (
   cell: Cell,
   execute: (cell: Cell) => Promise<JobResult>,
 ) => Promise<JobResult>;
 
-export function withGuide(cell: Cell, guide: Guide): Cell {
+function withLength(cell: Cell, bootLoadMs: number): Cell {
   const { workload } = cell;
-  const search = workload.search && { ...workload.search, guide };
+  const search = workload.search && { ...workload.search, bootLoadMs };
   return search ? { ...cell, workload: { ...workload, search } } : cell;
 }
 
-export async function guideSearches(means: Means, record: CampaignRecord): Promise<Guided> {
+export async function trackSearches(means: Means, record: CampaignRecord): Promise<Tracked> {
   const { folder, budgetMs } = means;
   const stored = await readSearches(folder, record.earlierCampaigns, means.onNote);
   const searches = new Map(stored.map((one) => [one.progress.subject, one]));
@@ -52,23 +51,12 @@ export async function guideSearches(means: Means, record: CampaignRecord): Promi
     const { subject } = cell.workload;
     const current = (): StoredSearch => searches.get(subject) ?? newSearch(subject);
     const loadMs = loadMsOf(current().overheadMs, budgetMs - record.spentMs());
-    const guide = (): Cell =>
-      means.elsewhere ? cell : withGuide(cell, { knowledge: current().knowledge, loadMs });
-    if (plotsOf(guide(), means) === null) {
-      means.onNote(
-        `warning: the stored search of ${subject} is damaged, so the search starts afresh`,
-      );
-      searches.delete(subject);
-    }
-    const guided = guide();
     const startedMs = record.spentMs();
-    const executed = await execute(guided);
+    const executed = await execute(means.elsewhere ? cell : withLength(cell, loadMs));
     const { runDir } = executed.run;
     const seen = runDir === null ? null : await readEpisodes(join(folder, runDir));
     if (seen === null) return executed;
-    const before = current();
-    const learned = learn(before.knowledge, plotsOf(guided, means) ?? [], seen.episodes);
-    searches.set(subject, afterBoot(before, learned, seen, record.spentMs() - startedMs));
+    searches.set(subject, afterBoot(current(), seen, record.spentMs() - startedMs));
     const all = [...searches.values()];
     written = written.then(() => writeSearches(folder, all)).catch(means.onError);
     await written;
@@ -77,18 +65,9 @@ export async function guideSearches(means: Means, record: CampaignRecord): Promi
   };
 }
 
-/** Null if a stored episode is no valid part of a workload. The run itself reports any other problem. */
-function plotsOf(cell: Cell, means: Means): readonly Plot[] | null {
-  try {
-    return planCell(cell, means).workload.plots ?? [];
-  } catch (error) {
-    return error instanceof WorkloadError ? null : [];
-  }
-}
-
 function newSearch(subject: string): StoredSearch {
   const progress = { subject, start: searchStart, points: [], bootsMs: 0, newTemplates: [] };
-  return { progress, knowledge: noKnowledge, overheadMs: 0 };
+  return { progress, knowledge: { situations: [], lines: [] }, overheadMs: 0 };
 }
 
 /** The last boot takes the rest of the budget, so that no short boot follows it. */
@@ -100,25 +79,31 @@ function loadMsOf(overheadMs: number, leftMs: number): number {
 
 function afterBoot(
   { progress, knowledge: before }: StoredSearch,
-  knowledge: StoredSearch["knowledge"],
-  { loadMs, episodes }: BootSeen,
+  { loadMs, episodes, logTemplates }: BootSeen,
   bootMs: number,
 ): StoredSearch {
+  const tested = episodes.flatMap(({ situation, isTested }) =>
+    isTested ? unnumbered(situation) : [],
+  );
+  const knowledge = {
+    situations: [...new Set([...before.situations, ...tested])].slice(0, situationsMax),
+    lines: [...new Set([...before.lines, ...logTemplates])].slice(0, templatesMax),
+  };
   const last = progress.points.at(-1) ?? searchStart;
   const point: SearchPoint = {
     loadMs: last.loadMs + loadMs,
     episodes: last.episodes + episodes.length,
-    effective: (last.effective ?? 0) + episodes.filter(({ isTested }) => isTested).length,
-    situations: knowledge.situations.size,
-    templates: knowledge.lines.size,
+    effective: (last.effective ?? 0) + tested.length,
+    situations: knowledge.situations.length,
+    templates: knowledge.lines.length,
   };
   const isThinned = progress.points.length >= pointsMax;
-  const fresh = [...knowledge.lines.keys()].slice(before.lines.size).reverse();
+  const fresh = knowledge.lines.slice(before.lines.length).reverse();
   const next: SearchProgress = {
     ...progress,
     points: [...progress.points.filter((_, at) => !isThinned || at % 2 === 1), point],
     bootsMs: progress.bootsMs + bootMs,
-    newTemplates: [...fresh, ...progress.newTemplates].slice(0, templatesMax),
+    newTemplates: [...fresh, ...progress.newTemplates].slice(0, newTemplatesMax),
   };
   return { progress: next, knowledge, overheadMs: Math.max(0, bootMs - loadMs) };
 }

@@ -10,7 +10,7 @@ import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { openRecord } from "../open-record.ts";
 import { isOpenEnded } from "../plan-campaign.ts";
-import { guideSearches } from "./guide-search.ts";
+import { trackSearches } from "./track-search.ts";
 
 const text =
   "{ system: My.Store, image: none, port: 80, client: none, model: register, operations: [read, write] }";
@@ -26,7 +26,7 @@ const means = { registries, driver: dockerDriver(), flags: {}, jobs: 1, budgetMs
 async function runSearch(name: string, templates: readonly string[], budgetMs = means.budgetMs) {
   const folder = join(root, name);
   mkdirSync(join(folder, "runs"), { recursive: true });
-  const [notes, guides]: [string[], NonNullable<Cell["workload"]["search"]>["guide"][]] = [[], []];
+  const [notes, lengthsMs]: [string[], unknown[]] = [[], []];
   const onError = (error: unknown) => t.error(error);
   const record = await openRecord(folder, campaign, {
     before: null,
@@ -35,19 +35,14 @@ async function runSearch(name: string, templates: readonly string[], budgetMs = 
     isOpenEnded: true,
   });
   const onNote = (line: string) => notes.push(line);
-  const guide = await guideSearches({ ...means, budgetMs, folder, onError, onNote }, record);
+  const track = await trackSearches({ ...means, budgetMs, folder, onError, onNote }, record);
   for (const [at, template] of templates.entries()) {
-    const { run } = await guide(campaign.runs[at] as Cell, async ({ workload, seed }) => {
-      guides.push(workload.search?.guide);
-      const episode = {
-        situation: "1. a",
-        isTested: true,
-        signals: [],
-        lines: [{ template, actions: 1 }],
-      };
+    const { run } = await track(campaign.runs[at] as Cell, async ({ workload, seed }) => {
+      lengthsMs.push(workload.search?.bootLoadMs);
+      const episode = { situation: `${at + 1}. kill leader`, isTested: true };
       writeFileSync(
         join(folder, "runs/episodes.json"),
-        JSON.stringify({ loadMs: 100_000, episodes: [episode] }),
+        JSON.stringify({ loadMs: 100_000, episodes: [episode], logTemplates: [template] }),
       );
       const cell = {
         workload: "search",
@@ -72,8 +67,7 @@ async function runSearch(name: string, templates: readonly string[], budgetMs = 
   }
   const running = record.result();
   await record.close();
-  const known = guides.map((one) => [...(one?.knowledge.lines.keys() ?? [])]);
-  return { running, result: record.result(), notes, guides, known };
+  return { running, result: record.result(), notes, lengthsMs };
 }
 
 t.test("the campaign of a system file searches until its budget is spent", async (t) => {
@@ -82,14 +76,12 @@ t.test("the campaign of a system file searches until its budget is spent", async
   t.notOk(isOpenEnded(campaign, { ...means, budgetMs: Infinity }));
 });
 
-t.test("each boot knows the earlier ones, also those of earlier campaigns", async (t) => {
+t.test("only what no earlier boot or campaign has reached counts as new", async (t) => {
   const first = await runSearch("first", ["voting", "<b>snapshot *"]);
   const second = await runSearch("second", ["voting", "voting"]);
 
-  t.same(first.known, [[], ["voting"]]);
-  t.same(second.known[0], ["voting", "<b>snapshot *"]);
   t.match(searchesInWords(first.result), [
-    /2 new log templates\. .* more time is likely to find more/,
+    /1 new situation and 2 new log templates\. .* more time is likely to find more/,
   ]);
   t.match(searchesInWords(second.result), [
     /2 of 2 episodes took full effect\. The search reached no new situation or log template\./,
@@ -103,20 +95,25 @@ t.test("each boot knows the earlier ones, also those of earlier campaigns", asyn
 
 t.test("a damaged state is reported, and the one before it is used", async (t) => {
   writeFileSync(join(root, "second/search.json"), '{ "whitewater": 1, "searches": [{}] }');
-  const { notes, result, guides } = await runSearch("third", ["voting"], 130_000);
+  const { notes, result, lengthsMs } = await runSearch("third", ["voting"], 130_000);
 
   t.match(notes, [/ignores .*second.search\.json, which is damaged/]);
   t.match(result.searches, [{ start: { episodes: 2 } }]);
-  t.ok(Number(guides[0]?.loadMs) > 100_000, "the last boot takes the rest of the budget");
+  t.ok(Number(lengthsMs[0]) > 100_000, "the last boot takes the rest of the budget");
 });
 
-t.test("a stored episode that is not valid restarts the search, and fails no boot", async (t) => {
+t.test("a state whose names have details is read too", async (t) => {
   const file = join(root, "third/search.json");
   const stored = JSON.parse(readFileSync(file, "utf8"));
-  for (const [, line] of stored.searches[0].knowledge.lines) line.cause.push({ heal: "nothing" });
+  stored.searches[0].knowledge = {
+    situations: [["kill leader", 3]],
+    lines: [["joined", { episodes: 1 }]],
+    signals: [],
+    novel: [],
+  };
   writeFileSync(file, JSON.stringify(stored));
-  const { notes, known } = await runSearch("fourth", ["voting"]);
+  const { notes, result } = await runSearch("fourth", ["joined", "left"]);
 
-  t.match(notes, [/damaged, so the search starts afresh/]);
-  t.same(known, [[]]);
+  t.same(notes, []);
+  t.same(result.searches?.[0]?.newTemplates, ["left"]);
 });
