@@ -44,3 +44,8 @@ t.test("a delay outlasts `timeouts.call`, and needs two services", async (t) => 
   t.has(faultsWithout("ui").find(isDelay), { for: "5s" });
   t.notOk(faultsWithout("ui", "db", "queue").some(isDelay));
 });
+
+t.test("whenever a service is stopped on its own, its callers may exit", async (t) => {
+  const stops = faultsWithout().filter(({ fault }) => fault.startsWith("kill"));
+  t.same(new Set(stops.map((one) => one["outage"])), new Set(["allowed"]));
+});

@@ -30,8 +30,11 @@ function mayStopSeveral(shape: Shape): boolean {
   return hasEdges(shape) && shape.allowsRestartAll;
 }
 
+/** With `outage`, a service that exits for want of the stopped one is started again. */
+const briefly = { for: "200ms", outage: "allowed" };
+
 function kill(role: string) {
-  return { fault: "kill", nodes: { role }, for: "200ms" };
+  return { fault: "kill", nodes: { role }, ...briefly };
 }
 
 const starts = { optional: true, shuffle: "starts", outage: "allowed" };
@@ -67,7 +70,7 @@ export const ofApplications: readonly Situation[] = [
     },
   },
   // A kill gets one chance on each connection, whereas the other faults hit many calls.
-  { applies: hasEdges, entries: () => [1, 2].map(() => ({ fault: "kill-caller", for: "200ms" })) },
+  { applies: hasEdges, entries: () => [1, 2].map(() => ({ fault: "kill-caller", ...briefly })) },
   {
     applies: mayStopSeveral,
     entries: (shape) =>
