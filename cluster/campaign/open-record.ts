@@ -51,12 +51,12 @@ export async function openRecord(
     readonly before: ResumeState | null;
     readonly notes: Notes;
     readonly baseline?: Notes;
-    /** Whether the plan ends with the budget, and not with the seeds. */
-    readonly isOpenEnded?: boolean;
+    /** The budget, if the plan ends with it and not with the seeds. */
+    readonly endsAfterMs?: number | undefined;
     readonly onError: (error: unknown) => void;
   },
 ): Promise<CampaignRecord> {
-  const { before, notes, baseline = {} } = known;
+  const { before, notes, baseline = {}, endsAfterMs } = known;
   await rememberCampaigns(folder).catch((error: unknown) => {
     if (error instanceof ReportError) throw error;
     known.onError(error);
@@ -71,7 +71,7 @@ export async function openRecord(
   const total = cells.length;
   const now = openStatusFile(
     folder,
-    { kind: "campaign", name, total },
+    { kind: "campaign", name, total, endsAfterMs },
     { done: runs.length, spentMs },
   );
   const spent = (): number => Math.round(performance.now() - startMs);
@@ -85,7 +85,7 @@ export async function openRecord(
     ...(maxVacuousPercent !== undefined && { maxVacuousPercent }),
     ...(stopped !== undefined && { stopped }),
     ...(variants !== undefined && { variants }),
-    planned: known.isOpenEnded ? soFar(matrix, runs, isClosed) : matrix,
+    planned: endsAfterMs === undefined ? matrix : soFar(matrix, runs, isClosed),
     notes,
     baseline,
     runs,

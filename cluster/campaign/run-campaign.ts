@@ -73,7 +73,7 @@ export type CampaignEnd = {
 export async function runCampaign(request: CampaignRequest): Promise<CampaignEnd> {
   const { campaign, folder, onError } = request;
   const { canaries } = campaign;
-  const openEnded = { isOpenEnded: isOpenEnded(campaign, request) };
+  const openEnded = isOpenEnded(campaign, request) && { endsAfterMs: request.budgetMs };
   const record = await openRecord(folder, campaign, { ...request, ...openEnded });
   await makeRoom(request);
   const runner = jobRunner(request, record, await trackSearches(request, record));

@@ -32,7 +32,7 @@ async function runSearch(name: string, templates: readonly string[], budgetMs = 
     before: null,
     notes: {},
     onError,
-    isOpenEnded: true,
+    endsAfterMs: budgetMs,
   });
   const onNote = (line: string) => notes.push(line);
   const track = await trackSearches({ ...means, budgetMs, folder, onError, onNote }, record);

@@ -17,6 +17,8 @@ export type CampaignStatus = {
   /** The numbers of finished runs and of all runs. */
   readonly done: number;
   readonly total: number;
+  /** Present if the campaign runs until this budget is spent, whatever its `total`. */
+  readonly endsAfterMs?: number | undefined;
   /** Elapsed milliseconds, summed over all resumes. Absent in files from earlier versions. */
   readonly spentMs?: number;
   /** The runs in progress, in start order. */
@@ -63,7 +65,7 @@ const violationsMax = 20;
 
 export function openStatusFile(
   folder: string,
-  of: Pick<CampaignStatus, "kind" | "name" | "total">,
+  of: Pick<CampaignStatus, "kind" | "name" | "total" | "endsAfterMs">,
   before: Required<Pick<CampaignStatus, "done" | "spentMs">> = { done: 0, spentMs: 0 },
 ): StatusFileWriter {
   const startedAt = new Date().toISOString();

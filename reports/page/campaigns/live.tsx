@@ -17,7 +17,9 @@ export function StatusPanel({
 }): VNode {
   const violations = now.runs.flatMap((run) => run.violations);
   const isBroken = violations.length > 0;
-  const share = now.total === 0 ? 0 : now.done / now.total;
+  const { done, total, spentMs = 0, endsAfterMs } = now;
+  const share = endsAfterMs ? spentMs / endsAfterMs : done / Math.max(1, total);
+  const count = endsAfterMs ? plural(done, "run") : `${done} of ${plural(total, "run")}`;
   return (
     <section
       class={`now ${isBroken ? "invalid" : ""}`}
@@ -28,16 +30,13 @@ export function StatusPanel({
         <h2 id="now-title">
           <span class="pulse" aria-hidden="true" /> Running {now.kind === "run" ? "" : now.name}
           {isBroken ? <b class="tone"> ✕ anomaly found</b> : ""}
-          <small>
-            {" "}
-            {now.kind === "run" ? "one run" : `${now.done} of ${plural(now.total, "run")} done`}
-          </small>
+          <small> {now.kind === "run" ? "one run" : `${count} done`}</small>
         </h2>
         <ConnectionMark connection={connection} />
       </div>
       {now.kind === "campaign" && (
         <progress max={1} value={share} aria-label="runs done">
-          {now.done} of {now.total}
+          {count}
         </progress>
       )}
       {/* Also rendered between runs, so that nothing below it shifts. */}
