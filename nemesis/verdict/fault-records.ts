@@ -104,6 +104,8 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   readonly judge: Fields<"effective" | "missed" | "healed" | "notReady" | "evidence" | "looks">;
   /** The only line of an instance that found no target. */
   readonly skip: Fields<"fault" | "unmet" | "stuck"> & { readonly reason: string };
+  /** These nodes failed their `ready` probe for the whole recovery limit after the heal of the fault `after`. */
+  readonly unready: { readonly nodes: readonly string[]; readonly after: string };
   /** The call graph of an application. */
   readonly calls: CallsLine;
 };

@@ -165,6 +165,14 @@ t.test("a restart that takes too long names its key", async (t) => {
   t.same(environment, []);
 });
 
+t.test("a node that responds after a pause, but stays unready, is no pass", async (t) => {
+  const [slow, stuck] = [20_000, 50_000].map((rejoinMs) => runVirtualSystem({ rejoinMs }));
+
+  t.equal(slow?.verdict, "valid");
+  t.equal(stuck?.verdict, "vacuous");
+  t.match(stuck?.vacuous, [/^n\d did not become ready again after pause-1 was healed/]);
+});
+
 t.test("in a timed schedule, a slow restart holds up only faults that need the node", async (t) => {
   const nemesis = {
     faults: [

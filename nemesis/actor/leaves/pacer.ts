@@ -242,6 +242,9 @@ export class Pacer {
     if (this.#stuck === undefined) return;
     // As in the first pass, the remaining faults count as skipped.
     this.#pass = 1;
+    // The fault that ends the load is in no pass. After the last of the others, only its record shows that the system was stuck.
+    const last = this.#entries.find(({ until }) => until === "end");
+    if (last !== undefined) this.#pending.push({ entry: last, count: 1 });
     yield* this.#endLoad();
   }
 

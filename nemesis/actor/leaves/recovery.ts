@@ -78,13 +78,13 @@ export class Recovery {
         this.startMs.set(node, Math.min(this.#healedMs(), this.startMs.get(node) ?? Infinity));
     }
     const service = missing();
-    yield* this.#untilReady(untilMs);
+    yield* this.#untilReady(endMs);
     if (scope.options.spec.episodes === undefined) return null;
     const [absent] = this.#absent;
     return service ?? (absent === undefined ? null : `${absent} was not ready`);
   }
 
-  /** The next fault would start the recovery limit again, and so hide an outage that is still going on. */
+  /** The next fault would start the recovery limit again, and so hide an outage that has not ended. */
   #missingSince(sinceNs: number): string | null {
     const { leadership } = this.#load;
     if (!leadership.hasWrittenSince(sinceNs)) return "no write succeeded";
@@ -116,8 +116,10 @@ export class Recovery {
   }
 
   /** A node that was isolated or paused may need as long to rejoin as a restarted one. */
-  *#untilReady(untilMs: number): Routine {
+  *#untilReady(endMs: number): Routine {
     const scope = this.#scope;
+    // The limit starts now, because the wait for service may have left no time for a probe.
+    const untilMs = Math.min(scope.nowMs() + this.#load.recoveryMs, endMs);
     const { control } = scope.options;
     const awaited = control.nodes.filter((node) => control.isReady && !this.#absent.has(node));
     const probeAtMs = new Map(awaited.map((node) => [node, 0]));
@@ -136,6 +138,9 @@ export class Recovery {
       },
       untilMs,
     );
-    for (const node of probeAtMs.keys()) this.#absent.add(node);
+    const [nodes, after] = [[...probeAtMs.keys()], this.#latest?.id];
+    for (const node of nodes) this.#absent.add(node);
+    if (nodes.length > 0 && after !== undefined && untilMs < endMs)
+      scope.injector.emit({ f: "unready", value: { nodes, after } });
   }
 }

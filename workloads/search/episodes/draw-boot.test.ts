@@ -86,3 +86,14 @@ t.test("an episode has its own load, and ends if its log line never comes", asyn
   t.notOk(run.records.some(({ fault }) => fault === "kill"));
   t.match(claimOf(run), { status: "held", evidence: /^1 of 2 episodes/ });
 });
+
+t.test("a system that is stuck after the last episode is reported as such", async (t) => {
+  const faults = [
+    { situation: "1. pause", optional: true, fault: "pause", nodes: "follower", for: "31s" },
+    { fault: "kill", until: "end", for: "1s", unless: "unavailable" },
+  ];
+  const nemesis = { sequential: true, episodes: true, faults };
+  const { records } = runVirtualSystem({ rejoinMs: 50_000 }, {}, { nemesis });
+
+  t.match(records.at(-1), { fault: "kill", stuck: /^n\d was not ready/ });
+});

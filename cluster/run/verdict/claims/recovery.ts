@@ -1,9 +1,11 @@
+import { faultLines } from "../../../../nemesis/verdict/fault-records.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { LongestOutage } from "../../../../reports/result.ts";
 import { firstFew, formatMoment } from "../../../../reports/wording/describe.ts";
 import { describeLateOutage } from "../../../../reports/wording/outage.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import { edgeName } from "../../../interfaces/calls.ts";
+import { damagedNodes } from "../checks/failed-restarts.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import { declareShards } from "../evidence/exercised.ts";
 import { hasLimit } from "../evidence/longest-outages.ts";
@@ -91,7 +93,17 @@ function shardEntry(shard: string): Entry {
 
 function ofSystem(run: ClaimRun): Evidence {
   const { gaps = [], ...evidence } = withinLimit(run.timeline.served.length, run.outages, run);
-  return { ...evidence, gaps: [...neverReturned(run), ...gaps] };
+  return { ...evidence, gaps: [...neverReturned(run), ...gaps, ...unreadyNodes(run)] };
+}
+
+/** The other nodes keep serving, and a later restart hides the defect. Without situations, a schedule may leave a node out on purpose. */
+function unreadyNodes({ workload, ops, records }: ClaimRun): Gap[] {
+  if (!workload.nemesis.faults.some(({ situation }) => situation !== undefined)) return [];
+  return faultLines.named(ops, "unready").flatMap(({ time, value: { nodes, after } }) => {
+    const intact = nodes.filter((node) => !damagedNodes(records, time).has(node));
+    const text = `${firstFew(intact)} did not become ready again after ${after} was healed. Read the logs up to ${formatMoment(time, 0)}, and raise \`timeouts.recovery\` if the system is only slow`;
+    return intact.length === 0 ? [] : ({ code: "unready", text, speed: "missed" } as const);
+  });
 }
 
 /** A simulated run is one of many, so that an outage over the limit only leaves its claim untested. */
