@@ -35,6 +35,27 @@ export type Op = {
   readonly rejected?: true;
   /** For an invocation of an idempotent operation: a number that all copies of the call share. */
   readonly callId?: number;
+  /** For an invocation: the client whose account and cookies it uses. Unlike a process, a user outlasts an `info`. */
+  readonly user?: number | undefined;
+  /**
+   * For a completion: the number of the login that it used, or why it had none. For an invocation: the login that it must use,
+   * because its journey began there.
+   */
+  readonly session?: number | "lost" | "refused" | undefined;
+  /** For the invocation of a step. */
+  readonly journey?: Journey | undefined;
+};
+
+/** One pass of one client through the steps of a journey. */
+type Journey = {
+  readonly name: string;
+  /** All steps of the pass share this number. A later pass has a higher one. */
+  readonly id: number;
+  readonly client: number;
+  /** The key of all steps that have one. */
+  readonly key: string;
+  /** The results of the earlier steps, by name. */
+  readonly results: Readonly<Record<string, unknown>>;
 };
 
 /** First line of a history file. */

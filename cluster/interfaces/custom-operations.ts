@@ -6,7 +6,13 @@ export type CustomArgument =
   | { readonly kind: "range"; readonly least: number; readonly most: number }
   | { readonly kind: "choice"; readonly choices: readonly unknown[] }
   /** A value of an acknowledged operation `f`. The path starts with the name of an argument, or with `result`. */
-  | { readonly kind: "earlier"; readonly f: string; readonly path: readonly string[] };
+  | {
+      readonly kind: "earlier";
+      readonly f: string;
+      readonly path: readonly string[];
+      /** Whether the value may come from another user's call. */
+      readonly isOfAnyUser?: boolean;
+    };
 
 /** An operation that a system file declares, and that no built-in model has. */
 export type CustomOperation = {
@@ -20,12 +26,22 @@ export type CustomOperation = {
   /** Set if its request is known not to use the key. */
   readonly ignoresKey?: boolean;
   readonly isIdempotent?: boolean;
+  /** Whether each call is made as one of the system's `users`. */
+  readonly hasUser?: boolean;
+  /** For a step: its journey, with the names of all steps in order. */
+  readonly journey?: { readonly name: string; readonly steps: readonly string[] };
   /** False: no lookup sees its effect. */
   readonly eventually?: Eventually | false | undefined;
 };
 
+/** Who makes a call, and as part of what. */
+type Actor = Pick<Op, "user" | "session" | "journey">;
+
+/** Who sees the same object in response to the same request: everyone, one account, or one login. */
+export type Scope = "shared" | "user" | "session";
+
 /** A call as the templates of `eventually` see it. */
-export type Call = {
+export type Call = Actor & {
   readonly f: string;
   readonly key?: string | undefined;
   readonly value?: unknown;
@@ -33,11 +49,23 @@ export type Call = {
 };
 
 /** `values` has the status, the headers and the body. */
-export type LookupResponse = { readonly summary: string; readonly values: object };
+export type LookupResponse = {
+  readonly summary: string;
+  readonly values: object;
+  /** The login that the lookup used. Absent if the system has none. */
+  readonly session?: number;
+};
 
 /** The state that a call must lead to. The functions run the user's expressions, which may throw or return anything. */
 export type Eventually = Omit<LookupRule, "control"> & {
-  requestOf(call: Call): string;
+  /** Present if the system has users. */
+  readonly scope?: Scope;
+  /** Whether the system file leaves the scope open. */
+  readonly isScopeGuessed?: boolean;
+  /** Whether all calls have the same lookup, such as `GET /cart`. */
+  readonly isFixed?: boolean;
+  /** Names the call's object: the request, and whose object that is in the given scope. Default: its own scope. */
+  requestOf(call: Call, scope?: Scope): string;
   readonly partOf?: (call: Call) => unknown;
   holds(call: Call, response: LookupResponse): unknown;
   isAbsent(call: Call, response: LookupResponse): unknown;
@@ -46,4 +74,4 @@ export type Eventually = Omit<LookupRule, "control"> & {
 export type CustomOperations = ReadonlyMap<string, CustomOperation>;
 
 /** The fields that describe a custom operation in the history, so that reading it needs no system file. */
-export type CustomFields = Pick<Op, "custom" | "rejected" | "callId">;
+export type CustomFields = Pick<Op, "custom" | "rejected" | "callId"> & Actor;

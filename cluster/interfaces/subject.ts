@@ -12,12 +12,14 @@ import type { NamedNodes, Topology } from "./topology.ts";
 import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation that the interpreter invokes. */
-export type Invocation = Pick<CustomFields, "custom" | "callId"> & {
+export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
   /** Sends the `eventually` request of this call instead. The result is a `LookupResponse`. */
   readonly lookup?: Call;
+  /** For a lookup: logs in once more for it, and leaves the user's session as it is. */
+  readonly isInNewSession?: boolean;
 };
 
 /** The result of an operation. `checker/history/history.ts` defines what each type guarantees. */

@@ -70,7 +70,7 @@ function* checkLeader(
 }
 
 function* checkRequest(
-  request: Readonly<Partial<Record<"http" | "tcp" | "headers" | "body", unknown>>>,
+  request: Readonly<Partial<Record<"http" | "tcp" | "headers" | "body" | "form", unknown>>>,
   path: Path,
 ): Generator<Diagnostic> {
   const name = path.at(-1);
@@ -85,7 +85,7 @@ function* checkRequest(
     const message = `${name}: a tcp request and its response must be one line each. For a multi-line protocol, write a client program (npx whitewater init system --from program)`;
     yield { path: [...path, "tcp"], message };
   }
-  for (const key of ["headers", "body"] as const) {
+  for (const key of ["headers", "body", "form"] as const) {
     if (tcp === undefined || request[key] === undefined) continue;
     const message = `${name}: \`${key}\` applies only to http requests. Put the whole request in \`tcp\``;
     yield { path: [...path, key], message, at: "key" };

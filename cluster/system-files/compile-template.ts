@@ -2,6 +2,7 @@ import { compileFunction, createContext } from "node:vm";
 import { type Expression, type Node, parseExpressionAt } from "acorn";
 import { messageOf } from "porcupine-ts";
 import { addSecret, containsSecret } from "../interfaces/secrets.ts";
+import { findField } from "./html-forms.ts";
 
 /**
  * A template from a system file, with `${...}` expressions. A template that is a single expression keeps the type of its
@@ -32,10 +33,18 @@ const helpers = {
   unbase64: (text: unknown) =>
     text === undefined || text === null ? null : Buffer.from(String(text), "base64").toString(),
   json: (value: unknown) => JSON.stringify(value),
+  formField: (html: unknown, name: string) => {
+    const value = findField(String(html), name);
+    if (value !== null && /[cx]srf|token|nonce/i.test(name)) addSecret(value);
+    return value;
+  },
 };
 const builtIns =
   "undefined NaN Infinity JSON Math Number String Boolean Array Object RegExp BigInt parseInt parseFloat encodeURIComponent decodeURIComponent";
-const always: ReadonlySet<string> = new Set([...builtIns.split(" "), ...Object.keys(helpers)]);
+export const globalNames: ReadonlySet<string> = new Set([
+  ...builtIns.split(" "),
+  ...Object.keys(helpers),
+]);
 
 /** Only JavaScript built-ins, so that a name means the same on every machine. Not a security boundary: the file is the user's. */
 const sandbox = createContext(Object.freeze({ ...helpers }));
@@ -58,7 +67,7 @@ export function compileTemplate(
       literal += "${";
       at += 3;
     } else if (text.startsWith("${", at)) {
-      const { value, end } = compileExpression(text, at + 2, [...names, ...fixed]);
+      const { value, end } = compileExpression(text, at + 2, [...new Set([...names, ...fixed])]);
       checkMembers(text.slice(at, end), at, constants);
       parts.push(
         literal,
@@ -78,6 +87,31 @@ export function compileTemplate(
   }
   return (values) =>
     parts.map((part) => (typeof part === "string" ? part : String(part(values)))).join("");
+}
+
+/** False for a name such as `add-item` or `delete`. */
+export function canBeVariable(name: string): boolean {
+  try {
+    compileFunction(`"use strict"; let ${name};`);
+    return /^\w+$/.test(name);
+  } catch {
+    return false; // The engine knows best which words are reserved.
+  }
+}
+
+/** The variables that the templates at any depth of a value use. */
+export function variablesIn(source: unknown): string[] {
+  if (typeof source === "object") return Object.values(source ?? {}).flatMap(variablesIn);
+  const text = String(source);
+  const start = /(?<!\$)\$\{/.exec(text);
+  if (start === null) return [];
+  try {
+    const tree = parseExpressionAt(text, start.index + 2, { ecmaVersion: 2022 });
+    const names = [...freeNames(tree, globalNames)].map(({ name }) => name);
+    return [...names, ...variablesIn(text.slice(tree.end))];
+  } catch {
+    return []; // Compiling the template reports the mistake.
+  }
 }
 
 /** A misspelled dimension or role would silently become `undefined`. */
@@ -111,7 +145,7 @@ function compileExpression(
   if (rest === undefined) {
     throw new TemplateError("expected } to close the expression that starts with ${", tree.end);
   }
-  for (const { name, offset } of freeNames(tree, new Set([...names, ...always]))) {
+  for (const { name, offset } of freeNames(tree, new Set([...names, ...globalNames]))) {
     const known = names.join(", ");
     throw new TemplateError(
       `unknown variable \`${name}\`; expected one of ${known}. For a shell variable, write $${name}`,

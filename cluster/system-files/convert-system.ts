@@ -1,6 +1,7 @@
 import { nodesMax } from "../../workloads/reader/registries.ts";
 import { applicationOperationMs } from "../../workloads/situations/of-applications.ts";
 import { customModel } from "../../workloads/workload-model.ts";
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames } from "../interfaces/topology.ts";
 import { convertCommandChecks } from "./command-checks.ts";
@@ -16,7 +17,9 @@ import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
+import { declaredNames } from "./template-names.ts";
 import { parseTimeouts } from "./timeouts.ts";
+import { convertLogin } from "./users.ts";
 
 /** The result is usable only if `report` received no mistake. `compose` is null if the system file defines what the nodes run. */
 export function convertSystem(
@@ -28,9 +31,10 @@ export function convertSystem(
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
 > {
   const shape = convertTopology(written);
-  const context = { ...given, topology: shape.topology(nodeNames(nodesMax)) };
+  const namesAt = (path: Path) => declaredNames(written, path);
+  const context = { ...given, namesAt, topology: shape.topology(nodeNames(nodesMax)) };
   const convert = new Converter(context);
-  const { fail = [], tryNextNode = [], leader, auth } = written;
+  const { fail = [], tryNextNode = [], leader } = written;
   const places = runningPlaces(written);
   const [model = customModel, ...otherModels] = builtInModels(written);
   // The top-level `setup` runs in the first node, so its `address` has that node's port.
@@ -65,7 +69,7 @@ export function convertSystem(
     fail: convert.patterns(fail, "fail"),
     tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),
     leader: leader === undefined ? null : convert.leader(leader),
-    logIn: auth === undefined ? null : convert.logIn(auth),
+    logIn: convertLogin(written, context),
   };
   if (written.roles === undefined || deployment.kind === "external") return system;
   return { ...system, ...convertRoles(written, { ...system, deployment }, compose, context) };

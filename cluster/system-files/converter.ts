@@ -34,7 +34,6 @@ import {
 import { addressesOf, runningPlaces } from "./running-nodes.ts";
 import type {
   LeaderRequest,
-  LoginRequest,
   RequestOperation,
   RequestText,
   System,
@@ -49,15 +48,8 @@ import type {
   VersionConfig,
 } from "./system-config.ts";
 import { secretProblems } from "./system-secrets.ts";
+import { answerNames, askNames, lookupNames, placeNames } from "./template-names.ts";
 import { parseTimeouts } from "./timeouts.ts";
-
-/** The names that templates can use when a node is created. */
-const placeNames = ["node", "nodes", "index", "first", "others", "address", "ip", "secret"];
-/** The names available in a request. */
-const askNames = [...placeNames, "key", "value", "version", "token"];
-export const lookupNames: readonly string[] = [...askNames, "result"];
-/** The names available when a response is read. */
-const answerNames = [...askNames, "status", "headers", "body"];
 
 export type Context = {
   /** The base folder for a part's paths, because the part may come from a file that this one extends. */
@@ -67,6 +59,8 @@ export type Context = {
   readonly report: (finding: Diagnostic) => void;
   /** The `variant` object of templates. */
   readonly variant?: object | undefined;
+  /** The variables of logins and journeys that the template at a path can use. */
+  readonly namesAt?: (path: Path) => readonly string[];
   /** Describes the largest possible cluster. The role and zone of a node do not depend on the size. */
   readonly topology: Topology;
 };
@@ -85,12 +79,13 @@ export class Converter {
 
   text(source: string | number | boolean, names: readonly string[], path: Path): Template {
     for (const problem of secretProblems(String(source))) this.#report(path, problem);
-    const { variant, topology } = this.#context;
+    const { variant, topology, namesAt } = this.#context;
     const { roles, zones } = topology;
     const labels = [...(roles ? ["role"] : []), ...(zones ? ["zone"] : [])];
     const constants = { ...(variant && { variant }), ...(roles && { roles }) };
     try {
-      const compiled = compileTemplate(String(source), [...names, ...labels], constants);
+      const known = [...names, ...labels, ...(namesAt?.(path) ?? [])];
+      const compiled = compileTemplate(String(source), known, constants);
       const template: Template = (values) => compiled(withoutOutside(values, topology));
       if (labels.length === 0) return template;
       return (values) => {
@@ -353,17 +348,20 @@ export class Converter {
   }
 
   request(
-    { http = "", tcp, headers, body }: RequestConfig,
+    { http = "", tcp, headers, body, form }: RequestConfig,
     path: Path,
     names: readonly string[] = askNames,
   ): RequestText {
     if (tcp !== undefined) return { line: this.text(tcp, names, [...path, "tcp"]) };
+    if (form !== undefined && body !== undefined)
+      this.#report([...path, "form"], "expected either `body` or `form`, got both");
     const space = http.indexOf(" ");
     return {
       method: http.slice(0, space),
       path: this.text(http.slice(space + 1).trim(), names, [...path, "http"]),
       headers: this.texts(headers, names, [...path, "headers"]),
       body: body === undefined ? null : this.value(body, names, [...path, "body"]),
+      ...(form !== undefined && { form: this.value(form, names, [...path, "form"]) }),
     };
   }
 
@@ -375,11 +373,6 @@ export class Converter {
     );
     const place = this.#context.placeOf(["leader"]);
     return { ...this.request(written, ["leader"]), place, isLeader, term, shards };
-  }
-
-  logIn(written: NonNullable<SystemConfig["auth"]>): LoginRequest {
-    const token = this.text(written.token, answerNames, ["auth", "token"]);
-    return { ...this.request(written, ["auth"]), token };
   }
 
   patterns(sources: readonly string[], key: string): RegExp[] {

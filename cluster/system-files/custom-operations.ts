@@ -25,7 +25,14 @@ const argument: Schema = when(
   { type: "object" },
   mapping(
     "a mapping with from",
-    { from: key(from, "An argument or the result of an earlier acknowledged operation.") },
+    {
+      from: key(from, "An argument or the result of an earlier acknowledged operation."),
+      anyUser: key(
+        boolean,
+        "With `users`: whether the value may come from another user's call.",
+        false,
+      ),
+    },
     "from",
   ),
   {
@@ -73,7 +80,7 @@ export function writtenOperations({ operations }: SystemConfig): [string, Operat
   return Object.entries(operations).map(([f, written]) => [f, written ?? {}]);
 }
 
-function modelFunctions(written: SystemConfig): string[] {
+export function modelFunctions(written: SystemConfig): string[] {
   const all = builtInModels(written).flatMap((name) => Object.keys(models[name].operations));
   return [...new Set(all)];
 }
@@ -81,6 +88,12 @@ function modelFunctions(written: SystemConfig): string[] {
 export function parseCustomOperations(written: SystemConfig): CustomOperations {
   const builtIn = modelFunctions(written);
   const custom = writtenOperations(written).filter(([f]) => !builtIn.includes(f));
+  const journeys = new Map(
+    Object.entries(written.journeys ?? {}).flatMap(([name, all]) => {
+      const journey = { name, steps: all.map((step) => step.name) };
+      return journey.steps.map((f) => [f, { journey }]);
+    }),
+  );
   return new Map(
     custom.map(
       ([f, { args = {}, readOnly, final = false, key = true, weight = 1, idempotent }]) => [
@@ -92,6 +105,8 @@ export function parseCustomOperations(written: SystemConfig): CustomOperations {
           isFinal: final,
           weight,
           ...(idempotent && { isIdempotent: true }),
+          ...(written.users && { hasUser: true }),
+          ...journeys.get(f),
         },
       ],
     ),
@@ -106,7 +121,7 @@ function parseArgument(written: unknown): CustomArgument {
   }
   if (!isMapping(written)) return { kind: "choice", choices: [written].flat() };
   const [f = "", ...path] = String(written["from"]).split(".");
-  return { kind: "earlier", f, path };
+  return { kind: "earlier", f, path, ...(written["anyUser"] === true && { isOfAnyUser: true }) };
 }
 
 /** Outside a log, names such as `assign` and `subscribe` usually mean a write. */
@@ -189,6 +204,10 @@ function findProblem(
   // A set also visits the entries that are added during the loop.
   const needed = new Set([f]);
   for (const one of needed) {
+    const { steps = [] } = custom.get(one)?.journey ?? {};
+    // Another journey starts only when all its steps have their values.
+    const end = steps.includes(user) && steps.includes(f) ? steps.indexOf(one) : steps.length;
+    for (const step of steps.slice(0, end)) needed.add(step);
     for (const other of Object.values(custom.get(one)?.args ?? {})) {
       if (other.kind === "earlier") needed.add(other.f);
     }

@@ -1,23 +1,33 @@
-import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { isMapping } from "../../workloads/yaml/yaml-source.ts";
 import type { Call, CustomOperations, Eventually } from "../interfaces/custom-operations.ts";
 import { hideSecrets } from "../interfaces/secrets.ts";
-import { fillRequest } from "./clients/http-messages.ts";
-import { type Context, Converter, lookupNames } from "./converter.ts";
+import type { ClientRequest } from "./clients/connections.ts";
+import { callValues, fillRequest } from "./clients/http-messages.ts";
+import { variablesIn } from "./compile-template.ts";
+import { type Context, Converter } from "./converter.ts";
 import { parseCustomOperations, writtenOperations } from "./custom-operations.ts";
+import { type LookupScope, lookupScopes, ownerOf } from "./lookup-scopes.ts";
 import { placeValues } from "./place-values.ts";
 import type { EventuallyConfig, SystemConfig } from "./system-config.ts";
+import { lookupNames, sessionNames } from "./template-names.ts";
 
 const names = [...lookupNames, "status", "headers", "body"];
 
 /** The custom operations, with the properties that depend on their templates. */
 export function convertCustomOperations(written: SystemConfig, context: Context): CustomOperations {
   const operations = new Map(parseCustomOperations(written));
-  for (const [f, { eventually, http, tcp, headers, body, value }] of writtenOperations(written)) {
+  const scopes = lookupScopes(written, context);
+  const hide = written.users ? createNumberingMask() : hideSecrets;
+  for (const [f, { eventually, http, tcp, headers, body, form, value }] of writtenOperations(
+    written,
+  )) {
     const parsed = operations.get(f);
     if (parsed === undefined || written.client !== undefined) continue;
     const path = ["operations", f, "eventually"];
-    const compiled = eventually && convertEventually(eventually, path, written, context);
+    const steps = parsed.journey?.steps ?? [];
+    const results = parsed.journey && value !== undefined ? ["result", f] : ["result"];
+    const owner = { f, steps, results, hide, scope: scopes.get(f) };
+    const compiled = eventually && convertEventually(eventually, owner, written, context);
     if (compiled !== false && compiled?.needsResult && value === undefined) {
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
       context.report({ path, message, at: "key" });
@@ -28,7 +38,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       const message = `ignoredAfter: ${name} is not an operation with \`eventually\``;
       context.report({ path: [...path, "ignoredAfter"], message, at: "key" });
     }
-    const ignoresKey = !uses("key", [http, tcp, headers, body, written.headers], context);
+    const ignoresKey = !uses(["key"], [http, tcp, headers, body, form, written.headers]);
     const hasKey = parsed.hasKey && (!ignoresKey || mayNeedKey(f, written));
     operations.set(f, { ...parsed, hasKey, ignoresKey, eventually: compiled });
   }
@@ -43,12 +53,26 @@ function mayNeedKey(f: string, written: SystemConfig): boolean {
   return !written.application || /\bkey\b/.test(JSON.stringify(users));
 }
 
+/** What a lookup needs to know about its operation. */
+type Owner = {
+  readonly f: string;
+  /** The steps of its journey. */
+  readonly steps: readonly string[];
+  /** The variables that only an acknowledged call has. */
+  readonly results: readonly string[];
+  readonly scope: LookupScope | undefined;
+  readonly hide: (request: string) => string;
+};
+
 function convertEventually(
   { expect, absent = "${status === 404}", part, ignoredAfter, ...asked }: EventuallyConfig,
-  path: Path,
-  { headers = {}, port }: SystemConfig,
+  { f, steps, results, scope, hide }: Owner,
+  written: SystemConfig,
   context: Context,
 ): Eventually {
+  const { headers = {}, port } = written;
+  const path = ["operations", f, "eventually"];
+  const ofCall = ["key", "value", "result", ...steps];
   const convert = new Converter(context);
   const holds = convert.text(expect.trim(), names, [...path, "expect"]);
   const isAbsent = convert.text(absent.trim(), names, [...path, "absent"]);
@@ -58,39 +82,58 @@ function convertEventually(
   const quiet = new Converter({ ...context, report: () => undefined });
   const request = quiet.request(asked, path, lookupNames);
   // A header of all requests may select a tenant by the key. Others, such as a request id, do not identify an object.
-  const keyed = Object.entries(headers).filter(([, source]) => uses("key", source, context));
-  const always = quiet.texts(Object.fromEntries(keyed), names, []);
+  const keyed = Object.entries(headers).filter(([, source]) => uses(["key"], source));
+  const always = quiet.texts(Object.fromEntries(keyed), names, ["headers"]);
   // An object is the same through every node and with every token.
   const place = { ...placeValues({ node: "node", nodes: ["node"], ip: "ip" }, port), token: "" };
-  const valuesOf = ({ key, value, result }: Call) => ({ ...place, key, value, result });
+  const valuesOf = (call: Call) => ({ ...place, ...placeholders(written), ...callValues(call) });
+  // Unlike a request, a part has no owner in its name, so the parts of two users must differ by themselves.
+  const partValues = (call: Call) => ({
+    ...valuesOf(call),
+    ...placeholders(written, ownerOf(call, "user", written)),
+  });
   return {
     expect,
     ...(ignoredAfter && { ignoredAfter }),
-    ...(partOf && { partOf: (call) => partOf(valuesOf(call)) }),
-    ...(part &&
-      !uses("value", part, context) &&
-      !uses("key", part, context) && { changesField: true }),
-    ...(uses("result", [expect, absent], context) && { needsResult: "expect" }),
-    ...(uses("result", asked, context) && { needsResult: "request" }),
-    requestOf(call) {
-      const filled = fillRequest(request, always, valuesOf(call));
-      if ("line" in filled) return hideSecrets(filled.line);
-      const fields = Object.entries(filled.headers).map(([name, text]) => `[${name}: ${text}]`);
-      return hideSecrets(
-        [filled.method, filled.path, ...fields.sort(), filled.body].join(" ").trim(),
-      );
-    },
+    ...(partOf && { partOf: (call) => partOf(partValues(call)) }),
+    ...(part && !uses([...ofCall, ...sessionNames(written)], part) && { changesField: true }),
+    ...(uses(results, [expect, absent]) && { needsResult: "expect" }),
+    ...(uses(results, asked) && { needsResult: "request" }),
+    ...(scope && { ...scope, isFixed: !uses(ofCall, [asked, keyed]) }),
+    requestOf: (call, within = scope?.scope ?? "shared") =>
+      hide(formatRequest(fillRequest(request, always, valuesOf(call)))) +
+      ownerOf(call, within, written),
     holds: (call, { values }) => holds({ ...valuesOf(call), ...values }),
     isAbsent: (call, { values }) => isAbsent({ ...valuesOf(call), ...values }),
   };
 }
 
-/** Whether any template in `source` needs a variable, and so does not compile without it. */
-function uses(name: string, source: unknown, context: Context): boolean {
-  const problemsWith = (known: readonly string[]): number => {
-    let count = 0;
-    new Converter({ ...context, report: () => count++ }).value(source, known, []);
-    return count;
+function formatRequest(request: ClientRequest): string {
+  if ("line" in request) return request.line;
+  const fields = Object.entries(request.headers).map(([name, text]) => `[${name}: ${text}]`);
+  return [request.method, request.path, ...fields.sort(), request.body].join(" ").trim();
+}
+
+/** Stands in for the values of a session, which are secret and change with each login. */
+function placeholders(written: SystemConfig, owner = ""): object {
+  const fieldsOf = (name: string) =>
+    new Proxy({}, { get: (_, field) => `<${name}.${String(field)}${owner}>` });
+  const named = sessionNames(written).map((name) => [name, `<${name}${owner}>`]);
+  return { ...Object.fromEntries(named), user: fieldsOf("user"), cookies: fieldsOf("cookies") };
+}
+
+/** The id of an object is a secret if it is also in a cookie. A number keeps such requests apart once they are masked. */
+function createNumberingMask(): Owner["hide"] {
+  const masked = new Map<string, string>();
+  return (request) => {
+    const text = hideSecrets(request);
+    if (text !== request && !masked.has(request))
+      masked.set(request, `${text} #${masked.size + 1}`);
+    return masked.get(request) ?? text;
   };
-  return problemsWith(names.filter((one) => one !== name)) > problemsWith(names);
+}
+
+/** Whether any template in `source` needs one of these variables. */
+function uses(variables: readonly string[], source: unknown): boolean {
+  return variablesIn(source).some((name) => variables.includes(name));
 }

@@ -33,6 +33,7 @@ import { convertSystem } from "./convert-system.ts";
 import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel } from "./guarantees.ts";
+import { checkJourneys, withSteps } from "./journeys.ts";
 import { checkReady } from "./ready.ts";
 import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
 import { checkTopology } from "./roles/check-topology.ts";
@@ -44,6 +45,7 @@ import type { RoleConfig, SystemConfig } from "./system-config.ts";
 import { systemSchema } from "./system-schema.ts";
 import { textToKeep } from "./system-secrets.ts";
 import { checkTimeouts } from "./timeouts.ts";
+import { checkUsers } from "./users.ts";
 import { chooseVariant } from "./variants.ts";
 import { checkVersions } from "./versions.ts";
 import { warnCertificates } from "./warn-certificates.ts";
@@ -65,13 +67,8 @@ export function readSystem(
   kept?: System["variables"],
   variant: Variant = {},
 ): System {
-  const { source, chosen } = readVariant(path, variant);
-  if ("bin" in mappingIn(source.value)) {
-    throw new InputError(
-      `${path} has \`bin\`, so it supports neither \`try\`, \`extends\`, variants nor --queue. Use it with \`run\`, \`sim\` or \`campaign\``,
-    );
-  }
-  throwIfAny(findSchemaProblems(source.value, schemaOf(source.value, models)).map(source.locate));
+  const { source: whole, chosen } = readVariant(path, variant);
+  const source = checkShape(path, whole, models);
   throwIfAny([...checkTopology(source.value as SystemConfig)].map(source.locate));
   const folderOf = (path: Path): string =>
     dirname(resolve(source.locate({ path, message: "" }).file));
@@ -80,6 +77,7 @@ export function readSystem(
   const problems = [
     ...checkOperationNames(written),
     ...checkCustomOperations(written),
+    ...checkUsers(written),
     ...checkSystemChecks(written, folderOf),
     ...checkGuarantees(written),
     ...checkClient(written),
@@ -98,8 +96,8 @@ export function readSystem(
   const context = { folderOf, placeOf, report, compose, variant: chosen?.values };
   const system = convertSystem(written, resolve(path), context);
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
-  const text = textToKeep(source.value);
-  const isWhole = text === stringify(source.value);
+  const text = textToKeep(whole.value);
+  const isWhole = text === stringify(whole.value);
   const files = copiedFiles(written, folderOf);
   const { name: _, ...certificates } = typeof written.tls === "object" ? written.tls : {};
   const ofTls = Object.entries(certificates).map(([key, file]) =>
@@ -133,6 +131,24 @@ export function readSystem(
     needsFiles: !isWhole || sources.length > source.files.length || programs.length > 0,
     variables: compose?.variables ?? new Map(),
   };
+}
+
+/** Throws unless the file fits its schema. In the result, the steps of journeys are among the operations. */
+function checkShape<Source extends YamlSource>(
+  path: string,
+  source: Source,
+  models: ModelFunctions,
+): Source {
+  const keys = mappingIn(source.value);
+  if ("bin" in keys) {
+    throw new InputError(
+      `${path} has \`bin\`, so it supports neither \`try\`, \`extends\`, variants nor --queue. Use it with \`run\`, \`sim\` or \`campaign\``,
+    );
+  }
+  const value = "journeys" in keys ? { operations: {}, ...keys } : source.value;
+  throwIfAny(findSchemaProblems(value, schemaOf(value, models)).map(source.locate));
+  throwIfAny([...checkJourneys(value as SystemConfig)].map(source.locate));
+  return withSteps({ ...source, value });
 }
 
 /** Reads every variant of a system file, starting with the default. Throws a `WorkloadError` with the problems of all variants. */

@@ -33,7 +33,7 @@ export function* checkReady(written: SystemConfig): Generator<Diagnostic> {
     return;
   }
   if (ready[kind]?.trim() === "") yield problem(kind, "must not be empty");
-  for (const key of ["port", "headers", "body", "ok"] as const) {
+  for (const key of ["port", "headers", "body", "form", "ok"] as const) {
     if (kind !== "http" && ready[key] !== undefined)
       yield problem(key, "applies only to ready.http");
   }

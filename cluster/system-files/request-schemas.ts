@@ -5,7 +5,9 @@ import {
   type KeySchemas,
   key,
   mapping,
+  oneOf,
   type Schema,
+  when,
 } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
 import { customKeys } from "./custom-operations.ts";
@@ -31,6 +33,13 @@ const http: KeySchemas = {
   body: key(
     body,
     "The request body. A string is sent unchanged, and any other value is sent as JSON.",
+  ),
+  form: key(
+    {
+      title: 'a mapping of fields, or an expression such as "${value}"',
+      type: ["object", "string"],
+    },
+    "The fields of a URL-encoded form, instead of `body`. A list repeats its field, and null omits it.",
   ),
 };
 const asked: KeySchemas = {
@@ -63,11 +72,15 @@ const eventually = mapping(
       { title: "a list of operations", type: "array", items: text },
       "The operations, such as a deletion, after which the system may acknowledge this call and ignore it.",
     ),
+    scope: key(
+      oneOf(["shared", "user", "session"]),
+      "With `users`: whether the lookup names one object for everyone, one for each account, or one that ends with the session. Default: `shared` if the lookup uses `key`, and otherwise `user`.",
+    ),
   },
   "expect",
 );
 
-export const operation: Schema = mapping("a mapping with a request or with arguments", {
+const operationKeys: KeySchemas = {
   ...asked,
   rejected: withAlias(
     aliases.keys.rejected,
@@ -89,6 +102,71 @@ export const operation: Schema = mapping("a mapping with a request or with argum
   eventually: key(
     { if: { const: false }, else: eventually },
     "For a custom write: the request that looks up its object, and the state that the object must reach. `false`: no lookup sees the effect of this write.",
+  ),
+};
+
+export const operation: Schema = mapping(
+  "a mapping with a request or with arguments",
+  operationKeys,
+);
+
+const step = mapping(
+  "a step: a mapping with name and the keys of a custom operation",
+  {
+    name: key(
+      text,
+      "The name of the step's operation. Later steps see its result under this name.",
+    ),
+    ...operationKeys,
+  },
+  "name",
+);
+
+export const journeys: Schema = {
+  title: "a mapping from names to lists of steps",
+  type: "object",
+  minProperties: 1,
+  additionalProperties: { title: "a list of steps", type: "array", minItems: 1, items: step },
+};
+
+const loginRequest = mapping(
+  "a request: a mapping with http",
+  {
+    ...http,
+    ok: key(
+      condition,
+      "An expression that is true if the request succeeded. Default: it ends with a status from 200 to 299, and not at the same form.",
+    ),
+    value: key(text, "An expression that extracts a secret from the response, such as a token."),
+    name: key(text, "The variable that holds `value` in later requests, `headers` and operations."),
+  },
+  "http",
+);
+const loginRequests: Schema = {
+  title: "a request, or a list of requests",
+  ...when({ type: "array" }, { type: "array", minItems: 1, items: loginRequest }, loginRequest),
+};
+
+export const users: Schema = mapping("a mapping with keys such as signUp and login", {
+  accounts: key(
+    { title: "a list of accounts", type: "array", minItems: 1, items: texts },
+    "Existing accounts, which the clients take in turn. Templates see an account's fields in `user`. Default: each client gets a generated `name`, `email` and `password`.",
+  ),
+  signUp: key(
+    loginRequests,
+    "The requests that create an account. They are sent once for each account.",
+  ),
+  login: key(
+    loginRequests,
+    "The requests that log a client in. They are sent again when its session is lost.",
+  ),
+  loginPage: key(
+    { title: "a path such as /login", type: "string", pattern: "^/" },
+    "The path to which the system redirects a client without a session. Default: the pages of `login`, and paths that end in a word such as `login` or `sign-in`.",
+  ),
+  loggedOut: key(
+    condition,
+    "An expression that is true if a request had no effect because its session is lost. Default: status 401.",
   ),
 });
 

@@ -1,5 +1,6 @@
 import type { WrittenCheck } from "../../workloads/reader/check-entries.ts";
 import type { ImageConfig } from "../../workloads/reader/image.ts";
+import type { Scope } from "../interfaces/custom-operations.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
@@ -18,6 +19,7 @@ export type RequestConfig = {
   readonly tcp?: string;
   readonly headers?: TemplatesConfig;
   readonly body?: unknown;
+  readonly form?: unknown;
 };
 export type OperationConfig = RequestConfig & {
   readonly rejected?: string;
@@ -37,6 +39,17 @@ export type EventuallyConfig = RequestConfig & {
   readonly absent?: string;
   readonly part?: string;
   readonly ignoredAfter?: readonly string[];
+  readonly scope?: Scope;
+};
+
+export type LoginConfig = Omit<RequestConfig, "tcp"> &
+  Pick<OperationConfig, "ok" | "value"> & { readonly name?: string };
+type UsersConfig = {
+  readonly accounts?: readonly TemplatesConfig[];
+  readonly signUp?: LoginConfig | readonly LoginConfig[];
+  readonly login?: LoginConfig | readonly LoginConfig[];
+  readonly loginPage?: string;
+  readonly loggedOut?: string;
 };
 
 export type ProgramConfig = {
@@ -143,6 +156,11 @@ export type SystemConfig = MembershipConfig & {
   readonly timeouts?: TimeoutsConfig;
   readonly headers?: TemplatesConfig;
   readonly auth?: Omit<RequestConfig, "tcp"> & { readonly token: string };
+  readonly users?: UsersConfig;
+  /** `withSteps` also adds each step to `operations`. */
+  readonly journeys?: Readonly<
+    Record<string, readonly (OperationConfig & { readonly name: string })[]>
+  >;
   readonly tls?: boolean | Readonly<Partial<Record<"ca" | "cert" | "key" | "name", string>>>;
   readonly operations: Readonly<Record<string, OperationConfig | null>> | readonly string[];
   readonly client?: string | ProgramConfig;

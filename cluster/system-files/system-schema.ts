@@ -20,7 +20,17 @@ import { aliases } from "../interfaces/aliases.ts";
 import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
-import { auth, leader, operation, patterns, ready, text, texts } from "./request-schemas.ts";
+import {
+  auth,
+  journeys,
+  leader,
+  operation,
+  patterns,
+  ready,
+  text,
+  texts,
+  users,
+} from "./request-schemas.ts";
 import { topologyKeys } from "./roles/topology-schema.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 import { variantsSchema } from "./variants.ts";
@@ -153,6 +163,7 @@ const clientKeys: KeySchemas = {
     auth,
     "A login request that returns a token. Whitewater sends it once for all clients, and again after a response with status 401.",
   ),
+  users: key(users, "Gives each client its own account, login and cookies, instead of `auth`."),
   tls: key(
     { title: "true, or a mapping with ca, cert, key or name", anyOf: [{ type: "boolean" }, tls] },
     "Whether clients use TLS. `true` trusts the same certificate authorities as this machine. Nodes with an `https://` address always use TLS. Whitewater warns about certificates among the system's files that expire within an hour.",
@@ -167,6 +178,10 @@ const clientKeys: KeySchemas = {
       { type: "array", minItems: 1, items: text },
     ],
   },
+  journeys: key(
+    journeys,
+    "Lists of steps by name. One client runs the steps in order. A step has a `name` and the keys of a custom operation. With `journeys`, `operations` is optional.",
+  ),
   client: key(
     { title: "a command, or { command: ... }", anyOf: [text, program] },
     "A client program that performs the operations, for protocols such as gRPC or SQL: a command or a mapping. Default: Whitewater sends the requests in `operations`.",

@@ -101,14 +101,22 @@ export function textToKeep(written: unknown): string {
   );
 }
 
-/** Hides secrets that are recognized by name, in `env`, `headers` and the `auth` request. */
+/** Hides secrets that are recognized by name, in `env`, `headers` accounts and the requests of a login. */
 function hideNamed(key: unknown, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
-  if (key === "auth" && "body" in value && isMapping(value.body)) {
-    return { ...value, body: hideTexts(value.body) };
-  }
+  if (key === "accounts" && Array.isArray(value))
+    return value.map((one) => (isMapping(one) ? hideTexts(one) : one));
+  if (key === "auth" || key === "login" || key === "signUp")
+    return Array.isArray(value) ? value.map(hideInRequest) : hideInRequest(value);
   if (key !== "env" && key !== "headers") return value;
   return hideTexts(value);
+}
+
+function hideInRequest(request: unknown): unknown {
+  if (!isMapping(request)) return request;
+  return mapValues(request, (part, key) =>
+    ["body", "form"].includes(key) && isMapping(part) ? hideTexts(part) : part,
+  );
 }
 
 function hideTexts(texts: object): unknown {

@@ -7,7 +7,7 @@ import type { StatusProbe, Subject } from "../interfaces/subject.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
-import { summaryOf } from "./clients/open-http-client.ts";
+import { summaryOf } from "./clients/http-messages.ts";
 import { ShardsError } from "./clients/read-shards.ts";
 import { RunClients } from "./clients/run-clients.ts";
 import {
@@ -22,10 +22,14 @@ import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { operationsOf, type System } from "./system.ts";
 import { environmentOf } from "./used-environment.ts";
 
-/** Turns a system file into a subject. Anything that its nodes do not report stays unknown. */
-export function systemSubject(system: System): Subject {
-  /** Keyed by a run's addresses, which all its clients share. */
-  const runs = new Map<ClientEnv["addresses"], RunClients>();
+/**
+ * Turns a system file into a subject. Anything that its nodes do not report stays unknown. `runs` holds the clients of each run,
+ * by the addresses that they share.
+ */
+export function systemSubject(
+  system: System,
+  runs: Map<ClientEnv["addresses"], RunClients> = new Map(),
+): Subject {
   const clientsOf = (env: ClientEnv): RunClients => {
     const clients = runs.get(env.addresses) ?? new RunClients(system, env);
     runs.set(env.addresses, clients);
@@ -43,14 +47,7 @@ export function systemSubject(system: System): Subject {
     nodeNames: system.nodeNames,
     nodeCounts: system.nodeCounts,
     nodesDefault: system.nodesDefault,
-    models: Object.fromEntries(
-      system.models.map((name) => [
-        name,
-        operationsOf(system).filter(
-          (f) => customOperations.has(f) || f in models[name as ModelName].operations,
-        ),
-      ]),
-    ),
+    models: functionsByModel(system),
     readsWallClock: null,
     checkTraces: null,
     deployment: system.deployment,
@@ -79,15 +76,18 @@ export function systemSubject(system: System): Subject {
         ...userOf(system, nodes, thread, home, serving),
         ...(serving && { nodes: serving }),
         number,
+        user: thread,
         route,
         timeoutMs,
         seed,
       }),
-    startClients: (env, nodes, count, homes = []) => {
+    startClients: async (env, nodes, count, homes = []) => {
       const { entry = nodes } = system.topology(nodes);
-      return clientsOf(env).start(
+      const clients = clientsOf(env);
+      await clients.start(
         Array.from({ length: count }, (_, thread) => userOf(system, entry, thread, homes[thread])),
       );
+      await clients.logIn(count);
     },
     endClients: (env) => {
       runs.get(env.addresses)?.end();
@@ -102,6 +102,14 @@ export function systemSubject(system: System): Subject {
     },
     order: null,
   };
+}
+
+function functionsByModel(system: System): Subject["models"] {
+  const functionsOf = (name: string) =>
+    operationsOf(system).filter(
+      (f) => system.customOperations.has(f) || f in models[name as ModelName].operations,
+    );
+  return Object.fromEntries(system.models.map((name) => [name, functionsOf(name)]));
 }
 
 function failedProbe(error: unknown): StatusProbe {
@@ -159,7 +167,7 @@ export async function checkSystem(options: {
   readonly nodes: readonly NodeName[];
   readonly signal: AbortSignal;
   /** The clients of a run, whose processes stay alive for the load. Absent: the check starts and ends its own. */
-  readonly clients?: RunClients;
+  readonly clients?: RunClients | undefined;
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
   readonly sendsCustomWrites?: boolean;
 }): Promise<void> {
@@ -194,13 +202,15 @@ export async function checkSystem(options: {
         const completion = { ...rest, ...(error !== undefined && { error: plainText(error) }) };
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;
-        if (problem === null) resolve({ completion, said, isTimeout });
+        if (rest.session === "refused") reject(new InputError(String(completion.error)));
+        else if (problem === null) resolve({ completion, said, isTimeout });
         else reject(new InputError(`${system.placeOf(["client"])}: client: ${plainText(problem)}`));
       });
     });
   const end = (): void => clients.end();
   options.signal.addEventListener("abort", end, { once: true });
   try {
+    await clients.logIn(system.logIn?.accounts.length || 1);
     for (const model of system.models)
       await runPreflight({ ...options, nodes, system: { ...system, model }, ask });
   } finally {

@@ -24,6 +24,8 @@ type HttpRequestText = {
   readonly headers: Readonly<Record<string, Template>>;
   /** Returns a string, which is sent as is, or another value, which is sent as JSON. Null: no body. */
   readonly body: Template | null;
+  /** Returns the fields of a form, which replace the body. */
+  readonly form?: Template;
 };
 
 /**
@@ -74,8 +76,28 @@ export type LeaderRequest = RequestText & {
   readonly term: Template | null;
 };
 
-/** The login request, and how to extract the token from its response. */
-export type LoginRequest = RequestText & { readonly token: Template };
+/** One request of a sign-up or a login. */
+export type LoginRequest = RequestText & {
+  /** The location, such as `system.yaml:16:1`. */
+  readonly place: string;
+  /** The top-level headers whose variables are known by then. */
+  readonly always: Readonly<Record<string, Template>>;
+  readonly ok: Template | null;
+  /** The variable that the response provides. */
+  readonly gives: { readonly name: string; readonly value: Template } | null;
+};
+
+/** How clients get their sessions. */
+export type Login = {
+  /** True for `users`, whose clients send cookies and follow redirects. With `auth`, all clients share one token. */
+  readonly hasUsers: boolean;
+  /** Each returns the fields of an account. Empty: the accounts are generated. */
+  readonly accounts: readonly Template[];
+  readonly signUp: readonly LoginRequest[];
+  readonly login: readonly LoginRequest[];
+  readonly loginPage: string | null;
+  readonly loggedOut: Template | null;
+};
 
 /** A file or folder that a system needs. Each run stores a copy. */
 export type SystemPart = {
@@ -150,8 +172,8 @@ export type System = NamedNodes & {
   readonly leader: LeaderRequest | null;
   /** With roles, what replaces `leader` for each node. False: the node never leads. */
   readonly leaders?: Readonly<Record<NodeName, LeaderRequest | null | false>>;
-  /** Null: requests need no token. */
-  readonly logIn: LoginRequest | null;
+  /** Null: requests need no session. */
+  readonly logIn: Login | null;
 };
 
 /** The names of the operations that a system's clients support. */

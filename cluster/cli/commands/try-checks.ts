@@ -107,7 +107,11 @@ export function createTrialChecks({
       recorder.record(newLine(process, completion.type, f, key, completion));
       if (!isSettled || completion.type !== "ok" || !operations.get(f)?.eventually) return;
       await drain({}, lookups);
-      const request = lookupOf({ ...invocation, result: completion.value });
+      const request = lookupOf({
+        ...invocation,
+        result: completion.value,
+        session: completion.session,
+      });
       const seen = `${request}: ${responses.get(request)}  ->  ${isSettled ? "holds" : "does not hold"}`;
       output.say(`    eventually ${printable(plainText(seen))}`);
     },

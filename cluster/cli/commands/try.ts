@@ -10,6 +10,7 @@ import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { nodeNames, type Topology } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { untilHealthy } from "../../run/lifecycle/await-health.ts";
@@ -18,6 +19,7 @@ import { findSavedLogs, withSavedLogs } from "../../run/lifecycle/saved-logs.ts"
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
 import { commandErrors } from "../../run/verdict/checks/check-commands.ts";
+import type { RunClients } from "../../system-files/clients/run-clients.ts";
 import { readSystem } from "../../system-files/read-system.ts";
 import type { System } from "../../system-files/system.ts";
 import { checkSystem, systemSubject } from "../../system-files/system-subject.ts";
@@ -133,12 +135,12 @@ function describeTrial(
   const hasChecks =
     commandChecks?.invariants[0] || [...sent].some((f) => customOperations.get(f)?.eventually);
   const unsent = [...customOperations.keys()].filter((f) => !sent.has(f)).join(", ");
+  const hasStep = [...customOperations].some(([f, { journey }]) => journey && !sent.has(f));
+  const missing = `${hasStep ? "an earlier step was rejected or " : ""}no earlier operation had the values in \`from\``;
   return [
     ...(model === customModel ? [] : [`The operations of the model ${model} match it.`]),
     hasChecks ? "All checks passed." : "The results of custom operations were not checked.",
-    ...(unsent === ""
-      ? []
-      : [`Not sent, because no earlier operation had the values in \`from\`: ${unsent}.`]),
+    ...(unsent === "" ? [] : [`Not sent, because ${missing}: ${unsent}.`]),
   ].join(" ");
 }
 
@@ -154,7 +156,8 @@ async function driverOf(
 async function trySystem(system: System, driver: Driver, trial: Trial) {
   const { run, runDir, output, signal } = trial;
   const { deployment, timeouts, ready } = system;
-  const subject = systemSubject(system);
+  const runs = new Map<ClientEnv["addresses"], RunClients>();
+  const subject = systemSubject(system, runs);
   const originNs = Number(process.hrtime.bigint());
   const cluster = await driver.boot({
     run,
@@ -188,6 +191,8 @@ async function trySystem(system: System, driver: Driver, trial: Trial) {
       await checkSystem({
         ...trial,
         nodes: control.nodes,
+        // The lookups need the sessions of the calls.
+        clients: system.logIn ? runs.get(addresses) : undefined,
         sendsCustomWrites: true,
         onStep: (...step) => {
           const [, , invocation, { completion }] = step;

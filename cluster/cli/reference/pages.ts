@@ -103,7 +103,7 @@ function fileRegions(registries: FullRegistries): Regions {
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
     system: keyTable(
       without(
-        /image[.[]|\.files\.|^\w+\.(headers|body)|^roles\.[^.]+\.\w+\./,
+        /image[.[]|\.files\.|^\w+\.(headers|body|form)|^roles\.[^.]+\.\w+\.|^journeys\.|^users\.(signUp\.|\w+\[)/,
         systemSchema(registries.models.keys()),
       ),
     ),

@@ -162,7 +162,7 @@ async function refuseUnknownSecrets(
     unknown.push(...gone.map((path) => `${path}: restore this file`));
     // A built-in system has no such file.
     const system = await readFile(join(systemDir, "system.yaml"), "utf8").catch(() => "");
-    if (parseDocument(system).has("auth"))
+    if (["auth", "users"].some((key) => parseDocument(system).has(key)))
       unknown.push("auth: the login token is unknown; repeat the run");
   }
   if (unknown.length === 0) return;

@@ -1,4 +1,7 @@
+import type { Call } from "../../interfaces/custom-operations.ts";
+import { plainText, unlessBinary } from "../../interfaces/plain-text.ts";
 import type { Template } from "../compile-template.ts";
+import { visibleText } from "../html-forms.ts";
 import type { RequestOperation, RequestText } from "../system.ts";
 import type { ClientRequest } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
@@ -15,10 +18,11 @@ export function fillRequest(
   values: Values,
 ): ClientRequest {
   if ("line" in request) return { line: oneLine(String(request.line(values))) };
-  const { method, path, headers, body } = request;
-  const content = body === null ? null : body(values);
+  const { method, path, headers, body, form } = request;
+  const content = form ? encodeForm(form(values)) : body === null ? null : body(values);
   const isText = content === null || typeof content === "string";
   const filled: Record<string, string> = isText ? {} : { "content-type": "application/json" };
+  if (form) filled["content-type"] = "application/x-www-form-urlencoded";
   for (const [name, text] of Object.entries({ ...always, ...headers })) {
     const value = text(values) ?? null;
     if (value !== null) filled[name.toLowerCase()] = String(value);
@@ -29,6 +33,21 @@ export function fillRequest(
     headers: filled,
     body: isText ? content : JSON.stringify(content),
   };
+}
+
+function encodeForm(fields: unknown): string {
+  if (typeof fields === "string") return fields;
+  const form = new URLSearchParams();
+  for (const [name, value] of Object.entries(fields ?? {})) {
+    for (const one of [value ?? []].flat())
+      form.append(name, typeof one === "object" ? JSON.stringify(one) : String(one));
+  }
+  return form.toString();
+}
+
+/** The values that a call gives to the templates of its `eventually`. */
+export function callValues({ f, key, value, result, journey }: Call): Values {
+  return { ...(journey && { ...journey.results, [f]: result ?? value }), key, value, result };
 }
 
 /** A block in YAML ends with a newline. */
@@ -44,9 +63,27 @@ export function responseValues(values: Values, { status, headers, text }: Answer
 }
 
 /** Whether a response confirms success. Without an `ok` expression, any status from 200 to 299 does. */
-export function isSuccess({ ok }: RequestOperation, seen: Values): boolean {
+export function isSuccess({ ok }: Pick<RequestOperation, "ok">, seen: Values): boolean {
   const status = Number(seen["status"]);
   return ok === null ? status >= 200 && status < 300 : ok(seen) === true;
+}
+
+/** Whether `ok` takes a redirect itself for the success, so that there is no need to follow it. */
+export function acceptsRedirect(
+  { ok }: Partial<Pick<RequestOperation, "ok">>,
+  values: Values,
+  redirect: Answer,
+): boolean {
+  return isTrue(ok, responseValues(values, redirect));
+}
+
+/** For a condition that also meets responses that it was not written for, and may throw on them. */
+export function isTrue(condition: Template | null | undefined, seen: Values): boolean {
+  try {
+    return condition?.(seen) === true;
+  } catch {
+    return false;
+  }
 }
 
 /** Parses the body as JSON if possible, and otherwise returns the text. */
@@ -56,4 +93,16 @@ export function parseBody(text: string): unknown {
   } catch {
     return text;
   }
+}
+
+/** A server error or a rate limit says nothing about the request itself. */
+export function isTransient({ status }: Answer): boolean {
+  return (status ?? 0) >= 500 || status === 408 || status === 429;
+}
+
+export function summaryOf({ status, text }: Answer, charsMax = 200): string {
+  const line = unlessBinary(plainText(visibleText(text)))
+    .trim()
+    .replaceAll(/\s+/g, " ");
+  return `${status ?? ""} ${line.length > charsMax ? `${line.slice(0, charsMax)}...` : line}`.trim();
 }

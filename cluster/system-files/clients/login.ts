@@ -1,62 +1,144 @@
-import { plainText } from "../../interfaces/plain-text.ts";
+import { messageOf } from "porcupine-ts";
+import type { NodeName } from "../../interfaces/node-env.ts";
 import { addSecret, hideSecrets } from "../../interfaces/secrets.ts";
+import { asksForPassword } from "../html-forms.ts";
 import type { LoginRequest } from "../system.ts";
-import type { ClientRequest } from "./connections.ts";
-import type { TextOutcome } from "./exchange-text.ts";
-import { fillRequest, responseValues, type Values } from "./http-messages.ts";
+import type { Cookies } from "./cookies.ts";
+import {
+  type Answer,
+  acceptsRedirect,
+  fillRequest,
+  isSuccess,
+  isTransient,
+  responseValues,
+  summaryOf,
+  type Values,
+} from "./http-messages.ts";
+import type { LoginPages } from "./login-pages.ts";
+import { type Channel, type Visit, visit } from "./redirects.ts";
 
-/** A token, or the reason why the login failed. After a failure, nothing else was sent. */
-export type LoggedIn =
-  | { readonly token: string }
-  | { readonly kind: "not-sent"; readonly error: string };
+/** A sign-up or a login did not succeed. The message has no secrets. */
+export class LoginError extends Error {
+  /** Whether the system said no, so that another attempt would not help. */
+  readonly isRefused: boolean;
 
-type Ask = (request: ClientRequest) => Promise<TextOutcome>;
-
-/** The token that a store issues for a password. All clients of a run share it. */
-export class LogIn {
-  readonly #request: LoginRequest;
-  #last: Promise<LoggedIn> | null = null;
-  #token: string | null = null;
-
-  constructor(request: LoginRequest) {
-    this.#request = request;
-  }
-
-  /** Requests a token unless another client already has. Never rejects. */
-  token(values: Values, ask: Ask): Promise<LoggedIn> {
-    this.#last ??= this.#logIn(values, ask)
-      // A template threw.
-      .catch((error: Error) => refuse(hideSecrets(error.message)))
-      .then((loggedIn) => {
-        if ("token" in loggedIn) this.#token = loggedIn.token;
-        else this.#last = null;
-        return loggedIn;
-      });
-    return this.#last;
-  }
-
-  /** A token may expire, or be lost when the store restarts. The next client then logs in again. */
-  forget(token: string): void {
-    if (this.#token !== token) return;
-    this.#token = null;
-    this.#last = null;
-  }
-
-  async #logIn(values: Values, ask: Ask): Promise<LoggedIn> {
-    const outcome = await ask(fillRequest(this.#request, {}, values));
-    if (outcome.kind !== "answer") return refuse(outcome.error);
-    const { status, text } = outcome;
-    const output = `${status} ${plainText(text)}`.trim().slice(0, 200);
-    if (status === null || status >= 300) return refuse(output);
-    const token = this.#request.token(responseValues(values, outcome));
-    if (typeof token !== "string" || token === "") {
-      return refuse(`auth.token found no token in ${output}`);
-    }
-    addSecret(token);
-    return { token };
+  constructor(message: string, isRefused: boolean) {
+    super(hideSecrets(message));
+    this.isRefused = isRefused;
   }
 }
 
-function refuse(why: string): LoggedIn {
-  return { kind: "not-sent", error: `login failed: ${why}` };
+/** Where a client logs in. `values` describe the node. */
+export type LoginPlace = {
+  readonly channel: Channel;
+  readonly node: NodeName;
+  readonly values: Values;
+};
+
+type Attempt = LoginPlace & {
+  readonly what: "login" | "sign-up";
+  readonly cookies: Cookies;
+  readonly pages: LoginPages;
+};
+
+const responseCharsMax = 600;
+
+/** Sends the requests of a sign-up or a login in order, and returns their named values. Throws a `LoginError`. */
+export async function sendLogin(
+  requests: readonly LoginRequest[],
+  attempt: Attempt,
+): Promise<Values> {
+  const named: Record<string, unknown> = {};
+  // An earlier form may rightly lead to the one that asks for the password.
+  const lastForm = requests.findLastIndex((one) => "method" in one && one.method !== "GET");
+  for (const [at, request] of requests.entries()) {
+    const values = { ...attempt.values, ...named, cookies: attempt.cookies.byName() };
+    try {
+      const seen = await sendOne(request, { ...attempt, values }, at - lastForm);
+      if (request.gives !== null) named[request.gives.name] = seen;
+    } catch (error) {
+      if (error instanceof LoginError) throw error;
+      throw new LoginError(
+        `${request.place}: the ${attempt.what} was not sent: ${messageOf(error)}`,
+        true,
+      );
+    }
+  }
+  return named;
+}
+
+/** Returns the request's value. `position` is 0 for the form with the credentials, and negative before it. */
+async function sendOne(
+  request: LoginRequest,
+  attempt: Attempt,
+  position: number,
+): Promise<unknown> {
+  const { what, channel, values, cookies, pages } = attempt;
+  const filled = fillRequest(request, request.always, values);
+  const stopsAt = (redirect: Answer) => acceptsRedirect(request, values, redirect);
+  const isElsewhere = ({ status, text }: Answer): boolean =>
+    channel.system.tryNextNode.some((pattern) => pattern.test(`${status} ${text}`));
+  let end = await visit(channel, attempt.node, filled, { cookies, stopsAt });
+  // Of several entry services, only one may have the login.
+  for (const node of channel.nodes.filter((other) => other !== attempt.node)) {
+    if (end.outcome.kind !== "answer" || end.isAfterWrite) break;
+    if (end.outcome.status !== 404 && !isElsewhere(end.outcome)) break;
+    end = await visit(channel, node, filled, { cookies, stopsAt });
+  }
+  const { outcome, url } = end;
+  if (outcome.kind !== "answer") throw new LoginError(`${what} failed: ${outcome.error}`, false);
+  if (what === "login" && url !== null && "path" in filled) {
+    if (position === 0) pages.learn(filled.path);
+    else if (position < 0 && asksForPassword(outcome.text)) pages.learn(url.pathname);
+  }
+  try {
+    const seen = responseValues({ ...values, cookies: cookies.byName() }, outcome);
+    if (position === 0) refuseSameForm(request, attempt, end);
+    return readValue(request, seen, end);
+  } catch (error) {
+    if (isTransient(outcome) || isElsewhere(outcome))
+      throw new LoginError(`${what} failed: ${summaryOf(outcome)}`, false);
+    const target = outcome.headers.location?.replace(/[;?#].*/, "");
+    const response =
+      summaryOf(withoutTokens(outcome), responseCharsMax) +
+      (target ? ` (redirect to ${target})` : "");
+    throw new LoginError(
+      `${request.place}: the ${what} was refused: ${messageOf(error)}. The response was ${response}`,
+      true,
+    );
+  }
+}
+
+/** Many applications respond to a wrong password with status 200 and the same form. */
+function refuseSameForm({ ok }: LoginRequest, { what, pages }: Attempt, end: Visit): void {
+  if (end.url === null || end.outcome.kind !== "answer") return;
+  const isShownAgain = ok === null && !end.isAfterWrite && asksForPassword(end.outcome.text);
+  const isSentBack = what === "login" && (ok === null || end.next !== null) && pages.isEndOf(end);
+  if (isShownAgain || isSentBack)
+    throw new Error("it led back to the form. Check the account and the fields");
+}
+
+/** Throws with the reason if the response is no success. */
+function readValue(request: LoginRequest, seen: Values, { url, next }: Visit): unknown {
+  if (!isSuccess(request, seen)) {
+    if (request.ok !== null) throw new Error("`ok` is not true");
+    if (Number(seen["status"]) >= 400) throw new Error("check the account and the request");
+    if (url === null) throw new Error("`auth` follows no redirects. For a form, use `users.login`");
+    throw new Error(
+      `the redirect to ${next?.host} leaves the system or never ends. If it means success, accept it in \`ok\``,
+    );
+  }
+  if (request.gives === null) return null;
+  const value = request.gives.value(seen);
+  if (typeof value === "number") return value;
+  if (typeof value !== "string" || value === "")
+    throw new Error(`the expression for \`${request.gives.name}\` found no text`);
+  addSecret(value);
+  return value;
+}
+
+/** If an expression misses the token, nothing has marked that token as a secret. */
+function withoutTokens(answer: Answer): Answer {
+  const named = /("[\w-]*(?:token|secret|key|jwt|session|access|refresh)[\w-]*"\s*:\s*")[^"]+/gi;
+  return { ...answer, text: answer.text.replace(named, "$1***") };
 }

@@ -1,23 +1,25 @@
 import { messageOf } from "porcupine-ts";
 import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
-import { plainText, unlessBinary } from "../../interfaces/plain-text.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
-import type { Client, Completion, Route } from "../../interfaces/subject.ts";
+import type { Client, Completion, Invocation, Route } from "../../interfaces/subject.ts";
 import { requestValues } from "../place-values.ts";
-import type { RequestOperation, RequestText, System, SystemClient } from "../system.ts";
-import { type ClientRequest, Connections } from "./connections.ts";
+import type { RequestOperation, System, SystemClient } from "../system.ts";
+import { Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import {
   type Answer,
-  fillRequest,
+  callValues,
   isSuccess,
+  isTransient,
   responseValues,
+  summaryOf,
   type Values,
 } from "./http-messages.ts";
-import type { LogIn } from "./login.ts";
 import { readShard } from "./read-shards.ts";
+import { mayBeLoggedOut, type Sender, type Sent, sendInSession } from "./send-in-session.ts";
+import { type Sessions, sessionValues } from "./sessions.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { perform } from "./versioned-operations.ts";
 
@@ -33,7 +35,9 @@ export type HttpPlace = {
   /** Shared by all clients of a run. */
   readonly versions: VersionNumbers;
   /** Also shared. Null if no login is needed. */
-  readonly logIn?: LogIn | null;
+  readonly sessions?: Sessions | null;
+  /** The user of the operations that name none. Default: 0. */
+  readonly user?: number;
   /** Called with each raw response, or with the failure to get one. */
   readonly onAnswer?: (outcome: TextOutcome) => void;
 };
@@ -47,8 +51,6 @@ type Reading =
   /** The request had no effect here, but another node may accept it. */
   | { readonly type: "tryNextNode"; readonly error: string };
 
-const redirectsMax = 3;
-
 /**
  * Sends the operations of a system file as HTTP requests or TCP lines. Each goes to one node, and to the next node only if it
  * had no effect.
@@ -56,54 +58,41 @@ const redirectsMax = 3;
 export function openHttpClient(system: System, spec: HttpClient, place: HttpPlace): Client {
   const connections = new Connections(system.tls);
   let isClosed = false;
-  const { nodes, addresses, route, timeoutMs, versions } = place;
+  const { nodes, addresses, route, timeoutMs, versions, sessions = null } = place;
   const places = requestValues(system, addresses);
   let home = place.home;
   const rng = createRng(place.seed ?? 0);
 
-  function exchange(
+  function senderOf(
+    { user = place.user ?? 0, session }: Call,
     node: NodeName,
-    question: ClientRequest,
+    given: Values,
     untilMs: number,
-  ): Promise<TextOutcome> {
-    const address = addresses[node];
-    if (address === undefined) throw new RangeError(`no node ${node}`);
-    const timeoutMs = Math.max(untilMs - performance.now(), 0);
-    return connections.exchange(node, address, question, timeoutMs);
+  ): Sender {
+    const channel = { system, connections, addresses, nodes, untilMs };
+    const values = { ...places[node], ...given };
+    return { channel, node, values, sessions, headers: spec.headers, user, within: session };
   }
 
-  async function send(node: NodeName, operation: RequestText, values: Values, untilMs: number) {
-    const logIn = await place.logIn?.token(values, (log) => exchange(node, log, untilMs));
-    if (logIn !== undefined && "kind" in logIn) return { outcome: logIn, node };
-    const { token = null } = logIn ?? {};
-    const request = fillRequest(operation, spec.headers, { ...values, token });
-    let asked = node;
-    for (let redirects = 0; ; redirects += 1) {
-      const outcome = await exchange(asked, request, untilMs);
-      if (token !== null && outcome.kind === "answer" && outcome.status === 401) {
-        place.logIn?.forget(token);
-      }
-      place.onAnswer?.(outcome);
-      const next = redirects < redirectsMax ? redirectedTo(outcome, nodes, system) : null;
-      if (next === null) return { outcome, node: asked };
-      asked = next;
-    }
-  }
-
-  async function ask(f: string, given: Values, untilMs: number): Promise<Completion> {
+  async function ask(call: Call, given: Values, untilMs: number): Promise<Completion> {
+    const { f } = call;
     const operation = spec.operations[f];
     if (operation === undefined) throw new RangeError(`${system.name} has no operation ${f}`);
     let last: Completion = { type: "fail", error: "no node was tried" };
     for (const at of nodes.keys()) {
       const first = nodes[(nodes.indexOf(home) + at) % nodes.length] ?? home;
-      const values = { ...places[first], ...given };
-      const { outcome, node } = await send(first, operation, values, untilMs);
-      const reading = readOutcome(system, operation, values, outcome);
+      const sender = senderOf(call, first, given, untilMs);
+      const sent = await sendInSession(operation, sender);
+      const { outcome, node } = sent;
+      place.onAnswer?.(outcome);
+      const reading = readInSession(system, operation, sender.values, sent);
       if (reading.type === "ok") {
         if (route !== "pinned") home = node;
         return { ...reading, node };
       }
       last = { ...reading, type: reading.type === "info" ? "info" : "fail", node };
+      // The next node would get the call in a new session, and the history would not show the loss.
+      if (reading.session === "lost" || reading.session === "refused") return last;
       const mayGoOn =
         reading.type === "tryNextNode" || (outcome.kind === "not-sent" && route !== "pinned");
       if (!mayGoOn || isClosed || performance.now() >= untilMs) return last;
@@ -111,21 +100,15 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     return last;
   }
 
-  async function lookUp({ f, key, value, result }: Call, untilMs: number): Promise<Completion> {
-    const request = spec.operations[f]?.lookup;
-    if (request === undefined) throw new RangeError(`${f} has no lookup`);
-    const { outcome } = await send(home, request, { ...places[home], key, value, result }, untilMs);
-    return readLookup(outcome);
-  }
-
   return {
     invoke: (invocation, done) => {
+      const { key, journey, lookup } = invocation;
       const untilMs = performance.now() + timeoutMs;
       if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
-        ask(f, { key: invocation.key, ...values }, untilMs);
-      const completed = invocation.lookup
-        ? lookUp(invocation.lookup, untilMs)
+        ask({ ...invocation, f }, { ...journey?.results, key, ...values }, untilMs);
+      const completed = lookup
+        ? lookUp(spec, invocation, senderOf(lookup, home, callValues(lookup), untilMs))
         : perform(invocation, { model: system.model, versions, ask: askWith });
       completed.then(
         (completion) => {
@@ -142,39 +125,54 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   };
 }
 
-/** Null unless the response redirects to a known node. */
-function redirectedTo(
-  outcome: TextOutcome,
-  nodes: readonly NodeName[],
-  { deployment }: Pick<System, "deployment">,
-): NodeName | null {
-  if (outcome.kind !== "answer" || ![301, 307, 308].includes(outcome.status ?? 0)) return null;
-  const { location = "" } = outcome.headers;
-  const { hostname = "", port = "" } = URL.canParse(location) ? new URL(location) : {};
-  if (deployment.kind === "containers") {
-    const places = deployment.topology?.places ?? {};
-    const isNamed = (node: NodeName): boolean =>
-      node === hostname || places[node]?.aliases.includes(hostname) === true;
-    return nodes.find(isNamed) ?? null;
-  }
-  const { addresses } = deployment;
-  const isThere = (node: NodeName): boolean =>
-    addresses[node]?.host === hostname && addresses[node].port === Number(port || 80);
-  return nodes.find(isThere) ?? null;
-}
-
 const lookupCharsMax = 4000;
 
-/** A server error or a rate limit says nothing about the object, even if it makes `expect` true. */
-function readLookup(outcome: TextOutcome): Completion {
+/** A lookup without a session says nothing about its object, so it logs in again, unless the object ended with the session. */
+async function lookUp(
+  spec: HttpClient,
+  { f, isInNewSession }: Invocation,
+  given: Sender,
+): Promise<Completion> {
+  const request = spec.operations[f]?.lookup;
+  if (request === undefined) throw new RangeError(`${f} has no lookup`);
+  const { customOperations, logIn } = given.channel.system;
+  const { scope } = customOperations.get(f)?.eventually || {};
+  const own = scope === "session" ? given.within : undefined;
+  const sender: Sender = { ...given, within: isInNewSession ? "new" : own };
+  let sent = await sendInSession(request, sender);
+  if (sent.problem === "lost" || (scope && sent.session?.isUsed && mayBeLoggedOut(sent))) {
+    sent.session?.end();
+    if (own !== undefined) return { type: "fail", error: "the session was lost", session: "lost" };
+    sent = await sendInSession(request, sender);
+  }
+  const { outcome, session, problem } = sent;
   if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
-  const [status, summary] = [outcome.status ?? 0, summaryOf(outcome)];
-  if (status >= 500 || status === 408 || status === 429) return { type: "fail", error: summary };
+  const leavesSystem = scope !== undefined && String(outcome.status).startsWith("3");
+  // Such a response says nothing about the object either, even if it makes `expect` true.
+  if (problem || leavesSystem || isTransient(outcome))
+    return { type: "fail", error: summaryOf(outcome) };
   const value: LookupResponse = {
     summary: summaryOf(outcome, lookupCharsMax),
-    values: responseValues({}, outcome),
+    values: responseValues(session ? sessionValues(session) : {}, outcome),
+    ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
   };
   return { type: "ok", value };
+}
+
+/** Reads the outcome, and adds what the history needs to know about the session. */
+function readInSession(
+  system: System,
+  operation: RequestOperation,
+  values: Values,
+  sent: Sent,
+): Reading & Pick<Completion, "session"> {
+  const { outcome, session, problem } = sent;
+  const reading = readOutcome(system, operation, { ...values, ...sessionValues(session) }, outcome);
+  if (!system.logIn?.hasUsers)
+    return problem === "refused" ? { ...reading, session: problem } : reading;
+  if (session !== undefined) session.isUsed = true;
+  if (reading.type !== "ok" && !("rejected" in reading) && mayBeLoggedOut(sent)) session?.end();
+  return { ...reading, session: problem ?? session?.number };
 }
 
 function readOutcome(
@@ -216,9 +214,4 @@ function readAnswer(
   // If the template yields nothing, the value read is null. Without a template, no value was read.
   const value = operation.value === null ? undefined : (operation.value(seen) ?? null);
   return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
-}
-
-export function summaryOf({ status, text }: Answer, charsMax = 200): string {
-  const line = unlessBinary(plainText(text)).trim().replaceAll(/\s+/g, " ");
-  return `${status ?? ""} ${line.length > charsMax ? `${line.slice(0, charsMax)}...` : line}`.trim();
 }

@@ -65,7 +65,9 @@ export async function queryLeader(
  * The read request to probe with. Null if every operation changes state, as in a queue or a lock. Also null for line
  * protocols: a server that accepts one connection at a time would block clients while the probe's stays open.
  */
-function readOf({ client }: System): RequestText | null {
+function readOf({ client, logIn, customOperations }: System): RequestText | null {
+  // Such a read may need the values of a session or of earlier steps.
+  if (logIn?.hasUsers || ["get", "read"].some((f) => customOperations.get(f)?.journey)) return null;
   const operations = client.kind === "http" ? client.operations : {};
   const read = operations["get"] ?? operations["read"];
   return read === undefined || "line" in read ? null : read;

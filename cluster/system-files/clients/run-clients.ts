@@ -1,24 +1,32 @@
 import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ClusterError, InputError } from "../../interfaces/errors.ts";
 import type { Address, ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Client, StatusProbe } from "../../interfaces/subject.ts";
+import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
 import { type PlaceValues, requestValues } from "../place-values.ts";
 import type { System } from "../system.ts";
 import { ClientPrograms, type ProgramUser } from "./client-programs.ts";
 import { Connections } from "./connections.ts";
 import { withKeyPrefix } from "./key-prefix.ts";
-import { LogIn } from "./login.ts";
+import { LoginError } from "./login.ts";
 import { type HttpPlace, openHttpClient } from "./open-http-client.ts";
 import { openProgramClient } from "./open-program-client.ts";
 import { probePort } from "./probe-port.ts";
 import { ProgramStatus } from "./program-status.ts";
 import { queryLeader } from "./query-leader.ts";
+import { Sessions } from "./sessions.ts";
 import { VersionNumbers } from "./version-numbers.ts";
 
 export type ClientPlace = ProgramUser &
-  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer"> &
+  Pick<HttpPlace, "route" | "seed" | "timeoutMs" | "onAnswer" | "user"> &
   Partial<Pick<HttpPlace, "nodes">>;
 
-/** The clients of one run. They share version numbers, and are closed together. */
+/** A login hashes a password, so it may take much longer than an operation. */
+const loginLimitMs = 10_000;
+const loginPauseMs = 500;
+
+/** The clients of one run. They share version numbers and sessions, and are closed together. */
 export class RunClients {
   readonly #system: System;
   readonly #addresses: Readonly<Record<NodeName, Address>>;
@@ -28,7 +36,8 @@ export class RunClients {
   readonly #places: Readonly<Record<NodeName, PlaceValues>>;
   readonly #versions = new VersionNumbers();
   readonly #connections: Connections;
-  readonly #logIn: LogIn | null;
+  readonly #sessions: Sessions | null;
+  #isEnded = false;
   /** Null if the system uses HTTP or TCP requests instead of a program. */
   readonly programs: ClientPrograms | null;
   readonly #status: ProgramStatus | null;
@@ -41,7 +50,7 @@ export class RunClients {
     const { client } = system;
     this.#system = system;
     this.#connections = new Connections(system.tls);
-    this.#logIn = system.logIn && new LogIn(system.logIn);
+    this.#sessions = system.logIn && new Sessions(system.logIn);
     this.#addresses = addresses;
     const nodes = Object.keys(addresses);
     const { entry = nodes, spares = [], roles } = system.topology(nodes);
@@ -87,7 +96,7 @@ export class RunClients {
     }
     if (client.kind !== "http") throw new RangeError("a client program has been started");
     const [addresses, nodes] = [this.#addresses, place.nodes ?? this.#entry];
-    const shared = { addresses, nodes, versions, logIn: this.#logIn };
+    const shared = { addresses, nodes, versions, sessions: this.#sessions };
     return openHttpClient(this.#system, client, { ...place, ...shared });
   }
 
@@ -98,6 +107,35 @@ export class RunClients {
     const asked = status?.users.filter(({ home }) => !this.#spares.includes(home)) ?? [];
     const respondsToStatus = await this.programs?.start([...users, ...asked]);
     if (respondsToStatus === true) status?.reset();
+  }
+
+  /** Logs the first `count` users in, one after the other. Throws an `InputError` as soon as the system refuses one. */
+  async logIn(count: number): Promise<void> {
+    const [system, nodes] = [this.#system, this.#entry];
+    if (!system.logIn?.hasUsers) return;
+    const { startMs, operationMs = 0 } = system.timeouts;
+    const way = { system, nodes, connections: this.#connections, addresses: this.#addresses };
+    let servedMs = performance.now();
+    for (let [user, failures] = [0, 0]; user < count && !this.#isEnded; ) {
+      const node = nodes[(user + failures) % nodes.length] ?? "";
+      const channel = { ...way, untilMs: performance.now() + Math.max(loginLimitMs, operationMs) };
+      try {
+        await this.#sessions?.of(user, { channel, node, values: this.#places[node] ?? {} });
+        [user, failures, servedMs] = [user + 1, 0, performance.now()];
+      } catch (error) {
+        if (!(error instanceof LoginError)) throw error;
+        if (error.isRefused) throw new InputError(error.message);
+        if (performance.now() > servedMs + startMs) {
+          const problem = `${system.placeOf(["users"])}: user ${user} could not log in within ${durationText(startMs)}: ${error.message}`;
+          throw new ClusterError(
+            "E_NODE_UNHEALTHY",
+            `${problem}\n  Check the logs. If the system needs longer to start, ${raiseTimeout("start", startMs)}.`,
+          );
+        }
+        failures += 1;
+        await sleep(loginPauseMs);
+      }
+    }
   }
 
   /** Whether a node is serving, and the status that the node or the client program reports. */
@@ -127,6 +165,7 @@ export class RunClients {
   }
 
   end(): void {
+    this.#isEnded = true;
     this.programs?.end();
     this.#connections.close();
   }

@@ -1,0 +1,47 @@
+import { unescape as decode } from "node:querystring";
+import { addSecret, secretLengthMin } from "../../interfaces/secrets.ts";
+import type { TextRequest } from "./exchange-text.ts";
+import type { Answer } from "./http-messages.ts";
+
+/** The cookies of one session. */
+export type Cookies = {
+  addTo(request: TextRequest): TextRequest;
+  /** Keeps the cookies of a response, and hides their values from then on. */
+  takeFrom(answer: Answer, path: string): void;
+  /** The `cookies` object of templates. */
+  byName(): Record<string, string>;
+};
+
+/** Clients reach the nodes at other addresses than browsers do, so the jar takes the whole system for one secure site. */
+const site = "https://system.invalid";
+
+export async function createCookies(): Promise<Cookies> {
+  // Its list of public suffixes would slow the start of every command.
+  const { Cookie, CookieJar } = await import("tough-cookie");
+  const jar = new CookieJar();
+  return {
+    addTo(request) {
+      const all = [request.headers["cookie"], jar.getCookieStringSync(site + request.path)];
+      const cookie = all.filter(Boolean).join("; ");
+      return cookie === "" ? request : { ...request, headers: { ...request.headers, cookie } };
+    },
+    takeFrom({ headers }, path) {
+      for (const cookie of (headers["set-cookie"] ?? []).flatMap(
+        (line) => Cookie.parse(line) ?? [],
+      )) {
+        cookie.domain = null;
+        jar.setCookieSync(cookie, site + path, { ignoreError: true });
+        if (cookie.value.length < secretLengthMin) continue;
+        for (const form of new Set([cookie.value, plainValue(cookie.value)])) addSecret(form);
+      }
+    },
+    byName() {
+      const all = jar.getCookiesSync(site, { allPaths: true });
+      return Object.fromEntries(all.map(({ key, value }) => [key, plainValue(value)]));
+    },
+  };
+}
+
+function plainValue(value: string): string {
+  return decode(value.replace(/^"(.*)"$/, "$1"));
+}

@@ -1,0 +1,123 @@
+import type { Address, NodeName } from "../../interfaces/node-env.ts";
+import type { System } from "../system.ts";
+import type { ClientRequest, Connections } from "./connections.ts";
+import type { Cookies } from "./cookies.ts";
+import type { TextOutcome, TextRequest } from "./exchange-text.ts";
+import type { Answer } from "./http-messages.ts";
+
+/** How the requests of one operation reach the system. They go to no other address, whatever a redirect says. */
+export type Channel = {
+  readonly system: System;
+  readonly connections: Connections;
+  readonly addresses: Readonly<Record<NodeName, Address>>;
+  readonly nodes: readonly NodeName[];
+  /** The deadline, on the clock of `performance.now`. */
+  readonly untilMs: number;
+};
+
+/** The last exchange of a request and its redirects. */
+export type Visit = {
+  readonly outcome: TextOutcome;
+  readonly node: NodeName;
+  /** What that exchange asked for. Null for a line over TCP. */
+  readonly url: URL | null;
+  /** The target of a redirect that was not followed. */
+  readonly next: URL | null;
+  /** Whether a redirect turned a write into a GET. The outcome is then that of the next page, and not of the write. */
+  readonly isAfterWrite: boolean;
+};
+
+type Visitor = {
+  readonly cookies: Cookies | undefined;
+  readonly stopsAt: (redirect: Answer, next: URL) => boolean;
+};
+
+const redirectsMax = { toNodes: 3, ofUsers: 10 };
+
+/** Sends a request. Users follow redirects within the system as a browser does. Other clients only repeat the request at another node. */
+export async function visit(
+  channel: Channel,
+  first: NodeName,
+  asked: ClientRequest,
+  { cookies, stopsAt }: Visitor,
+): Promise<Visit> {
+  const { system, connections, addresses, untilMs } = channel;
+  const isUser = system.logIn?.hasUsers === true;
+  let [node, request, isAfterWrite] = [first, asked, false];
+  let location: string | undefined;
+  for (let left = isUser ? redirectsMax.ofUsers : redirectsMax.toNodes; ; left--) {
+    const address = addresses[node];
+    if (address === undefined) throw new RangeError(`no node ${node}`);
+    const sent = isUser && cookies && "path" in request ? cookies.addTo(request) : request;
+    const answer = await connections.exchange(
+      node,
+      address,
+      sent,
+      Math.max(untilMs - performance.now(), 0),
+    );
+    if (answer.kind !== "answer" || "line" in request)
+      return { outcome: answer, node, url: null, next: null, isAfterWrite };
+    cookies?.takeFrom(answer, request.path);
+    const url = isUser ? urlOf(request, address) : null;
+    const next = targetOf(answer, url);
+    // The page after a form often has the new object's id only in its address.
+    location = answer.headers.location ?? location;
+    const outcome =
+      isUser && location ? { ...answer, headers: { ...answer.headers, location } } : answer;
+    const target = next && (isSameSite(next, url, system) ? node : nodeAt(next, channel));
+    if (!next || !target || left === 0 || (isUser && stopsAt(answer, next)))
+      return { outcome, node, url, next, isAfterWrite };
+    node = target;
+    if (!isUser) continue;
+    const following = redirected(request, answer, next);
+    isAfterWrite ||= following.method !== request.method;
+    request = following;
+  }
+}
+
+function urlOf({ path, headers }: TextRequest, { host, port }: Address): URL {
+  const own = host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  const named = `http://${headers["host"] ?? own}${path}`;
+  return new URL(URL.canParse(named) ? named : `http://${own}${path}`);
+}
+
+/** Without a `base`, only a redirect that can name another node counts. */
+function targetOf({ status, headers: { location } }: Answer, base: URL | null): URL | null {
+  const statuses = base === null ? [301, 307, 308] : [301, 302, 303, 307, 308];
+  if (location === undefined || !statuses.includes(status ?? 0)) return null;
+  return URL.canParse(location, base?.href) ? new URL(location, base?.href) : null;
+}
+
+/** A container does not know its published port, so it may call itself `localhost` with its own. */
+function isSameSite(next: URL, url: URL | null, { deployment }: System): boolean {
+  if (url === null) return false;
+  const plans =
+    deployment.kind === "containers" ? [deployment, ...Object.values(deployment.ofRole ?? {})] : [];
+  const isLocal = next.hostname === "localhost" || next.hostname === url.hostname;
+  return (
+    isLocal &&
+    (next.port === url.port || plans.some(({ port }) => port === Number(next.port || 80)))
+  );
+}
+
+function nodeAt(
+  { hostname, port }: URL,
+  { nodes, system: { deployment } }: Channel,
+): NodeName | undefined {
+  if (deployment.kind === "containers") {
+    const places = deployment.topology?.places ?? {};
+    return nodes.find((node) => node === hostname || places[node]?.aliases.includes(hostname));
+  }
+  const { addresses } = deployment;
+  return nodes.find(
+    (node) => addresses[node]?.host === hostname && addresses[node].port === Number(port || 80),
+  );
+}
+
+/** A 301 keeps the method, unlike in a browser: a GET of the moved page would acknowledge a write that never happened. */
+function redirected(request: TextRequest, { status }: Answer, next: URL): TextRequest {
+  const path = next.pathname + next.search;
+  if (status !== 302 && status !== 303) return { ...request, path };
+  const { "content-type": _type, "content-length": _length, ...headers } = request.headers;
+  return { method: "GET", path, headers, body: null };
+}

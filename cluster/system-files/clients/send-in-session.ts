@@ -1,0 +1,85 @@
+import type { Op } from "porcupine-ts";
+import type { Template } from "../compile-template.ts";
+import type { RequestOperation, RequestText } from "../system.ts";
+import type { TextOutcome } from "./exchange-text.ts";
+import { acceptsRedirect, fillRequest, summaryOf } from "./http-messages.ts";
+import { LoginError, type LoginPlace } from "./login.ts";
+import { type Visit, visit } from "./redirects.ts";
+import { type Session, type Sessions, sessionValues } from "./sessions.ts";
+
+export type Sender = LoginPlace & {
+  /** Null if the system has no login. */
+  readonly sessions: Sessions | null;
+  readonly headers: Readonly<Record<string, Template>>;
+  readonly user: number;
+  /** The session that the request must use. Default: the user's current one. */
+  readonly within: Op["session"] | "new";
+};
+
+export type Sent = Pick<Visit, "outcome" | "node"> & {
+  readonly session?: Session | undefined;
+  /** Why the request had no session. */
+  readonly problem?: "lost" | "refused";
+};
+
+/** Sends a request as a user, after a login if necessary. A user's request that was turned away had no effect, and counts as not sent. */
+export async function sendInSession(
+  request: RequestText & Partial<Pick<RequestOperation, "ok">>,
+  sender: Sender,
+): Promise<Sent> {
+  const { channel, node, sessions, user, within } = sender;
+  let session: Session | undefined;
+  try {
+    session = await (within === "new" ? sessions?.open(user, sender) : sessions?.of(user, sender));
+  } catch (error) {
+    if (!(error instanceof LoginError)) throw error;
+    return {
+      node,
+      outcome: notSent(error.message),
+      ...(error.isRefused && { problem: "refused" }),
+    };
+  }
+  if (typeof within === "number" && within !== session?.number)
+    return { node, outcome: notSent("the session was lost"), problem: "lost" };
+  const values = { ...sender.values, ...sessionValues(session) };
+  const end = await visit(channel, node, fillRequest(request, sender.headers, values), {
+    cookies: session?.cookies,
+    stopsAt: (redirect, next) =>
+      sessions?.pages.has(next) || acceptsRedirect(request, values, redirect),
+  });
+  const { outcome, url, next } = end;
+  const isLoggedOut = sessions?.isLoggedOut(end, values) === true;
+  if (isLoggedOut) session?.end();
+  // The write may have succeeded before the next page failed, so no rule may take that failure for the write's own.
+  if (
+    end.isAfterWrite &&
+    (isLoggedOut || outcome.kind !== "answer" || Number(outcome.status) >= 400)
+  ) {
+    const why = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
+    return {
+      ...end,
+      session,
+      outcome: { kind: "lost", error: `after a redirect: ${isLoggedOut ? "logged out" : why}` },
+    };
+  }
+  if (!isLoggedOut || outcome.kind !== "answer") return { ...end, session };
+  // With `auth`, the patterns of the system file decide what a 401 means.
+  if (url === null) return { ...end, session, problem: "lost" };
+  const why = next === null ? summaryOf(outcome) : "redirected to the login page";
+  return { ...end, outcome: notSent(`logged out: ${why}`), problem: "lost" };
+}
+
+/** An application that has lost a session may only say that the request is forbidden, or that its CSRF token is wrong. */
+export function mayBeLoggedOut({ outcome }: Sent): boolean {
+  if (outcome.kind !== "answer") return false;
+  const { status, text } = outcome;
+  return (
+    status === 403 ||
+    status === 419 ||
+    ((status === 400 || status === 422) && /csrf|authenticity/i.test(text))
+  );
+}
+
+function notSent(error: string): TextOutcome {
+  return { kind: "not-sent", error };
+}

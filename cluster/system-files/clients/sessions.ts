@@ -1,0 +1,128 @@
+import { randomBytes } from "node:crypto";
+import { addSecret } from "../../interfaces/secrets.ts";
+import type { Login } from "../system.ts";
+import { type Cookies, createCookies } from "./cookies.ts";
+import { isTrue, responseValues, type Values } from "./http-messages.ts";
+import { LoginError, type LoginPlace, sendLogin } from "./login.ts";
+import { LoginPages } from "./login-pages.ts";
+import type { Visit } from "./redirects.ts";
+
+/** One login of one user. */
+export type Session = {
+  /** Unique within the run. */
+  readonly number: number;
+  readonly cookies: Cookies;
+  /** `user`, and the named values of the sign-up and the login. */
+  readonly values: Values;
+  /** Whether an operation has used it. */
+  isUsed: boolean;
+  /** Makes the user's next request log in again. */
+  end(): void;
+};
+
+type Account = Pick<Session, "values" | "cookies"> & { readonly refusal?: LoginError };
+
+/** The accounts and sessions of a run. They outlast the clients, which are replaced after each unknown outcome. */
+export class Sessions {
+  readonly #login: Login;
+  readonly #accounts = new Map<number, Promise<Account>>();
+  readonly #current = new Map<number, Promise<Session>>();
+  readonly pages: LoginPages;
+  #count = 0;
+
+  constructor(login: Login) {
+    this.#login = login;
+    this.pages = new LoginPages(login.loginPage);
+  }
+
+  /** The user's session. Logs in unless another request already has. Rejects with a `LoginError`. */
+  of(user: number, place: LoginPlace): Promise<Session> {
+    const owner = this.#login.hasUsers ? user : 0;
+    return once(this.#current, owner, (forget) => this.open(owner, place, forget));
+  }
+
+  /** Logs in, without replacing the user's session. */
+  async open(user: number, place: LoginPlace, end = (): void => undefined): Promise<Session> {
+    const { accounts, signUp, login } = this.#login;
+    const position = accounts.length === 0 ? user : user % accounts.length;
+    const account = await once(this.#accounts, position, () => this.#signUp(position, place));
+    // A sign-up may log in by itself, and the login page would then have no form.
+    const cookies =
+      signUp.length > 0 && login.length === 0 ? account.cookies : await createCookies();
+    const values = { ...place.values, ...account.values };
+    const attempt = { ...place, what: "login", values, cookies, pages: this.pages } as const;
+    const named = await sendLogin(login, attempt).catch((error: LoginError) => {
+      if (!error.isRefused || account.refusal === undefined) throw error;
+      throw new LoginError(`${account.refusal.message}\n${error.message}`, true);
+    });
+    return {
+      number: ++this.#count,
+      cookies,
+      values: { ...account.values, ...named },
+      isUsed: false,
+      end,
+    };
+  }
+
+  /** Whether the system turned a request away because it does not know the session. */
+  isLoggedOut(end: Visit, values: Values): boolean {
+    const [{ outcome }, { hasUsers, loggedOut }] = [end, this.#login];
+    if (outcome.kind !== "answer") return false;
+    if (hasUsers && this.pages.isEndOf(end)) return true;
+    return loggedOut === null
+      ? outcome.status === 401
+      : isTrue(loggedOut, responseValues(values, outcome));
+  }
+
+  async #signUp(position: number, place: LoginPlace): Promise<Account> {
+    const { accounts, signUp, login, hasUsers } = this.#login;
+    const listed = accounts[position]?.(place.values);
+    // Each attempt generates another name, because a sign-up with an unknown outcome may have taken the last one.
+    const user = hasUsers ? (listed ?? generateUser(position)) : undefined;
+    const [values, cookies] = [{ ...place.values, user }, await createCookies()];
+    try {
+      const named = await sendLogin(signUp, {
+        ...place,
+        what: "sign-up",
+        values,
+        cookies,
+        pages: this.pages,
+      });
+      return { values: { user, ...named }, cookies };
+    } catch (error) {
+      // A listed account may exist already. The login shows whether it does.
+      if (!(error instanceof LoginError && error.isRefused && listed && login.length > 0))
+        throw error;
+      return { values: { user }, cookies, refusal: error };
+    }
+  }
+}
+
+/** The variables that a session gives to templates at this moment. */
+export function sessionValues(session: Session | undefined): Values {
+  return { token: null, ...session?.values, cookies: session?.cookies.byName() };
+}
+
+/** Shares one attempt among all callers, until it fails or calls `forget`. */
+function once<Value>(
+  all: Map<number, Promise<Value>>,
+  key: number,
+  start: (forget: () => void) => Promise<Value>,
+): Promise<Value> {
+  const known = all.get(key);
+  if (known !== undefined) return known;
+  const forget = (): void => void (all.get(key) === started && all.delete(key));
+  const started = start(forget);
+  all.set(key, started);
+  started.catch(forget);
+  return started;
+}
+
+/** Not from the seed: the seed is public, and an existing cluster still has the accounts of earlier runs. */
+function generateUser(position: number): Values {
+  const name = `user${position}x${randomBytes(3).toString("hex")}`;
+  // The suffix satisfies the usual rules for passwords.
+  const password = `${randomBytes(8).toString("hex")}Aa1!`;
+  addSecret(password);
+  return { name, email: `${name}@example.com`, password };
+}

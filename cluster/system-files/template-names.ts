@@ -1,0 +1,41 @@
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
+import { canBeVariable, globalNames } from "./compile-template.ts";
+import type { SystemConfig } from "./system-config.ts";
+
+/** The names that templates can use when a node is created. */
+export const placeNames: readonly string[] = [
+  "node",
+  "nodes",
+  "index",
+  "first",
+  "others",
+  "address",
+  "ip",
+  "secret",
+];
+/** The names available in a request. */
+export const askNames: readonly string[] = [...placeNames, "key", "value", "version", "token"];
+export const lookupNames: readonly string[] = [...askNames, "result"];
+/** The names available when a response is read. */
+export const answerNames: readonly string[] = [...askNames, "status", "headers", "body"];
+
+/** Whether some template gives this name a meaning of its own. */
+export function isBuiltInName(name: string): boolean {
+  const others = ["result", "user", "cookies", "role", "roles", "zone", "variant", "outside"];
+  return globalNames.has(name) || answerNames.includes(name) || others.includes(name);
+}
+
+/** The variables that a session gives to operations. */
+export function sessionNames({ users, auth }: SystemConfig): string[] {
+  if (users === undefined) return auth === undefined ? [] : ["cookies"];
+  const named = [users.signUp ?? [], users.login ?? []].flat().flatMap(({ name }) => name ?? []);
+  return ["user", "cookies", ...named.filter(canBeVariable)];
+}
+
+/** The variables that the file itself adds to the template at this path. */
+export function declaredNames(written: SystemConfig, [key, f]: Path): string[] {
+  if (key !== "operations" && key !== "headers") return [];
+  const journeys = key === "operations" ? Object.values(written.journeys ?? {}) : [];
+  const steps = journeys.find((all) => all.some(({ name }) => name === f)) ?? [];
+  return [...sessionNames(written), ...steps.map(({ name }) => name).filter(canBeVariable)];
+}
