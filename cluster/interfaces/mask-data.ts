@@ -1,5 +1,5 @@
 import type { Op } from "porcupine-ts";
-import { hideInField, hideSecrets, knowsSecrets, secretForms } from "./secrets.ts";
+import { formsNear, hideInField, hideSecrets, knowsSecrets, secretForms } from "./secrets.ts";
 
 /** Programs read these fields of a result. They must survive a password that is an ordinary word, such as `register`. */
 const identifiers = new Set([
@@ -26,11 +26,14 @@ export function maskResult<Result>(result: Result): Result {
 
 export function maskOp(op: Op): Op {
   if (!knowsSecrets()) return op;
-  const { key, value, error, wire, events } = op as Op & { readonly wire?: unknown };
-  const masked = mapLeaves({ key, value, error, wire, events }, "", (leaf, field) =>
-    typeof leaf === "string" || secretForms.has(String(leaf))
-      ? maskText(String(leaf), field)
-      : leaf,
+  const { key, value, error, wire, events, journey } = op as Op & { readonly wire?: unknown };
+  const masked = mapLeaves(
+    { key, value, error, wire, events, ...(journey && { journey }) },
+    "",
+    (leaf, field) =>
+      typeof leaf === "string" || secretForms.has(String(leaf))
+        ? maskText(String(leaf), field)
+        : leaf,
   );
   return { ...op, ...(masked as Partial<Op>) };
 }
@@ -52,7 +55,7 @@ function mapLeaves(value: unknown, field: string, change: Change): unknown {
 /** Messages shorten long values, so a text may hold only the start or the end of a secret. */
 function maskText(text: string, field: string): string {
   let rest = hideInField(field, text);
-  for (const form of secretForms) {
+  for (const form of formsNear(rest)) {
     const ends = [form.slice(0, abridgedLengthMin), form.slice(-partLengthMin)];
     if (!ends.some((end) => rest.includes(end))) continue;
     for (let length = Math.min(form.length, rest.length); length >= abridgedLengthMin; length--) {

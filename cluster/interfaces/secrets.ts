@@ -6,6 +6,12 @@ const hidden = new Set<string>();
 /** Each secret in each of its encodings. */
 export const secretForms: ReadonlySet<string> = hidden;
 
+/** The forms by their first and their last characters. A system that renews its cookie with each response leaves thousands. */
+const byEdge = new Map<string, Set<string>>();
+const edgeLength = 4;
+/** Up to this many forms, a search for each is faster than one pass over the text. */
+const fewForms = 200;
+
 /** Secrets that also occur as ordinary text, such as `postgres`. They are masked only where they are written as a password. */
 const weak = new Set<string>();
 /** The names of services, images and users. */
@@ -59,20 +65,43 @@ export function knowsSecrets(): boolean {
 }
 
 export function containsSecret(text: string): boolean {
-  return [...hidden, ...weak].some((form) => text.includes(form));
+  return [...formsNear(text), ...weak].some((form) => text.includes(form));
 }
 
 function addForms(value: string): void {
   const inJson = JSON.stringify(value).slice(1, -1);
   // A checker quotes a value as JSON, and that value may be a JSON response.
-  hidden.add(JSON.stringify(inJson).slice(1, -1));
+  hide(JSON.stringify(inJson).slice(1, -1));
   // Python and Go escape more in JSON, and a string in single quotes has fewer escapes.
-  for (const more of [/[^ -~]/g, /[<>&]/g]) hidden.add(inJson.replace(more, unicodeEscape));
-  hidden.add(inJson.replaceAll('\\"', '"'));
+  for (const more of [/[^ -~]/g, /[<>&]/g]) hide(inJson.replace(more, unicodeEscape));
+  hide(inJson.replaceAll('\\"', '"'));
   const inBase64 = Buffer.from(value).toString("base64").replace(/=+$/, "");
-  for (const form of [value, inJson, encodeURIComponent(value), inBase64]) hidden.add(form);
+  for (const form of [value, inJson, encodeURIComponent(value), inBase64]) hide(form);
+  hide(new URLSearchParams([["", value]]).toString().slice(1));
   // Live output is printed line by line, so it never holds the whole of a key that has several lines.
   if (value.includes("\n")) for (const line of value.split("\n")) addSecret(line.trim());
+}
+
+function hide(form: string): void {
+  hidden.add(form);
+  const inBytes = Buffer.from(form).toString("latin1");
+  for (const edge of [
+    form.slice(0, edgeLength),
+    inBytes.slice(0, edgeLength),
+    form.slice(-edgeLength),
+  ])
+    byEdge.set(edge, (byEdge.get(edge) ?? new Set<string>()).add(form));
+}
+
+/** At least those forms whose start or end occurs in the text. */
+export function formsNear(text: string): Iterable<string> {
+  if (hidden.size <= fewForms) return hidden;
+  const found = new Set<Set<string> | undefined>();
+  for (let at = 0; at + edgeLength <= text.length; at++)
+    found.add(byEdge.get(text.slice(at, at + edgeLength)));
+  return new Set(
+    [...found].flatMap((forms) => [...(forms ?? [])]).filter((form) => hidden.has(form)),
+  );
 }
 
 function unicodeEscape(character: string): string {
@@ -102,7 +131,7 @@ function replaceAll(text: string, encode: (form: string) => string, filter?: Sec
       const isSecret = hidden.has(form) || isPasswordAt(found, at, rest);
       return isSecret && (filter?.(found, at, rest) ?? true) ? mask : found;
     });
-  return [...hidden, ...weak].sort((a, b) => b.length - a.length).reduce(replace, text);
+  return [...formsNear(text), ...weak].sort((a, b) => b.length - a.length).reduce(replace, text);
 }
 
 function isPasswordAt(form: string, at: number, text: string): boolean {
