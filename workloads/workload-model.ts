@@ -34,11 +34,15 @@ export function hasLookups(
   operations: readonly { readonly f: string }[],
   custom?: CustomOperations,
 ): boolean {
-  return operations.some(({ f }) => {
-    const { eventually, args = {} } = custom?.get(f) ?? {};
-    const sources = Object.values(args).filter((one) => one.kind === "earlier");
-    return Boolean(eventually) || hasLookups(sources, custom);
-  });
+  // A set also visits the entries that are added during the loop.
+  const sent = new Set(operations.map(({ f }) => f));
+  for (const f of sent) {
+    const { eventually, args = {}, journey } = custom?.get(f) ?? {};
+    if (eventually) return true;
+    for (const one of Object.values(args)) if (one.kind === "earlier") sent.add(one.f);
+    for (const step of journey?.steps ?? []) sent.add(step);
+  }
+  return false;
 }
 
 const entries: Readonly<Record<string, ModelEntry>> = models;

@@ -94,9 +94,11 @@ type Evidence = {
 const notLookedUp = "not-looked-up";
 const withoutControl = "unknown-and-never-absent";
 const withoutResult = "without-a-result";
+const inLostSession = "in-a-lost-session";
 const alwaysTrue = "true-without-the-call";
 const notes: Readonly<Record<string, string>> = {
   [withoutControl]: "no lookup for a call that was never made met `eventually.absent`",
+  [inLostSession]: "their state lived only in a session that was lost",
   [withoutResult]: "`eventually` uses `result`, and an outcome is unknown",
 };
 
@@ -145,6 +147,7 @@ function whyNoLookup(call: RecordedCall, rules: LookupsLine["rules"], endIndex: 
 
 function whySkipped({ lookup, calls, rules }: LookedUp, standing: Standing) {
   if (standing === "no-control") return withoutControl;
+  if (standing === "no-session") return inLostSession;
   if (standing === "no-result") return withoutResult;
   if (standing === "unsettled") return lookup.error === undefined ? null : notLookedUp;
   // A deletion rightly expects an absent object, but that proves something only if another call created the object.
@@ -175,7 +178,8 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
       : isIdle
         ? "`drained` showed no pending work"
         : `If a missing effect may still be queued, raise ${limit} above the queue's redelivery timeout`;
-    const anomalies = examplesOf(wrong.map((one) => anomalyOf(one, line.time, advice)));
+    const journeys = groupBy(reasons.keys(), ({ invocation }) => invocation.journey?.id);
+    const anomalies = examplesOf(wrong.map((one) => anomalyOf(one, line.time, advice, journeys)));
     const indexes = wrong.flatMap(failedCalls).map(({ invocation }) => invocation.index);
     const text = `${plural(wrong.length, "object")} did not settle: ${worstFirst(anomalies)[0]?.reason}`;
     return { ...result("invalid", text), anomalies, stats: { stage, failedCalls: indexes } };

@@ -22,6 +22,14 @@ export type ClientOperation = {
   readonly input: unknown;
   /** For an idempotent operation: a number that all copies of the call share. */
   readonly callId?: number;
+  /** With `users`: the client whose account the operation used. */
+  readonly user?: number;
+  /** For a step: the `id` that all steps of one pass share, and the results of the earlier steps. */
+  readonly journey?: {
+    readonly name: string;
+    readonly id: number;
+    readonly results: Readonly<Record<string, unknown>>;
+  };
   /** The result of an `ok`. */
   readonly output?: unknown;
   readonly error?: string | undefined;

@@ -5,7 +5,7 @@ import type { ClientOperation } from "./api.ts";
 export function operationsByLine(lines: readonly Op[]): Map<number, ClientOperation> {
   const byLine = new Map<number, ClientOperation>();
   for (const { call, end } of exchangesIn(lines)) {
-    const { index, process, f, key, value: input, time: start, callId } = call;
+    const { index, process, f, key, value: input, time: start, callId, user, journey } = call;
     const operation = {
       index,
       process: Number(process),
@@ -14,6 +14,8 @@ export function operationsByLine(lines: readonly Op[]): Map<number, ClientOperat
       input,
       start,
       ...(callId && { callId }),
+      ...(user !== undefined && { user }),
+      ...(journey && { journey }),
       type: end?.type ?? "info",
       end: end === null || end.type === "info" ? Number.POSITIVE_INFINITY : end.time,
       ...(end && { error: end.error, node: end.node }),

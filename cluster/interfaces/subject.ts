@@ -18,7 +18,7 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly value?: unknown;
   /** Sends the `eventually` request of this call instead. The result is a `LookupResponse`. */
   readonly lookup?: Call;
-  /** For a lookup: logs in once more for it, and leaves the user's session as it is. */
+  /** For a lookup: uses a second login of its user, which no operation has used. */
   readonly isInNewSession?: boolean;
 };
 

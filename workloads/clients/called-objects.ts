@@ -3,6 +3,7 @@ import type {
   Call,
   CustomOperations,
   Eventually,
+  Scope,
 } from "../../cluster/interfaces/custom-operations.ts";
 import { takenValues } from "./objects.ts";
 
@@ -25,6 +26,10 @@ const unusedValue = "v899999999";
 /** Groups the completed calls of a run by the object that they concern. */
 export class CalledObjects {
   readonly byRequest: Map<string, CalledObject> = new Map();
+  /** The objects that different users have behind one request, by that request. */
+  readonly #alike = new Map<string | null, Set<CalledObject>>();
+  /** Each user's latest session, for a call that was abandoned before its client named one. */
+  readonly #sessions = new Map<Op["user"], number>();
   readonly #operations: CustomOperations;
   /** The writes without `eventually`, by each request and `from` value that may name their object. */
   readonly #others = new Map<unknown, number[]>();
@@ -34,13 +39,22 @@ export class CalledObjects {
   }
 
   add(invocation: Op, completion: Op): void {
-    const { f, key, value } = invocation;
+    const { f, key, value, user, journey } = invocation;
+    if (typeof completion.session === "number") this.#sessions.set(user, completion.session);
+    const sent = {
+      f,
+      key,
+      value,
+      user,
+      journey,
+      session: this.#sessions.get(user),
+      result: completion.value,
+    };
     const { eventually, args = {} } = this.#operations.get(f) ?? {};
     const hasFailed = completion.type === "fail";
     if (isReadOnly(invocation)) return;
-    if (eventually === undefined && !hasFailed) this.#addOther(invocation);
+    if (eventually === undefined && !hasFailed) this.#addOther(sent, invocation);
     if (!eventually || (completion.type !== "ok" && eventually.needsResult === "request")) return;
-    const sent = { f, key, value, result: completion.value };
     const unique = Object.keys(args).filter((name) => args[name]?.kind === "unique");
     const unused = Object.fromEntries(unique.map((name) => [name, unusedValue]));
     const decoy =
@@ -51,19 +65,32 @@ export class CalledObjects {
     const request = requestOf(eventually, sent) ?? `for ${f}`;
     const object = this.byRequest.get(request) ?? { request, calls: [], rejected: [] };
     this.byRequest.set(request, object);
+    if (eventually.scope)
+      this.#alike.set(
+        requestOf(eventually, sent, "shared"),
+        this.alike(eventually, sent).add(object),
+      );
     const calls = hasFailed ? object.rejected : object.calls;
     const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
     calls.splice(previous + 1, 0, { ...sent, invocation, completion, eventually, decoy });
   }
 
-  #addOther(invocation: Op): void {
-    const { f, key, value, index } = invocation;
+  /** The objects of all users that have the same request as this call. */
+  alike(eventually: Eventually, call: Call): Set<CalledObject> {
+    return this.#alike.get(requestOf(eventually, call, "shared")) ?? new Set();
+  }
+
+  #addOther(sent: Call, { f, key, value, index }: Op): void {
     const own = this.#operations.get(f);
-    const call = { f, value, key: own?.ignoresKey ? undefined : key };
+    const call = { ...sent, result: undefined, key: own?.ignoresKey ? undefined : key };
     const requests = [...this.#operations.values()].flatMap(
       ({ eventually }) => (eventually && requestOf(eventually, call)) || [],
     );
-    for (const name of [...requests, ...takenValues(own, value)]) {
+    for (const name of [
+      ...requests,
+      ...takenValues(own, value),
+      ...leavesOf(sent.journey?.results ?? null),
+    ]) {
       const indexes = this.#others.get(name) ?? [];
       indexes.push(index);
       this.#others.set(name, indexes);
@@ -72,7 +99,9 @@ export class CalledObjects {
 
   /** The writes without `eventually` that may have changed an object. */
   othersOf({ request, calls }: CalledObject): number[] {
-    const values = calls.flatMap(({ value, result }) => leavesOf([value, result]));
+    const values = calls.flatMap(({ value, result, journey }) =>
+      leavesOf([value, result, journey?.results]),
+    );
     const names = new Set([request, ...values.filter((one) => request.includes(String(one)))]);
     return [...new Set([...names].flatMap((name) => this.#others.get(name) ?? []))];
   }
@@ -83,9 +112,9 @@ function leavesOf(value: unknown): unknown[] {
 }
 
 /** Null if the call lacks a value that the request needs. */
-export function requestOf(eventually: Eventually, call: Call): string | null {
+export function requestOf(eventually: Eventually, call: Call, scope?: Scope): string | null {
   try {
-    return eventually.requestOf(call);
+    return eventually.requestOf(call, scope);
   } catch {
     return null;
   }

@@ -8,6 +8,7 @@ import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { customModel, finalFunctionOf } from "../workload-model.ts";
 import { withCustomOperations } from "./generators/custom.ts";
+import { isLaterStep } from "./generators/journeys.ts";
 import type {
   Caller,
   Draws,
@@ -33,6 +34,8 @@ export type Generator = {
   /** Like `next`, but the operation writes to the target, unless the process owes another. Undefined if none in `mix` can. */
   writeTo(target: Target, caller: Caller, mix: readonly OperationSpec[]): Invocation | undefined;
   objectsOf(invocation: Invocation): string[];
+  /** The operation that continues the caller's journey, and that `next` therefore returns. Undefined between journeys. */
+  nextStep?(caller: Caller): string | undefined;
   /** Records the outcome of the operation that `next` gave this caller. */
   observe(caller: Caller, invocation: Invocation, completion: Completion): void;
   /** Replaces the keys that a retired process may hold for ever, so that later operations can succeed. */
@@ -68,8 +71,9 @@ export function createGenerator(
   const { draw: drawKey, touched } = slots;
   const draws = { rng: rng.fork("arguments"), uniqueValue, drawKey, functions };
   const withCustom = withCustomOperations(createModel(draws), custom, draws);
+  const { nextStep } = withCustom;
   const modelGenerator = withSizes(withCustom);
-  const chooseOperation = createOperationChooser(rng.fork("operations"));
+  const chooseOperation = createOperationChooser(rng.fork("operations"), custom);
   let revisits: Rng | undefined;
 
   /** A replica's wrong state shows only while that replica serves the key, which may be long after the key's last write. */
@@ -86,6 +90,8 @@ export function createGenerator(
     slots.count(key, Number(index));
     for (const one of [chooseOperation(mix), ...mix.filter(({ f }) => f === write.f), ...mix]) {
       if (one.shape === "read") continue;
+      // A rival can begin a journey, but it cannot join or interrupt one.
+      if (custom.get(one.f)?.journey && (isLaterStep(one.f, custom) || nextStep(caller))) continue;
       const built = modelGenerator.build(one, key ?? drawKey(one), caller, target);
       if (objectsOf(built, custom).includes(object)) return built;
     }
@@ -96,10 +102,14 @@ export function createGenerator(
     next: (caller, mix = operations) => {
       const owed = modelGenerator.owed?.(caller);
       if (owed !== undefined) return owed;
+      const f = nextStep(caller);
+      if (f !== undefined)
+        return modelGenerator.build(mix.find((one) => one.f === f) ?? { f, weight: 1 }, "", caller);
       const operation = chooseOperation(mix);
       return modelGenerator.build(operation, revisitedKey(operation) ?? drawKey(operation), caller);
     },
     writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
+    nextStep,
     objectsOf: (invocation) => objectsOf(invocation, custom),
     observe: modelGenerator.observe ?? (() => undefined),
     replaceBlocked: () => {
@@ -114,29 +124,43 @@ export function createGenerator(
       if (!custom.get(write.f)?.ignoresKey) slots.replace((key) => key === write.key);
     },
     finalScripts: () => modelGenerator.finalScripts?.(touched),
-    finalReads: () => {
-      const f = finalFunctionOf(model);
-      const reads =
-        f === undefined
-          ? []
-          : touched.flatMap((key) => modelGenerator.finalReads?.(key) ?? { f, key });
-      return [...reads, ...withCustom.customFinalReads(touched)];
-    },
+    finalReads: () => [
+      ...finalReadsOf(model, modelGenerator, touched),
+      ...withCustom.customFinalReads(touched),
+    ],
   };
 }
 
-function createOperationChooser(rng: Rng): (mix: readonly OperationSpec[]) => OperationSpec {
-  const choosers = new Map<readonly OperationSpec[], () => number>();
+function finalReadsOf(
+  model: string,
+  generator: ModelGenerator,
+  keys: readonly string[],
+): Invocation[] {
+  const f = finalFunctionOf(model);
+  return f === undefined ? [] : keys.flatMap((key) => generator.finalReads?.(key) ?? { f, key });
+}
+
+function createOperationChooser(
+  rng: Rng,
+  custom: CustomOperations,
+): (mix: readonly OperationSpec[]) => OperationSpec {
+  const choosers = new Map<readonly OperationSpec[], () => OperationSpec>();
   return (mix) => {
     let choose = choosers.get(mix);
     if (choose === undefined) {
-      choose = createWeightedChooser(
-        mix.map(({ weight }) => weight),
+      // A journey counts once, however many of its steps the mix lists.
+      const starts = mix.filter((one) => {
+        const steps = custom.get(one.f)?.journey?.steps;
+        return steps === undefined || one === mix.find(({ f }) => steps.includes(f));
+      });
+      const draw = createWeightedChooser(
+        starts.map(({ weight }) => weight),
         rng,
       );
+      choose = () => starts[draw()] as OperationSpec;
       choosers.set(mix, choose);
     }
-    return mix[choose()] as OperationSpec;
+    return choose();
   };
 }
 

@@ -80,9 +80,12 @@ function writeToEach(
     if (target === undefined) return undefined;
     // Another operation may not need the lock that the interrupted one left behind.
     const same = operations.filter(({ f }) => f === target.write.f);
+    const own = { ...target, isForSameUser: true };
+    // A step needs the results of its journey, so only a copy can reach the same object.
     const write =
-      (same.length > 0 && generator.writeTo(target, worker, same)) ||
-      generator.writeTo(target, worker, operations);
+      (isRepeatableStep(target.write) && { ...target.write }) ||
+      (same.length > 0 && generator.writeTo(own, worker, same)) ||
+      generator.writeTo(own, worker, operations);
     if (write === undefined) return draw(worker);
     if (generator.objectsOf(write).includes(target.object)) sent.set(write, target);
     // The process owed another operation.
@@ -91,9 +94,15 @@ function writeToEach(
   }
   const onAnswer: ClosedLoopOptions["onAnswer"] = (write, completion) => {
     const [target, error] = [sent.get(write), completion.error ?? "no error given"];
+    // A step cannot be repeated in another session, which says nothing about its object.
+    if (write.session !== undefined && completion.session === "lost") return;
     if (target) onOutcome(target, isServed(completion) ? null : { f: write.f, error });
   };
   return resultOf((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
+}
+
+function isRepeatableStep({ journey, callId }: Invocation): boolean {
+  return journey !== undefined && callId !== undefined;
 }
 
 /** A write that involves none of these objects, if the system serves one. With `f`, it is a write of that operation. */
@@ -106,18 +115,28 @@ function* writeToOther(
   let attempts = 0;
   let accepted: Target | undefined;
 
+  function isWanted(write: Invocation): boolean {
+    const objects = generator.objectsOf(write);
+    return (
+      write.f === (f ?? write.f) &&
+      objects.length > 0 &&
+      !objects.some((one) => stuck.includes(one))
+    );
+  }
+
   function draw(worker: Worker): Invocation | undefined {
-    if (accepted || attempts++ >= control.attemptsMax) return undefined;
+    if (accepted || (!generator.nextStep?.(worker) && attempts++ >= control.attemptsMax))
+      return undefined;
     for (let draws = 0; draws < control.drawsMax; draws++) {
       const write = generator.next(worker);
-      const objects = generator.objectsOf(write);
-      if (write.f !== (f ?? write.f)) continue;
-      if (objects.length > 0 && !objects.some((one) => stuck.includes(one))) return write;
+      // A journey may lead to such a write.
+      if (isWanted(write) || write.journey) return write;
     }
     return undefined;
   }
   const onAnswer: ClosedLoopOptions["onAnswer"] = (write, completion) => {
-    if (isServed(completion)) accepted ??= { object: generator.objectsOf(write)[0] ?? "", write };
+    if (isServed(completion) && isWanted(write))
+      accepted ??= { object: generator.objectsOf(write)[0] ?? "", write };
   };
   yield* resultOf<void>((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
   return accepted;

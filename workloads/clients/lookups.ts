@@ -1,4 +1,5 @@
 import { type Lookup, type LookupRule, type LookupsLine, type Op, standingOf } from "porcupine-ts";
+import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type {
   Call,
   CustomOperations,
@@ -7,10 +8,12 @@ import type {
 } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Client } from "../../cluster/interfaces/subject.ts";
-import { type CalledObject, CalledObjects, requestOf } from "./called-objects.ts";
+import { type CalledObject, CalledObjects, type MadeCall, requestOf } from "./called-objects.ts";
 import { evaluate, examine } from "./examine-object.ts";
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
+import { isLaterStep } from "./generators/journeys.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
+import { ScopeEvidence } from "./scope-evidence.ts";
 
 type LookupsOptions = {
   readonly operations: CustomOperations;
@@ -23,8 +26,12 @@ type LookupsOptions = {
 /** Counts of all objects. `unsettled` includes those whose lookup `failed`. */
 type Round = { readonly unsettled: number; readonly failed: number };
 
-/** One request. A string stands for a failure. */
-type Job = { readonly call: Call; readonly onSeen: (seen: LookupResponse | string) => void };
+/** One request. A string stands for a failure. `onSeen` may return a request to send next. */
+type Job = {
+  readonly call: Call;
+  readonly isInNewSession?: boolean;
+  readonly onSeen: (seen: LookupResponse | string) => Job | undefined;
+};
 
 const threadCount = 8;
 /** A thread gives up its part of a round after this many failures in a row, because each may take a whole timeout. */
@@ -34,12 +41,16 @@ const lookupsPerLine = 200;
 /** How many calls are generated to find one whose object is unused. */
 const draftCount = 30;
 const caller = { process: 0, thread: 0 };
+/** A user who makes no calls. No run has this many clients. */
+const stranger = 100_000;
+const sessionLost = "the session was lost";
 const notSent = "the round ended before it was sent";
 
 /** Sends the `eventually` requests of a run's calls. Rounds repeat, so the history gets only the results that changed. */
 export class Lookups {
   readonly #options: LookupsOptions;
   readonly #objects: CalledObjects;
+  readonly #scopes: ScopeEvidence;
   readonly #pending = new Map<Op["process"], Op>();
   readonly #rules: Record<string, LookupRule> = {};
   readonly #recorded = new Map<CalledObject, Lookup>();
@@ -54,6 +65,7 @@ export class Lookups {
     const { operations, rng } = options;
     this.#options = options;
     this.#objects = new CalledObjects(operations);
+    this.#scopes = new ScopeEvidence(this.#objects);
     const draws = { rng, uniqueValue: () => `v${this.#unused++}` };
     this.#drafts = withCustomOperations({ build: ({ f }) => ({ f }) }, operations, draws);
   }
@@ -66,7 +78,7 @@ export class Lookups {
       this.#pending.delete(op.process);
       if (op.type === "ok") this.#servers[op.f] ??= op.node;
       this.#objects.add(invocation, op);
-      this.#drafts.observe?.(caller, invocation, { type: op.type, value: op.value });
+      this.#drafts.observe?.(caller, invocation, { ...op, type: op.type });
     }
   }
 
@@ -78,10 +90,21 @@ export class Lookups {
       eventually ? [this.#control(f, eventually)] : [],
     );
     const changes: Lookup[] = [];
-    const jobOf = (object: CalledObject): Job => ({
-      call: (object.calls[0] ?? object.rejected[0]) as Call,
-      onSeen: (seen) => changes.push(...this.#update(object, seen, all)),
-    });
+    const jobOf = (object: CalledObject): Job => {
+      const call = (object.calls[0] ?? object.rejected[0]) as MadeCall;
+      const update: Job["onSeen"] = (seen) => void changes.push(...this.#update(object, seen, all));
+      const onSeen: Job["onSeen"] = (first) => {
+        if (!all || !this.#mayBeHidden(object, first)) return update(first);
+        const isFound = (seen: LookupResponse | string) =>
+          examine(object, seen, this.#rules).holds.length > 0;
+        return {
+          call,
+          isInNewSession: true,
+          onSeen: (seen) => update(isFound(seen) ? seen : first),
+        };
+      };
+      return { call, onSeen };
+    };
     // An object stays with one thread, and so with one replica. Otherwise a second try could hide a stale cache.
     const queues = Array.from({ length: threadCount }, (_, thread) =>
       objects
@@ -90,15 +113,23 @@ export class Lookups {
         .map(jobOf),
     );
     const finish = (): void => {
+      const rules = mapValues(this.#rules, (rule, f) => ({
+        ...rule,
+        ...this.#scopes.facts.get(f),
+      }));
       do {
         const lookups = changes.splice(0, lookupsPerLine);
-        const line: LookupsLine = { rules: { ...this.#rules }, lookups };
+        const line: LookupsLine = { rules, lookups };
         if (all || lookups.length > 0) this.#options.record(nemesisLine("lookups", line));
       } while (changes.length > 0);
       const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined);
       done({ unsettled: objects.filter((one) => this.#isDue(one)).length, failed: failed.length });
     };
-    this.#send(controls, () => this.#send(queues, finish));
+    const probeSessions = (): void => {
+      const witnesses = this.#scopes.takeWitnesses();
+      this.#send([all ? witnesses.flatMap((calls) => this.#inNewSessions(calls)) : []], finish);
+    };
+    this.#send(controls, () => this.#send(queues, probeSessions));
   }
 
   /** Returns a check whether an object that is first called from now on reaches its final state. It records nothing. */
@@ -133,6 +164,16 @@ export class Lookups {
     return standingOf(lookup, object.calls, this.#rules) === "unsettled";
   }
 
+  /** Some applications respond to a lost session as if the user's objects did not exist. */
+  #mayBeHidden(object: CalledObject, seen: LookupResponse | string): boolean {
+    const { scope = "session" } = object.calls[0]?.eventually ?? {};
+    if (scope === "session") return false;
+    const lookup = examine(object, seen, this.#rules);
+    return (
+      lookup.isAbsent === true && standingOf(lookup, object.calls, this.#rules) === "unsettled"
+    );
+  }
+
   #hasFailed(object: CalledObject): boolean {
     return (this.#recorded.get(object)?.error ?? notSent) !== notSent;
   }
@@ -140,6 +181,10 @@ export class Lookups {
   /** Returns the lookup if the history needs it. A response may contain the time, so its text counts only if `isExact`. */
   #update(object: CalledObject, seen: LookupResponse | string, isExact: boolean): Lookup[] {
     let lookup = examine(object, seen, this.#rules);
+    if (seen === sessionLost)
+      lookup = { request: lookup.request, calls: lookup.calls, holds: [], isSessionLost: true };
+    else if (typeof seen !== "string")
+      lookup = { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
     if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {
       lookup = { ...lookup, others: this.#objects.othersOf(object), response: seen.summary };
     }
@@ -147,6 +192,19 @@ export class Lookups {
     if (textOf(lookup) === textOf(this.#recorded.get(object))) return [];
     this.#recorded.set(object, lookup);
     return [lookup];
+  }
+
+  #inNewSessions(calls: readonly MadeCall[]): Job[] {
+    let heldCount = 0;
+    return calls.map((call) => ({
+      call,
+      isInNewSession: true,
+      onSeen: (seen) => {
+        if (typeof seen === "string" || evaluate(() => call.eventually.holds(call, seen)) !== true)
+          return;
+        if (++heldCount === calls.length) this.#scopes.learn(call.f, { outlivesSession: true });
+      },
+    }));
   }
 
   /** The lookup for a call that was never made. Its `from` values are real, because an earlier call may create the object. */
@@ -160,12 +218,16 @@ export class Lookups {
     };
     this.#rules[f] ??= rule;
     if (needsResult) return [];
-    const drafts = Array.from({ length: draftCount }, () =>
-      this.#drafts.build({ f, weight: 1 }, `k0-${this.#unused++}`, caller),
-    ).filter((draft) => draft.f === f);
-    const call = drafts.find(
-      (one) => !this.#objects.byRequest.has(requestOf(eventually, one) ?? ""),
-    );
+    const drafts = Array.from(
+      { length: draftCount },
+      () => this.#drafts.draft(f, `k0-${this.#unused++}`) ?? [],
+    ).flat();
+    const isUnused = (one: Call) => !this.#objects.byRequest.has(requestOf(eventually, one) ?? "");
+    // Behind a request such as `GET /cart`, only another user has an unused object.
+    const call =
+      eventually.isFixed && !isLaterStep(f, this.#options.operations)
+        ? drafts.map((one) => ({ ...one, user: stranger })).find(isUnused)
+        : drafts.find((one) => isUnused(one) && this.#objects.alike(eventually, one).size === 0);
     if (call === undefined) return [];
     const onSeen: Job["onSeen"] = (seen) => {
       if (typeof seen === "string") return;
@@ -195,10 +257,16 @@ export class Lookups {
         const node = this.#servers[job.call.f];
         const client = clients.get(node) ?? this.#options.openClient(thread, node);
         clients.set(node, client);
-        client.invoke({ f: job.call.f, lookup: job.call }, ({ type, value, error = type }) => {
-          job.onSeen(type === "ok" ? (value as LookupResponse) : error);
-          next(at + 1, type === "ok" ? 0 : failures + 1);
-        });
+        const { call: lookup, isInNewSession = false } = job;
+        client.invoke(
+          { f: lookup.f, lookup, isInNewSession },
+          ({ type, value, error = type, session }) => {
+            const failure = session === "lost" ? sessionLost : error;
+            const second = job.onSeen(type === "ok" ? (value as LookupResponse) : failure);
+            if (second !== undefined) jobs.splice(at + 1, 0, second);
+            next(at + 1, type === "ok" || session === "lost" ? 0 : failures + 1);
+          },
+        );
       };
       next(0, 0);
     }

@@ -26,6 +26,9 @@ export type JournalLine = {
   readonly custom: Op["custom"];
   readonly rejected: Op["rejected"];
   readonly callId: Op["callId"];
+  readonly user: Op["user"];
+  readonly session: Op["session"];
+  readonly journey: Op["journey"];
 };
 
 /** The fifth argument is a completion, or any other object with a value. */
@@ -34,7 +37,20 @@ export function newLine(
   type: OpType,
   f: string,
   key?: string,
-  { value, error, node, shard, wire, events, custom, rejected, callId }: Partial<Completion> = {},
+  {
+    value,
+    error,
+    node,
+    shard,
+    wire,
+    events,
+    custom,
+    rejected,
+    callId,
+    user,
+    session,
+    journey,
+  }: Partial<Completion> = {},
   intended?: number,
 ): JournalLine {
   return {
@@ -54,6 +70,9 @@ export function newLine(
     custom,
     rejected,
     callId,
+    user,
+    session,
+    journey,
   };
 }
 

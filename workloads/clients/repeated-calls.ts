@@ -3,30 +3,61 @@ import type { Clock } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import type { Generator } from "./generator.ts";
+import type { Caller } from "./generators/model-generator.ts";
 import type { Worker, Workers } from "./workers.ts";
 
 /** The first retry may overlap the original's work, and the last comes after a short fault has ended. */
 const retryDelaysMs = [0, 500, 2000];
 const twinsPercent = 10;
+/** How often a client that waits for its retry looks for an operation outside the journeys. */
+const drawsMax = 20;
 
-/** Repeats an idempotent call after an unknown outcome, until it is served. A retry takes the place of a new operation. */
+/**
+ * Repeats an idempotent call after an unknown outcome, until it is served. A retry takes the place of a new operation. Only its own
+ * client repeats a step, and begins no other journey until then.
+ */
 export function withRetries(generator: Generator, clock: Clock): Generator {
   const retries = new WeakMap<Invocation, number>();
   const dueNs = new Map<Invocation, number>();
+  const stepOf = ({ thread }: Caller) =>
+    [...dueNs.keys()].find(({ journey }) => journey?.client === thread);
+
+  function retry(invocation: Invocation): Invocation {
+    dueNs.delete(invocation);
+    retries.set(invocation, (retries.get(invocation) ?? 0) + 1);
+    return invocation;
+  }
+
   return {
     ...generator,
     next(caller, mix) {
+      const step = stepOf(caller);
       for (const [invocation, atNs] of dueNs) {
-        if (atNs > clock.now() || mix?.every(({ f }) => f !== invocation.f)) continue;
-        dueNs.delete(invocation);
-        retries.set(invocation, (retries.get(invocation) ?? 0) + 1);
-        return invocation;
+        const isOwn = invocation.journey
+          ? invocation === step
+          : !mix?.every(({ f }) => f !== invocation.f);
+        if (isOwn && atNs <= clock.now()) return retry(invocation);
       }
-      return generator.next(caller, mix);
+      if (step === undefined) return generator.next(caller, mix);
+      for (let draws = 0; draws < drawsMax; draws++) {
+        const other = generator.next(caller, mix);
+        if (other.journey === undefined) return other;
+      }
+      return retry(step);
+    },
+    writeTo(target, caller, mix) {
+      const write = generator.writeTo(target, caller, mix);
+      return write?.journey && stepOf(caller) ? undefined : write;
     },
     observe(caller, invocation, completion) {
       generator.observe(caller, invocation, completion);
-      if (invocation.callId === undefined || isServed(completion)) return;
+      if (invocation.callId === undefined) return;
+      if (invocation.journey && (isServed(completion) || completion.session === "lost")) {
+        // The journey has moved on or ended, whatever becomes of the other copy.
+        dueNs.delete(invocation);
+        retries.set(invocation, retryDelaysMs.length);
+      }
+      if (isServed(completion)) return;
       const count = retries.get(invocation) ?? 0;
       const delayMs = retryDelaysMs[count];
       if (delayMs === undefined || (count === 0 && completion.type === "fail")) return;

@@ -12,6 +12,10 @@ export type LookupRule = {
   readonly ignoredAfter?: readonly string[];
   /** Its `part` is a field of the object, and not an item that depends on the call. */
   readonly changesField?: true;
+  /** Some object settled that would not have settled in the other scope. */
+  readonly isScopeConfirmed?: true;
+  /** A new session of the same account saw the effects of its calls. */
+  readonly outlivesSession?: true;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */
   readonly control?: { readonly isAbsent: boolean; readonly holds: boolean };
 };
@@ -37,6 +41,12 @@ export type Lookup = {
   readonly others?: readonly number[];
   /** By operation: what its `expect` threw, or returned instead of a boolean. */
   readonly problems?: Readonly<Record<string, string>>;
+  /** The object would be settled if it had this scope, instead of the guessed one. */
+  readonly fitsScope?: "shared" | "user";
+  /** The object may live in a session, and some call may have had another session than the lookup. */
+  readonly isOtherSession?: true;
+  /** The object lived in a session that has ended. */
+  readonly isSessionLost?: true;
   /** Recorded only for an unsettled object. */
   readonly response?: string;
   /** Why there is no usable response. */
@@ -50,7 +60,7 @@ export type LookupsLine = {
 };
 
 /** `no-control` and `no-result`: a call with an unknown outcome may explain the response, but that cannot be verified. */
-export type Standing = "holds" | "unsettled" | "no-control" | "no-result";
+export type Standing = "holds" | "unsettled" | "no-control" | "no-result" | "no-session";
 
 export function isAcknowledged({ completion }: RecordedCall): boolean {
   return completion?.type === "ok";
@@ -146,6 +156,7 @@ export function standingOf(
   calls: readonly RecordedCall[],
   rules: LookupsLine["rules"],
 ): Standing {
+  if (lookup.isSessionLost) return "no-session";
   if (lookup.error !== undefined || lookup.rejected !== undefined) return "unsettled";
   if (calls.length === 0) return "holds";
   if (unsettledParts(lookup, calls, rules).length > 0) return "unsettled";

@@ -28,6 +28,8 @@ export function findDoubt(object: LookedUp, working: ReadonlySet<string>): strin
   const { request, error, problems = {}, isAbsent } = lookup;
   if (error !== undefined) return `the lookup ${request} failed: ${error}`;
   if (rejected.length > 0) return null;
+  const ofScope = doubtOfScope(object);
+  if (ofScope !== null) return ofScope;
   const ignoring = isAbsent && adviceIfIgnored(object);
   if (ignoring) return `${quote(lookup)}. ${ignoring}. Otherwise add \`ignoredAfter: []\``;
   const other = canBeLast(calls, others)[0]?.invocation.f;
@@ -41,6 +43,22 @@ export function findDoubt(object: LookedUp, working: ReadonlySet<string>): strin
     .find((f) => Object.hasOwn(problems, f) && !working.has(f));
   if (broken === undefined) return null;
   return `\`eventually.expect\` of ${broken} was never true, and ${problems[broken]} when ${quote(lookup)}. It must return true or false`;
+}
+
+function doubtOfScope(object: LookedUp): string | null {
+  const { lookup, rules } = object;
+  const failed = failedCalls(object).map(({ invocation }) => invocation.f);
+  const advice = (scope: string) =>
+    `If so, add \`scope: ${scope}\` to the \`eventually\` of ${failed[0]}`;
+  if (lookup.fitsScope && !failed.some((f) => rules[f]?.isScopeConfirmed)) {
+    const [fact, other] =
+      lookup.fitsScope === "user"
+        ? ["each account has its own", "shared"]
+        : ["all users share that", "user"];
+    return `${quote(lookup)}, which is correct if ${fact} object. ${advice(lookup.fitsScope)}. Otherwise add \`scope: ${other}\``;
+  }
+  if (!lookup.isOtherSession || failed.some((f) => rules[f]?.outlivesSession)) return null;
+  return `${quote(lookup)}, but that state may have lived only in a session that was lost. ${advice("session")}, and without a login also \`users.loggedOut\`. Otherwise add \`scope: user\` or \`scope: shared\``;
 }
 
 /**
@@ -104,10 +122,17 @@ function quote({ request, response = "" }: Lookup): string {
   return `${request} returned ${response.slice(0, quotedCharsMax)}${rest}`;
 }
 
-export function anomalyOf(object: LookedUp, time: number, advice: string): Anomaly {
+/** `journeys` has the calls of each pass, by its id. */
+export function anomalyOf(
+  object: LookedUp,
+  time: number,
+  advice: string,
+  journeys: ReadonlyMap<number | undefined, readonly RecordedCall[]>,
+): Anomaly {
   const { lookup, calls, rejected, rules } = object;
   const [call] = failedCalls(object) as [RecordedCall];
-  const { f, key, index, callId } = call.invocation;
+  const { f, key, index, callId, journey } = call.invocation;
+  const steps = (journey && journeys.get(journey.id)) ?? [];
   const isRejected = rejected.length > 0;
   const stale = isRejected ? undefined : staleCall(object, call);
   const isLost = lookup.isAbsent && isAcknowledged(call) && !lookup.partial?.includes(index);
@@ -124,16 +149,19 @@ export function anomalyOf(object: LookedUp, time: number, advice: string): Anoma
     problem && `The expression ${problem}`,
     copies > 1 &&
       `The clients sent this call ${copies} times, because ${f} has \`idempotent: true\``,
+    journey && `The journey ${journey.name} was: ${steps.map(describeStep).join(", ")}`,
     stale && adviceIfIgnored(object),
     advice,
   ]
     .filter(Boolean)
     .join(". ");
-  const events = [...new Set([stale ?? call, call, ...calls.slice(-storyCallsMax)])].map((one) => ({
-    time: one.invocation.time,
-    who: "clients",
-    text: `${describe(one)} ${outcomeOf(one)}`,
-  }));
+  const events = [...new Set([...steps, stale ?? call, call, ...calls.slice(-storyCallsMax)])].map(
+    (one) => ({
+      time: one.invocation.time,
+      who: one.invocation.user === undefined ? "clients" : `user ${one.invocation.user}`,
+      text: steps.includes(one) ? describeStep(one) : `${describe(one)} ${outcomeOf(one)}`,
+    }),
+  );
   const whenPresent = isAcknowledged(call) ? "wrong-final-state" : "half-done-call";
   return {
     kind: isLost ? "lost-write" : "custom",
@@ -145,15 +173,25 @@ export function anomalyOf(object: LookedUp, time: number, advice: string): Anoma
     expected,
     observed: `${lookup.request} returned ${lookup.response}`,
     reason,
-    story: storyOf("The last calls of the object", [
-      ...events,
-      { time, who: "lookup", text: quote(lookup), mark: "wrong" },
-    ]),
+    story: storyOf(
+      journey
+        ? `The journey ${journey.name}, and the last calls of the object`
+        : "The last calls of the object",
+      [...events, { time, who: "lookup", text: quote(lookup), mark: "wrong" }],
+    ),
   };
 }
 
 function describe({ invocation: { f, key, value } }: RecordedCall): string {
   return [f, key, JSON.stringify(value)].filter((part) => part !== undefined).join(" ");
+}
+
+function describeStep(call: RecordedCall): string {
+  const { type, value, error, rejected } = call.completion ?? {};
+  if (type === "fail" && !rejected) return `${describe(call)} failed (${error})`;
+  const result = JSON.stringify(value);
+  const isNews = result !== undefined && result !== JSON.stringify(call.invocation.value);
+  return `${describe(call)} ${isNews ? `returned ${result.slice(0, quotedCharsMax)}` : outcomeOf(call)}`;
 }
 
 function outcomeOf(call: RecordedCall): string {

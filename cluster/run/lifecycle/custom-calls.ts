@@ -4,8 +4,10 @@ import { Lookups } from "../../../workloads/clients/lookups.ts";
 import type { Recorder } from "../../../workloads/clients/recorder.ts";
 import { withRetries } from "../../../workloads/clients/repeated-calls.ts";
 import { retireDuringFaults } from "../../../workloads/clients/retire-keys.ts";
+import { runLines } from "../../../workloads/clients/run-lines.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { hasLookups } from "../../../workloads/workload-model.ts";
+import { InputError } from "../../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Subject } from "../../interfaces/subject.ts";
@@ -14,7 +16,10 @@ import type { RunTerms } from "../verdict/run-terms.ts";
 /** A healthy system may respond more slowly than a workload with a short timeout allows. */
 const lookupTimeoutMinMs = 2000;
 
-/** A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. */
+/**
+ * A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. It ends
+ * the run with an `InputError` if a login is refused before the first fault.
+ */
 export function createCustomCalls(
   context: { workload: Workload; subject: Subject; model: string; seed: number; terms: RunTerms },
   env: ClientEnv,
@@ -36,10 +41,13 @@ export function createCustomCalls(
   const lookups = hasLookups(workload.operations, operations)
     ? new Lookups({ operations, rng: rng.fork("lookups"), openClient, record })
     : undefined;
+  let hasFaults = false;
   return {
     generator: operations.size === 0 ? generator : withRetries(generator, env.clock),
     lookups,
     push(op) {
+      hasFaults ||= runLines.read(op)?.f === "inject";
+      if (op.session === "refused" && !hasFaults) throw new InputError(String(op.error));
       retiring?.push(op);
       lookups?.push(op);
     },

@@ -84,6 +84,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       const sender = senderOf(call, first, given, untilMs);
       const sent = await sendInSession(operation, sender);
       const { outcome, node } = sent;
+      sessions?.noteOperation(sent.session);
       place.onAnswer?.(outcome);
       const reading = readInSession(system, operation, sender.values, sent);
       if (reading.type === "ok") {
@@ -170,7 +171,6 @@ function readInSession(
   const reading = readOutcome(system, operation, { ...values, ...sessionValues(session) }, outcome);
   if (!system.logIn?.hasUsers)
     return problem === "refused" ? { ...reading, session: problem } : reading;
-  if (session !== undefined) session.isUsed = true;
   if (reading.type !== "ok" && !("rejected" in reading) && mayBeLoggedOut(sent)) session?.end();
   return { ...reading, session: problem ?? session?.number };
 }

@@ -58,7 +58,7 @@ export async function visit(
     if (answer.kind !== "answer" || "line" in request)
       return { outcome: answer, node, url: null, next: null, isAfterWrite };
     cookies?.takeFrom(answer, request.path);
-    const url = isUser ? urlOf(request, address) : null;
+    const url = isUser ? urlOf(request, address, system) : null;
     const next = targetOf(answer, url);
     // The page after a form often has the new object's id only in its address.
     location = answer.headers.location ?? location;
@@ -75,10 +75,11 @@ export async function visit(
   }
 }
 
-function urlOf({ path, headers }: TextRequest, { host, port }: Address): URL {
+function urlOf({ path, headers }: TextRequest, { host, port }: Address, { tls }: System): URL {
+  const scheme = tls === null ? "http" : "https";
   const own = host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-  const named = `http://${headers["host"] ?? own}${path}`;
-  return new URL(URL.canParse(named) ? named : `http://${own}${path}`);
+  const named = `${scheme}://${headers["host"] ?? own}${path}`;
+  return new URL(URL.canParse(named) ? named : `${scheme}://${own}${path}`);
 }
 
 /** Without a `base`, only a redirect that can name another node counts. */
@@ -94,23 +95,22 @@ function isSameSite(next: URL, url: URL | null, { deployment }: System): boolean
   const plans =
     deployment.kind === "containers" ? [deployment, ...Object.values(deployment.ofRole ?? {})] : [];
   const isLocal = next.hostname === "localhost" || next.hostname === url.hostname;
-  return (
-    isLocal &&
-    (next.port === url.port || plans.some(({ port }) => port === Number(next.port || 80)))
-  );
+  return isLocal && (next.port === url.port || plans.some(({ port }) => port === portOf(next)));
 }
 
-function nodeAt(
-  { hostname, port }: URL,
-  { nodes, system: { deployment } }: Channel,
-): NodeName | undefined {
+function portOf({ port, protocol }: URL): number {
+  return Number(port || (protocol === "https:" ? 443 : 80));
+}
+
+function nodeAt(next: URL, { nodes, system: { deployment } }: Channel): NodeName | undefined {
+  const { hostname } = next;
   if (deployment.kind === "containers") {
     const places = deployment.topology?.places ?? {};
     return nodes.find((node) => node === hostname || places[node]?.aliases.includes(hostname));
   }
   const { addresses } = deployment;
   return nodes.find(
-    (node) => addresses[node]?.host === hostname && addresses[node].port === Number(port || 80),
+    (node) => addresses[node]?.host === hostname && addresses[node].port === portOf(next),
   );
 }
 

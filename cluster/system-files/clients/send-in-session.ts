@@ -30,7 +30,9 @@ export async function sendInSession(
   const { channel, node, sessions, user, within } = sender;
   let session: Session | undefined;
   try {
-    session = await (within === "new" ? sessions?.open(user, sender) : sessions?.of(user, sender));
+    session = await (within === "new"
+      ? sessions?.spareOf(user, sender)
+      : sessions?.of(user, sender));
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
     return {

@@ -27,6 +27,7 @@ export class Sessions {
   readonly #login: Login;
   readonly #accounts = new Map<number, Promise<Account>>();
   readonly #current = new Map<number, Promise<Session>>();
+  readonly #spare = new Map<number, Promise<Session>>();
   readonly pages: LoginPages;
   #count = 0;
 
@@ -38,11 +39,20 @@ export class Sessions {
   /** The user's session. Logs in unless another request already has. Rejects with a `LoginError`. */
   of(user: number, place: LoginPlace): Promise<Session> {
     const owner = this.#login.hasUsers ? user : 0;
-    return once(this.#current, owner, (forget) => this.open(owner, place, forget));
+    return once(this.#current, owner, (forget) => this.#open(owner, place, forget));
   }
 
-  /** Logs in, without replacing the user's session. */
-  async open(user: number, place: LoginPlace, end = (): void => undefined): Promise<Session> {
+  /** A second session of the user, which is newer than every operation and so has met no fault. */
+  spareOf(user: number, place: LoginPlace): Promise<Session> {
+    return once(this.#spare, user, (forget) => this.#open(user, place, forget));
+  }
+
+  noteOperation(session: Session | undefined): void {
+    if (session !== undefined) session.isUsed = true;
+    this.#spare.clear();
+  }
+
+  async #open(user: number, place: LoginPlace, end: () => void): Promise<Session> {
     const { accounts, signUp, login } = this.#login;
     const position = accounts.length === 0 ? user : user % accounts.length;
     const account = await once(this.#accounts, position, () => this.#signUp(position, place));

@@ -5,7 +5,12 @@ import type { OperationSpec } from "../../operation-spec.ts";
 export type Caller = { readonly process: number; readonly thread: number };
 
 /** An object, and an earlier write to it. */
-export type Target = { readonly object: string; readonly write: Invocation };
+export type Target = {
+  readonly object: string;
+  readonly write: Invocation;
+  /** Whether the next write must come from the same user, because the object may be that user's own. */
+  readonly isForSameUser?: boolean;
+};
 
 /** The random sources that a model's generator can use. */
 export type Draws = {

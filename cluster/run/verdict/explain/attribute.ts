@@ -66,7 +66,7 @@ export function attributed(
     const call = shared?.call;
     const vote = call && (voteOn(call, votes) ?? { call, window: closest(call, windows) });
     const examples = [...new Set(vote ? [vote, ...votes] : votes)].slice(0, examplesMax);
-    const shown = examples.map((one) => example(one, table, logsOf));
+    const shown = examples.map((one) => example(one, calls, table, logsOf));
     const sample = isSample(check) && { isSample: true as const };
     const attribution = { ...found, ...sample, failed: votes.length, calls: shown };
     return { ...check, anomalies: leadingItsClass(shared?.anomaly, check.anomalies), attribution };
@@ -186,23 +186,33 @@ function calleeOf({ window }: Vote): string | undefined {
   return window && nameOf(window).split(" ").at(-1);
 }
 
-/** The faults near a failure, the closest first. The call that introduced a value counts more than those that reuse it. */
+/** The faults near a failure, the closest first. The call that introduced a value counts more than those that reuse it outside a journey. */
 function optionsOf(failure: Failure, windows: readonly Window[]) {
   const options = failure.flatMap((call, position) =>
     windows.flatMap((window) => {
-      const weight = weightOf(call, window) * (position === 0 ? 1 : 0.5);
+      const weight = weightOf(call, window) * (position === 0 || call.op.journey ? 1 : 0.5);
       return weight > 0 ? { call, window, weight, name: nameOf(window) } : [];
     }),
   );
   return options.sort((a, b) => b.weight - a.weight);
 }
 
-function example({ call, window }: Vote, table: OperationTable, logsOf: LogSearch): FailedCall {
-  const operation = table.find(call.op.index);
+function example(
+  { call, window }: Vote,
+  calls: readonly Call[],
+  table: OperationTable,
+  logsOf: LogSearch,
+): FailedCall {
+  const { journey } = call.op;
+  const steps = journey ? calls.filter(({ op }) => op.journey?.id === journey.id) : [call];
+  const texts = steps.map(({ op }) => {
+    const operation = table.find(op.index);
+    return operation ? `${describeCall(operation)} → ${describeResult(operation)}` : op.f;
+  });
   return {
     index: call.op.index,
     at: call.from,
-    text: operation ? `${describeCall(operation)} → ${describeResult(operation)}` : call.op.f,
+    text: (journey ? `journey ${journey.name}: ` : "") + texts.join("; "),
     fault: window?.id ?? null,
     ...logsOf(call),
   };

@@ -2,7 +2,7 @@ import { type Anomaly, exchangesIn, isReadOnly, isServed, type Op } from "porcup
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 
-/** What the attribution needs of an operation. `values` are the unique values in its request. */
+/** What the attribution needs of an operation. `values` are the unique values in its request, and in the earlier results of its journey. */
 export type Call = {
   readonly op: Op;
   readonly from: number;
@@ -29,7 +29,7 @@ export function callsIn(ops: readonly Op[]): Call[] {
     to: (end ?? call).time,
     isServed: end !== null && isServed(end),
     node: end?.node,
-    values: JSON.stringify(call.value)?.match(uniqueValue) ?? [],
+    values: JSON.stringify([call.value, call.journey?.results]).match(uniqueValue) ?? [],
   }));
 }
 

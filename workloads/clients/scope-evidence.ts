@@ -1,0 +1,93 @@
+import { type Lookup, type LookupRule, type LookupsLine, standingOf } from "porcupine-ts";
+import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import {
+  type CalledObject,
+  type CalledObjects,
+  type MadeCall,
+  requestOf,
+} from "./called-objects.ts";
+import { examine } from "./examine-object.ts";
+
+type Rules = LookupsLine["rules"];
+
+/** One call may hold in a new session by chance. */
+const witnessCount = 3;
+
+/**
+ * Finds out whether a guessed scope is right. Nothing in `GET /notes/k1` says whether each account has its own notes, or whether
+ * they last only as long as a session. A wrong guess must not become a finding, and a right one must not hide any.
+ */
+export class ScopeEvidence {
+  readonly #objects: CalledObjects;
+  /** By operation. */
+  readonly facts: Map<string, Pick<LookupRule, "isScopeConfirmed" | "outlivesSession">> = new Map();
+  /** In this round: the acknowledged calls that hold, and the operations that may have been lost with a session. */
+  #witnesses: MadeCall[] = [];
+  readonly #doubted = new Set<string>();
+
+  constructor(objects: CalledObjects) {
+    this.#objects = objects;
+  }
+
+  /** Learns from a lookup, and returns what else could explain it if it is unsettled. */
+  weigh(
+    object: CalledObject,
+    lookup: Lookup,
+    seen: LookupResponse,
+    rules: Rules,
+  ): Pick<Lookup, "fitsScope" | "isOtherSession"> {
+    const { calls } = object;
+    const { scope, isScopeGuessed } = calls[0]?.eventually ?? {};
+    // Without a login, nothing shows that the system has replaced a session.
+    if (!isScopeGuessed)
+      return scope === "session" && seen.session === undefined ? { isOtherSession: true } : {};
+    const standing = standingOf(lookup, calls, rules);
+    const isConfirmed = calls.every(({ f }) => this.facts.get(f)?.isScopeConfirmed);
+    const otherwise = isConfirmed ? null : this.#standingInOtherScope(object, seen, rules);
+    if (standing === "holds" && otherwise === "unsettled")
+      for (const { f } of calls) this.learn(f, { isScopeConfirmed: true });
+    const held = calls.filter(
+      ({ invocation, completion }) =>
+        completion?.type === "ok" && lookup.holds.includes(invocation.index),
+    );
+    this.#witnesses.push(...held);
+    if (standing !== "unsettled") return {};
+    const isOtherSession = calls.some(
+      (call) => call.session !== seen.session && !held.includes(call),
+    );
+    if (isOtherSession) for (const { f } of calls) this.#doubted.add(f);
+    return {
+      ...(otherwise !== null &&
+        otherwise !== "unsettled" && { fitsScope: scope === "user" ? "shared" : "user" }),
+      ...(isOtherSession && { isOtherSession }),
+    };
+  }
+
+  /** Ends a round. For each operation in doubt, returns calls that hold now. If they also hold in a new session, its effects outlive sessions. */
+  takeWitnesses(): MadeCall[][] {
+    const open = [...this.#doubted].filter((f) => !this.facts.get(f)?.outlivesSession);
+    const all = open.map((f) =>
+      this.#witnesses.filter((call) => call.f === f).slice(-witnessCount),
+    );
+    this.#witnesses = [];
+    this.#doubted.clear();
+    return all;
+  }
+
+  learn(f: string, fact: Pick<LookupRule, "isScopeConfirmed" | "outlivesSession">): void {
+    this.facts.set(f, { ...this.facts.get(f), ...fact });
+  }
+
+  /** Null if both scopes give the object the same calls. */
+  #standingInOtherScope(object: CalledObject, seen: LookupResponse, rules: Rules) {
+    const [viewer] = object.calls as [MadeCall];
+    const ownerOf = (call: MadeCall) => requestOf(call.eventually, call, "user");
+    const calls =
+      viewer.eventually.scope === "shared"
+        ? object.calls.filter((call) => ownerOf(call) === ownerOf(viewer))
+        : [...this.#objects.alike(viewer.eventually, viewer)].flatMap((one) => one.calls);
+    if (calls.length === object.calls.length) return null;
+    calls.sort((a, b) => a.invocation.index - b.invocation.index);
+    return standingOf(examine({ ...object, calls }, seen, rules), calls, rules);
+  }
+}
