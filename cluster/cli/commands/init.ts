@@ -146,6 +146,9 @@ function clientSetup(file: string): string[] {
   return ["# The client runs on this machine, and needs Python 3.", ...install];
 }
 
+type OpenApiFlags = { readonly openapi?: string; readonly paths?: readonly string[] };
+type Flags = OpenApiFlags & { readonly from?: string };
+
 export function declareInit(command: Command): void {
   const files = [...templates].map(([what, { file }]) => `${what}: ${file}`).join(", ");
   command
@@ -154,6 +157,14 @@ export function declareInit(command: Command): void {
     .option(
       "--from <example>",
       `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), or the Compose file of an application. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
+    )
+    .option(
+      "--openapi <file>",
+      "with a Compose file: infer the login, the journeys and their checks from this OpenAPI description",
+    )
+    .option(
+      "--paths <paths...>",
+      "with --openapi: test the resources at these paths. A final * matches any rest (default: up to 5 resources)",
     )
     .addHelpText(
       "after",
@@ -168,12 +179,27 @@ Examples:
   whitewater init workload && whitewater run workload.yaml
   whitewater init system --from etcd && whitewater run system.yaml
   whitewater init system --from compose.yaml && whitewater try system.yaml
+  whitewater init system --from compose.yaml --openapi openapi.yaml
   whitewater init checker --from python`,
     )
-    .action(async (what: string, file: string | undefined, flags: { readonly from?: string }) => {
+    .action(async (what: string, file: string | undefined, flags: Flags) => {
       const output = createOutput({});
-      for (const line of await writeTemplate(what, file, flags.from)) output.say(line);
+      for (const line of await writeTemplate(what, file, flags.from, flags)) output.say(line);
     });
+}
+
+async function readOpenApi({ openapi, paths }: OpenApiFlags, isApplication: boolean) {
+  if (openapi === undefined && paths === undefined) return undefined;
+  if (openapi === undefined)
+    throw new InputError("--paths needs a description. Add --openapi FILE");
+  if (!isApplication) {
+    throw new InputError(
+      "--openapi needs a Compose file, as in `init system --from compose.yaml --openapi FILE`",
+    );
+  }
+  // Only this flag needs the parsers, so no other command waits for them to load.
+  const { inferOperations } = await import("../init/openapi/infer-operations.ts");
+  return inferOperations(openapi, paths ?? []);
 }
 
 /** Writes a template's files, and returns the lines to print. */
@@ -181,6 +207,7 @@ export async function writeTemplate(
   what: string,
   named?: string,
   from?: string,
+  flags: OpenApiFlags = {},
 ): Promise<string[]> {
   const template = findByName("template", what, templates);
   const examples = what === "checker" ? customChecks : systems;
@@ -189,9 +216,11 @@ export async function writeTemplate(
       `--from applies only to \`init system\` and \`init checker\`, not to \`init ${what}\``,
     );
   }
+  const isApplication = what === "system" && /\.ya?ml$|\//.test(from ?? "");
+  const inferred = await readOpenApi(flags, isApplication);
   const exampleOf = (name: string): Template =>
-    what === "system" && /\.ya?ml$|\//.test(name)
-      ? applicationTemplate(name)
+    isApplication
+      ? applicationTemplate(name, inferred)
       : findByName("example for --from", name, examples);
   const chosen = from === undefined ? template : exampleOf(from);
   const { sources, fill, next, file: usual } = chosen;

@@ -21,8 +21,17 @@ const tool = /admin|dashboard|exporter|flower|grafana|jaeger|kibana|mail|mongo-e
 const apiName = /(\b|_)(api|backend)$/;
 const webPort = /^(80|[3-589]000|80\d\d)$/;
 
+/** Parts of a system file as YAML, and sentences for the terminal. */
+export type InferredOperations = {
+  readonly login: string;
+  /** Replaces the example operations. */
+  readonly operations: string | undefined;
+  readonly leftOut: string;
+  readonly advice: readonly string[];
+};
+
 /** The system file for the application in a Compose file. Throws an `InputError` or a `WorkloadError`. */
-export function applicationTemplate(compose: string): Template {
+export function applicationTemplate(compose: string, inferred?: InferredOperations): Template {
   const overrides = [findOverride(compose) ?? []]
     .flat()
     .map((file) => ({ file, text: readText(file) }));
@@ -56,7 +65,7 @@ export function applicationTemplate(compose: string): Template {
   return {
     sources: ["cluster/cli/templates/application.yaml"],
     file: "system.yaml",
-    fill: (operations, file) =>
+    fill: (examples, file) =>
       [
         stringify({ system: words?.join("-") ?? "app", compose: relative(dirname(file), compose) }),
         "\n# The service that gets the requests, and its port inside the container.\n",
@@ -65,11 +74,14 @@ export function applicationTemplate(compose: string): Template {
         ignore.length > 0
           ? `\n# A run cannot have these keys, or services that use Docker's socket.\n${stringify({ ignore })}`
           : "",
-        operations,
+        inferred?.login,
+        examples.replace(/\noperations:\n( .*\n)+/, (example) => inferred?.operations ?? example),
         storeExamples(stores),
+        inferred?.leftOut,
       ].join(""),
     next: (file) => [
-      `# Check the entry, ${entry.text}${entry.isGuess ? " (the port is a guess)" : ""}, and add your operations.`,
+      `# Check the entry, ${entry.text}${entry.isGuess ? " (the port is a guess)" : ""}${inferred?.operations ? "" : ", and add your operations"}.`,
+      ...(inferred?.advice ?? []).map((line) => `# ${line}`),
       ...(ignore.length > 0 ? [`# Check that it works without: ${ignore.join(", ")}.`] : []),
       ...problemsOf(file).map((problem) => `# Fix ${problem}`),
       typedCommand("try", file),
