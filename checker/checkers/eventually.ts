@@ -21,6 +21,7 @@ import {
   failedCalls,
   findDoubt,
   findReusedId,
+  findReusedInJourneys,
   type LookedUp,
 } from "./evidence/unsettled-objects.ts";
 
@@ -110,7 +111,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   const reasons = new Map<RecordedCall, string | null>();
   for (const call of all.values()) reasons.set(call, whyNoLookup(call, rules, ops.length));
   const unsettled: LookedUp[] = [];
-  const reused: string[] = [];
+  const objects: LookedUp[] = [];
   const cumulative = new Set(lookups.flatMap((one) => one.cumulative ?? []));
   let needsPart: string | undefined;
   for (const lookup of new Map(lookups.map((one) => [one.request, one])).values()) {
@@ -120,7 +121,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
       .filter(isAcknowledged)
       .map(({ invocation }) => invocation)
       .find(({ f, index }) => cumulative.has(f) && !lookup.holds.includes(index))?.f;
-    reused.push(...[findReusedId(object) ?? []].flat());
+    objects.push(object);
     const standing = standingOf(lookup, object.calls, rules);
     if (standing === "unsettled") unsettled.push(object);
     const reason = whySkipped(object, standing);
@@ -128,9 +129,15 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
     for (const call of rejected) reasons.set(call, null);
   }
   const held = lookups.flatMap(({ holds }) => callsAt(holds));
+  const faults = ops.flatMap(({ process, f, index }) =>
+    process === "nemesis" && (f === "inject" || f === "heal") ? index : [],
+  );
   return {
     needsPart,
-    reused,
+    reused: [
+      ...objects.flatMap((one) => findReusedId(one) ?? []),
+      ...findReusedInJourneys(objects, faults),
+    ],
     unsettled,
     reasons,
     working: new Set(held.map((one) => one.invocation.f)),

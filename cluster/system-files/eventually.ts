@@ -26,7 +26,12 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
     const path = ["operations", f, "eventually"];
     const steps = parsed.journey?.steps ?? [];
     const results = parsed.journey && value !== undefined ? ["result", f] : ["result"];
-    const owner = { f, steps, results, hide, scope: scopes.get(f) };
+    const createdBy = creatorOf(
+      f,
+      written.journeys?.[parsed.journey?.name ?? ""] ?? [],
+      operations,
+    );
+    const owner = { f, createdBy, steps, results, hide, scope: scopes.get(f) };
     const compiled = eventually && convertEventually(eventually, owner, written, context);
     if (compiled !== false && compiled?.needsResult && value === undefined) {
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
@@ -53,6 +58,21 @@ function mayNeedKey(f: string, written: SystemConfig): boolean {
   return !written.application || /\bkey\b/.test(JSON.stringify(users));
 }
 
+/** See `LookupRule.createdBy`. Earlier steps do not count, because the next pass may rightly get the cart that a fault left open. */
+function creatorOf(
+  f: string,
+  steps: NonNullable<SystemConfig["journeys"]>[string],
+  operations: CustomOperations,
+): string | undefined {
+  const last = steps.findLast(({ eventually }) => eventually);
+  if (last?.name !== f || !last.eventually || last.eventually.part) return undefined;
+  const { http, tcp, body, form } = last.eventually;
+  const writes = steps.filter(
+    ({ name, value }) => name !== f && value && !operations.get(name)?.isReadOnly,
+  );
+  return writes.find(({ name }) => uses([name], [http, tcp, body, form]))?.name;
+}
+
 /** What a lookup needs to know about its operation. */
 type Owner = {
   readonly f: string;
@@ -60,13 +80,14 @@ type Owner = {
   readonly steps: readonly string[];
   /** The variables that only an acknowledged call has. */
   readonly results: readonly string[];
+  readonly createdBy: string | undefined;
   readonly scope: LookupScope | undefined;
   readonly hide: (request: string) => string;
 };
 
 function convertEventually(
   { expect, absent = "${status === 404}", part, ignoredAfter, ...asked }: EventuallyConfig,
-  { f, steps, results, scope, hide }: Owner,
+  { f, steps, results, createdBy, scope, hide }: Owner,
   written: SystemConfig,
   context: Context,
 ): Eventually {
@@ -95,6 +116,7 @@ function convertEventually(
   return {
     expect,
     ...(ignoredAfter && { ignoredAfter }),
+    ...(createdBy && { createdBy }),
     ...(partOf && { partOf: (call) => partOf(partValues(call)) }),
     ...(part && !uses([...ofCall, ...sessionNames(written)], part) && { changesField: true }),
     ...(uses(results, [expect, absent]) && { needsResult: "expect" }),

@@ -3,6 +3,7 @@ import t, { type Test } from "tap";
 import { Interpreter } from "../../nemesis/actor/interpreter.ts";
 import { groupBy } from "../../reports/group-by.ts";
 import { runLastWrites } from "../../workloads/clients/last-writes.ts";
+import { newLine } from "../../workloads/clients/recorder.ts";
 import { serveEach } from "../../workloads/clients/serve-each.ts";
 import { openRun, readKeys, WebApplication } from "./testing/web-application.ts";
 
@@ -90,6 +91,18 @@ t.test("one client runs the steps in order, and repeats only idempotent ones", a
   );
 });
 
+t.test("the second copy of a double click neither ends the journey nor is retried", async (t) => {
+  const { load, clients } = await openShop(t);
+  const [{ generator }, caller] = [clients, { process: 0, thread: 0 }];
+  await load(6);
+  const checkout = generator.next(caller);
+
+  generator.observe(caller, checkout, { type: "ok" });
+  generator.observe({ process: 7, thread: 7 }, checkout, { type: "info" });
+
+  t.same([checkout.f, generator.next(caller).f], ["checkout", "receipt"]);
+});
+
 t.test("a lost checkout is found after a new login, and shows its whole journey", async (t) => {
   const { load, carts, application, check } = await openShop(t);
   await load(24);
@@ -119,6 +132,23 @@ t.test("a checkout with an unknown outcome may be absent, but not half done", as
   t.equal((await check()).verdict, "valid");
   Object.assign(carts[0] ?? {}, { state: "charged" });
   t.match((await check()).anomalies, [{ class: "half-done-call" }]);
+});
+
+t.test("ids that repeat only after a fault cannot hide the loss of earlier journeys", async (t) => {
+  const { load, carts, record, check } = await openShop(t);
+  await load(12);
+
+  record(newLine("nemesis", "info", "inject", undefined, { value: { id: "kill-1" } }));
+  carts.length = 0;
+  await load(12);
+  t.match(await check(), {
+    verdict: "unknown",
+    summary: "the cart steps of two buy journeys both lead to GET /carts/0",
+  });
+
+  carts.length = 0;
+  await load(12);
+  t.equal((await check()).verdict, "valid", "each user always gets the same cart");
 });
 
 t.test("a journey does not continue in another session", async (t) => {

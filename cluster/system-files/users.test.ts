@@ -1,5 +1,3 @@
-// Runs in its own process, because its random secrets could mask the text of other tests.
-
 import { randomUUID } from "node:crypto";
 import t from "tap";
 import { newLine } from "../../workloads/clients/recorder.ts";

@@ -209,12 +209,14 @@ export class Lookups {
 
   /** The lookup for a call that was never made. Its `from` values are real, because an earlier call may create the object. */
   #control(f: string, eventually: Eventually): Job[] {
-    const { expect, needsResult, ignoredAfter, changesField, holds, isAbsent } = eventually;
+    const { expect, needsResult, ignoredAfter, changesField, createdBy, holds, isAbsent } =
+      eventually;
     const rule = {
       expect,
       ...(needsResult && { needsResult }),
       ...(ignoredAfter && { ignoredAfter }),
       ...(changesField && { changesField }),
+      ...(createdBy && { createdBy }),
     };
     this.#rules[f] ??= rule;
     if (needsResult) return [];

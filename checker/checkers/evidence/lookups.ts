@@ -12,6 +12,8 @@ export type LookupRule = {
   readonly ignoredAfter?: readonly string[];
   /** Its `part` is a field of the object, and not an item that depends on the call. */
   readonly changesField?: true;
+  /** For the last checked step of a journey: the earlier write whose result names the object. */
+  readonly createdBy?: string;
   /** Some object settled that would not have settled in the other scope. */
   readonly isScopeConfirmed?: true;
   /** A new session of the same account saw the effects of its calls. */

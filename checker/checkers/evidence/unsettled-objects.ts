@@ -54,7 +54,7 @@ function doubtOfScope(object: LookedUp): string | null {
     const [fact, other] =
       lookup.fitsScope === "user"
         ? ["each account has its own", "shared"]
-        : ["all users share that", "user"];
+        : ["several users rightly wrote to that one", "user"];
     return `${quote(lookup)}, which is correct if ${fact} object. ${advice(lookup.fitsScope)}. Otherwise add \`scope: ${other}\``;
   }
   if (!lookup.isOtherSession || failed.some((f) => rules[f]?.outlivesSession)) return null;
@@ -90,6 +90,34 @@ export function findReusedId({ lookup, calls, others, rules }: LookedUp): string
       return `${describe(earlier)} and ${describe(later)} both lead to ${lookup.request}`;
   }
   return undefined;
+}
+
+/**
+ * The same for journeys: two passes completed the same object, so the later one hides whether the earlier one was lost. If that also
+ * happens without a fault in between, the step that gave them the id does not create objects. `faults` are indexes of lines.
+ */
+export function findReusedInJourneys(
+  objects: readonly LookedUp[],
+  faults: readonly number[],
+): string[] {
+  const pairs = objects.flatMap(({ lookup, calls, rules }) => {
+    const ends = calls
+      .filter(isAcknowledged)
+      .map(({ invocation }) => invocation)
+      .filter(({ f }) => rules[f]?.createdBy);
+    return ends.flatMap(({ f, index, journey }, at) => {
+      const earlier = ends[at - 1];
+      if (earlier?.f !== f || earlier.journey?.id === journey?.id) return [];
+      const text = `the ${rules[f]?.createdBy} steps of two ${journey?.name} journeys both lead to ${lookup.request}`;
+      return {
+        f,
+        text,
+        spansFault: faults.some((fault) => earlier.index < fault && fault < index),
+      };
+    });
+  });
+  const usual = new Set(pairs.flatMap(({ f, spansFault }) => (spansFault ? [] : f)));
+  return pairs.flatMap(({ f, text }) => (usual.has(f) ? [] : text));
 }
 
 /** The calls that make an object unsettled. There is at least one. */
