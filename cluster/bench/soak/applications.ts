@@ -4,7 +4,7 @@ import type { RunResult } from "../../../reports/result.ts";
 import { placeName } from "../../../reports/wording/node-list.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
 
-/** For each bug of the example, the edges and services whose faults can trigger it. */
+/** For each bug of the example, the edges and services whose faults can trigger it. Empty if it needs no fault. */
 const triggers: Readonly<Record<string, readonly string[]>> = {
   "publish-after-commit": ["api → redis", "api → postgres", "api", "redis"],
   "early-ack": ["worker → payments", "worker → postgres", "worker", "payments", "postgres"],
@@ -12,6 +12,7 @@ const triggers: Readonly<Record<string, readonly string[]>> = {
   "unsafe-retry": ["worker → payments"],
   "lost-invalidation": ["api → redis", "api → postgres", "api", "redis"],
   "no-reconnect": ["api → redis", "worker → redis", "redis"],
+  "double-checkout": [],
 };
 
 export const applicationChecks: Checks = [
@@ -49,10 +50,14 @@ async function checkBug(series: Series): Promise<void> {
   const places = triggers[series.bug] ?? [];
   const results = await runSeeds(series, 5);
   const found = results.filter(
-    (result) => result.verdict === "invalid" && places.includes(suspectOf(result)),
+    (result) =>
+      result.verdict === "invalid" && (places.length === 0 || places.includes(suspectOf(result))),
   ).length;
   console.log(`suspects: ${results.map(suspectOf).join(", ")}`);
-  check(`${found} of ${results.length} runs are invalid at ${places.join(" or ")}`, found >= 4);
+  check(
+    `${found} of ${results.length} runs are invalid at ${places.join(" or ") || "any place"}`,
+    found >= 4,
+  );
 }
 
 function suspectOf({ checks }: RunResult): string {

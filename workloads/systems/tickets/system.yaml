@@ -4,13 +4,25 @@ compose: ./compose.yaml
 entry: api:8080
 services:
   postgres: { survives: [kill] }
+users:
+  signUp: { http: POST /users, body: { name: "${user.name}", password: "${user.password}" } }
+  login: { http: POST /login, body: { name: "${user.name}", password: "${user.password}" } }
+journeys:
+  buy:
+    - { name: cart, http: POST /carts, value: "${body.id}", eventually: false }
+    - name: choose
+      args: { guest: unique, seats: 1..4 }
+      http: POST /carts/${cart}/seats
+      body: "${value}"
+      eventually: false
+    - name: checkout
+      http: POST /carts/${cart}/checkout
+      idempotent: true
+      eventually:
+        http: GET /carts/${cart}
+        expect: "${body.tickets === choose.seats}"
+        absent: "${body.closed === false}"
 operations:
-  book:
-    args: { ref: unique, seats: 1..4 }
-    http: POST /bookings
-    body: "${value}"
-    idempotent: true
-    eventually: { http: "GET /bookings/${value.ref}", expect: "${body.tickets === value.seats}" }
   rename:
     args: { title: unique }
     http: PUT /shows/${key}
