@@ -154,6 +154,8 @@ export type FaultTraits = {
   readonly isExclusive?: boolean;
   /** Set if it takes a `caller` and a `callee` instead of nodes. */
   readonly onEdge?: "traps" | "kills-caller";
+  /** Set if its callee must be a stand-in. */
+  readonly onStandIn?: true;
   /** Set if it only affects client requests that pass through Whitewater's proxy. */
   readonly onClientTraffic?: true;
   /** Set if its targets lose all their data. */

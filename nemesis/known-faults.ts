@@ -7,6 +7,7 @@ import { fault as crashPoint } from "./faults/crash-point.ts";
 import { fault as delayResponses } from "./faults/delay-responses.ts";
 import { fault as disk } from "./faults/disk.ts";
 import { fault as dropRequests } from "./faults/drop-requests.ts";
+import { fault as failRequests } from "./faults/fail-requests.ts";
 import { fault as kill } from "./faults/kill.ts";
 import { fault as killCaller } from "./faults/kill-caller.ts";
 import { fault as lateMessages } from "./faults/late-messages.ts";
@@ -51,6 +52,7 @@ const builtIn: readonly Fault[] = [
   pause,
   powerLoss,
   refuseRequests,
+  failRequests,
   reset,
   slowLinks,
   throttleCpu,

@@ -24,10 +24,17 @@ export type Trap = {
   readonly passMax: number;
 };
 
+/** The error with which a stand-in responds to the requests of an edge. */
+export type Failure = {
+  readonly side: "requests";
+  readonly status: number;
+  readonly afterEffect: boolean;
+};
+
 /** What the latest trap on some links did. */
 export type TrapState = {
   readonly isSet: boolean;
-  /** The affected connections. */
+  /** The affected connections, or the requests of a `Failure`. */
   readonly caught: number;
   /** The connections that the receiver closed while their messages were held. Known once the trap is removed. */
   readonly abandoned: number;

@@ -24,6 +24,8 @@ export type NodeContainer = {
 
 /** Settings that few systems need. An absent field uses the image's value or Docker's default. */
 export type ContainerSettings = {
+  /** A module of Whitewater, relative to `cluster/` and without its extension, that the driver bundles into the file `to`. */
+  readonly bundled?: { readonly module: string; readonly to: string };
   readonly entrypoint?: readonly string[];
   readonly workingFolder?: string;
   /** Volumes, by absolute path in the container. They are removed with the run. */

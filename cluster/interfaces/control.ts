@@ -1,4 +1,4 @@
-import type { Trap, TrapState } from "./calls.ts";
+import type { Failure, Trap, TrapState } from "./calls.ts";
 import type { RunCheck } from "./command-checks.ts";
 import type { ContainerPlan } from "./container.ts";
 import type { Counters } from "./counters.ts";
@@ -13,6 +13,7 @@ import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbes } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
 import type { NodeListener } from "./run-events.ts";
+import type { Ledger } from "./stand-ins.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { Topology } from "./topology.ts";
 import type { VersionControl } from "./versions.ts";
@@ -121,12 +122,16 @@ export type CrashPoint = (typeof crashPoints)[number];
 export type CallControl = {
   /** The requests and responses since the boot, by `linkKey`. */
   count(done: (error: Error | null, counts: Readonly<Record<string, number>>) => void): void;
-  setTrap(links: readonly Link[], trap: Trap, isSet: boolean, done: Done): void;
+  setTrap(links: readonly Link[], trap: Trap | Failure, isSet: boolean, done: Done): void;
   probeTrap(
     links: readonly Link[],
-    trap: Trap,
+    trap: Trap | Failure,
     done: (error: Error | null, state: TrapState) => void,
   ): void;
+  readonly readLedger?: (
+    standIn: NodeName,
+    done: (error: Error | null, ledger: Ledger) => void,
+  ) => void;
 };
 
 /** Runs a program in a node until it exits or `signal` is aborted. Resolves with its output, or rejects if it fails. */

@@ -7,6 +7,7 @@ import type { Protocol } from "./protocol.ts";
 import type { ReadyProbes } from "./ready.ts";
 import type { SearchSpace } from "./search-space.ts";
 import type { Shape } from "./shape.ts";
+import type { EffectRoute } from "./stand-ins.ts";
 import type { Timeouts } from "./timeouts.ts";
 import type { NamedNodes, Topology } from "./topology.ts";
 import type { CheckTraces } from "./trace-check.ts";
@@ -230,6 +231,7 @@ export type Subject = NamedNodes & {
   readonly customOperations: CustomOperations;
   /** Only an application has them. */
   readonly commandChecks?: CommandChecks | undefined;
+  readonly effectRoutes?: readonly EffectRoute[] | undefined;
   /** The names of the admin commands that a schedule can run on a node. */
   readonly adminCommands?: readonly string[] | undefined;
   /** Additional schedules for the matching workload in a campaign that does not list schedules. */

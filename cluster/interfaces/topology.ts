@@ -37,6 +37,8 @@ export type Topology = {
     readonly excluded: readonly string[];
     /** The data stores that do not promise to survive a kill. */
     readonly unkillable: readonly string[];
+    /** The fake outside services. Only their calls get faults, because they keep their effects in memory. */
+    readonly standIns?: readonly string[];
     /** The services that each service waits for at its first start. */
     readonly dependsOn?: Readonly<Record<string, readonly string[]>>;
   };
@@ -79,12 +81,13 @@ export function isPlainMajority({ groups }: Topology): boolean {
   return groups.every(({ isDefault, quorum }) => isDefault && quorum === "majority");
 }
 
-/** Leaves out the nodes of the services that have `faults: false`. */
+/** Leaves out the nodes of the services that have `faults: false`, and the stand-ins. */
 export function faultableNodes(
   nodes: readonly NodeName[],
   { roles, application }: Partial<Topology> = {},
 ): NodeName[] {
-  return nodes.filter((node) => !application?.excluded.includes(labelOf(roles, node) ?? ""));
+  const spared = [...(application?.excluded ?? []), ...(application?.standIns ?? [])];
+  return nodes.filter((node) => !spared.includes(labelOf(roles, node) ?? ""));
 }
 
 /** The role or the zone of a node. */

@@ -1,6 +1,7 @@
 import { compileFunction, createContext } from "node:vm";
 import { type Expression, type Node, parseExpressionAt } from "acorn";
 import { messageOf } from "porcupine-ts";
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { addSecret, containsSecret } from "../interfaces/secrets.ts";
 import { findField } from "./html-forms.ts";
 
@@ -87,6 +88,23 @@ export function compileTemplate(
   }
   return (values) =>
     parts.map((part) => (typeof part === "string" ? part : String(part(values)))).join("");
+}
+
+/** Compiles the strings at any depth of a value. */
+export function compileNested(
+  source: unknown,
+  compile: (text: string, path: Path) => Template,
+  path: Path = [],
+): Template {
+  if (typeof source === "string") return compile(source, path);
+  if (typeof source !== "object" || source === null) return () => source;
+  const parts = Object.entries(source).map(
+    ([step, part]) => [step, compileNested(part, compile, [...path, step])] as const,
+  );
+  return (values) => {
+    const filled = parts.map(([step, part]) => [step, part(values)] as const);
+    return Array.isArray(source) ? filled.map(([, part]) => part) : Object.fromEntries(filled);
+  };
 }
 
 /** False for a name such as `add-item` or `delete`. */

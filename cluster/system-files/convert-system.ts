@@ -15,6 +15,7 @@ import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
 import { roleFiles } from "./roles/role-files.ts";
 import { runningPlaces } from "./running-nodes.ts";
+import { convertStandIns } from "./stand-ins/convert-stand-ins.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 import { declaredNames } from "./template-names.ts";
@@ -54,6 +55,7 @@ export function convertSystem(
     models: [model, ...otherModels],
     customOperations: convertCustomOperations(written, context),
     commandChecks: convertCommandChecks(written, context),
+    effectRoutes: convertStandIns(written, context),
     ...parseGuarantees(written),
     rate: written.rate,
     timeouts: {

@@ -19,7 +19,12 @@ import { splitWords } from "../interfaces/split-words.ts";
 import { labelOf, type Topology } from "../interfaces/topology.ts";
 import { filesOutside } from "./clients/files-outside.ts";
 import { findExpiry, type Tls } from "./clients/tls.ts";
-import { compileTemplate, type Template, TemplateError } from "./compile-template.ts";
+import {
+  compileNested,
+  compileTemplate,
+  type Template,
+  TemplateError,
+} from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { writtenOperations } from "./custom-operations.ts";
 import { dataOf, placeOfDataPath } from "./data-directory.ts";
@@ -109,15 +114,7 @@ export class Converter {
 
   /** Compiles the templates at any depth of a value. */
   value(source: unknown, names: readonly string[], path: Path): Template {
-    if (typeof source === "string") return this.text(source, names, path);
-    if (typeof source !== "object" || source === null) return () => source;
-    const parts = Object.entries(source).map(
-      ([step, part]) => [step, this.value(part, names, [...path, step])] as const,
-    );
-    return (values) => {
-      const filled = parts.map(([step, part]) => [step, part(values)] as const);
-      return Array.isArray(source) ? filled.map(([, part]) => part) : Object.fromEntries(filled);
-    };
+    return compileNested(source, (text, at) => this.text(text, names, at), path);
   }
 
   containers(written: SystemConfig, compose: Compose | null): ContainerPlan {

@@ -38,6 +38,7 @@ const promisedWith: Readonly<Record<string, string>> = {
   "kill-caller": "kill",
   "refuse-requests": "partition",
   "drop-requests": "partition",
+  "fail-requests": "lose-messages",
   "lose-responses": "lose-messages",
   "delay-responses": "slow-links",
 };

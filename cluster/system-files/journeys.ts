@@ -35,8 +35,8 @@ export function* checkJourneys(written: SystemConfig): Generator<Diagnostic> {
     }
     taken.add(name);
     for (const [key, source] of Object.entries(keys)) {
-      // The lookup comes after the call, so it can use the step's own result.
-      const missing = key === "eventually" ? later : [name, ...later];
+      // The checks come after the call, so they can use the step's own result.
+      const missing = key === "eventually" || key === "effects" ? later : [name, ...later];
       const used = variablesIn(source).find((one) => missing.includes(one) && !isBuiltInName(one));
       const message = `${name}: needs the result of ${used}, which is a cycle. A step can use only the steps before it`;
       if (used !== undefined) yield { path: [...path, key], message };

@@ -240,7 +240,7 @@ function readNodes(
 
 /** Null if the nodes are not Compose services. */
 function composeOf(
-  { compose, nodes, services: application, ignore = [] }: SystemConfig,
+  { compose, nodes, services: application, standIns, ignore = [] }: SystemConfig,
   folderOf: (path: Path) => string,
   kept: System["variables"] | undefined,
 ): Compose | null {
@@ -255,7 +255,7 @@ function composeOf(
     file,
     text: readText(file),
   }));
-  const choice = { nodes, ignored: ignore, kept, application };
+  const choice = { nodes, ignored: ignore, kept, application, standIns: application && standIns };
   const isComplete = override !== undefined || Array.isArray(compose);
   return readCompose(file, readText(file), { ...choice, ...(isComplete && { overrides }) });
 }

@@ -99,6 +99,10 @@ const operationKeys: KeySchemas = {
   ),
   shard: key(text, "An expression for the shard that served a successful operation."),
   ...customKeys,
+  effects: key(
+    texts,
+    "For routes of the `standIns`: the value that each acknowledged call must cause at least once, or null for none.",
+  ),
   eventually: key(
     { if: { const: false }, else: eventually },
     "For a custom write: the request that looks up its object, and the state that the object must reach. `false`: no lookup sees the effect of this write.",

@@ -1,6 +1,7 @@
 import type { WrittenCheck } from "../../workloads/reader/check-entries.ts";
 import type { ImageConfig } from "../../workloads/reader/image.ts";
 import type { Scope } from "../interfaces/custom-operations.ts";
+import type { StandIns } from "../interfaces/stand-ins.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import type { DataConfig } from "./data-directory.ts";
 import type { TimeoutsConfig } from "./timeouts.ts";
@@ -31,6 +32,7 @@ export type OperationConfig = RequestConfig & {
   readonly final?: boolean;
   readonly key?: boolean;
   readonly weight?: number;
+  readonly effects?: TemplatesConfig;
   readonly idempotent?: boolean;
   readonly eventually?: EventuallyConfig | false;
 };
@@ -139,6 +141,7 @@ export type SystemConfig = MembershipConfig & {
     readonly term?: string;
   };
   readonly model?: string | readonly string[];
+  readonly standIns?: StandIns;
   readonly drained?: CommandCheckConfig | readonly CommandCheckConfig[];
   readonly check?: readonly WrittenCheck[];
   /** A consistency model, or an isolation level. */

@@ -32,6 +32,7 @@ import {
   users,
 } from "./request-schemas.ts";
 import { topologyKeys } from "./roles/topology-schema.ts";
+import { standInsSchema } from "./stand-ins/stand-in-schema.ts";
 import { timeoutsSchema } from "./timeouts.ts";
 import { variantsSchema } from "./variants.ts";
 import { versionsSchema } from "./versions.ts";
@@ -230,6 +231,17 @@ const rateKey = key(
   "The operations per second of the default run. Default: `40/s` for an application and otherwise set by the model, or less if the warm-up finds a bottleneck.",
 );
 
+const applicationKeys: KeySchemas = {
+  drained: key(
+    { title: "a mapping with in, run and expect, or a list of them", ...drainedSchema },
+    "The commands that show that an application has finished its background work.",
+  ),
+  standIns: key(
+    standInsSchema,
+    "Fake outside services of an application, such as a payment provider.",
+  ),
+};
+
 /** JSON Schema (draft 7) of a system file. */
 export function systemSchema(
   models: Iterable<string>,
@@ -294,10 +306,7 @@ export function systemSchema(
       },
       "More checks for the default run, written as in a workload. A `recovery` or `stats` check replaces the default one. An entry with `name`, `in`, `run` and `expect` is an invariant of an application, and applies to every workload.",
     ),
-    drained: key(
-      { title: "a mapping with in, run and expect, or a list of them", ...drainedSchema },
-      "The commands that show that an application has finished its background work.",
-    ),
+    ...applicationKeys,
     ...guaranteeKeys,
     ...clientKeys,
     ...outputKeys,

@@ -41,6 +41,7 @@ export function systemSubject(
   return {
     customOperations,
     commandChecks: system.commandChecks,
+    effectRoutes: system.effectRoutes,
     valueBytesMax: system.valueBytesMax,
     name: system.name,
     summary: system.summary,

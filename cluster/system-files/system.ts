@@ -7,6 +7,7 @@ import type { CustomOperations } from "../interfaces/custom-operations.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
+import type { EffectRoute } from "../interfaces/stand-ins.ts";
 import type { UsedEnvironment } from "../interfaces/subject.ts";
 import type { Timeouts } from "../interfaces/timeouts.ts";
 import type { NamedNodes, Topology } from "../interfaces/topology.ts";
@@ -144,6 +145,7 @@ export type System = NamedNodes & {
   readonly models: readonly string[];
   readonly customOperations: CustomOperations;
   readonly commandChecks?: CommandChecks | undefined;
+  readonly effectRoutes?: readonly EffectRoute[] | undefined;
   /** The checks that the file adds to its default run. */
   readonly checks: readonly CheckSpec[];
   /** Checker options that the file states, such as `consistency` for transactions and `delivery` for a queue. */

@@ -28,8 +28,15 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
   const namesEdge = onEdge === "traps" || (onEdge !== undefined && f === "inject");
   const nodes = namesEdge ? edgeName(detail as Edge) : nodesText(targets, effect);
   if (f === "inject") {
+    const { caller: _caller, callee: _callee, ...besideEdge } = detail;
     const cause = value.situation ? oneLine(`(${value.situation})`) : causeText(value.trigger);
-    return [name, nodes, leadsText(value.leads), ...(namesEdge ? [] : settings(detail)), cause]
+    return [
+      name,
+      nodes,
+      leadsText(value.leads),
+      ...settings(namesEdge ? besideEdge : detail),
+      cause,
+    ]
       .filter(Boolean)
       .join(" ");
   }

@@ -13,7 +13,11 @@ import { loadFaults } from "../testing/load-faults.ts";
 const view: ClusterView = {
   ...healthyView,
   faultLimits: "beyond",
-  topology: { ...healthyView.topology, roles: fiveServices },
+  topology: {
+    ...healthyView.topology,
+    roles: fiveServices,
+    application: { excluded: [], unkillable: [], standIns: ["db"] },
+  },
   edges: ["api", "worker"].map((caller) => ({ caller, callee: "db", perSecond: 9 })),
 };
 /** Parameters that give an effect to the faults that have no defaults. */

@@ -18,14 +18,15 @@ export function linksOf({ caller, callee }: Edge, roles: Topology["roles"] = {})
 export function matchingEdges(
   { edges = [], topology }: Pick<ClusterView, "edges" | "topology">,
   { caller, callee }: Observation,
-  { onEdge }: FaultTraits,
+  { onEdge, onStandIn }: FaultTraits,
 ): Edge[] {
   if (typeof caller === "string" && typeof callee === "string") return [{ caller, callee }];
-  const { excluded = [], unkillable = [] } = topology.application ?? {};
+  const { excluded = [], unkillable = [], standIns = [] } = topology.application ?? {};
   const spared = onEdge === "kills-caller" && caller === undefined ? unkillable : [];
   return edges
     .filter((edge) => edge.perSecond > 0 && !spared.includes(edge.caller))
     .filter((edge) => !excluded.includes(edge.caller) && !excluded.includes(edge.callee))
+    .filter((edge) => !onStandIn || standIns.includes(edge.callee))
     .filter((edge) => edge.caller === (caller ?? edge.caller))
     .filter((edge) => edge.callee === (callee ?? edge.callee))
     .map((edge) => ({ caller: edge.caller, callee: edge.callee }));

@@ -27,7 +27,8 @@ export function createFakeCalls(
   const busy = new Set(["n1>n4", "n2>n4", "n3>n4", "n3>n5"]);
   const traps = new Set<string>();
   const counts: Record<string, number> = {};
-  const nameOf = (links: readonly Link[], { side }: Trap) => `${links.map(linkKey)} ${side}`;
+  const nameOf = (links: readonly Link[], { side }: Pick<Trap, "side">) =>
+    `${links.map(linkKey)} ${side}`;
   return {
     busy,
     isWhole: () => traps.size === 0,

@@ -174,6 +174,14 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
     title: "Failed invariant",
     meaning: "A command in `check` printed something other than its `expect`.",
   },
+  "repeated-effect": {
+    title: "Repeated effect",
+    meaning: "A stand-in applied one effect several times, although its route allows it only once.",
+  },
+  "missing-effect": {
+    title: "Missing effect",
+    meaning: "A call was acknowledged, but the effect that it declares never reached its stand-in.",
+  },
   "no-recovery": {
     title: "No recovery",
     meaning:

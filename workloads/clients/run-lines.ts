@@ -1,5 +1,6 @@
 import { type CheckedValues, type LineReader, lineReader } from "porcupine-ts";
 import type { CommandCheck, CommandOutcome } from "../../cluster/interfaces/command-checks.ts";
+import type { EffectRoute } from "../../cluster/interfaces/stand-ins.ts";
 import type { FaultValues } from "../../nemesis/verdict/fault-records.ts";
 
 /** The value of every line of a run's history that does not come from a client, by its `f`. `nemesisLine` writes them. */
@@ -65,7 +66,28 @@ export type CommandRecord = Pick<CommandCheck, "name" | "place" | "expect"> &
 export type DrainLine = {
   readonly drained: readonly CommandRecord[];
   readonly invariants: readonly CommandRecord[];
+  readonly effects?: readonly EffectsRecord[] | undefined;
 } & CheckedValues["drain"];
+
+/** What one route of a stand-in did, compared with what the calls declare. */
+export type EffectsRecord = Omit<EffectRoute, "declaredBy"> & {
+  readonly isDeclared: boolean;
+  /** The numbers of values that took effect, and that acknowledged calls declare. */
+  readonly values: number;
+  readonly owed: number;
+  readonly repeated: WrongEffects;
+  readonly missing: WrongEffects;
+  /** A value that several acknowledged calls declare, on a route that allows repeats. */
+  readonly shared?: string;
+  /** Why the comparison is incomplete. */
+  readonly problem?: string;
+};
+
+/** `calls` are the indexes of the invocations that declare the value. */
+type WrongEffects = {
+  readonly total: number;
+  readonly examples: readonly { value: string; count: number; calls: readonly number[] }[];
+};
 
 export type FinalReadsOutcome = {
   /** The number of final reads, and how many of them never succeeded. */

@@ -204,6 +204,15 @@ function* checkEdge(
   const services = Object.keys(roles).filter((name) => !application.excluded.includes(name));
   for (const key of ["caller", "callee"])
     yield* checkNodes(fault[key], [...path, key], services, services);
+  const { standIns = [] } = application;
+  if (
+    traitsOf(fault["fault"]).onStandIn &&
+    !standIns.includes(String(fault["callee"] ?? standIns[0]))
+  )
+    yield {
+      path,
+      message: `${fault["fault"]} needs a callee that the system file lists under \`standIns\``,
+    };
 }
 
 function* checkPartition(

@@ -20,6 +20,11 @@ export function* checkServices(
     const service = labelOf(roles, given) ?? given;
     if (one === service && reservedNames.includes(service) && service in roles)
       yield { path, message: `${one} is also a selector. For the service, write { role: ${one} }` };
+    else if (application?.standIns?.includes(service))
+      yield {
+        path,
+        message: `${given} is a stand-in, so it can only be the \`callee\` of a fault`,
+      };
     else if (application?.excluded.includes(service))
       yield {
         path,

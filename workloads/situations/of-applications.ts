@@ -1,5 +1,6 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
 import { callDefaultMs } from "../../cluster/interfaces/timeouts.ts";
+import { failures } from "../../nemesis/faults/fail-requests.ts";
 import { formatDuration } from "../yaml/units.ts";
 import type { Situation, Written } from "./situation.ts";
 
@@ -16,18 +17,18 @@ const marginMs = 500;
 const gracefully = { signal: "SIGTERM" };
 
 function servicesOf({ roles = {}, application }: Shape) {
-  const { excluded = [], unkillable = [] } = application ?? {};
-  const all = Object.keys(roles).filter((name) => !excluded.includes(name));
+  const { excluded = [], unkillable = [], standIns = [] } = application ?? {};
+  const all = Object.keys(roles).filter((name) => ![...excluded, ...standIns].includes(name));
   const killable = all.filter((name) => !unkillable.includes(name));
   return { all, killable, stores: all.filter((name) => unkillable.includes(name)) };
 }
 
 function hasEdges(shape: Shape): boolean {
-  return servicesOf(shape).all.length > 1;
+  return servicesOf(shape).all.length + (shape.application?.standIns?.length ?? 0) > 1;
 }
 
 function mayStopSeveral(shape: Shape): boolean {
-  return hasEdges(shape) && shape.allowsRestartAll;
+  return servicesOf(shape).all.length > 1 && shape.allowsRestartAll;
 }
 
 /** With `outage`, a service that exits for want of the stopped one is started again. */
@@ -120,6 +121,11 @@ export const ofApplications: readonly Situation[] = [
         { fault: "drop-requests", for: "500ms" },
         { fault: "refuse-requests", for: "1s" },
         { fault: "lose-responses", for: "1200ms" },
+        ...(shape.application?.standIns?.length ? failures : []).map((one) => ({
+          fault: "fail-requests",
+          with: one,
+          for: "1s",
+        })),
       ];
       return [
         { fault: "lose-messages", replies: "20%", for: "1s" },

@@ -4,6 +4,7 @@ import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { printable } from "../../../reports/wording/describe.ts";
 import { requestOf } from "../../../workloads/clients/called-objects.ts";
+import { followEffects } from "../../../workloads/clients/effects.ts";
 import { Lookups } from "../../../workloads/clients/lookups.ts";
 import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts";
 import type { Cluster } from "../../interfaces/control.ts";
@@ -13,8 +14,9 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { plainText } from "../../interfaces/plain-text.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
-import { drainAndCheck } from "../../run/lifecycle/drain.ts";
+import { type DrainOptions, drainAndCheck } from "../../run/lifecycle/drain.ts";
 import { checkCommands } from "../../run/verdict/checks/check-commands.ts";
+import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
 import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
 import type { System } from "../../system-files/system.ts";
 import type { Output } from "../terminal/output.ts";
@@ -36,7 +38,7 @@ type TrialChecks = {
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
-/** Applies `eventually`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
+/** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
 export function createTrialChecks({
   system,
   subject,
@@ -69,9 +71,11 @@ export function createTrialChecks({
     return { ...client, invoke };
   }
 
+  const effects = followEffects(subject.effectRoutes, cluster.control.calls);
   const append = (op: Op): void => {
     ops.push(op);
     lookups.push(op);
+    effects?.push(op);
   };
   const recorder = createRecorder({
     ...env,
@@ -81,14 +85,17 @@ export function createTrialChecks({
   });
   const lookups = new Lookups({ operations, rng: createRng(0), openClient, ...recorder });
 
-  async function drain(part: Pick<Subject, "commandChecks">, lookups?: Lookups): Promise<void> {
+  async function drain(
+    part: Pick<Subject, "commandChecks">,
+    followers: Pick<DrainOptions["actors"], "lookups" | "effects">,
+  ): Promise<void> {
     const options = {
       ...env,
       ...cluster,
       onProgress: output.progress,
       isOver: () => signal.aborted,
     };
-    const actors = { lookups, recorder, recoveryMs: 0 };
+    const actors = { ...followers, recorder, recoveryMs: 0 };
     function* run() {
       isSettled = yield* drainAndCheck(
         { ...options, actors, subject: { timeouts, ...part } },
@@ -106,7 +113,7 @@ export function createTrialChecks({
       recorder.record(newLine(process, "invoke", f, key, invocation));
       recorder.record(newLine(process, completion.type, f, key, completion));
       if (!isSettled || completion.type !== "ok" || !operations.get(f)?.eventually) return;
-      await drain({}, lookups);
+      await drain({}, { lookups });
       const request = lookupOf({
         ...invocation,
         result: completion.value,
@@ -119,9 +126,13 @@ export function createTrialChecks({
       const checker = "eventually";
       // The checker reports a valid result only for the end of a run.
       const found = responses.size === 0 ? undefined : checkers[checker]?.check(ops, {}, budget);
-      await drain(subject);
+      await drain(subject, { effects });
       const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
-      return maskResult([...failed, ...checkCommands(ops, "warm-up")]);
+      return maskResult([
+        ...failed,
+        ...checkCommands(ops, "warm-up"),
+        ...checkEffects(ops, "warm-up"),
+      ]);
     },
   };
 }

@@ -128,12 +128,14 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
 }
 
 function describeTrial(
-  { model, customOperations, commandChecks }: System,
+  { model, customOperations, commandChecks, effectRoutes }: System,
   sent: ReadonlySet<string>,
 ): string {
   if (customOperations.size === 0) return `All operations match the model ${model}.`;
   const hasChecks =
-    commandChecks?.invariants[0] || [...sent].some((f) => customOperations.get(f)?.eventually);
+    commandChecks?.invariants[0] ||
+    effectRoutes?.[0] ||
+    [...sent].some((f) => customOperations.get(f)?.eventually);
   const unsent = [...customOperations.keys()].filter((f) => !sent.has(f)).join(", ");
   const hasStep = [...customOperations].some(([f, { journey }]) => journey && !sent.has(f));
   const missing = `${hasStep ? "an earlier step was rejected or " : ""}no earlier operation had the values in \`from\``;
@@ -170,7 +172,7 @@ async function trySystem(system: System, driver: Driver, trial: Trial) {
     ...(output.detail !== undefined && { onDetail: output.detail }),
     subject: system.name,
     nodes: nodeNames(system.nodesDefault, system),
-    needs: new Set(),
+    needs: new Set(system.effectRoutes?.length ? ["calls"] : []),
     seed: 0,
     onProgress: output.progress,
   });
@@ -219,6 +221,7 @@ function serviceRows({ application, roles = {}, entry = [] }: Topology): Row[] {
     const facts = [
       nodes.length > 1 ? `${nodes.length} replicas ready` : "ready",
       nodes.some((node) => entry.includes(node)) && "receives the requests",
+      application.standIns?.includes(service) && "is a stand-in",
       application.excluded.includes(service)
         ? "gets no faults"
         : application.unkillable.includes(service) && "is not killed without `survives: [kill]`",

@@ -7,6 +7,7 @@ import { createTurns } from "../in-turn.ts";
 import { readTail } from "../read-tail.ts";
 import { serveLines } from "../rpc.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
+import { askStandIn } from "./ask-stand-in.ts";
 import { listenForBeacons, receiveBeacons, sendBeacons } from "./beacons.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { countCalls, watchCalls } from "./count-calls.ts";
@@ -54,8 +55,15 @@ const calls: AgentCalls = {
   reset: ({ sources }) => inTurn(() => resetConnections(sources)),
   watch: ({ peers }) => watchCalls(peers),
   calls: countCalls,
-  trap: ({ sources, trap, isSet }) => inTurn(() => (isSet ? setTrap : removeTrap)(sources, trap)),
-  trapped: ({ sources, trap }) => probeTrap(sources, trap),
+  trap: ({ sources, trap, isSet }) =>
+    inTurn(() =>
+      "status" in trap
+        ? askStandIn("setFailure", { sources, failure: isSet ? trap : null })
+        : (isSet ? setTrap : removeTrap)(sources, trap),
+    ),
+  trapped: ({ sources, trap }) =>
+    "status" in trap ? askStandIn("probe", { sources }) : probeTrap(sources, trap),
+  ledger: () => askStandIn("ledger"),
   beacon: sendBeacons,
   hear: receiveBeacons,
   clock: ({ offsetMs, rate, sinceMs, startedAtMs }) =>

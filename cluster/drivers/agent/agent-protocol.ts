@@ -1,6 +1,7 @@
-import type { Trap, TrapState } from "../../interfaces/calls.ts";
+import type { Failure, Trap, TrapState } from "../../interfaces/calls.ts";
 import type { Counters } from "../../interfaces/counters.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
+import type { Ledger } from "../../interfaces/stand-ins.ts";
 
 /** The calls that a pod's agent supports. */
 export type AgentCalls = {
@@ -34,6 +35,8 @@ export type AgentCalls = {
   calls(args: Readonly<Record<string, never>>): Promise<Record<string, number>>;
   trap(args: TrapArgs & { readonly isSet: boolean }): Promise<void>;
   trapped(args: TrapArgs): Promise<TrapState>;
+  /** What the stand-in of this pod has done. */
+  ledger(args: Readonly<Record<string, never>>): Promise<Ledger>;
   /** Sends beacons to these addresses repeatedly for `forMs`. */
   beacon(args: {
     readonly nonce: string;
@@ -68,7 +71,7 @@ export type AgentCalls = {
   stay(args: Readonly<Record<string, never>>): Promise<void>;
 };
 
-type TrapArgs = { readonly sources: readonly string[]; readonly trap: Trap };
+type TrapArgs = { readonly sources: readonly string[]; readonly trap: Trap | Failure };
 
 export type AgentKind = keyof AgentCalls;
 

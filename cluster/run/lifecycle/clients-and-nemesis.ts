@@ -6,6 +6,7 @@ import type { Fault } from "../../../nemesis/fault.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
+import { type Effects, followEffects } from "../../../workloads/clients/effects.ts";
 import type { Generator } from "../../../workloads/clients/generator.ts";
 import { createInterpreter, type Interpreter } from "../../../workloads/clients/interpreter.ts";
 import {
@@ -58,6 +59,8 @@ export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   /** Present if an operation of the workload has `eventually`. */
   readonly lookups?: Pick<Lookups, "poll" | "stop" | "watchNewCalls"> | undefined;
+  /** Present if a stand-in has a route to check. */
+  readonly effects?: Effects | undefined;
   /** Present if a check lets the replicas lag. */
   readonly replicas?: Replicas | undefined;
   readonly meter: BurstMeter;
@@ -100,7 +103,7 @@ export function createClientsAndNemesis(options: {
   readonly openFaultEnv?: (draws: string | undefined) => ClientEnv & Recorded;
   readonly journal: Journal;
 }): ClientsAndNemesis {
-  const { context, control, env, nemesisEnv = env, journal } = options;
+  const { context, control, env, nemesisEnv = env } = options;
   const { workload, subject, seed, terms } = context;
   const { topology, recoveryMs } = terms;
   const rng = createRng(seed);
@@ -116,7 +119,7 @@ export function createClientsAndNemesis(options: {
   const { entry = control.nodes } = topology;
   const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
   const { generator = custom.generator } = context;
-  const { followed, ...followers } = followHistory({ ...context, generator }, custom, journal);
+  const { followed, ...followers } = followHistory({ ...context, generator }, custom, options);
   const events = watchEvents({
     triggers: triggersOf(workload),
     control: roster ? { ...control, nodes: roster.nodes } : control,
@@ -181,18 +184,23 @@ export function createClientsAndNemesis(options: {
 
 /** The observers of the history's lines, and the journal that feeds them. */
 function followHistory(
-  { workload, terms, generator }: RunContext & { readonly generator: Generator },
+  { workload, subject, terms, generator }: RunContext & { readonly generator: Generator },
   custom: Pick<Leadership, "push">,
-  journal: Journal,
+  { control, journal }: { readonly control: Control; readonly journal: Journal },
 ) {
   const [outages, meter] = [new Outages(isReadOnly), new BurstMeter()];
   const writesLast = workload.after.lastWrite && whyNoLastWrite({ ...terms, workload }) === null;
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
-  const real = alsoTo(meter, alsoTo(outages, alsoTo(custom, base)));
+  const effects = followEffects(subject.effectRoutes, control.calls);
+  const real = alsoTo(
+    meter,
+    alsoTo(outages, alsoTo(custom, effects ? alsoTo(effects, base) : base)),
+  );
   const logTemplates =
     terms.isRealCluster && workload.nemesis.episodes ? new LogTemplates() : undefined;
-  return { outages, meter, interrupted, logTemplates, followed: terms.isRealCluster ? real : base };
+  const followed = terms.isRealCluster ? real : base;
+  return { outages, meter, interrupted, effects, logTemplates, followed };
 }
 
 type Replicas = {

@@ -21,7 +21,7 @@ export type DrainOptions = Pick<
   "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs"
 > & {
   readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
-  readonly actors: Pick<StagesOptions["actors"], "lookups" | "recorder" | "recoveryMs">;
+  readonly actors: Pick<StagesOptions["actors"], "lookups" | "effects" | "recorder" | "recoveryMs">;
 };
 
 const pollMs = 500;
@@ -41,7 +41,7 @@ export function* drainAndCheck(
 ): Routine<boolean> {
   const { actors, isOver, onProgress, subject } = options;
   const { drained = [], invariants: checks = [] } = subject.commandChecks ?? {};
-  if (actors.lookups === undefined && drained.length + checks.length === 0) return true;
+  if (!(actors.lookups ?? actors.effects) && drained.length + checks.length === 0) return true;
   const drain = yield* whileShrinking(options, stage, excuse);
   const invariants: CommandRecord[] = [];
   const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
@@ -63,7 +63,8 @@ export function* drainAndCheck(
     invariants: invariants.map(capped),
   };
   actors.recorder.record(nemesisLine("drain", line));
-  return drain.outcome === "drained" && invariants.every(holds);
+  const hasWrongEffect = drain.effects?.some((one) => one.repeated.total > 0 || one.problem);
+  return drain.outcome === "drained" && invariants.every(holds) && !hasWrongEffect;
 }
 
 /** Waits for one more limit each time the backlog is still shrinking. A job that is stuck shows once the others are done. */
@@ -87,12 +88,8 @@ function* untilDrained(
   stage: DrainLine["stage"],
   given?: string,
 ): Routine<Omit<DrainLine, "invariants">> {
-  const {
-    actors: { lookups },
-    isOver,
-    onProgress,
-    subject,
-  } = options;
+  const { actors, isOver, onProgress, subject } = options;
+  const { lookups } = actors;
   const commands = subject.commandChecks?.drained ?? [];
   const limitMs = subject.timeouts?.drainMs ?? drainDefaultMs;
   const deadline = startDeadline(options, limitMs);
@@ -109,9 +106,12 @@ function* untilDrained(
       unsettled = yield* resultOf<number>((done) =>
         lookups.poll({ all }, (seen) => done(seen.unsettled)),
       );
-    const isSettled = (): boolean => all && unsettled === 0 && drained.every(holds);
+    let missing = 0;
+    const isSettled = (): boolean => all && unsettled + missing === 0 && drained.every(holds);
     if (isSettled()) drained = yield* runAll(options, commands);
-    const line = { stage, limitMs, drained };
+    const effects = actors.effects && (yield* actors.effects.read());
+    for (const route of effects ?? []) missing += route.problem ? 0 : route.missing.total;
+    const line = { stage, limitMs, drained, ...(effects && { effects }) };
     if (isSettled() && isBlind && !isLast && !isOver()) {
       onProgress?.(
         `waiting ${durationText(limitMs)} for late retries. To finish sooner, add \`drained\` or lower \`timeouts.drain\``,
@@ -122,6 +122,7 @@ function* untilDrained(
     if (isSettled() || isOver()) return { ...line, outcome: "drained" };
 
     backlog.add("lookups", unsettled, deadline.used());
+    backlog.add("effects", missing, deadline.used());
     for (const [at, { output }] of drained.entries())
       if (output !== undefined) backlog.addOutput(String(at), output, deadline.used());
     if (!drained.some(({ error }) => error)) retries = startDeadline(options, warmUpRetryMs);
@@ -135,7 +136,7 @@ function* untilDrained(
     }
     if (round % roundsPerProgressLine === 2) {
       const busy = drained.find((one) => !holds(one));
-      const what = busy ? describeCommand(busy) : plural(unsettled, "unsettled object");
+      const what = busy ? describeCommand(busy) : plural(unsettled + missing, "unsettled object");
       onProgress?.(`waiting up to ${durationText(limitMs)} for the system to drain: ${what}`);
     }
     yield* sleep(pollMs);

@@ -31,7 +31,8 @@ export function subjectTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
 
 export function termsOf(plan: Plan): PlanTerms {
   if (plan.driver.isSimulated) return subjectTermsOf(plan);
-  const hasInvariants = (plan.subject.commandChecks?.invariants.length ?? 0) > 0;
+  const { commandChecks, effectRoutes = [] } = plan.subject;
+  const hasInvariants = (commandChecks?.invariants.length ?? 0) + effectRoutes.length > 0;
   return {
     ...subjectTermsOf(plan),
     hasInvariants,

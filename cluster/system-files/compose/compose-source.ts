@@ -38,6 +38,8 @@ const booleanPath =
 export type SourceOptions = FileOptions & {
   /** The files to merge over the first, in this order. */
   readonly overrides?: readonly { readonly file: string; readonly text: string }[] | undefined;
+  /** The text of a last file to merge, which Whitewater has written itself. */
+  readonly added?: string | undefined;
 };
 
 /** A project's merged Compose files and their problems. Variables are substituted as each part is read. */
@@ -65,6 +67,7 @@ export class ComposeSource {
     this.isKept = kept !== undefined;
     this.#root = files.parse(file, text, scope);
     const trees = [this.#root, ...overrides.map((one) => files.parse(one.file, one.text, scope))];
+    if (options.added !== undefined) trees.push(files.parse(file, options.added, scope));
     this.#lookUp = kept === undefined ? this.#readVariables() : (name) => kept.get(name);
     if (kept === undefined) this.#addProjectName(trees);
     this.#root = files.merge(trees);

@@ -6,6 +6,7 @@ import { type Problem, throwIfAny } from "../../../workloads/yaml/workload-error
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { ComposeTopology, ContainerPlan, NodeContainer } from "../../interfaces/container.ts";
 import type { NodeName } from "../../interfaces/node-env.ts";
+import type { StandIns } from "../../interfaces/stand-ins.ts";
 import type { System } from "../system.ts";
 import type { SystemConfig } from "../system-config.ts";
 import { isJob, isStore, replicaDisks, replicasOf, settingsOf } from "./application-services.ts";
@@ -15,6 +16,7 @@ import { convertService, type Service } from "./convert-service.ts";
 import { healthOf, healthyWithinMs } from "./health.ts";
 import { readPlaces } from "./networks.ts";
 import { areNodesRestarted, sideRestarts } from "./restart.ts";
+import { afterStandIns, asStandIn, composeFileOf } from "./stand-in-services.ts";
 import { dependenciesOf, readStartsAfter } from "./starts-after.ts";
 
 /** The services of a Compose file: the system's nodes and the side services. */
@@ -44,14 +46,16 @@ type Choice = SourceOptions & {
   readonly nodes: readonly string[];
   /** Set for an application: `nodes` has its entry services, and every long-running service is tested. */
   readonly application?: SystemConfig["services"];
+  readonly standIns?: StandIns | undefined;
 };
 
 /** Reads a Compose file. Throws a `WorkloadError` when it is not YAML, or `include` fails. */
 export function readCompose(file: string, text: string, choice: Choice): Compose {
-  const { nodes, ignored, application } = choice;
+  const { nodes, ignored, application, standIns = {} } = choice;
   // Released system files rely on a cluster's side service with `extends` not starting. None of them lists its Compose files.
   const extending = application || choice.overrides ? undefined : nodes;
-  const source = new ComposeSource(file, text, { ...choice, extending });
+  const added = choice.standIns && composeFileOf(standIns);
+  const source = new ComposeSource(file, text, { ...choice, extending, added });
   checkTopLevel(source, ignored);
   throwIfAny(source.problems);
   const { services, sidecars, nodesOf } = chooseServices(source, choice);
@@ -61,7 +65,7 @@ export function readCompose(file: string, text: string, choice: Choice): Compose
     Object.fromEntries(
       some.flatMap((one) => nodesOf(one.name).map((node) => [node, of(one, node)])),
     );
-  const startsAfter = readStartsAfter(source, all);
+  const startsAfter = afterStandIns(readStartsAfter(source, all), standIns);
   const waitedFor = new Set(
     [...startsAfter.values()]
       .flat()
@@ -86,7 +90,7 @@ export function readCompose(file: string, text: string, choice: Choice): Compose
         one.name,
         {
           nodes: nodesOf(one.name),
-          isStore: isStore(one, entries),
+          isStore: !Object.hasOwn(standIns, one.name) && isStore(one, entries),
           dependsOn: dependenciesOf(one).map(({ name }) => name),
         },
       ]),
@@ -143,9 +147,9 @@ function chooseServices(source: ComposeSource, choice: Choice) {
   const listed = nodes
     .filter((name) => known.includes(name))
     .map((name) => convertService(source, name, ignored, application !== undefined));
-  const others = chooseSideServices(source, listed, choice).filter(
-    (one) => replicasOf(source, one).length > 0,
-  );
+  const others = chooseSideServices(source, listed, choice)
+    .map((one) => asStandIn(one, choice.standIns?.[one.name]))
+    .filter((one) => replicasOf(source, one).length > 0);
   const all = [...listed, ...others];
   const sidecars = others.filter(
     (one) => !application || (application[one.name]?.job ?? isJob(source, one, all)),

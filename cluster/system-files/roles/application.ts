@@ -60,6 +60,7 @@ export function withServiceRoles(written: SystemConfig, { services }: Compose): 
     application: {
       excluded: names.filter((name) => own(name).faults === false),
       unkillable: names.filter((name) => !isKillable(name)),
+      ...(written.standIns && { standIns: Object.keys(written.standIns) }),
       dependsOn: mapValues(services, ({ dependsOn }) => dependsOn),
     },
   };

@@ -40,12 +40,23 @@ t.test("an entry repeats for each matching edge", async (t) => {
 
 t.test("every fault on edges takes effect and is fully healed at the end", async (t) => {
   const names = [...known.values()].filter(({ onEdge }) => onEdge).map(({ name }) => name);
-  const run = begin(names.map((name) => [name, { callee: "queue" }]));
+  const run = begin(
+    names.map((name) => [name, { callee: "queue" }]),
+    { standIns: ["queue"] },
+  );
   t.same(
     hits(run),
     names.map((name) => `${name} worker → queue`),
   );
   t.ok(names.length > 0 && run.cluster.isWhole());
+});
+
+t.test("only the edges to stand-ins get an error status, and it is the chosen one", async (t) => {
+  const run = begin([["fail-requests", { with: "500-after" }]], { standIns: ["queue"] });
+  const details = run
+    .finish()
+    .flatMap(({ effective, detail }) => (effective ? Object.values(detail).join() : []));
+  t.same([...new Set(details)], ["worker,queue,500-after"]);
 });
 
 t.test("excluded services and data stores are spared", async (t) => {

@@ -14,7 +14,9 @@ export function forEachEdge({ known }: Scope, entry: FaultSpec): FaultSpec[] {
   const edges = traits.onEdge
     ? matchingEdges(wholeView(known, null), entry.parameters, traits)
     : [];
-  return edges.length === 0 ? [entry] : edges.map((parameters) => ({ ...entry, parameters }));
+  return edges.length === 0
+    ? [entry]
+    : edges.map((edge) => ({ ...entry, parameters: { ...entry.parameters, ...edge } }));
 }
 
 /** Waits for `healthyMs`, and until every busy edge has traffic. A worker may have no other sign of life. */

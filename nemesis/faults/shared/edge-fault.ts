@@ -1,12 +1,14 @@
+import { mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import {
   type Edge,
   edgeName,
+  type Failure,
   type Trap,
   type TrapState,
 } from "../../../cluster/interfaces/calls.ts";
 import { type Link, linkKey } from "../../../cluster/interfaces/control.ts";
 import { type Effect, marked } from "../../effect.ts";
-import type { ClusterView, Fault } from "../../fault.ts";
+import type { ClusterView, Fault, Observation } from "../../fault.ts";
 import { linksOf, matchingEdges } from "../../targets/edges.ts";
 import { partOf } from "./engine-states.ts";
 
@@ -15,14 +17,23 @@ export const passMax = 7;
 
 const service = { title: "the name of a service", type: "string" };
 
-type EdgeFault = Pick<Fault, "name" | "summary" | "examples" | "onEdge"> & {
-  readonly trap: Trap;
+type EdgeFault = Pick<Fault, "name" | "summary" | "examples" | "onEdge" | "onStandIn"> & {
+  /** Further parameters. An instance gets a random value for each one that is not set. */
+  readonly choices?: Readonly<Record<string, { enum: readonly string[]; description: string }>>;
+  readonly trap: Trap | ((detail: Observation) => Failure);
   /** Describes the affected connections, such as `3 connections`, in a sentence. */
   evidence(connections: string, state: Partial<TrapState>): string;
 };
 
 /** A fault on the calls from one service to another. Its evidence is the traffic that it affected. */
-export function edgeFault({ trap, evidence, onEdge = "traps", ...named }: EdgeFault): Fault {
+export function edgeFault({
+  trap,
+  evidence,
+  onEdge = "traps",
+  choices = {},
+  ...named
+}: EdgeFault): Fault {
+  const trapOf = (detail: Observation) => (typeof trap === "function" ? trap(detail) : trap);
   const effectOn = (degraded: readonly Link[]): Effect =>
     onEdge === "traps" ? { degraded } : { degraded, down: callersOf(degraded) };
   return {
@@ -32,20 +43,22 @@ export function edgeFault({ trap, evidence, onEdge = "traps", ...named }: EdgeFa
     parameters: {
       caller: { ...service, description: "The service that opens the connections. Default: any." },
       callee: { ...service, description: "The service that accepts them. Default: any." },
+      ...choices,
     },
     required: [],
 
     resolve(view, parameters, rng) {
-      const edges = matchingEdges(view, parameters, { onEdge });
+      const edges = matchingEdges(view, parameters, { ...named, onEdge });
       if (edges.length === 0) return "no matching services called each other in the warm-up";
       const free = edges.filter((edge) => areFree(linksOf(edge, view.topology.roles), view));
       if (free.length === 0) return "another fault was active on the edge";
       const edge = rng.pick(free);
       const links = linksOf(edge, view.topology.roles);
-      return { targets: callersOf(links), detail: edge, effect: effectOn(links) };
+      const chosen = mapValues(choices, (one, name) => parameters[name] ?? rng.pick(one.enum));
+      return { targets: callersOf(links), detail: { ...edge, ...chosen }, effect: effectOn(links) };
     },
 
-    detail: () => ({ caller: service, callee: service }),
+    detail: () => ({ caller: service, callee: service, ...choices }),
 
     effectOf({ targets, detail }, { topology }) {
       const all = linksOf(detail as Edge, topology?.roles);
@@ -55,20 +68,20 @@ export function edgeFault({ trap, evidence, onEdge = "traps", ...named }: EdgeFa
         : "caller and callee must be two services, and the targets must be nodes of the caller";
     },
 
-    inject: ({ control }, { effect: { degraded = [] } }, done) =>
-      partOf(control, "calls").setTrap(degraded, trap, true, done),
+    inject: ({ control }, { detail, effect: { degraded = [] } }, done) =>
+      partOf(control, "calls").setTrap(degraded, trapOf(detail), true, done),
 
-    heal: ({ control }, { effect: { degraded = [] } }, done) =>
-      partOf(control, "calls").setTrap(degraded, trap, false, done),
+    heal: ({ control }, { detail, effect: { degraded = [] } }, done) =>
+      partOf(control, "calls").setTrap(degraded, trapOf(detail), false, done),
 
-    probe: ({ control }, { effect: { degraded = [] } }, done) =>
-      partOf(control, "calls").probeTrap(degraded, trap, done),
+    probe: ({ control }, { detail, effect: { degraded = [] } }, done) =>
+      partOf(control, "calls").probeTrap(degraded, trapOf(detail), done),
 
     judge({ detail }, { during, after }) {
       // Probing stops at the first catch, so the total is known only after the heal.
       const state: Partial<TrapState> = during["isSet"] === true ? { ...during, ...after } : {};
       const { caught = 0 } = state;
-      const missed = `${edgeName(detail as Edge)} had no ${trap.side} during the fault`;
+      const missed = `${edgeName(detail as Edge)} had no ${trapOf(detail).side} during the fault`;
       const connections = caught === 1 ? "1 connection" : `${caught} connections`;
       return {
         ...(caught > 0 ? { effective: true } : { effective: null, missed }),

@@ -156,7 +156,7 @@ function kindOf({ checker, class: found }: Symptom): Kind {
 function describe(symptom: Symptom): string {
   const kind = kindOf(symptom);
   const title = titleOf(symptom.class);
-  if (["custom", "failed-invariant"].includes(symptom.class))
+  if (["custom", "failed-invariant", "repeated-effect", "missing-effect"].includes(symptom.class))
     return withDetail(title, symptom.checker);
   // Without the quotes, "a" would be a less specific form of "a, b".
   if (kind === "assertions") return withDetail(title, `"${printable(symptom.rule ?? "")}"`);

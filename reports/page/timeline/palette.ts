@@ -25,6 +25,7 @@ const faultHues = new Map([
   ["kill", 2],
   ["kill-caller", 2],
   ["refuse-requests", 1],
+  ["fail-requests", 1],
   ["drop-requests", 1],
   ["delay-responses", 3],
   ["lose-responses", 4],
@@ -39,6 +40,7 @@ const faultHues = new Map([
   ["drop-requests", 1],
   ["delay-responses", 3],
   ["refuse-requests", 4],
+  ["fail-requests", 4],
   ["kill-caller", 8],
   ["lose-responses", 9],
 ]);

@@ -126,10 +126,10 @@ function ofRoles({ roles = {}, zones = {}, allowsRestartAll }: Shape): Move[] {
 }
 
 function inApplication(shape: Shape): Moves {
-  const { roles = {}, application: { excluded = [], unkillable = [] } = {} } = shape;
+  const { roles = {}, application: { excluded = [], unkillable = [], standIns = [] } = {} } = shape;
   const table = entriesFor(ofApplications, shape);
   const ofService = (role: string): Move[] => {
-    if (excluded.includes(role) || roles[role] === undefined) return [];
+    if ([...excluded, ...standIns].includes(role) || roles[role] === undefined) return [];
     const kills = unkillable.includes(role) ? [] : [{ fault: "kill" }, { fault: "kill" }];
     const faults = [...kills, { fault: "kill", ...gracefully }, { fault: "pause" }];
     return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));

@@ -154,6 +154,7 @@ async function ensurePackages(
 ): Promise<SystemImage> {
   const { signal, onProgress } = context;
   const base = suite ? await ensureNodeImage(engine, { suite }, context) : context.base;
+  if (packages.length === 0) return { id: base.id, name: base.name };
   const dockerfile = `FROM ${base.id}
 RUN apt-get update \\
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ${packages.join(" ")} \\

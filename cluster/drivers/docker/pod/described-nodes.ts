@@ -4,6 +4,7 @@ import type { BootOptions } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { theNodes, theVersion } from "../../../interfaces/planned-images.ts";
 import { initialVersion } from "../../../interfaces/versions.ts";
+import { bundleModule } from "../../bundle-program.ts";
 import { memberOf } from "../../real-control.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { SystemImage, SystemImages } from "../engine/system-image.ts";
@@ -114,6 +115,13 @@ export function imageOf(
   return images.get(theVersion(version)) ?? images.get(node) ?? memberOf(images, theNodes);
 }
 
+async function withBundle(container: NodeContainer): Promise<NodeContainer> {
+  const { bundled, files } = container;
+  if (bundled === undefined) return container;
+  const { code } = await bundleModule(`../${bundled.module}`);
+  return { ...container, files: { ...files, [bundled.to]: code } };
+}
+
 /** Describes every version before anything starts, so that a mistake in one does not end the run halfway. */
 async function describeVersions(
   engine: Engine,
@@ -123,7 +131,7 @@ async function describeVersions(
   hasOwnDisk: boolean,
 ): Promise<Map<string, NodeContainer>> {
   const place = { node, nodes, ip };
-  const initial = containers.containerOf(place);
+  const initial = await withBundle(containers.containerOf(place));
   if (!needs.has("upgrade")) return new Map([[initialVersion, initial]]);
   const volumes = await readVolumes(engine, imageOf(images, node).id);
   // A later image may declare other volumes, but the data stays where it is.

@@ -6,7 +6,7 @@ import {
   linkKey,
 } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import { deliver, finish } from "../../real-control.ts";
+import { deliver, finish, memberOf } from "../../real-control.ts";
 import type { Pod } from "./pod.ts";
 import { askEach } from "./pod-links.ts";
 
@@ -33,7 +33,7 @@ export function createPodCalls(pods: ReadonlyMap<NodeName, Pod>): CallControl {
 
   function askReceivers<Answer>(
     links: readonly Link[],
-    { side }: Trap,
+    { side }: Pick<Trap, "side">,
     ask: (pod: Pod, sources: readonly string[]) => Promise<Answer>,
   ): Promise<Answer[]> {
     return Promise.all(askEach(pods, links, side === "requests" ? "to" : "from", ask).values());
@@ -41,6 +41,8 @@ export function createPodCalls(pods: ReadonlyMap<NodeName, Pod>): CallControl {
 
   return {
     count: (done) => deliver(count(), {}, done),
+    readLedger: (node, done) =>
+      deliver(memberOf(pods, node).agent.ask("ledger", {}), { effects: {} }, done),
     setTrap(links, trap, isSet, done) {
       const asked = askReceivers(links, trap, ({ agent }, sources) =>
         agent.ask("trap", { sources, trap, isSet }),

@@ -9,6 +9,7 @@ import {
 import { durationText } from "../../../interfaces/timeouts.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { checkCommands } from "./check-commands.ts";
+import { checkEffects } from "./check-effects.ts";
 
 export function warmUpIn(
   ops: readonly Op[],
@@ -30,7 +31,8 @@ export function isOfWarmUp({ verdict, stats }: CheckerResult): boolean {
 export function checkPhases(ops: readonly Op[]): CheckerResult[] {
   const warmUp = warmUpIn(ops);
   if (warmUp === undefined) return [];
-  if (warmUp.hasPassed) return [...checkRecovered(ops), ...checkCommands(ops, "end")];
+  if (warmUp.hasPassed)
+    return [...checkRecovered(ops), ...checkCommands(ops, "end"), ...checkEffects(ops, "end")];
   const summary =
     warmUp.unserved.length === 0
       ? "the run ended before the first fault. If a check failed, either it is wrong or the bug needs no fault"
@@ -38,6 +40,7 @@ export function checkPhases(ops: readonly Op[]): CheckerResult[] {
   const stats = { stage: "warm-up" };
   return [
     ...checkCommands(ops, "warm-up"),
+    ...checkEffects(ops, "warm-up"),
     { checker: "warm-up", verdict: "vacuous", summary, anomalies: [], stats, tookMs: 0 },
   ];
 }

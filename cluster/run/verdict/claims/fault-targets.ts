@@ -128,7 +128,8 @@ function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[]
       { code: `no-effect:${fault}`, text, speed: "missed", isEcho: kind === null },
     );
   };
-  const isOpen = workload.nemesis.sequential && (caller ?? callee) === undefined;
+  const isOpen =
+    workload.nemesis.sequential && !traitsOf(fault).onStandIn && (caller ?? callee) === undefined;
   const excluded = topology.application?.excluded ?? [];
   const busy = (isOpen ? observedEdges({ ops: beforeFaults }) : []).filter(
     (edge) =>

@@ -42,7 +42,7 @@ export function placesOf(
 
 /** The services and edges of an application, with the faults that they got and those that they did not get. */
 export function applicationCoverage(topology: Topology, load: Load): ApplicationResult {
-  const { excluded = [], unkillable = [] } = topology.application ?? {};
+  const { excluded = [], unkillable = [], standIns = [] } = topology.application ?? {};
   const observed = observedEdges(load);
   const hits = load.records
     .filter(({ effective }) => effective === true)
@@ -58,7 +58,8 @@ export function applicationCoverage(topology: Topology, load: Load): Application
     const own = faultsOn(place);
     const wasKilled = own.some((record) => record.effect.down && kindOf(record) !== "restart");
     if (excluded.includes(service)) notTested.push({ place, reason: "excluded" });
-    else if (own.length === 0) notTested.push({ place, reason: "no-fault" });
+    else if (own.length === 0 && !standIns.includes(service))
+      notTested.push({ place, reason: "no-fault" });
     if (unkillable.includes(service) && !excluded.includes(service) && !wasKilled)
       notTested.push({ place, reason: "not-killed" });
     const exits = load.exits.filter((exit) => exit.isStartedAgain && nodes.includes(exit.node));

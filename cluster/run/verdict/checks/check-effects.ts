@@ -1,0 +1,109 @@
+import type { Anomaly, Op } from "porcupine-ts";
+import type { CheckerResult } from "../../../../reports/result.ts";
+import { plural, printable } from "../../../../reports/wording/describe.ts";
+import {
+  type DrainLine,
+  type EffectsRecord,
+  runLines,
+} from "../../../../workloads/clients/run-lines.ts";
+import { durationText } from "../../../interfaces/timeouts.ts";
+
+const examplesMax = 10;
+
+/** One result for each checked route of the stand-ins. `stage` is the drain that decides. */
+export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
+  const line = runLines.named(ops, "drain").at(-1);
+  if (line === undefined) return [];
+  return (line.value.effects ?? []).map((record) => {
+    const result = {
+      checker: `effects of ${record.name}`,
+      anomalies: [],
+      tookMs: 0,
+      stats: { stage },
+    };
+    if (line.value.stage !== stage)
+      return { ...result, verdict: "unknown", summary: "the run ended before this check" };
+    const found = anomaliesIn(record, line.value).filter(({ length }) => length > 0);
+    const summary = found.map(([first]) => first?.reason).join("; ");
+    if (found.length === 0) return { ...result, ...withoutAnomaly(record, line.value) };
+    const failedCalls = found
+      .flat()
+      .flatMap(({ operation = [], related }) => [operation, related].flat());
+    const anomalies = found.flatMap((all) => all.slice(0, examplesMax));
+    const stats = { stage, ...(failedCalls.length > 0 && { failedCalls }) };
+    return {
+      ...result,
+      verdict: "invalid",
+      summary,
+      anomalies: anomalies.map((one) => ({ ...one, time: line.time })),
+      stats,
+    };
+  });
+}
+
+/** By class. A missing effect proves nothing while the system still works, or if the stand-in could not read a request. */
+function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): Anomaly[][] {
+  const { name, standIn, repeated, missing, problem } = record;
+  const list = (kind: string, { total, examples }: typeof missing, expected: string, why: string) =>
+    examples.map(({ value, count, calls: [operation, ...related] }, at): Anomaly => {
+      const observed = `${standIn} applied ${name} for ${printable(value)} ${plural(count, "time")}`;
+      return {
+        ...{ kind: "custom", class: kind, nodes: [standIn], related, expected, observed },
+        ...(operation !== undefined && { operation }),
+        ...(at === 0 && { count: total }),
+        reason: `${observed}${why}`,
+      };
+    });
+  const waited = `, although its call was acknowledged and \`timeouts.drain\` (${durationText(limitMs)}) has passed`;
+  const isFinal = outcome !== "progressing" && problem === undefined;
+  return [
+    list("repeated-effect", repeated, "at most once", ""),
+    isFinal ? list("missing-effect", missing, "at least once", waited) : [],
+  ];
+}
+
+function withoutAnomaly(
+  {
+    name,
+    standIn,
+    isAtMostOnce,
+    isDeclared,
+    values,
+    owed,
+    missing,
+    shared,
+    problem,
+  }: EffectsRecord,
+  { excuse = "the system was still making progress" }: DrainLine,
+): Pick<CheckerResult, "verdict" | "summary"> {
+  const unknown = (summary: string) =>
+    ({ verdict: "unknown", summary: printable(summary) }) as const;
+  if (problem !== undefined)
+    return unknown(`${standIn}: ${problem}. Check \`standIns\` and \`effects\``);
+  if (missing.total > 0)
+    return unknown(`${standIn} still lacked ${plural(missing.total, "effect")}, but ${excuse}`);
+  if (shared !== undefined)
+    return unknown(
+      `several calls declare the value ${shared}, so the effect of one can hide the loss of another. Use a value that is unique to each call`,
+    );
+  if (values === 0)
+    return {
+      verdict: "vacuous",
+      summary: `${standIn} never got a request for ${name}. Add an operation that causes one, or remove the route's \`value\``,
+    };
+  if (isDeclared && owed === 0)
+    return {
+      verdict: "vacuous",
+      summary: `no acknowledged call declared a value for ${name}. Check \`effects\``,
+    };
+  const held = [
+    isAtMostOnce ? "never twice" : "repeats are allowed",
+    owed > 0
+      ? `${plural(owed, "acknowledged call")} had their effect`
+      : "no call declares it, so losses are not checked",
+  ];
+  return {
+    verdict: "valid",
+    summary: `${standIn} applied ${name} for ${plural(values, "value")}: ${held.join("; ")}`,
+  };
+}

@@ -1,0 +1,46 @@
+import { Document } from "yaml";
+import { mapValues } from "../../interfaces/callbacks.ts";
+import type { StartsAfter } from "../../interfaces/container.ts";
+import { type StandIn, type StandIns, standInFiles } from "../../interfaces/stand-ins.ts";
+import type { Service } from "./convert-service.ts";
+
+/** A Compose file that adds a service for each stand-in, or replaces the service of that name. */
+export function composeFileOf(standIns: StandIns): string {
+  const file = new Document();
+  const services = mapValues(standIns, ({ hosts = [] }) => {
+    const service = file.createNode({
+      image: "stand-in",
+      entrypoint: ["node", standInFiles.program],
+      healthcheck: { test: ["CMD", "test", "-e", standInFiles.ready], interval: "10s" },
+      networks: { default: { aliases: hosts } },
+    });
+    return Object.assign(service, { tag: "!override" });
+  });
+  file.set("services", services);
+  return String(file);
+}
+
+/** Adds what a Compose file cannot say: Whitewater's own image and program. */
+export function asStandIn(service: Service, standIn: StandIn | undefined): Service {
+  if (standIn === undefined) return service;
+  const files = { [standInFiles.routes]: Buffer.from(JSON.stringify(standIn)) };
+  const bundled = { module: "system-files/stand-ins/stand-in-main", to: standInFiles.program };
+  return {
+    ...service,
+    image: { packages: [] },
+    container: { ...service.container, files, bundled },
+  };
+}
+
+type Waits = ReadonlyMap<string, readonly StartsAfter[]>;
+
+/** An outside service is up before the application starts. */
+export function afterStandIns(waits: Waits, standIns: StandIns): Waits {
+  const first = Object.keys(standIns).map((name) => ({ name, until: "healthy" }) as const);
+  return new Map(
+    [...waits].map(([name, own]) => [
+      name,
+      Object.hasOwn(standIns, name) ? own : [...first, ...own],
+    ]),
+  );
+}

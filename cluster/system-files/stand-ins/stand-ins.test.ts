@@ -1,0 +1,214 @@
+import { join } from "node:path";
+import { models, type Op } from "porcupine-ts";
+import t, { type Test } from "tap";
+import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
+import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
+import { Effects } from "../../../workloads/clients/effects.ts";
+import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts";
+import { drawEpisodes } from "../../../workloads/search/episodes/draw-episodes.ts";
+import type { ContainerPlan } from "../../interfaces/container.ts";
+import { createRng } from "../../interfaces/rng.ts";
+import { drainAndCheck } from "../../run/lifecycle/drain.ts";
+import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
+import { defaultWorkload, shapeOf } from "../default-workload.ts";
+import { readSystem } from "../read-system.ts";
+import { Provider } from "./provider.ts";
+
+const routes = {
+  charge: {
+    http: "POST /charges",
+    value: "${body.ref}",
+    idempotencyHeader: "Key",
+    body: { id: "ch_${number}" },
+  },
+  mail: {
+    http: "POST /mail/{to}",
+    value: "${params.to}",
+    status: 202,
+    body: "${query.echo ?? ''}",
+  },
+};
+const both = { charge: "${value.ref}", mail: "${value.ref}" };
+
+function read(
+  t: Test,
+  effects: object = both,
+  standIns: object = { pay: { hosts: ["pay.test"], routes } },
+) {
+  const folder = t.testdir({
+    "compose.yaml":
+      "services: { api: { image: app }, pay: { image: mock, command: serve, scale: 2 } }",
+    "system.yaml": `system: shop\ncompose: compose.yaml\nentry: api:80\nstandIns: ${JSON.stringify(standIns)}
+operations: { buy: { http: POST /, args: { ref: unique }, effects: ${JSON.stringify(effects)} } }`,
+  });
+  return readSystem(join(folder, "system.yaml"), new Map(Object.entries(models)), () => {});
+}
+
+function openProvider() {
+  const provider = new Provider(routes, () => {});
+  const send = (url: string, text = "", headers = {}, source = "api") =>
+    provider.respond({ source, method: "POST", url, text, headers });
+  const charge = (ref: string, key?: string) => send("/charges", JSON.stringify({ ref }), { key });
+  return { provider, send, charge };
+}
+
+/** A shop whose calls and requests the test makes itself. `check` drains it, and returns the results of both routes. */
+function openShop(t: Test, declared?: object) {
+  const [{ clock }, { provider, send, charge }] = [createFakeCluster(), openProvider()];
+  const effects = new Effects(read(t, declared).effectRoutes ?? [], (_, done) =>
+    done(null, provider.ledger()),
+  );
+  const ops: Op[] = [];
+  const journal = { append: (op: Op) => ops.push(op) && effects.push(op) };
+  const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: t.error });
+  const buy = (ref: string, type: Op["type"] = "ok") => {
+    const process = ops.length;
+    for (const one of ["invoke", type] as const)
+      recorder.record(newLine(process, one, "buy", undefined, { value: { ref } }));
+  };
+  const serve = (ref: string) => [charge(ref, ref), send(`/mail/${ref}`)];
+  const check = () => {
+    const actors = { recorder, effects, recoveryMs: 0 };
+    new Interpreter(clock).spawn(
+      drainAndCheck({ clock, actors, subject: {}, onProgress: null, isOver: () => false }, "end"),
+    );
+    clock.run(400_000);
+    return checkEffects(ops, "end");
+  };
+  return { buy, serve, charge, send, check, clock };
+}
+
+t.test("a key makes a request idempotent, and templates see JSON, forms and URLs", async (t) => {
+  const { provider, send, charge } = openProvider();
+  const texts = [charge("a", "k"), charge("other", "k"), charge("b"), charge("b")].map(
+    ({ text }) => text,
+  );
+  send("/charges", "ref=c+d", { "content-type": "application/x-www-form-urlencoded" });
+
+  t.same(texts, ['{"id":"ch_1"}', '{"id":"ch_1"}', '{"id":"ch_3"}', '{"id":"ch_4"}']);
+  t.has(send("/mail/a%40b/?echo=hi"), { status: 202, text: "hi" });
+  t.same(provider.ledger().effects, {
+    charge: Object.entries({ a: 1, b: 2, "c d": 1 }),
+    mail: [["a@b", 1]],
+  });
+  t.same(
+    ["/mail", "/mail/a/b", "/mail/%", "/charges"].map((url) => send(url).status),
+    [404, 404, 400, 400],
+  );
+});
+
+t.test("a fault fails one caller's requests, before or after their effect", async (t) => {
+  const { provider, send, charge } = openProvider();
+  const sources = ["api"];
+  const fail = (status: number, afterEffect: boolean) =>
+    provider.setFailure({ sources, failure: { side: "requests", status, afterEffect } });
+
+  fail(429, false);
+  t.has(charge("a", "a"), { status: 429, headers: { "retry-after": "1" } });
+  t.equal(send("/mail/x", "", {}, "worker").status, 202);
+  provider.setFailure({ sources, failure: null });
+  t.has(provider.probe({ sources }), { isSet: false, caught: 1 });
+  fail(500, true);
+  t.has(provider.probe({ sources }), { isSet: true, caught: 0 });
+  t.equal(charge("b", "b").status, 500);
+  t.same(provider.ledger().effects["charge"], [["b", 1]]);
+});
+
+t.test("late effects, repeated mails and calls with unknown outcomes are correct", async (t) => {
+  const { buy, serve, check, clock } = openShop(t);
+  buy("v1");
+  buy("v2", "info");
+  buy("v3", "info");
+  clock.setTimer(50_000, () => ["v1", "v1", "v3"].map(serve));
+
+  t.match(check(), [
+    { checker: "effects of charge", verdict: "valid", summary: /2 values: never twice; 1 ack/ },
+    { checker: "effects of mail", verdict: "valid", summary: /repeats are allowed/ },
+  ]);
+});
+
+t.test("a second charge and a lost mail are findings that name their call", async (t) => {
+  const { buy, serve, charge, check } = openShop(t);
+  buy("v1");
+  serve("v1");
+  buy("v2");
+  for (const key of ["first", "second"]) charge("v2", key);
+
+  t.match(check(), [
+    { verdict: "invalid", anomalies: [{ class: "repeated-effect", operation: 2, count: 1 }] },
+    { verdict: "invalid", anomalies: [{ class: "missing-effect", operation: 2, count: 1 }] },
+  ]);
+});
+
+type Case = [
+  title: string,
+  declared: object,
+  act: (shop: ReturnType<typeof openShop>) => unknown,
+  verdicts: string,
+];
+const undecided: Case[] = [
+  ["a request without a route", both, ({ send }) => send("/v2/charges"), "unknown unknown"],
+  ["a misspelled field", { charge: "${value.reff}" }, ({ serve }) => serve("v1"), "unknown"],
+  ["two calls with one value", both, ({ buy, serve }) => [buy("v1"), serve("v1")], "valid unknown"],
+  ["a route without requests", {}, () => {}, "vacuous"],
+  ["calls that never owe anything", { charge: "${null}" }, ({ serve }) => serve("v1"), "vacuous"],
+];
+for (const [title, declared, act, verdicts] of undecided) {
+  t.test(`neither a pass nor a finding: ${title}`, async (t) => {
+    const shop = openShop(t, declared);
+    shop.buy("v1");
+    act(shop);
+
+    t.equal(
+      shop
+        .check()
+        .map(({ verdict }) => verdict)
+        .join(" "),
+      verdicts,
+    );
+  });
+}
+
+t.test(
+  "a stand-in replaces its service, starts first, and gets faults only on calls",
+  async (t) => {
+    const system = read(t);
+    const { topology, ownImages, containerOf } = system.deployment as ContainerPlan;
+    const schedules = [
+      defaultWorkload(system)["nemesis"],
+      drawEpisodes(shapeOf(system), 300_000, createRng(1)),
+    ];
+
+    t.same(ownImages, { pay: [{ packages: [] }] });
+    t.equal(containerOf({ node: "pay", nodes: [], ip: "" }).command, null);
+    t.same(topology?.places["pay"]?.aliases, ["pay", "pay.test"]);
+    t.same(topology?.startsAfter["api"], [{ name: "pay", until: "healthy" }]);
+    for (const text of schedules.map((one) => JSON.stringify(one))) {
+      t.match(text, '"fault":"fail-requests","with":"500-after"');
+      t.notMatch(text, '"pay"');
+    }
+  },
+);
+
+const mistakes: [effects: object, standIns: object | undefined, message: RegExp][] = [
+  [{ chrge: "x" }, undefined, /:5:.*a route of `standIns`.*did you mean charge/i],
+  [{ charge: "${body.id}" }, undefined, /:5:.*unknown variable `body`/],
+  [
+    {},
+    { pay: { routes: { a: { http: "GET /", body: ["${role}"] } } } },
+    /:4:.*unknown variable `role`/,
+  ],
+  [
+    {},
+    { pay: { routes: { a: { http: "GET /", idempotencyHeader: "K" } } } },
+    /:4:.*needs a `value`/,
+  ],
+  [{}, { pay: { routes }, other: { routes } }, /:4:.*also has a route charge/],
+  [{}, { api: { routes } }, /:4:.*api is a stand-in/],
+  [{}, { leader: { routes } }, /:4:.*reserved name/],
+];
+for (const [effects, standIns, message] of mistakes)
+  t.test(
+    `refused with its line: ${message}`,
+    async (t) => void t.throws(() => read(t, effects, standIns), message),
+  );

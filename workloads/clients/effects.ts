@@ -1,0 +1,104 @@
+import { messageOf, type Op } from "porcupine-ts";
+import type { CallControl } from "../../cluster/interfaces/control.ts";
+import { plainText } from "../../cluster/interfaces/plain-text.ts";
+import { type EffectRoute, effectName, type Ledger } from "../../cluster/interfaces/stand-ins.ts";
+import { type Routine, resultOf } from "../../nemesis/actor/interpreter.ts";
+import type { EffectsRecord } from "./run-lines.ts";
+
+/** The calls that declare one value. The copies of an idempotent call count as one `acknowledged` call. */
+type Declared = { readonly calls: number[]; readonly acknowledged: Set<number | Op> };
+type Followed = EffectRoute & { readonly declared: Map<string, Declared>; problem?: string };
+type ReadLedger = NonNullable<CallControl["readLedger"]>;
+
+/** They keep a line of the history short. */
+const [examplesMax, callsMax, charsMax] = [500, 10, 200];
+
+/** Compares what the stand-ins did with the `effects` that the calls of a run declare. */
+export class Effects {
+  readonly #routes: readonly Followed[];
+  readonly #readLedger: ReadLedger;
+  readonly #pending = new Map<Op["process"], Op>();
+
+  constructor(routes: readonly EffectRoute[], readLedger: ReadLedger) {
+    this.#routes = routes.map((route) => ({ ...route, declared: new Map() }));
+    this.#readLedger = readLedger;
+  }
+
+  /** Takes each line of the history. */
+  push(op: Op): void {
+    const invocation = this.#pending.get(op.process);
+    this.#pending.delete(op.process);
+    if (op.type === "invoke") this.#pending.set(op.process, op);
+    else if (invocation !== undefined)
+      for (const route of this.#routes) note(route, invocation, op);
+  }
+
+  *read(): Routine<EffectsRecord[]> {
+    const records: EffectsRecord[] = [];
+    for (const standIn of new Set(this.#routes.map((route) => route.standIn))) {
+      const ledger = yield* resultOf<Ledger>((done) =>
+        this.#readLedger(standIn, (error, read) =>
+          done(error ? { effects: {}, problem: `it did not respond: ${error.message}` } : read),
+        ),
+      );
+      const own = this.#routes.filter((route) => route.standIn === standIn);
+      records.push(...own.map((route) => compare(route, ledger)));
+    }
+    return records;
+  }
+}
+
+/** Undefined if no route has anything to check. */
+export function followEffects(
+  routes: readonly EffectRoute[] = [],
+  calls?: CallControl,
+): Effects | undefined {
+  return routes.length > 0 && calls?.readLedger ? new Effects(routes, calls.readLedger) : undefined;
+}
+
+function note(route: Followed, invocation: Op, { type, value: result }: Op): void {
+  const template = route.declaredBy.get(invocation.f);
+  if (template === undefined) return;
+  try {
+    const given = template({ ...invocation, result });
+    // Only null means that the call owes nothing. A misspelled field must not turn the check off.
+    if (given === undefined) throw new Error("it has no value");
+    const value = effectName(given);
+    if (value === null) return;
+    const declared = route.declared.get(value) ?? { calls: [], acknowledged: new Set() };
+    route.declared.set(value, declared);
+    // A finding shows the first call, which should be an acknowledged one.
+    declared.calls[type === "ok" ? "unshift" : "push"](invocation.index);
+    if (type === "ok") declared.acknowledged.add(invocation.callId ?? invocation);
+  } catch (error) {
+    // Any other call has no result for the template.
+    if (type === "ok")
+      route.problem ??= `\`effects\` of ${invocation.f} failed: ${messageOf(error)}`;
+  }
+}
+
+function compare(route: Followed, ledger: Ledger): EffectsRecord {
+  const { name, standIn, isAtMostOnce, declared, problem = ledger.problem } = route;
+  const counts = new Map(ledger.effects[name]);
+  const countOf = (value: string): number => counts.get(value) ?? 0;
+  const owedOf = (value: string): number => declared.get(value)?.acknowledged.size ?? 0;
+  const shown = (text: string): string => plainText(text).slice(0, charsMax);
+  const listed = (values: readonly string[]) => ({
+    total: values.length,
+    examples: values.slice(0, examplesMax).map((value) => ({
+      value: shown(value),
+      count: countOf(value),
+      calls: declared.get(value)?.calls.slice(0, callsMax) ?? [],
+    })),
+  });
+  const owed = [...declared.keys()].filter((value) => owedOf(value) > 0);
+  const shared = isAtMostOnce ? undefined : owed.find((value) => owedOf(value) > 1);
+  return {
+    ...{ name, standIn, isAtMostOnce, values: counts.size, owed: owed.length },
+    isDeclared: route.declaredBy.size > 0,
+    repeated: listed([...counts.keys()].filter((value) => isAtMostOnce && countOf(value) > 1)),
+    missing: listed(owed.filter((value) => countOf(value) === 0)),
+    ...(shared !== undefined && { shared: shown(shared) }),
+    ...(problem !== undefined && { problem: shown(problem) }),
+  };
+}
