@@ -15,6 +15,7 @@ import {
   type RecordedCall,
   type Standing,
   standingOf,
+  unprovenCalls,
 } from "./evidence/lookups.ts";
 import {
   anomalyOf,
@@ -88,6 +89,8 @@ type Evidence = {
   readonly needsPart: string | undefined;
   /** For each object that may have replaced another one: the evidence. */
   readonly reused: readonly string[];
+  /** The operations whose inferred `eventually` did not count against an object. */
+  readonly dropped: ReadonlySet<string>;
   /** Why each call was skipped, or null if it was examined. */
   readonly reasons: ReadonlyMap<RecordedCall, string | null>;
 };
@@ -96,6 +99,7 @@ const notLookedUp = "not-looked-up";
 const withoutControl = "unknown-and-never-absent";
 const withoutResult = "without-a-result";
 const inLostSession = "in-a-lost-session";
+const unproven = "inferred-and-unproven";
 const alwaysTrue = "true-without-the-call";
 const notes: Readonly<Record<string, string>> = {
   [withoutControl]: "no lookup for a call that was never made met `eventually.absent`",
@@ -112,6 +116,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   for (const call of all.values()) reasons.set(call, whyNoLookup(call, rules, ops.length));
   const unsettled: LookedUp[] = [];
   const objects: LookedUp[] = [];
+  const dropped = new Set<string>();
   const cumulative = new Set(lookups.flatMap((one) => one.cumulative ?? []));
   let needsPart: string | undefined;
   for (const lookup of new Map(lookups.map((one) => [one.request, one])).values()) {
@@ -124,6 +129,9 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
     objects.push(object);
     const standing = standingOf(lookup, object.calls, rules);
     if (standing === "unsettled") unsettled.push(object);
+    if (standing === "no-proof")
+      for (const { invocation } of unprovenCalls(lookup, object.calls, rules))
+        dropped.add(invocation.f);
     const reason = whySkipped(object, standing);
     for (const call of object.calls) reasons.set(call, reason);
     for (const call of rejected) reasons.set(call, null);
@@ -134,6 +142,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
   );
   return {
     needsPart,
+    dropped,
     reused: [
       ...objects.flatMap((one) => findReusedId(one) ?? []),
       ...findReusedInJourneys(objects, faults),
@@ -156,18 +165,26 @@ function whySkipped({ lookup, calls, rules }: LookedUp, standing: Standing) {
   if (standing === "no-control") return withoutControl;
   if (standing === "no-session") return inLostSession;
   if (standing === "no-result") return withoutResult;
+  if (standing === "no-proof") return unproven;
   if (standing === "unsettled") return lookup.error === undefined ? null : notLookedUp;
+  // A wrong lookup also finds nothing after a deletion.
+  if (lookup.isAbsent && unprovenCalls(lookup, calls.slice(0, 1), rules).length > 0)
+    return "deleted-and-never-seen";
   // A deletion rightly expects an absent object, but that proves something only if another call created the object.
   return calls.every(({ invocation }) => rules[invocation.f]?.control?.holds) ? alwaysTrue : null;
 }
 
 function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckResult {
-  const { needsPart, reused, unsettled, working, reasons } = evidence;
+  const { needsPart, reused, dropped, unsettled, working, reasons } = evidence;
   const { stage, outcome, limitMs, excuse, drained = [] } = line.value;
   const accounting = account(reasons);
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
+  const because: typeof notes = {
+    ...notes,
+    [unproven]: `the inferred \`eventually\` of ${[...dropped].join(", ")} never held without faults, and was dropped`,
+  };
   const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>
-    reason in notes ? `skipped ${plural(count, "call")}, because ${notes[reason]}` : [],
+    reason in because ? `skipped ${plural(count, "call")}, because ${because[reason]}` : [],
   );
   const result = (verdict: CheckResult["verdict"], text: string): ShownResult => {
     // The skipped calls may be why nothing was examined.

@@ -58,6 +58,8 @@ export type LookupResponse = {
 
 /** The state that a call must lead to. The functions run the user's expressions, which may throw or return anything. */
 export type Eventually = Omit<LookupRule, "control"> & {
+  /** Whether it counts only once it has held without faults. */
+  readonly isInferred?: boolean;
   /** Present if the system has users. */
   readonly scope?: Scope;
   /** Whether the system file leaves the scope open. */

@@ -37,6 +37,10 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
       context.report({ path, message, at: "key" });
     }
+    if (eventually && eventually.inferred && !written.application) {
+      const message = "inferred: needs the warm-up of an application. Remove it";
+      context.report({ path: [...path, "inferred"], message, at: "key" });
+    }
     for (const name of (compiled || undefined)?.ignoredAfter ?? []) {
       if (writtenOperations(written).some(([other, one]) => other === name && one.eventually))
         continue;
@@ -86,7 +90,14 @@ type Owner = {
 };
 
 function convertEventually(
-  { expect, absent = "${status === 404}", part, ignoredAfter, ...asked }: EventuallyConfig,
+  {
+    expect,
+    absent = "${status === 404}",
+    part,
+    ignoredAfter,
+    inferred,
+    ...asked
+  }: EventuallyConfig,
   { f, steps, results, createdBy, scope, hide }: Owner,
   written: SystemConfig,
   context: Context,
@@ -115,6 +126,7 @@ function convertEventually(
   });
   return {
     expect,
+    ...(inferred && { isInferred: true }),
     ...(ignoredAfter && { ignoredAfter }),
     ...(createdBy && { createdBy }),
     ...(partOf && { partOf: (call) => partOf(partValues(call)) }),

@@ -1,5 +1,6 @@
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import {
+  boolean,
   duration,
   integer,
   type KeySchemas,
@@ -67,6 +68,11 @@ const eventually = mapping(
     part: key(
       text,
       "The item or field that the call changes, such as `${value.item}`. Each part must show its own last call. Default: the whole object.",
+    ),
+    inferred: key(
+      boolean,
+      "For an application: whether it counts only once it has held in the warm-up. Otherwise it is dropped and listed.",
+      false,
     ),
     ignoredAfter: key(
       { title: "a list of operations", type: "array", items: text },

@@ -40,6 +40,7 @@ export type EventuallyConfig = RequestConfig & {
   readonly expect: string;
   readonly absent?: string;
   readonly part?: string;
+  readonly inferred?: boolean;
   readonly ignoredAfter?: readonly string[];
   readonly scope?: Scope;
 };

@@ -12,6 +12,7 @@ import { type CalledObject, CalledObjects, type MadeCall, requestOf } from "./ca
 import { evaluate, examine } from "./examine-object.ts";
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
 import { isLaterStep } from "./generators/journeys.ts";
+import { Inferences } from "./inferences.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
 
@@ -23,8 +24,8 @@ type LookupsOptions = {
   readonly record: (line: JournalLine) => void;
 };
 
-/** Counts of all objects. `unsettled` includes those whose lookup `failed`. */
-type Round = { readonly unsettled: number; readonly failed: number };
+/** Counts of all objects. `unsettled` includes those whose lookup `failed`, but not those that only an `unproven` inference contradicts. */
+type Round = { readonly unsettled: number; readonly failed: number; readonly unproven?: number };
 
 /** One request. A string stands for a failure. `onSeen` may return a request to send next. */
 type Job = {
@@ -60,11 +61,13 @@ export class Lookups {
   readonly #drafts: CustomGenerator;
   #unused = 900_000_000;
   #isStopped = false;
+  readonly #inferences: Inferences;
 
   constructor(options: LookupsOptions) {
     const { operations, rng } = options;
     this.#options = options;
     this.#objects = new CalledObjects(operations);
+    this.#inferences = new Inferences(this.#rules);
     this.#scopes = new ScopeEvidence(this.#objects);
     const draws = { rng, uniqueValue: () => `v${this.#unused++}` };
     this.#drafts = withCustomOperations({ build: ({ f }) => ({ f }) }, operations, draws);
@@ -72,6 +75,7 @@ export class Lookups {
 
   /** Takes each line of the history. */
   push(op: Op): void {
+    this.#inferences.push(op);
     const invocation = this.#pending.get(op.process);
     if (op.type === "invoke") this.#pending.set(op.process, op);
     else if (invocation !== undefined) {
@@ -108,7 +112,11 @@ export class Lookups {
     // An object stays with one thread, and so with one replica. Otherwise a second try could hide a stale cache.
     const queues = Array.from({ length: threadCount }, (_, thread) =>
       objects
-        .filter((object, at) => at % threadCount === thread && (all || this.#isDue(object)))
+        .filter(
+          (object, at) =>
+            at % threadCount === thread &&
+            (all || this.#isDue(object) || this.#awaitsProof(object)),
+        )
         .sort((a, b) => Number(this.#hasFailed(a)) - Number(this.#hasFailed(b)))
         .map(jobOf),
     );
@@ -123,7 +131,12 @@ export class Lookups {
         if (all || lookups.length > 0) this.#options.record(nemesisLine("lookups", line));
       } while (changes.length > 0);
       const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined);
-      done({ unsettled: objects.filter((one) => this.#isDue(one)).length, failed: failed.length });
+      const unproven = objects.filter((one) => this.#awaitsProof(one)).length;
+      done({
+        unsettled: objects.filter((one) => this.#isDue(one)).length,
+        failed: failed.length,
+        ...(unproven > 0 && { unproven }),
+      });
     };
     const probeSessions = (): void => {
       const witnesses = this.#scopes.takeWitnesses();
@@ -138,7 +151,9 @@ export class Lookups {
     let idleCount = 0;
     return (done) => {
       const fresh = [...this.#objects.byRequest.values()].slice(knownCount);
-      const calls = fresh.flatMap(({ calls }) => (calls.length === 1 ? calls : []));
+      const calls = fresh
+        .flatMap(({ calls }) => (calls.length === 1 ? calls : []))
+        .filter(({ f }) => !this.#rules[f]?.unproven);
       // A load that only revisits older objects cannot show progress.
       let isReached = calls.length === 0 && ++idleCount >= idleChecksMax;
       const jobs = calls.slice(0, threadCount).map((call): Job => {
@@ -159,9 +174,22 @@ export class Lookups {
   }
 
   #isDue(object: CalledObject): boolean {
+    return this.#standingOf(object) === "unsettled";
+  }
+
+  #awaitsProof(object: CalledObject): boolean {
+    return this.#inferences.isPending(object) && this.#standingOf(object) === "no-proof";
+  }
+
+  /** Whether the inferred `eventually` of this operation has not held so far. */
+  isUnproven(f: string): boolean {
+    return this.#rules[f]?.unproven !== undefined;
+  }
+
+  #standingOf(object: CalledObject): ReturnType<typeof standingOf> {
     const lookup = this.#recorded.get(object);
-    if (lookup?.calls.length !== object.calls.length) return true;
-    return standingOf(lookup, object.calls, this.#rules) === "unsettled";
+    if (lookup?.calls.length !== object.calls.length) return "unsettled";
+    return standingOf(lookup, object.calls, this.#rules);
   }
 
   /** Some applications respond to a lost session as if the user's objects did not exist. */
@@ -181,6 +209,7 @@ export class Lookups {
   /** Returns the lookup if the history needs it. A response may contain the time, so its text counts only if `isExact`. */
   #update(object: CalledObject, seen: LookupResponse | string, isExact: boolean): Lookup[] {
     let lookup = examine(object, seen, this.#rules);
+    this.#inferences.note(object, lookup);
     if (seen === sessionLost)
       lookup = { request: lookup.request, calls: lookup.calls, holds: [], isSessionLost: true };
     else if (typeof seen !== "string")
@@ -217,6 +246,7 @@ export class Lookups {
       ...(ignoredAfter && { ignoredAfter }),
       ...(changesField && { changesField }),
       ...(createdBy && { createdBy }),
+      ...(eventually.isInferred && { unproven: "existence" as const }),
     };
     this.#rules[f] ??= rule;
     if (needsResult) return [];
@@ -238,7 +268,7 @@ export class Lookups {
         // The arguments of a single call may equal the initial state by chance.
         holds: drafts.every((draft) => evaluate(() => holds(draft, seen)) === true),
       };
-      this.#rules[f] = { ...rule, control };
+      this.#rules[f] = { ...rule, ...this.#rules[f], control };
     };
     return [{ call, onSeen }];
   }

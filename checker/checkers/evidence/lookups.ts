@@ -18,6 +18,8 @@ export type LookupRule = {
   readonly isScopeConfirmed?: true;
   /** A new session of the same account saw the effects of its calls. */
   readonly outlivesSession?: true;
+  /** It was inferred, and has not held without faults. With `content`, the lookups did find the objects of its calls. */
+  readonly unproven?: "content" | "existence" | undefined;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */
   readonly control?: { readonly isAbsent: boolean; readonly holds: boolean };
 };
@@ -62,7 +64,13 @@ export type LookupsLine = {
 };
 
 /** `no-control` and `no-result`: a call with an unknown outcome may explain the response, but that cannot be verified. */
-export type Standing = "holds" | "unsettled" | "no-control" | "no-result" | "no-session";
+export type Standing =
+  | "holds"
+  | "unsettled"
+  | "no-control"
+  | "no-result"
+  | "no-session"
+  | "no-proof";
 
 export function isAcknowledged({ completion }: RecordedCall): boolean {
   return completion?.type === "ok";
@@ -154,6 +162,32 @@ export function unsettledParts(
 
 /** Decides one object for the checker, and for the run that polls it. `calls` are those of the lookup, in call order. */
 export function standingOf(
+  lookup: Lookup,
+  calls: readonly RecordedCall[],
+  rules: LookupsLine["rules"],
+): Standing {
+  const standing = standingAsSeen(lookup, calls, rules);
+  if (standing !== "unsettled") return standing;
+  const excused = unprovenCalls(lookup, calls, rules).map(({ invocation }) => invocation.index);
+  if (excused.length === 0) return standing;
+  if (excused.length === calls.length) return "no-proof";
+  const assumed = { ...lookup, holds: [...lookup.holds, ...excused] };
+  return standingAsSeen(assumed, calls, rules) === "unsettled" ? standing : "no-proof";
+}
+
+/** The calls whose inferred expectation may be wrong about this response. */
+export function unprovenCalls(
+  { isAbsent, error }: Lookup,
+  calls: readonly RecordedCall[],
+  rules: LookupsLine["rules"],
+): RecordedCall[] {
+  return calls.filter(({ invocation }) => {
+    const { unproven } = rules[invocation.f] ?? {};
+    return unproven === "existence" || (unproven === "content" && !isAbsent && error === undefined);
+  });
+}
+
+function standingAsSeen(
   lookup: Lookup,
   calls: readonly RecordedCall[],
   rules: LookupsLine["rules"],

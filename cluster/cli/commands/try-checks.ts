@@ -119,7 +119,10 @@ export function createTrialChecks({
         result: completion.value,
         session: completion.session,
       });
-      const seen = `${request}: ${responses.get(request)}  ->  ${isSettled ? "holds" : "does not hold"}`;
+      const ifSettled = lookups.isUnproven(f)
+        ? "does not hold. It is inferred, so a run drops it"
+        : "holds";
+      const seen = `${request}: ${responses.get(request)}  ->  ${isSettled ? ifSettled : "does not hold"}`;
       output.say(`    eventually ${printable(plainText(seen))}`);
     },
     async finish() {

@@ -56,7 +56,7 @@ export async function runPreflight(options: FirstCheck): Promise<void> {
     });
     if (reason === null) return;
     if (reason === excused) continue;
-    unserved.set(reason, (unserved.get(reason) ?? 0) + 1);
+    for (const one of reason.split("\n")) unserved.set(one, (unserved.get(one) ?? 0) + 1);
     if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
   }
@@ -109,7 +109,7 @@ function customSteps(options: FirstCheck, round: number) {
     ),
   );
 
-  /** Null if every operation that could be sent was served. Otherwise the reason why one was not. */
+  /** Null if every operation that could be sent was served. Otherwise one line for each that was not. */
   async function run(): Promise<string | null> {
     const invocation = [...unsent]
       .map((f) => [f, generator.build({ f, weight: 1 }, `first-c${round}`, caller)] as const)
@@ -125,7 +125,7 @@ function customSteps(options: FirstCheck, round: number) {
       const { type, error } = answered.completion;
       reason = `${invocation.f}: ${type === "info" ? "unknown" : type} "${error}" from ${node}`;
     }
-    return reason;
+    return [reason, (await run()) ?? []].flat().join("\n");
   }
 
   return { ask, run };

@@ -85,8 +85,10 @@ export function redirect(response: ServerResponse, location: string): undefined 
 }
 
 export function readKeys(t: Test, keys: object | string): System {
-  const text = `system: s\nimage: s\nport: 1\nnodes: 1\n${typeof keys === "string" ? keys : stringify(keys)}`;
-  return readSystem(join(t.testdir({ "s.yaml": text }), "s.yaml"), registries.models);
+  const nodes = "compose" in Object(keys) ? "entry: n1:1" : "image: s\nport: 1\nnodes: 1";
+  const text = `system: s\n${nodes}\n${typeof keys === "string" ? keys : stringify(keys)}`;
+  const folder = t.testdir({ "s.yaml": text, "compose.yaml": "services: { n1: { image: s } }" });
+  return readSystem(join(folder, "s.yaml"), registries.models);
 }
 
 export type WebRun = {

@@ -1,0 +1,39 @@
+import type { Lookup, LookupRule, Op } from "porcupine-ts";
+import type { CalledObject } from "./called-objects.ts";
+import { runLines } from "./run-lines.ts";
+
+/** Learns in the warm-up which inferred expectations fit the system, and keeps `unproven` in their rules up to date. */
+export class Inferences {
+  readonly #rules: Record<string, LookupRule>;
+  /** The operations after which a lookup has missed an object, as it does after a rename. */
+  readonly #missed = new Set<string>();
+  #isWarmUp = true;
+  /** The index of the latest line that ended a wait. */
+  #waitedAt = -1;
+
+  constructor(rules: Record<string, LookupRule>) {
+    this.#rules = rules;
+  }
+
+  /** Takes each line of the history. */
+  push(op: Op): void {
+    const f = runLines.read(op)?.f;
+    if (f === "warm-up") this.#isWarmUp = false;
+    if (f === "drain") this.#waitedAt = op.index;
+  }
+
+  /** Whether a call of this object has not yet had its time to prove an expectation. */
+  isPending({ calls }: CalledObject): boolean {
+    return this.#isWarmUp && calls.some(({ invocation }) => invocation.index > this.#waitedAt);
+  }
+
+  note({ calls }: CalledObject, { holds, isAbsent, error }: Lookup): void {
+    for (const { f, invocation, completion } of this.#isWarmUp ? calls : []) {
+      const rule = this.#rules[f];
+      if (rule?.unproven === undefined || completion?.type !== "ok") continue;
+      if (isAbsent || error !== undefined) this.#missed.add(f);
+      const doubt = this.#missed.has(f) ? "existence" : "content";
+      this.#rules[f] = { ...rule, unproven: holds.includes(invocation.index) ? undefined : doubt };
+    }
+  }
+}
