@@ -7,9 +7,10 @@ import { type Checks, check, runAndPrint } from "./requirements.ts";
 /** For each bug of the example, the edges and services whose faults can trigger it. Empty if it needs no fault. */
 const triggers: Readonly<Record<string, readonly string[]>> = {
   "publish-after-commit": ["api → redis", "api → postgres", "api", "redis"],
-  "early-ack": ["worker → payments", "worker → postgres", "worker", "payments", "postgres"],
+  "early-ack": ["worker → payments", "worker → postgres", "worker", "postgres"],
   "unsafe-handler": ["worker → postgres", "worker → redis", "worker"],
   "unsafe-retry": ["worker → payments"],
+  "retry-after-500": ["worker → payments"],
   "lost-invalidation": ["api → redis", "api → postgres", "api", "redis"],
   "no-reconnect": ["api → redis", "worker → redis", "redis"],
   "double-checkout": [],

@@ -17,15 +17,10 @@ services:
     command: node api.cjs
     deploy: { replicas: 2 }
     expose: [8080]
-    healthcheck: &http { test: "curl -f localhost:8080/health", interval: 5s }
+    healthcheck: { test: "curl -f localhost:8080/health", interval: 5s }
   worker:
     <<: *app
     command: node worker.cjs
-  payments:
-    <<: *app
-    command: node payments.cjs
-    depends_on: []
-    healthcheck: *http
   postgres:
     build: { <<: *build, target: postgres }
     healthcheck: { test: pg_isready, interval: 5s }

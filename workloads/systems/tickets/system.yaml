@@ -4,6 +4,10 @@ compose: ./compose.yaml
 entry: api:8080
 services:
   postgres: { survives: [kill] }
+standIns:
+  payments:
+    routes:
+      charge: { http: POST /charges, value: "${body.guest}", idempotencyHeader: Idempotency-Key }
 users:
   signUp: { http: POST /users, body: { name: "${user.name}", password: "${user.password}" } }
   login: { http: POST /login, body: { name: "${user.name}", password: "${user.password}" } }
@@ -18,6 +22,7 @@ journeys:
     - name: checkout
       http: POST /carts/${cart}/checkout
       idempotent: true
+      effects: { charge: "${choose.guest}" }
       eventually:
         http: GET /carts/${cart}
         expect: "${body.tickets === choose.seats}"
@@ -39,9 +44,5 @@ check:
   - name: no extra tickets
     in: postgres
     run: psql -Atc 'SELECT ref FROM bookings JOIN tickets USING (ref) GROUP BY ref, seats HAVING count(*) > seats'
-    expect: empty
-  - name: nobody charged twice
-    in: payments
-    run: cut -f1 /tmp/charges | sort | uniq -d
     expect: empty
 timeouts: { call: 1s, drain: 10s, recovery: 15s }

@@ -25,7 +25,8 @@ async function checkOut(id, _body, user) {
     const lock = bug === "double-checkout" ? "" : "FOR UPDATE";
     [cart] = await sql(`SELECT * FROM carts WHERE id = $1 AND owner = $2 ${lock}`, [id, user]);
     if (!cart || cart.closed) return;
-    job = { ref: `${cart.guest}-${randomUUID().slice(0, 8)}`, seats: cart.seats };
+    const { guest, seats } = cart;
+    job = { ref: `${guest}-${randomUUID().slice(0, 8)}`, guest, seats };
     await sql("UPDATE carts SET closed = true WHERE id = $1", [id]);
     await sql("INSERT INTO bookings VALUES ($1, $2, $3)", [job.ref, id, job.seats]);
     if (bug !== "publish-after-commit") await addToOutbox(sql, { job });

@@ -8,21 +8,24 @@ const consumer = ["workers", "worker"];
 const batch = ["COUNT", 20];
 const agent = new Agent({ keepAlive: true });
 
-async function charge(ref, attempt = 1) {
-  // BUG: the provider cannot tell a retry from a new charge.
-  const key = bug === "unsafe-retry" ? `${ref}/${attempt}` : ref;
+async function charge(job, key = job.ref, attempt = 1) {
   try {
-    const sent = request("http://payments:8080/charges", {
+    const sent = request("http://payments/charges", {
       method: "POST",
+      headers: { "Idempotency-Key": key },
       agent,
       signal: AbortSignal.timeout(1000),
     });
-    const [response] = await once(sent.end(JSON.stringify({ ref, key })), "response");
+    const [response] = await once(sent.end(JSON.stringify(job)), "response");
     if (response.resume().statusCode !== 200) throw new Error(`status ${response.statusCode}`);
   } catch (error) {
     if (attempt === 3) throw error;
-    console.log(`retrying the charge for ${ref}: ${error.message}`);
-    await charge(ref, attempt + 1);
+    console.log(`retrying the charge for ${job.ref}: ${error.message}`);
+    // BUG: a server error does not prove that nothing was charged.
+    const startsOver = bug === "retry-after-500" && error.message === "status 500";
+    // BUG: with a new key, the provider cannot tell a retry from a new charge.
+    const nextKey = startsOver || bug === "unsafe-retry" ? `${job.ref}/${attempt}` : key;
+    await charge(job, nextKey, attempt + 1);
   }
 }
 
@@ -46,7 +49,7 @@ async function handle([id, [, text]]) {
   try {
     // BUG: the queue never delivers this job again, even if the work fails.
     if (bug === "early-ack") await acknowledge();
-    await charge(job.ref);
+    await charge(job);
     await issueTickets(job);
     console.log(`issued ${job.ref}`);
     await acknowledge();
