@@ -122,7 +122,11 @@ t.test("late effects, repeated mails and calls with unknown outcomes are correct
   clock.setTimer(50_000, () => ["v1", "v1", "v3"].map(serve));
 
   t.match(check(), [
-    { checker: "effects of charge", verdict: "valid", summary: /2 values: never twice; 1 ack/ },
+    {
+      checker: "effects of charge",
+      verdict: "valid",
+      summary: /2 values: never twice; .* declared 1,/,
+    },
     { checker: "effects of mail", verdict: "valid", summary: /repeats are allowed/ },
   ]);
 });

@@ -108,6 +108,7 @@ export class Journey {
     const isNumbered = ids.some(
       (id) => id.kind === "returned" && id.field?.schema.type !== "string",
     );
+    if (isExtra && isNumbered && marker === undefined) return undefined;
     const mark =
       isExtra && isNumbered && marker && result.add(fields.get(marker) ?? "null", marker.name);
     // With a chosen id, the lookup also works for a call that got no response.
@@ -200,6 +201,7 @@ export class Journey {
       ...this.#request(read, ids),
       ...(part && { part: literal(part.name) }),
       expect: embed(expect),
+      inferred: true,
     };
   }
 

@@ -1,6 +1,6 @@
 import type { Anomaly, Op } from "porcupine-ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
-import { plural, printable } from "../../../../reports/wording/describe.ts";
+import { formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
 import {
   type DrainLine,
   type EffectsRecord,
@@ -99,7 +99,7 @@ function withoutAnomaly(
   const held = [
     isAtMostOnce ? "never twice" : "repeats are allowed",
     owed > 0
-      ? `${plural(owed, "acknowledged call")} had their effect`
+      ? `the calls declared ${formatCount(owed)}, and none is missing`
       : "no call declares it, so losses are not checked",
   ];
   return {
