@@ -45,6 +45,20 @@ t.test("a file with a login, an operation and a journey loads", async (t) => {
   });
 });
 
+t.test("each write gets its own idempotency key, and each check is a guess", async (t) => {
+  const parameters = [{ name: "Idempotency-Key", in: "header", required: true, schema: text }];
+  const paths = resource("/notes/{id}", stored(), "delete");
+  for (const one of Object.values(paths)) Object.assign(Object(one), { parameters });
+  const { output, written } = await init(t, paths);
+
+  t.notMatch(output, "Fix");
+  t.match(parse(written).journeys.note.at(-1), {
+    args: { requestKey: "unique" },
+    headers: { "Idempotency-Key": /value\.requestKey/ },
+    eventually: { inferred: true, headers: { "Idempotency-Key": /^test$/ } },
+  });
+});
+
 t.test("a description without a resource names the cause", async (t) => {
   const { output, written } = await init(t, { "/send": { post: {} } });
 
@@ -63,15 +77,18 @@ t.test("a $ref is followed only to nearby files", async (t) => {
     remote: { $ref: `http://127.0.0.1:${(server.address() as AddressInfo).port}/a.yaml` },
     above: { $ref: "../outside.yaml" },
     linked: { $ref: "link.yaml" },
+    hidden: { $ref: ".keys.yaml" },
     broken: { $ref: "#/nowhere" },
   });
   const tree =
     "<<: { required: [size, children] }\nproperties: { size: { example: 4 }, children: { type: array, items: { $ref: '#' } } }";
   const { output, written } = await init(t, resource("/notes/{id}", schema), {
     "my parts": { "tree.yaml": tree },
+    ".keys.yaml": "example: private",
     "link.yaml": t.fixture("symlink", "../outside.yaml"),
   });
 
+  t.match(written, /it is hidden.*A \$ref reads my parts/s);
   t.strictSame(parse(written).operations.newNote.body.tree, { size: 4, children: [] });
   t.equal(requestCount, 0);
   t.notMatch(written, "private");

@@ -2,7 +2,7 @@ import { Document, isScalar, visit } from "yaml";
 import type { InferredOperations } from "../application-template.ts";
 import { freeName } from "./journey.ts";
 import { type Plan, planTest } from "./plan-test.ts";
-import { printable } from "./quote.ts";
+import { shortLine } from "./quote.ts";
 import { readDescription } from "./read-description.ts";
 
 const inlineLengthMax = 100;
@@ -33,7 +33,7 @@ export async function inferOperations(
     advice: [
       summary + (groups.length > 0 ? " The end of the file lists what was left out." : ""),
       ...notes,
-    ].map(printable),
+    ].map(shortLine),
   };
 }
 
@@ -81,5 +81,5 @@ function shorten(lines: readonly string[], most: number): readonly string[] {
 
 function comment(title: string, lines: readonly string[]): string {
   if (lines.length === 0) return "";
-  return `\n# ${title}\n${lines.map((line) => `#   ${printable(line)}\n`).join("")}`;
+  return `\n# ${title}\n${lines.map((line) => `#   ${shortLine(line)}\n`).join("")}`;
 }

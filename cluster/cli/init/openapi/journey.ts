@@ -6,7 +6,7 @@ import { type Endpoint, labelOf } from "./endpoints.ts";
 import { embed, identifier, literal, member } from "./quote.ts";
 import { findReferenced, isIdName, parentShapeOf, type Resource } from "./resources.ts";
 import { type Field, findField, plainName } from "./schema.ts";
-import { textFields, uniqueExpression } from "./unique-value.ts";
+import { textFields, uniqueExpression, uuidExpression } from "./unique-value.ts";
 
 export type Step = Request & {
   readonly name: string;
@@ -57,11 +57,23 @@ export class Journey {
     for (const update of updates) this.#update(update, kept);
     const extra = remove && this.#create(resource, `extra ${noun}`, { isExtra: true });
     if (remove === undefined || extra === undefined) return;
-    this.steps.push({
+    this.#addWrite({
       name: this.#name(`delete ${noun}`),
       ...this.#request(remove, extra.ids),
       eventually: this.#eventually(resource, extra.ids, extra.gone),
     });
+  }
+
+  /** With a constant idempotency key, the server would replay its first response to every call. */
+  #addWrite(step: Step): void {
+    const keys = Object.keys(step.headers ?? {}).filter((name) =>
+      /idempoten|request-?id/i.test(name),
+    );
+    const fresh = keys.map((name) => [name, embed(uuidExpression("value.requestKey"))]);
+    const headers = { ...step.headers, ...Object.fromEntries(fresh) };
+    this.steps.push(
+      keys.length === 0 ? step : { ...step, args: { ...step.args, requestKey: "unique" }, headers },
+    );
   }
 
   #need(resource: Resource | undefined): Created | undefined {
@@ -121,7 +133,7 @@ export class Journey {
       );
     }
     const name = this.#name(words);
-    this.steps.push({
+    this.#addWrite({
       name,
       args,
       ...this.#request(create, create.shape === read.shape ? sources : (parent?.ids ?? []), fields),
@@ -164,7 +176,7 @@ export class Journey {
     });
     const { args, fields } = this.#fill(update, [marker], new Map(same));
     const expect = `${shown(resource.read, marker)} === ${fields.get(marker)}`;
-    this.steps.push({
+    this.#addWrite({
       name: this.#name(`${isPatch ? "update" : "replace"} ${resource.noun}`),
       args,
       ...this.#request(update, ids, fields),

@@ -2,7 +2,7 @@ import { InputError } from "../../../interfaces/errors.ts";
 import { type Endpoint, labelOf, listEndpoints, nounOf, sendableTypes } from "./endpoints.ts";
 import { Journey } from "./journey.ts";
 import { hasPassword, inferLogin, type Login } from "./login.ts";
-import { identifier, printable } from "./quote.ts";
+import { identifier, shortLine } from "./quote.ts";
 import type { Description } from "./read-description.ts";
 import { findResources } from "./resources.ts";
 
@@ -95,7 +95,7 @@ function select(endpoints: readonly Endpoint[], wanted: string): Endpoint[] {
       : [wanted, `${wanted}/`].includes(path);
   const found = endpoints.filter(({ base, path }) => matches(path) || matches(base + path));
   if (found.length > 0) return found;
-  const example = printable(endpoints.find(({ method }) => method === "POST")?.path ?? "/orders");
+  const example = shortLine(endpoints.find(({ method }) => method === "POST")?.path ?? "/orders");
   throw new InputError(
     `--paths: expected a path of the description, such as ${example}, got ${wanted}`,
   );

@@ -33,7 +33,7 @@ export function identifier(...texts: readonly string[]): string {
 }
 
 /** One line without control characters. */
-export function printable(text: string): string {
+export function shortLine(text: string): string {
   return text.replace(/[\p{C}\p{Zl}\p{Zp}]+/gu, " ").slice(0, 300);
 }
 

@@ -1,5 +1,5 @@
 import { realpathSync, statSync } from "node:fs";
-import { dirname, join, resolve, sep } from "node:path";
+import { dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
   dereference,
@@ -16,12 +16,12 @@ import {
 } from "../../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../../interfaces/errors.ts";
 import { readText } from "../../../system-files/read-system.ts";
-import { printable } from "./quote.ts";
+import { shortLine } from "./quote.ts";
 
 export type Description = {
   /** Each `$ref` is replaced with its target, so this can have cycles. It is not validated, because few real descriptions are valid. */
   readonly root: Mapping;
-  /** A sentence for each `$ref` that was not followed. */
+  /** A sentence for each `$ref` that was not followed, and for the other files that were read. */
   readonly notes: readonly string[];
 };
 
@@ -34,10 +34,13 @@ export async function readDescription(file: string): Promise<Description> {
   const root = mappingIn(parse(file, text));
   checkKind(file, text, root);
   const folders = [dirname(file), "."].map((folder) => join(realpathSync(folder), sep));
+  const others: string[] = [];
   const notes = new Set<string>();
   const read = ({ url, reference = url }: FileInfo): object => {
     try {
-      return Object(readTarget(url, folders));
+      const target = Object(readTarget(url, folders));
+      others.push(relative(".", fileURLToPath(url)));
+      return target;
     } catch (error) {
       notes.add(`The $ref to ${reference} was not followed: ${messageOf(error)}.`);
       throw error;
@@ -52,20 +55,27 @@ export async function readDescription(file: string): Promise<Description> {
     });
   } catch (error) {
     if (!(error instanceof JSONParserErrorGroup)) {
-      const message = `cannot resolve the $refs of ${file}: ${printable(messageOf(error))}. Pass a description with fewer schemas`;
+      const message = `cannot resolve the $refs of ${file}: ${shortLine(messageOf(error))}. Pass a description with fewer schemas`;
       throw new InputError(message, { cause: error });
     }
     for (const { code, message } of error.errors) if (code !== "ERESOLVER") notes.add(message);
   }
+  // Examples become requests, so a description could copy a private value into a file that gets committed.
+  const sources = new Set(
+    others.map((one) => (dirname(one) === "." ? one : `${dirname(one)}${sep}`)),
+  );
+  for (const one of sources) notes.add(`A $ref reads ${one}. Check that it has no secrets.`);
   return { root, notes: [...notes] };
 }
 
 function readTarget(url: string, folders: readonly string[]): unknown {
   if (!url.startsWith("file:///")) throw new Error("it is remote. Refer to a local copy");
   const path = realpathSync(fileURLToPath(url));
-  if (!folders.some((folder) => path.startsWith(folder))) {
+  const folder = folders.find((one) => path.startsWith(one));
+  if (folder === undefined) {
     throw new Error("it is outside the description's folder and the working directory");
   }
+  if (path.includes(`${sep}.`, folder.length - 1)) throw new Error("it is hidden");
   if (!/\.(json|ya?ml)$/i.test(path) || !statSync(path).isFile()) {
     throw new Error("it is not a JSON or YAML file");
   }
@@ -84,7 +94,7 @@ function parse(file: string, text: string): unknown {
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     const { line = 0, column = 0 } = error.mark ?? {};
-    const message = `expected an OpenAPI description in JSON or YAML: ${printable(error.reason)}`;
+    const message = `expected an OpenAPI description in JSON or YAML: ${shortLine(error.reason)}`;
     throw new WorkloadError([{ file, line: line + 1, column: column + 1, message }]);
   }
 }
@@ -105,7 +115,7 @@ function checkKind(file: string, text: string, root: Mapping): void {
     );
   }
   if (!/^[23](\.|$)/.test(`${version}`)) {
-    throw refusal(key, `${key}: expected version 2.0, 3.0 or 3.1, got ${printable(`${version}`)}`);
+    throw refusal(key, `${key}: expected version 2.0, 3.0 or 3.1, got ${shortLine(`${version}`)}`);
   }
   if (Object.keys(mappingIn(root["paths"])).length === 0) {
     throw refusal("paths", "paths: expected at least one path. Pass the description's main file");

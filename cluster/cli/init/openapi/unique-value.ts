@@ -30,13 +30,17 @@ export function uniqueExpression({ name, schema }: Field, source: string): strin
     ["", [fit(source), word, `${word}.toUpperCase()`, `${digits}.padStart(${least}, '0')`]],
     ["email", [`${source} + '@example.com'`]],
     ["uri", [`'https://example.invalid/' + ${source}`]],
-    ["uuid", [`'00000000-0000-4000-8000-' + ${digits}.padStart(12, '0')`]],
+    ["uuid", [uuidExpression(source)]],
   ]);
   return forms.get(formatOf(name, schema))?.find((form) => {
     if (form === source && schema["pattern"] === undefined) return true;
     const template = compileTemplate(embed(form.replace(source, "sample")), ["sample"]);
     return samples.every((sample) => accepts(schema, String(template({ sample }))));
   });
+}
+
+export function uuidExpression(source: string): string {
+  return `'00000000-0000-4000-8000-' + ${source}.replace(/[^0-9]/g, '').padStart(12, '0')`;
 }
 
 /** The fields that can carry a unique text, best first. */
