@@ -60,8 +60,14 @@ export type Ledger = {
   readonly problem?: string | undefined;
 };
 
-/** The text by which a call and a request name the same effect, or null for none. A form has only strings, so 7 equals "7". */
+/**
+ * The text by which a call and a request name the same effect, or null for none. A form has only strings, so 7 equals "7".
+ * Throws if a field is missing, because all effects would then share one name.
+ */
 export function effectName(value: unknown): string | null {
-  if (value === undefined || value === null) return null;
-  return typeof value === "object" ? JSON.stringify(value) : String(value);
+  if (value === null) return null;
+  const shown = (_: string, part: unknown) => (part === undefined ? "undefined" : part);
+  const text = typeof value === "object" ? JSON.stringify(value, shown) : String(value);
+  if (/undefined|\[object Object\]/.test(text)) throw new Error(`the value is ${text}`);
+  return text;
 }

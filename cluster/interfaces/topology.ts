@@ -81,12 +81,16 @@ export function isPlainMajority({ groups }: Topology): boolean {
   return groups.every(({ isDefault, quorum }) => isDefault && quorum === "majority");
 }
 
-/** Leaves out the nodes of the services that have `faults: false`, and the stand-ins. */
+/** The services whose nodes get no faults: those with `faults: false`, and the stand-ins. */
+export function sparedServices(application: Topology["application"]): string[] {
+  return [...(application?.excluded ?? []), ...(application?.standIns ?? [])];
+}
+
 export function faultableNodes(
   nodes: readonly NodeName[],
   { roles, application }: Partial<Topology> = {},
 ): NodeName[] {
-  const spared = [...(application?.excluded ?? []), ...(application?.standIns ?? [])];
+  const spared = sparedServices(application);
   return nodes.filter((node) => !spared.includes(labelOf(roles, node) ?? ""));
 }
 

@@ -48,6 +48,11 @@ export class Effects {
   }
 }
 
+/** The number of effects that are still owed. */
+export function countMissing(records: readonly EffectsRecord[] = []): number {
+  return records.reduce((sum, { problem, missing }) => sum + (problem ? 0 : missing.total), 0);
+}
+
 /** Undefined if no route has anything to check. */
 export function followEffects(
   routes: readonly EffectRoute[] = [],
@@ -60,10 +65,7 @@ function note(route: Followed, invocation: Op, { type, value: result }: Op): voi
   const template = route.declaredBy.get(invocation.f);
   if (template === undefined) return;
   try {
-    const given = template({ ...invocation, result });
-    // Only null means that the call owes nothing. A misspelled field must not turn the check off.
-    if (given === undefined) throw new Error("it has no value");
-    const value = effectName(given);
+    const value = effectName(template({ ...invocation, result }));
     if (value === null) return;
     const declared = route.declared.get(value) ?? { calls: [], acknowledged: new Set() };
     route.declared.set(value, declared);
@@ -92,7 +94,7 @@ function compare(route: Followed, ledger: Ledger): EffectsRecord {
     })),
   });
   const owed = [...declared.keys()].filter((value) => owedOf(value) > 0);
-  const shared = isAtMostOnce ? undefined : owed.find((value) => owedOf(value) > 1);
+  const shared = owed.find((value) => owedOf(value) > 1);
   return {
     ...{ name, standIn, isAtMostOnce, values: counts.size, owed: owed.length },
     isDeclared: route.declaredBy.size > 0,

@@ -77,7 +77,7 @@ export type EffectsRecord = Omit<EffectRoute, "declaredBy"> & {
   readonly owed: number;
   readonly repeated: WrongEffects;
   readonly missing: WrongEffects;
-  /** A value that several acknowledged calls declare, on a route that allows repeats. */
+  /** A value that several acknowledged calls declare. */
   readonly shared?: string;
   /** Why the comparison is incomplete. */
   readonly problem?: string;

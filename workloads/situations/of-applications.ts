@@ -1,5 +1,6 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
 import { callDefaultMs } from "../../cluster/interfaces/timeouts.ts";
+import { sparedServices } from "../../cluster/interfaces/topology.ts";
 import { failures } from "../../nemesis/faults/fail-requests.ts";
 import { formatDuration } from "../yaml/units.ts";
 import type { Situation, Written } from "./situation.ts";
@@ -17,8 +18,8 @@ const marginMs = 500;
 const gracefully = { signal: "SIGTERM" };
 
 function servicesOf({ roles = {}, application }: Shape) {
-  const { excluded = [], unkillable = [], standIns = [] } = application ?? {};
-  const all = Object.keys(roles).filter((name) => ![...excluded, ...standIns].includes(name));
+  const { unkillable = [] } = application ?? {};
+  const all = Object.keys(roles).filter((name) => !sparedServices(application).includes(name));
   const killable = all.filter((name) => !unkillable.includes(name));
   return { all, killable, stores: all.filter((name) => unkillable.includes(name)) };
 }

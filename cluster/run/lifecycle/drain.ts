@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { plural, printable, truncated } from "../../../reports/wording/describe.ts";
+import { countMissing } from "../../../workloads/clients/effects.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { CommandRecord, DrainLine } from "../../../workloads/clients/run-lines.ts";
 import type { CommandCheck, CommandOutcome } from "../../interfaces/command-checks.ts";
@@ -115,7 +116,7 @@ function* untilDrained(
     const isSettled = (): boolean => all && unsettled + missing === 0 && drained.every(holds);
     if (isSettled()) drained = yield* runAll(options, commands);
     const effects = actors.effects && (yield* actors.effects.read());
-    for (const route of effects ?? []) missing += route.problem ? 0 : route.missing.total;
+    missing = countMissing(effects);
     const line = { stage, limitMs, drained, ...(effects && { effects }) };
     if (isSettled() && isBlind && !isLast && !isOver()) {
       onProgress?.(

@@ -60,7 +60,8 @@ export function* fitRate(options: StagesOptions): Routine {
 function* findBacklog(options: StagesOptions, bursts: Timed[]): Routine<Bottleneck | undefined> {
   const { actors, clock, subject, workload, isOver } = options;
   const endNs = clock.now() + measureMsMax * 1e6;
-  const mayLag = actors.lookups ?? actors.replicas ?? subject.commandChecks?.drained[0];
+  const mayLag =
+    actors.lookups ?? actors.effects ?? actors.replicas ?? subject.commandChecks?.drained[0];
   let previousMs = 0;
   for (let size = firstBurst; clock.now() < endNs && !isOver(); size *= 2) {
     const burst = yield* runBurst(options, size);

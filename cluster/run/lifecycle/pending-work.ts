@@ -1,5 +1,6 @@
 import { isServed } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { countMissing } from "../../../workloads/clients/effects.ts";
 import { stateOf } from "../../../workloads/clients/replica-progress.ts";
 import type { Completion } from "../../interfaces/subject.ts";
 import { holds } from "../verdict/checks/check-commands.ts";
@@ -60,9 +61,11 @@ export function* staysDiverged(options: StagesOptions, withinMs: number): Routin
 
 /** A command that fails shows no backlog. The warm-up reports it. */
 function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
-  const { lookups } = options.actors;
+  const { lookups, effects } = options.actors;
   const records = yield* runAll(options, options.subject.commandChecks?.drained ?? []);
   const outputs = records.flatMap((one) => (holds(one) ? [] : (one.output ?? [])));
+  const missing = countMissing(effects && (yield* effects.read()));
+  if (missing > 0) outputs.push(String(missing));
   if (lookups === undefined) return outputs;
   const unsettled = yield* resultOf<number>((done) =>
     lookups.poll({ all: false }, (round) => done(round.unsettled)),

@@ -16,6 +16,7 @@ export function* resumesWork(options: StagesOptions): Routine<boolean> {
   const withinMs = Math.max(actors.recoveryMs, subject.timeouts?.drainMs ?? drainDefaultMs);
   const endNs = clock.now() + withinMs * 1e6;
   const checkNewCalls = actors.lookups?.watchNewCalls();
+  const before = actors.effects && (yield* actors.effects.read());
   const counts = new Map<number, number>();
   const moving = new Set<number>();
   for (; clock.now() < endNs && !isOver(); yield* sleep(pollMs)) {
@@ -26,6 +27,13 @@ export function* resumesWork(options: StagesOptions): Routine<boolean> {
       counts.set(at, count);
     }
     if (moving.size < commands.length) continue;
+    const routes = actors.effects && (yield* actors.effects.read());
+    if (
+      routes?.some(
+        ({ missing, values }, at) => missing.total > 0 && values === before?.[at]?.values,
+      )
+    )
+      continue;
     if (checkNewCalls === undefined || (yield* resultOf<boolean>(checkNewCalls))) return true;
   }
   return isOver();

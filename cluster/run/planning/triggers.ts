@@ -13,7 +13,7 @@ export function triggersOf(workload: Workload): Trigger[] {
   ];
 }
 
-/** A search learns from the log lines, even if it waits for none. */
+/** A search counts the templates of the log lines, although it waits for none. */
 export function followsLogs(workload: Workload): boolean {
   return (
     workload.nemesis.episodes !== undefined ||

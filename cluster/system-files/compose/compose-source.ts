@@ -26,6 +26,7 @@ import {
   VariableError,
   type Variables,
 } from "./fill-variables.ts";
+import { mergeTrees } from "./merge-trees.ts";
 import { readEnvFile } from "./read-env-file.ts";
 
 /** Null: the name has no value. */
@@ -38,8 +39,8 @@ const booleanPath =
 export type SourceOptions = FileOptions & {
   /** The files to merge over the first, in this order. */
   readonly overrides?: readonly { readonly file: string; readonly text: string }[] | undefined;
-  /** The text of a last file to merge, which Whitewater has written itself. */
-  readonly added?: string | undefined;
+  /** Writes a last file to merge over the services of the others. */
+  readonly added?: ((services: Mapping) => string) | undefined;
 };
 
 /** A project's merged Compose files and their problems. Variables are substituted as each part is read. */
@@ -67,10 +68,11 @@ export class ComposeSource {
     this.isKept = kept !== undefined;
     this.#root = files.parse(file, text, scope);
     const trees = [this.#root, ...overrides.map((one) => files.parse(one.file, one.text, scope))];
-    if (options.added !== undefined) trees.push(files.parse(file, options.added, scope));
     this.#lookUp = kept === undefined ? this.#readVariables() : (name) => kept.get(name);
     if (kept === undefined) this.#addProjectName(trees);
     this.#root = files.merge(trees);
+    const added = options.added?.(mappingIn(this.peek("services")));
+    if (added !== undefined) this.#root = mergeTrees(this.#root, files.parse(file, added, scope));
     this.#notes.push(...files.notes);
     this.parts = [...files.paths].map((path) => ({ path, holds: "yaml" }));
   }

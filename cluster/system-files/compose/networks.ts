@@ -90,7 +90,7 @@ function noteNetworks(source: ComposeSource, services: readonly Service[], pool:
   }
 }
 
-function networksOf({ written: { networks } }: Service): string[] {
+export function networksOf({ written: { networks } }: Pick<Service, "written">): string[] {
   const named = isMapping(networks) ? Object.keys(networks) : listIn(networks).map(String);
   return named.length === 0 ? ["default"] : named;
 }

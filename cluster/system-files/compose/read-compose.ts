@@ -54,7 +54,7 @@ export function readCompose(file: string, text: string, choice: Choice): Compose
   const { nodes, ignored, application, standIns = {} } = choice;
   // Released system files rely on a cluster's side service with `extends` not starting. None of them lists its Compose files.
   const extending = application || choice.overrides ? undefined : nodes;
-  const added = choice.standIns && composeFileOf(standIns);
+  const added = choice.standIns && composeFileOf.bind(null, standIns);
   const source = new ComposeSource(file, text, { ...choice, extending, added });
   checkTopLevel(source, ignored);
   throwIfAny(source.problems);

@@ -1,18 +1,28 @@
 import { Document } from "yaml";
+import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import type { StartsAfter } from "../../interfaces/container.ts";
 import { type StandIn, type StandIns, standInFiles } from "../../interfaces/stand-ins.ts";
 import type { Service } from "./convert-service.ts";
+import { networksOf } from "./networks.ts";
 
-/** A Compose file that adds a service for each stand-in, or replaces the service of that name. */
-export function composeFileOf(standIns: StandIns): string {
+/** A Compose file that adds a service for each stand-in. One that replaces a service keeps the names by which callers reach it. */
+export function composeFileOf(standIns: StandIns, written: Mapping): string {
   const file = new Document();
-  const services = mapValues(standIns, ({ hosts = [] }) => {
+  const services = mapValues(standIns, ({ hosts = [] }, name) => {
+    const { container_name, hostname, networks } = mappingIn(written[name]);
+    const [first = ""] = networksOf({
+      written: mappingIn(written[name] ?? Object.values(written)[0]),
+    });
+    const joined = mappingIn(mappingIn(networks)[first]);
+    const aliases = [...listIn(joined["aliases"]), ...hosts];
     const service = file.createNode({
+      container_name,
+      hostname,
       image: "stand-in",
       entrypoint: ["node", standInFiles.program],
       healthcheck: { test: ["CMD", "test", "-e", standInFiles.ready], interval: "10s" },
-      networks: { default: { aliases: hosts } },
+      networks: { ...mappingIn(networks), [first]: { ...joined, aliases } },
     });
     return Object.assign(service, { tag: "!override" });
   });

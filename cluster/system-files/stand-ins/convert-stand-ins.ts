@@ -21,13 +21,9 @@ function routesIn({ standIns = {} }: SystemConfig) {
 /** The routes that have something to check, with the operations that declare their effects. */
 export function convertStandIns(written: SystemConfig, context: Context): EffectRoute[] {
   for (const finding of checkStandIns(written)) context.report(finding);
-  // These templates run far from any node, variant or session.
-  const convert = new Converter({
-    ...context,
-    variant: undefined,
-    topology: { groups: [] },
-    namesAt: () => [],
-  });
+  // These templates belong to no node or session. Those of a route run in the stand-in, which knows no variant.
+  const plain = { ...context, topology: { groups: [] }, namesAt: () => [] };
+  const convert = new Converter({ ...plain, variant: undefined });
   return routesIn(written).flatMap(({ name, standIn, path, value, headers, body, ...route }) => {
     convert.value({ value, headers, body }, standInNames, path);
     const declaredBy = new Map<string, (call: Call) => unknown>();
@@ -37,7 +33,11 @@ export function convertStandIns(written: SystemConfig, context: Context): Effect
       const steps = declaredNames(written, at).filter(
         (one) => !sessionNames(written).includes(one),
       );
-      const template = convert.text(effects[name], ["key", "value", "result", ...steps], at);
+      const template = new Converter(plain).text(
+        effects[name],
+        ["key", "value", "result", ...steps],
+        at,
+      );
       declaredBy.set(f, (call) => template(callValues(call)));
     }
     const isAtMostOnce = route.atMostOnce ?? route.idempotencyHeader !== undefined;

@@ -45,7 +45,7 @@ export class Provider implements StandInControl {
   constructor(routes: Readonly<Record<string, StandInRoute>>, log: (line: string) => void) {
     this.#log = log;
     this.#routes = Object.entries(routes).map(([name, route]) => {
-      const { value, headers = {}, body = {} } = route;
+      const { value = null, headers = {}, body = {} } = route;
       const fill = compileNested({ value, headers, body }, (text) =>
         compileTemplate(text, standInNames),
       );

@@ -9,6 +9,7 @@ import { drawEpisodes } from "../../../workloads/search/episodes/draw-episodes.t
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import { drainAndCheck } from "../../run/lifecycle/drain.ts";
+import { resumesWork } from "../../run/lifecycle/resumed-work.ts";
 import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
 import { defaultWorkload, shapeOf } from "../default-workload.ts";
 import { readSystem } from "../read-system.ts";
@@ -37,7 +38,7 @@ function read(
 ) {
   const folder = t.testdir({
     "compose.yaml":
-      "services: { api: { image: app }, pay: { image: mock, command: serve, scale: 2 } }",
+      "services: { api: { image: app }, pay: { image: mock, command: serve, scale: 2, hostname: mock, networks: { b: { aliases: [old.test] } } } }",
     "system.yaml": `system: shop\ncompose: compose.yaml\nentry: api:80\nstandIns: ${JSON.stringify(standIns)}
 operations: { buy: { http: POST /, args: { ref: unique }, effects: ${JSON.stringify(effects)} } }`,
   });
@@ -75,7 +76,17 @@ function openShop(t: Test, declared?: object) {
     clock.run(400_000);
     return checkEffects(ops, "end");
   };
-  return { buy, serve, charge, send, check, clock };
+  const resumes = () => {
+    const options = { clock, actors: { effects, recoveryMs: 0 }, subject: {}, isOver: () => false };
+    let result: unknown;
+    function* run() {
+      result = yield* resumesWork(options as never);
+    }
+    new Interpreter(clock).spawn(run());
+    clock.run(100_000);
+    return result;
+  };
+  return { buy, serve, charge, send, check, resumes, clock };
 }
 
 t.test("a key makes a request idempotent, and templates see JSON, forms and URLs", async (t) => {
@@ -144,6 +155,15 @@ t.test("a second charge and a lost mail are findings that name their call", asyn
   ]);
 });
 
+t.test("background work has resumed only when an owed effect arrives", async (t) => {
+  const { buy, serve, resumes, clock } = openShop(t);
+  for (const ref of ["v1", "v2"]) buy(ref);
+  t.equal(resumes(), false);
+
+  clock.setTimer(5000, () => serve("v1"));
+  t.equal(resumes(), true);
+});
+
 type Case = [
   title: string,
   declared: object,
@@ -154,6 +174,7 @@ const undecided: Case[] = [
   ["a request without a route", both, ({ send }) => send("/v2/charges"), "unknown unknown"],
   ["a misspelled field", { charge: "${value.reff}" }, ({ serve }) => serve("v1"), "unknown"],
   ["two calls with one value", both, ({ buy, serve }) => [buy("v1"), serve("v1")], "valid unknown"],
+  ["a misspelled part", { charge: "${value.reff}:5" }, ({ serve }) => serve("v1"), "unknown"],
   ["a route without requests", {}, () => {}, "vacuous"],
   ["calls that never owe anything", { charge: "${null}" }, ({ serve }) => serve("v1"), "vacuous"],
 ];
@@ -185,7 +206,7 @@ t.test(
 
     t.same(ownImages, { pay: [{ packages: [] }] });
     t.equal(containerOf({ node: "pay", nodes: [], ip: "" }).command, null);
-    t.same(topology?.places["pay"]?.aliases, ["pay", "pay.test"]);
+    t.same(topology?.places["pay"]?.aliases, ["pay", "mock", "old.test", "pay.test"]);
     t.same(topology?.startsAfter["api"], [{ name: "pay", until: "healthy" }]);
     for (const text of schedules.map((one) => JSON.stringify(one))) {
       t.match(text, '"fault":"fail-requests","with":"500-after"');

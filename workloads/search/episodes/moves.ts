@@ -1,4 +1,5 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import { sparedServices } from "../../../cluster/interfaces/topology.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { ofApplications } from "../../situations/of-applications.ts";
 import { ofClusters, ofOneNode } from "../../situations/of-clusters.ts";
@@ -126,10 +127,10 @@ function ofRoles({ roles = {}, zones = {}, allowsRestartAll }: Shape): Move[] {
 }
 
 function inApplication(shape: Shape): Moves {
-  const { roles = {}, application: { excluded = [], unkillable = [], standIns = [] } = {} } = shape;
+  const { roles = {}, application: { unkillable = [] } = {} } = shape;
   const table = entriesFor(ofApplications, shape);
   const ofService = (role: string): Move[] => {
-    if ([...excluded, ...standIns].includes(role) || roles[role] === undefined) return [];
+    if (sparedServices(shape.application).includes(role) || roles[role] === undefined) return [];
     const kills = unkillable.includes(role) ? [] : [{ fault: "kill" }, { fault: "kill" }];
     const faults = [...kills, { fault: "kill", ...gracefully }, { fault: "pause" }];
     return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));

@@ -9,6 +9,8 @@ import {
 import { durationText } from "../../../interfaces/timeouts.ts";
 
 const examplesMax = 10;
+const ifIntended =
+  ". Several calls declare one value. If each should have its own effect, use a value that is unique to each call";
 
 /** One result for each checked route of the stand-ins. `stage` is the drain that decides. */
 export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): CheckerResult[] {
@@ -43,7 +45,7 @@ export function checkEffects(ops: readonly Op[], stage: DrainLine["stage"]): Che
 
 /** By class. A missing effect proves nothing while the system still works, or if the stand-in could not read a request. */
 function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): Anomaly[][] {
-  const { name, standIn, repeated, missing, problem } = record;
+  const { name, standIn, repeated, missing, shared, problem } = record;
   const list = (kind: string, { total, examples }: typeof missing, expected: string, why: string) =>
     examples.map(({ value, count, calls: [operation, ...related] }, at): Anomaly => {
       const observed = `${standIn} applied ${name} for ${printable(value)} ${plural(count, "time")}`;
@@ -57,7 +59,7 @@ function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): An
   const waited = `, although its call was acknowledged and \`timeouts.drain\` (${durationText(limitMs)}) has passed`;
   const isFinal = outcome !== "progressing" && problem === undefined;
   return [
-    list("repeated-effect", repeated, "at most once", ""),
+    list("repeated-effect", repeated, "at most once", shared === undefined ? "" : ifIntended),
     isFinal ? list("missing-effect", missing, "at least once", waited) : [],
   ];
 }
@@ -82,7 +84,7 @@ function withoutAnomaly(
     return unknown(`${standIn}: ${problem}. Check \`standIns\` and \`effects\``);
   if (missing.total > 0)
     return unknown(`${standIn} still lacked ${plural(missing.total, "effect")}, but ${excuse}`);
-  if (shared !== undefined)
+  if (shared !== undefined && !isAtMostOnce)
     return unknown(
       `several calls declare the value ${shared}, so the effect of one can hide the loss of another. Use a value that is unique to each call`,
     );
@@ -101,6 +103,7 @@ function withoutAnomaly(
     owed > 0
       ? `the calls declared ${formatCount(owed)}, and none is missing`
       : "no call declares it, so losses are not checked",
+    ...(shared === undefined ? [] : ["calls with the same value share one effect"]),
   ];
   return {
     verdict: "valid",
