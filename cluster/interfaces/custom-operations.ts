@@ -54,6 +54,8 @@ export type LookupResponse = {
   readonly values: object;
   /** The login that the lookup used. Absent if the system has none. */
   readonly session?: number;
+  /** It is a success, but nothing shows whether the system still knew the session. */
+  readonly mayBeAnonymous?: boolean;
 };
 
 /** The state that a call must lead to. The functions run the user's expressions, which may throw or return anything. */

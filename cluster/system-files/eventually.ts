@@ -17,7 +17,7 @@ const names = [...lookupNames, "status", "headers", "body"];
 export function convertCustomOperations(written: SystemConfig, context: Context): CustomOperations {
   const operations = new Map(parseCustomOperations(written));
   const scopes = lookupScopes(written, context);
-  const hide = written.users ? createNumberingMask() : hideSecrets;
+  const hide = written.users || written.journeys ? createNumberingMask() : hideSecrets;
   for (const [f, { eventually, http, tcp, headers, body, form, value }] of writtenOperations(
     written,
   )) {
@@ -156,14 +156,18 @@ function placeholders(written: SystemConfig, owner = ""): object {
   return { ...Object.fromEntries(named), user: fieldsOf("user"), cookies: fieldsOf("cookies") };
 }
 
-/** The id of an object is a secret if it is also in a cookie. A number keeps such requests apart once they are masked. */
+/**
+ * The id of an object is a secret if it is also in a cookie. A number keeps such requests apart once they are masked. An object
+ * keeps its first name, because that cookie may arrive between two of its calls.
+ */
 function createNumberingMask(): Owner["hide"] {
-  const masked = new Map<string, string>();
+  const known = new Map<string, string>();
   return (request) => {
-    const text = hideSecrets(request);
-    if (text !== request && !masked.has(request))
-      masked.set(request, `${text} #${masked.size + 1}`);
-    return masked.get(request) ?? text;
+    if (!known.has(request)) {
+      const text = hideSecrets(request);
+      known.set(request, text === request ? text : `${text} #${known.size + 1}`);
+    }
+    return known.get(request) as string;
   };
 }
 

@@ -19,6 +19,13 @@ export function asksForPassword(html: string): boolean {
   return fieldsIn(html).some((one) => one.get("type")?.toLowerCase() === "password");
 }
 
+/** The names of a page's `input` and `meta` elements. They tell a login form from other forms with a password. */
+export function fieldNames(html: string): string {
+  return fieldsIn(html)
+    .flatMap((one) => one.get("name") ?? [])
+    .join(" ");
+}
+
 /** What a person would read on a page. Its markup would fill a message, and may hold tokens. Other text stays as it is. */
 export function visibleText(text: string): string {
   if (!/^\s*<(!doctype html|html|form)/i.test(text)) return text;

@@ -1,10 +1,11 @@
-import { exchangesIn } from "porcupine-ts";
+import { exchangesIn, type Op } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { Interpreter } from "../../nemesis/actor/interpreter.ts";
 import { groupBy } from "../../reports/group-by.ts";
 import { runLastWrites } from "../../workloads/clients/last-writes.ts";
 import { newLine } from "../../workloads/clients/recorder.ts";
 import { serveEach } from "../../workloads/clients/serve-each.ts";
+import { maskOp } from "../interfaces/mask-data.ts";
 import { openRun, readKeys, WebApplication } from "./testing/web-application.ts";
 
 const buy = [
@@ -239,4 +240,54 @@ t.test("a mistake in a journey is refused with its line", async (t) => {
     [...read('name: delete, http: "DELETE /${a}"').customOperations.keys()],
     ["a", "delete", "c"],
   );
+});
+
+t.test("a step that cannot be repeated after a lost session is not stuck", async (t) => {
+  const { load, ops, clients, application } = await openShop(t);
+  await load(12);
+  const write = ops.find(({ f }) => f === "checkout") as Op;
+  application.turnAway = (response) => response.writeHead(403).end();
+  application.sessions.delete([...application.sessions.keys()][0] ?? "");
+
+  function* run() {
+    const targets = [{ write, object: "buy 1" }];
+    const plan = { targets, isDue: () => true, isOver: () => false };
+    t.same((yield* runLastWrites(clients, plan)).stuck, []);
+  }
+  await new Promise((done) => new Interpreter(clients.clock).spawn(run(), done));
+});
+
+t.test("only a journey's last checked step shows that background work has resumed", async (t) => {
+  let [id, state] = [0, "open"];
+  const application = new WebApplication(() => ({ id: ++id, state }));
+  const expecting = (expect: string) => ({ http: "GET /${cart}", expect });
+  const steps = [
+    { ...buy[0], eventually: expecting("${status === 200}") },
+    { ...buy[2], eventually: expecting("${body.state === 'paid'}") },
+  ];
+  const { load, lookups } = await openRun(t, application, { journeys: { steps } });
+  const watch = lookups?.watchNewCalls();
+  await load(9);
+
+  t.equal(await new Promise((done) => watch?.(done)), false);
+  state = "paid";
+  t.equal(await new Promise((done) => watch?.(done)), true);
+});
+
+t.test("a token that a step returns is masked, and an id is not", async (t) => {
+  const application = new WebApplication(() => ({
+    id: "id-of-the-grant",
+    accessToken: "given-by-a-step",
+  }));
+  const steps = [
+    { name: "grant", http: "POST /grants", value: "${[body.id, body.accessToken]}" },
+    { name: "use", http: "POST /use", headers: { Authorization: "${grant[1]}" } },
+  ];
+  const { load, ops } = await openRun(t, application, { journeys: { steps } });
+
+  await load(6);
+
+  const shown = JSON.stringify(ops.map(maskOp));
+  t.notMatch(shown, "given-by-a-step");
+  t.match(shown, "id-of-the-grant");
 });

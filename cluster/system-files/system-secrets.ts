@@ -14,6 +14,18 @@ export function isSecretName(name: string): boolean {
   return secretName.test(name);
 }
 
+/** Narrower than `secretName`, because in a response a name such as `order_key` is usually an id. */
+const tokenName = /(token|secret|password|jwt|csrf|api[-_]?key)$/i;
+
+/** From now on, hides each text in a step's result that has the name of a token in `source`. */
+export function hideTokens(result: string, source: unknown): void {
+  for (const [name, part] of Object.entries(source ?? {})) {
+    if (typeof part === "object") hideTokens(result, part);
+    else if (typeof part === "string" && tokenName.test(name) && result.includes(part))
+      addSecret(part);
+  }
+}
+
 /** Keys and variables whose values are names. */
 const nameKey = /^(system|name|nodes|packages)$|(^|_)(user(name)?|db|database|host(name)?)$/i;
 

@@ -92,6 +92,8 @@ export type LoginRequest = RequestText & {
 export type Login = {
   /** True for `users`, whose clients send cookies and follow redirects. With `auth`, all clients share one token. */
   readonly hasUsers: boolean;
+  /** For `auth`: whether status 401 may be the state of an object, such as a revoked key. */
+  readonly expects401?: boolean;
   /** Each returns the fields of an account. Empty: the accounts are generated. */
   readonly accounts: readonly Template[];
   readonly signUp: readonly LoginRequest[];

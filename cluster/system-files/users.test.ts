@@ -226,3 +226,89 @@ t.test(
     t.equal(reads.length, owned.length);
   },
 );
+
+t.test("a login waits for a proxy's route, but not after a wrong password", async (t) => {
+  const application = new WebApplication(() => 200);
+  const responses = ["Not Found", "Wrong password"];
+  application.serve = (_, response) => response.writeHead(404).end(responses.shift());
+  const { preflight } = await openRun(t, application, post);
+
+  await t.rejects(async () => preflight(), /was refused.*404 Wrong password/);
+});
+
+const note = {
+  args: { text: "unique" },
+  http: "PUT /${value.text}",
+  eventually: { http: "GET /${value.text}", expect: "${body.saved === true}", scope: "user" },
+};
+const silentLosses: [number, string, RegExp, logins: number][] = [
+  [200, "{}", /^unknown.*users.loggedOut/, 3],
+  [200, "<input name=_csrf><input type=password>", /^valid/, 6],
+  [404, "", /^valid/, 6],
+];
+
+for (const [status, page, expected, logins] of silentLosses) {
+  t.test(`a lost session that shows as ${status} ${page} is no finding`, async (t) => {
+    const saved = new Set<unknown>();
+    const application = new WebApplication(({ request: { method, url } }) => {
+      if (method === "PUT") saved.add(url);
+      return saved.has(url) ? { saved: true } : 404;
+    });
+    application.turnAway = (response) => response.writeHead(status).end(page);
+    const { load, check } = await openRun(t, application, { operations: { note } });
+
+    await load(3);
+    application.sessions.clear();
+    await load(12);
+
+    t.equal(application.logins.length, logins);
+    const { verdict, summary } = await check();
+    t.match(`${verdict} ${summary}`, expected);
+  });
+}
+
+for (const login of [
+  { users: {} },
+  { users: undefined, auth: { http: "POST /in", token: "${body}" } },
+]) {
+  t.test(
+    `an id in a cookie neither splits nor joins objects with ${Object.keys(login).at(-1)}`,
+    async (t) => {
+      const texts = new Map<string, string>();
+      const application = new WebApplication(() => 200);
+      application.serve = ({ url = "" }, response, body) => {
+        if (texts.has(url)) response.setHeader("set-cookie", `edited=${url.slice(1)}`);
+        if (body !== "") texts.set(url, body);
+        return response.end(texts.get(url) ?? "none");
+      };
+      const eventually = { http: "GET /${key}", expect: "${body === value.text}" };
+      const save = { ...note, http: "PUT /${key}", body: "${value.text}", eventually };
+      const { send, check } = await openRun(t, application, { ...login, operations: { save } });
+
+      for (const key of [randomUUID(), randomUUID()])
+        for (const text of ["a", "b"])
+          await send({ f: "save", key, value: { text }, custom: "write" });
+
+      t.equal((await check()).verdict, "valid");
+    },
+  );
+}
+
+t.test("with `auth`, a lookup can expect status 401", async (t) => {
+  const revoked = new Set<unknown>();
+  const application = new WebApplication(() => 200);
+  application.serve = ({ method, url }, response) => {
+    response.writeHead(revoked.has(url) ? 401 : 200).end("none");
+    if (method === "PUT") revoked.add(url);
+  };
+  const eventually = { http: note.eventually.http, expect: "${status === 401}" };
+  const { load, check } = await openRun(t, application, {
+    users: undefined,
+    auth: { http: "POST /in", token: "${body}" },
+    operations: { revoke: { ...note, eventually } },
+  });
+
+  await load(3);
+
+  t.equal((await check()).verdict, "valid");
+});

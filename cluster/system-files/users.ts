@@ -1,6 +1,7 @@
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
 import { canBeVariable, variablesIn } from "./compile-template.ts";
 import { type Context, Converter } from "./converter.ts";
+import { writtenOperations } from "./custom-operations.ts";
 import type { Login, LoginRequest } from "./system.ts";
 import type { LoginConfig, SystemConfig } from "./system-config.ts";
 import { answerNames, askNames, isBuiltInName, placeNames } from "./template-names.ts";
@@ -43,7 +44,7 @@ export function* checkUsers(written: SystemConfig): Generator<Diagnostic> {
 /** Compiles `users` or `auth`. Null if the file has neither. */
 export function convertLogin(written: SystemConfig, context: Context): Login | null {
   const { users, auth, headers = {} } = written;
-  if (users === undefined) return auth === undefined ? null : convertAuth(auth, context);
+  if (users === undefined) return auth === undefined ? null : convertAuth(auth, written, context);
   const convert = new Converter(context);
   // The client compiles the same headers, and reports their mistakes.
   const quiet = new Converter({ ...context, report: () => undefined });
@@ -82,7 +83,11 @@ export function convertLogin(written: SystemConfig, context: Context): Login | n
 }
 
 /** `auth` is a login of one request, whose value is called `token`. */
-function convertAuth(auth: NonNullable<SystemConfig["auth"]>, context: Context): Login {
+function convertAuth(
+  auth: NonNullable<SystemConfig["auth"]>,
+  written: SystemConfig,
+  context: Context,
+): Login {
   const convert = new Converter(context);
   const value = convert.text(auth.token, [...answerNames, "cookies"], ["auth", "token"]);
   const request = {
@@ -94,6 +99,10 @@ function convertAuth(auth: NonNullable<SystemConfig["auth"]>, context: Context):
   };
   return {
     hasUsers: false,
+    expects401: writtenOperations(written).some(
+      ([, { eventually }]) =>
+        eventually && /\b401\b/.test(`${eventually.expect} ${eventually.absent}`),
+    ),
     accounts: [],
     signUp: [],
     login: [request],

@@ -42,7 +42,7 @@ export function* runLastWrites(clients: Clients, plan: LastWritesPlan): Routine<
     yield* writeToEach(turned, { ...plan, targets: waiting }, (target, failure) => {
       stuck.delete(target);
       if (failure === null) served += 1;
-      else stuck.set(target, { object: target.object, ...failure });
+      else if (failure !== "lost") stuck.set(target, { object: target.object, ...failure });
     });
     if (round === 0) yield* dropUnrepeatable(clients, plan, stuck);
     waiting = isLast ? [] : [...stuck.keys()];
@@ -60,7 +60,7 @@ function* dropUnrepeatable(clients: Clients, plan: LastWritesPlan, stuck: Stuck)
     const other = yield* writeToOther(clients, touched, f);
     let isRefused = false;
     yield* writeToEach(clients, { ...plan, targets: other ? [other] : [] }, (_, failure) => {
-      isRefused = failure !== null;
+      isRefused = failure !== null && failure !== "lost";
     });
     for (const [target, one] of stuck) if (isRefused && one.f === f) stuck.delete(target);
   }
@@ -69,7 +69,7 @@ function* dropUnrepeatable(clients: Clients, plan: LastWritesPlan, stuck: Stuck)
 function writeToEach(
   clients: Clients,
   { targets, isOver }: LastWritesPlan,
-  onOutcome: (target: Target, failure: { f: string; error: string } | null) => void,
+  onOutcome: (target: Target, failure: { f: string; error: string } | "lost" | null) => void,
 ): Routine {
   const { generator, operations } = clients;
   const queue = [...targets];
@@ -94,9 +94,10 @@ function writeToEach(
   }
   const onAnswer: ClosedLoopOptions["onAnswer"] = (write, completion) => {
     const [target, error] = [sent.get(write), completion.error ?? "no error given"];
+    if (target === undefined) return;
     // A step cannot be repeated in another session, which says nothing about its object.
-    if (write.session !== undefined && completion.session === "lost") return;
-    if (target) onOutcome(target, isServed(completion) ? null : { f: write.f, error });
+    if (write.session !== undefined && completion.session === "lost") onOutcome(target, "lost");
+    else onOutcome(target, isServed(completion) ? null : { f: write.f, error });
   };
   return resultOf((onEnd) => runClosedLoop({ ...clients, draw, onAnswer, onEnd }));
 }

@@ -27,11 +27,14 @@ type LookupsOptions = {
 /** Counts of all objects. `unsettled` includes those whose lookup `failed`, but not those that only an `unproven` inference contradicts. */
 type Round = { readonly unsettled: number; readonly failed: number; readonly unproven?: number };
 
-/** One request. A string stands for a failure. `onSeen` may return a request to send next. */
+/** A string stands for a failure. */
+type Seen = LookupResponse | string;
+
+/** One request. `onSeen` may return a request to send next. */
 type Job = {
   readonly call: Call;
   readonly isInNewSession?: boolean;
-  readonly onSeen: (seen: LookupResponse | string) => Job | undefined;
+  readonly onSeen: (seen: Seen) => Job | undefined;
 };
 
 const threadCount = 8;
@@ -46,6 +49,10 @@ const caller = { process: 0, thread: 0 };
 const stranger = 100_000;
 const sessionLost = "the session was lost";
 const notSent = "the round ended before it was sent";
+
+function holdsIn(seen: Seen, call: MadeCall): boolean {
+  return typeof seen !== "string" && evaluate(() => call.eventually.holds(call, seen)) === true;
+}
 
 /** Sends the `eventually` requests of a run's calls. Rounds repeat, so the history gets only the results that changed. */
 export class Lookups {
@@ -97,17 +104,10 @@ export class Lookups {
     const jobOf = (object: CalledObject): Job => {
       const call = (object.calls[0] ?? object.rejected[0]) as MadeCall;
       const update: Job["onSeen"] = (seen) => void changes.push(...this.#update(object, seen, all));
-      const onSeen: Job["onSeen"] = (first) => {
-        if (!all || !this.#mayBeHidden(object, first)) return update(first);
-        const isFound = (seen: LookupResponse | string) =>
-          examine(object, seen, this.#rules).holds.length > 0;
-        return {
-          call,
-          isInNewSession: true,
-          onSeen: (seen) => update(isFound(seen) ? seen : first),
-        };
+      return {
+        call,
+        onSeen: (seen) => (all && this.#secondLook(object, seen, update)) || update(seen),
       };
-      return { call, onSeen };
     };
     // An object stays with one thread, and so with one replica. Otherwise a second try could hide a stale cache.
     const queues = Array.from({ length: threadCount }, (_, thread) =>
@@ -151,21 +151,33 @@ export class Lookups {
     let idleCount = 0;
     return (done) => {
       const fresh = [...this.#objects.byRequest.values()].slice(knownCount);
-      const calls = fresh
-        .flatMap(({ calls }) => (calls.length === 1 ? calls : []))
-        .filter(({ f }) => !this.#rules[f]?.unproven);
+      const groups = fresh
+        .map((object) => this.#finalCalls(object))
+        .filter((calls) => calls.length > 0);
       // A load that only revisits older objects cannot show progress.
-      let isReached = calls.length === 0 && ++idleCount >= idleChecksMax;
-      const jobs = calls.slice(0, threadCount).map((call): Job => {
-        const eventually = this.#options.operations.get(call.f)?.eventually || undefined;
-        const onSeen: Job["onSeen"] = (seen) => {
-          isReached ||=
-            typeof seen !== "string" && evaluate(() => eventually?.holds(call, seen)) === true;
-        };
-        return { call, onSeen };
-      });
+      let isReached = groups.length === 0 && ++idleCount >= idleChecksMax;
+      const jobs = groups.slice(0, threadCount).map(
+        (calls): Job => ({
+          call: calls[0] as MadeCall,
+          onSeen: (seen) => {
+            isReached ||= calls.some((call) => holdsIn(seen, call));
+          },
+        }),
+      );
       this.#send([jobs], () => done(isReached));
     };
+  }
+
+  /** The calls of an object's latest operation. An early step of a journey may hold without any background work. */
+  #finalCalls({ calls }: CalledObject): MadeCall[] {
+    const { operations } = this.#options;
+    const acknowledged = calls.filter(
+      ({ f, completion }) => completion?.type === "ok" && !this.isUnproven(f),
+    );
+    const latest = acknowledged.at(-1)?.f ?? "";
+    const steps = operations.get(latest)?.journey?.steps ?? [latest];
+    const last = steps.findLast((f) => operations.get(f)?.eventually && !this.isUnproven(f));
+    return acknowledged.filter(({ f }) => f === last);
   }
 
   /** Ends the current round when the requests in flight have ended. The remaining lookups count as failed. */
@@ -192,14 +204,34 @@ export class Lookups {
     return standingOf(lookup, object.calls, this.#rules);
   }
 
-  /** Some applications respond to a lost session as if the user's objects did not exist. */
-  #mayBeHidden(object: CalledObject, seen: LookupResponse | string): boolean {
-    const { scope = "session" } = object.calls[0]?.eventually ?? {};
-    if (scope === "session") return false;
-    const lookup = examine(object, seen, this.#rules);
-    return (
-      lookup.isAbsent === true && standingOf(lookup, object.calls, this.#rules) === "unsettled"
-    );
+  /** Some applications respond to a lost session as if the user's objects did not exist, or with an ordinary page. */
+  #secondLook(object: CalledObject, first: Seen, update: Job["onSeen"]): Job | undefined {
+    const [call] = object.calls;
+    if (!call?.eventually.scope || call.eventually.scope === "session" || typeof first === "string")
+      return undefined;
+    const read = (seen: Seen) => examine(object, seen, this.#rules);
+    const old = read(first);
+    const mayBeAnonymous = first.mayBeAnonymous && (old.isAbsent || old.holds.length === 0);
+    if (
+      !(old.isAbsent || mayBeAnonymous) ||
+      standingOf(old, object.calls, this.#rules) !== "unsettled"
+    )
+      return undefined;
+    const isSame = ({ holds, isAbsent }: Lookup) =>
+      isAbsent === old.isAbsent && String(holds) === String(old.holds);
+    // The object may just have changed between the two lookups.
+    const confirm: Job["onSeen"] = (third) => {
+      if (typeof third !== "string" && isSame(read(third)))
+        this.#scopes.learn(call.f, { hidesLostSession: true });
+    };
+    const onSeen: Job["onSeen"] = (second) => {
+      const fresh = read(second);
+      update(old.isAbsent && fresh.holds.length > 0 ? second : first);
+      return mayBeAnonymous && !fresh.error && !isSame(fresh)
+        ? { call, onSeen: confirm }
+        : undefined;
+    };
+    return { call, isInNewSession: true, onSeen };
   }
 
   #hasFailed(object: CalledObject): boolean {
@@ -207,7 +239,7 @@ export class Lookups {
   }
 
   /** Returns the lookup if the history needs it. A response may contain the time, so its text counts only if `isExact`. */
-  #update(object: CalledObject, seen: LookupResponse | string, isExact: boolean): Lookup[] {
+  #update(object: CalledObject, seen: Seen, isExact: boolean): Lookup[] {
     let lookup = examine(object, seen, this.#rules);
     this.#inferences.note(object, lookup);
     if (seen === sessionLost)
@@ -229,9 +261,8 @@ export class Lookups {
       call,
       isInNewSession: true,
       onSeen: (seen) => {
-        if (typeof seen === "string" || evaluate(() => call.eventually.holds(call, seen)) !== true)
-          return;
-        if (++heldCount === calls.length) this.#scopes.learn(call.f, { outlivesSession: true });
+        if (holdsIn(seen, call) && ++heldCount === calls.length)
+          this.#scopes.learn(call.f, { outlivesSession: true });
       },
     }));
   }

@@ -9,6 +9,7 @@ import {
 import { examine } from "./examine-object.ts";
 
 type Rules = LookupsLine["rules"];
+type Facts = Pick<LookupRule, "isScopeConfirmed" | "outlivesSession" | "hidesLostSession">;
 
 /** One call may hold in a new session by chance. */
 const witnessCount = 3;
@@ -20,7 +21,7 @@ const witnessCount = 3;
 export class ScopeEvidence {
   readonly #objects: CalledObjects;
   /** By operation. */
-  readonly facts: Map<string, Pick<LookupRule, "isScopeConfirmed" | "outlivesSession">> = new Map();
+  readonly facts: Map<string, Facts> = new Map();
   /** In this round: the acknowledged calls that hold, and the operations that may have been lost with a session. */
   #witnesses: MadeCall[] = [];
   readonly #doubted = new Set<string>();
@@ -74,7 +75,7 @@ export class ScopeEvidence {
     return all;
   }
 
-  learn(f: string, fact: Pick<LookupRule, "isScopeConfirmed" | "outlivesSession">): void {
+  learn(f: string, fact: Facts): void {
     this.facts.set(f, { ...this.facts.get(f), ...fact });
   }
 

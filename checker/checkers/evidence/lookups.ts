@@ -18,6 +18,8 @@ export type LookupRule = {
   readonly isScopeConfirmed?: true;
   /** A new session of the same account saw the effects of its calls. */
   readonly outlivesSession?: true;
+  /** An old session kept getting a successful response without the object, and a new session got another. */
+  readonly hidesLostSession?: true;
   /** It was inferred, and has not held without faults. With `content`, the lookups did find the objects of its calls. */
   readonly unproven?: "content" | "existence" | undefined;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */

@@ -27,6 +27,8 @@ export function findDoubt(object: LookedUp, working: ReadonlySet<string>): strin
   const { lookup, calls, others, rejected } = object;
   const { request, error, problems = {}, isAbsent } = lookup;
   if (error !== undefined) return `the lookup ${request} failed: ${error}`;
+  if (Object.values(object.rules).some((rule) => rule.hidesLostSession))
+    return `${quote(lookup)}, but the system seems to respond to a lost session as if the request had succeeded. Describe that response in \`users.loggedOut\``;
   if (rejected.length > 0) return null;
   const ofScope = doubtOfScope(object);
   if (ofScope !== null) return ofScope;

@@ -1,4 +1,4 @@
-import { asksForPassword } from "../html-forms.ts";
+import { asksForPassword, fieldNames } from "../html-forms.ts";
 import type { Visit } from "./redirects.ts";
 
 const usualPath = /\/(log|sign)[-_]?in(\.\w+)?$/i;
@@ -9,14 +9,22 @@ const frontPage = /^$|\/index\.\w+$/;
 export class LoginPages {
   readonly #stated: URL | null;
   readonly #seen = new Set<string>();
+  readonly #forms = new Set<string>();
 
   constructor(stated: string | null) {
     this.#stated = stated === null ? null : new URL(stated, "http://system.invalid");
   }
 
   /** Notes a path at which a login found or sent its form. */
-  learn(path: string): void {
+  learn(path: string, form?: string): void {
     this.#seen.add(bare(path));
+    if (form !== undefined) this.#forms.add(fieldNames(form));
+  }
+
+  /** Whether the response looks like the login form, at whatever path. */
+  resembles({ outcome }: Visit): boolean {
+    if (outcome.kind !== "answer" || this.#forms.size === 0) return false;
+    return asksForPassword(outcome.text) && this.#forms.has(fieldNames(outcome.text));
   }
 
   has({ pathname, searchParams }: URL): boolean {

@@ -62,3 +62,33 @@ t.test("clients log in once, and again when the store has forgotten their token"
   t.match(await read(other), { type: "ok" });
   t.equal(logIns.length, 2);
 });
+
+t.test("a login that a follower declines goes to the next node, and shows no token", async (t) => {
+  process.env["GUARDED_PASSWORD"] = "correct-horse";
+  t.teardown(() => delete process.env["GUARDED_PASSWORD"]);
+  const bodies = ["0123456789abcdef01234567", '{"token":"from-the-leader"}'];
+  const follower = await listen(
+    t,
+    ({ url }, response) => void response.writeHead(url === "/login" ? 400 : 200).end(),
+  );
+  const leader = await listen(t, (_, response) => void response.end(bodies.shift()));
+  const file = join(t.testdir({ "system.yaml": system }), "system.yaml");
+  const clients = new RunClients(readSystem(file, new Map(Object.entries(models))), {
+    addresses: {
+      n1: { host: "127.0.0.1", port: follower },
+      n2: { host: "127.0.0.1", port: leader },
+    },
+  } as never);
+  const client = clients.open({
+    name: "",
+    number: 0,
+    home: "n1",
+    route: "pinned",
+    timeoutMs: 10_000,
+  });
+  t.teardown(() => client.close());
+  const read = () => new Promise((resolve) => client.invoke({ f: "read", key: "k" }, resolve));
+
+  t.match(await read(), { error: /The response was 200 \*\*\*$/ });
+  t.match(await read(), { type: "ok" });
+});

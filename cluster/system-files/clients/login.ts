@@ -79,17 +79,21 @@ async function sendOne(
   const isElsewhere = ({ status, text }: Answer): boolean =>
     channel.system.tryNextNode.some((pattern) => pattern.test(`${status} ${text}`));
   let end = await visit(channel, attempt.node, filled, { cookies, stopsAt });
-  // Of several entry services, only one may have the login.
-  for (const node of channel.nodes.filter((other) => other !== attempt.node)) {
+  // Of several entry services, only one may have the login. Of a store's nodes, only the leader may accept it.
+  for (const node of channel.nodes.filter((one) => one !== attempt.node)) {
     if (end.outcome.kind !== "answer" || end.isAfterWrite) break;
-    if (end.outcome.status !== 404 && !isElsewhere(end.outcome)) break;
-    end = await visit(channel, node, filled, { cookies, stopsAt });
+    const isDeclined = Number(end.outcome.status) >= 300 && !isTransient(end.outcome);
+    const mayBeFollower = isDeclined && !channel.system.logIn?.hasUsers;
+    if (!mayBeFollower && !hasNoRoute(end.outcome) && !isElsewhere(end.outcome)) break;
+    const other = await visit(channel, node, filled, { cookies, stopsAt });
+    if (other.outcome.kind !== "answer" || other.isAfterWrite || !hasNoRoute(other.outcome))
+      end = other;
   }
   const { outcome, url } = end;
   if (outcome.kind !== "answer") throw new LoginError(`${what} failed: ${outcome.error}`, false);
   if (what === "login" && url !== null && "path" in filled) {
     if (position === 0) pages.learn(filled.path);
-    else if (position < 0 && asksForPassword(outcome.text)) pages.learn(url.pathname);
+    else if (position < 0 && asksForPassword(outcome.text)) pages.learn(url.pathname, outcome.text);
   }
   try {
     const seen = responseValues({ ...values, cookies: cookies.byName() }, outcome);
@@ -98,6 +102,11 @@ async function sendOne(
   } catch (error) {
     if (isTransient(outcome) || isElsewhere(outcome))
       throw new LoginError(`${what} failed: ${summaryOf(outcome)}`, false);
+    if (hasNoRoute(outcome) && !end.isAfterWrite)
+      throw new LoginError(
+        `${what} failed: ${summaryOf(outcome)} (check the method and the path at ${request.place})`,
+        false,
+      );
     const target = outcome.headers.location?.replace(/[;?#].*/, "");
     const response =
       summaryOf(withoutTokens(outcome), responseCharsMax) +
@@ -107,6 +116,14 @@ async function sendOne(
       true,
     );
   }
+}
+
+/** A proxy responds like this until the application has started. Some applications also use 404 for a wrong password. */
+function hasNoRoute(answer: Answer): boolean {
+  return (
+    [404, 405, 421, 424, 425].includes(Number(answer.status)) &&
+    !/[\s"](password|credentials)\b/i.test(summaryOf(answer))
+  );
 }
 
 /** Many applications respond to a wrong password with status 200 and the same form. */
@@ -140,5 +157,8 @@ function readValue(request: LoginRequest, seen: Values, { url, next }: Visit): u
 /** If an expression misses the token, nothing has marked that token as a secret. */
 function withoutTokens(answer: Answer): Answer {
   const named = /("[\w-]*(?:token|secret|key|jwt|session|access|refresh)[\w-]*"\s*:\s*")[^"]+/gi;
-  return { ...answer, text: answer.text.replace(named, "$1***") };
+  const text = answer.text
+    .replace(named, "$1***")
+    .replace(/[\w.+=-]{20,}/g, (word) => (/\d/.test(word) ? "***" : word));
+  return { ...answer, text };
 }

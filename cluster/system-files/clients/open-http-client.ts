@@ -6,6 +6,7 @@ import { hideSecrets } from "../../interfaces/secrets.ts";
 import type { Client, Completion, Invocation, Route } from "../../interfaces/subject.ts";
 import { requestValues } from "../place-values.ts";
 import type { RequestOperation, System, SystemClient } from "../system.ts";
+import { hideTokens } from "../system-secrets.ts";
 import { Connections } from "./connections.ts";
 import type { TextOutcome } from "./exchange-text.ts";
 import {
@@ -13,13 +14,14 @@ import {
   callValues,
   isSuccess,
   isTransient,
+  parseBody,
   responseValues,
   summaryOf,
   type Values,
 } from "./http-messages.ts";
 import { readShard } from "./read-shards.ts";
 import { mayBeLoggedOut, type Sender, type Sent, sendInSession } from "./send-in-session.ts";
-import { type Sessions, sessionValues } from "./sessions.ts";
+import { mustGuessLoss, type Sessions, sessionValues } from "./sessions.ts";
 import type { VersionNumbers } from "./version-numbers.ts";
 import { perform } from "./versioned-operations.ts";
 
@@ -85,8 +87,13 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       const sent = await sendInSession(operation, sender);
       const { outcome, node } = sent;
       sessions?.noteOperation(sent.session);
-      place.onAnswer?.(outcome);
       const reading = readInSession(system, operation, sender.values, sent);
+      if (call.journey && reading.type === "ok" && reading.value && outcome.kind === "answer")
+        hideTokens(JSON.stringify(reading.value), [
+          { [f]: reading.value },
+          parseBody(outcome.text),
+        ]);
+      place.onAnswer?.(outcome);
       if (reading.type === "ok") {
         if (route !== "pinned") home = node;
         return { ...reading, node };
@@ -150,15 +157,19 @@ async function lookUp(
   if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
   const leavesSystem = scope !== undefined && String(outcome.status).startsWith("3");
   // Such a response says nothing about the object either, even if it makes `expect` true.
-  if (problem || leavesSystem || isTransient(outcome))
+  if ((problem && !logIn?.expects401) || leavesSystem || isTransient(outcome))
     return { type: "fail", error: summaryOf(outcome) };
   const value: LookupResponse = {
     summary: summaryOf(outcome, lookupCharsMax),
     values: responseValues(session ? sessionValues(session) : {}, outcome),
     ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
+    ...(mustGuessLoss(logIn) && Number(outcome.status) < 300 && { mayBeAnonymous: true }),
   };
   return { type: "ok", value };
 }
+
+/** One 404 or unexpected page is ordinary, and a new login costs time and the state of the session. */
+const missesMax = 3;
 
 /** Reads the outcome, and adds what the history needs to know about the session. */
 function readInSession(
@@ -171,7 +182,14 @@ function readInSession(
   const reading = readOutcome(system, operation, { ...values, ...sessionValues(session) }, outcome);
   if (!system.logIn?.hasUsers)
     return problem === "refused" ? { ...reading, session: problem } : reading;
-  if (reading.type !== "ok" && !("rejected" in reading) && mayBeLoggedOut(sent)) session?.end();
+  const status = outcome.kind === "answer" ? Number(outcome.status) : Number.NaN;
+  if (reading.type === "ok" || "rejected" in reading) session?.misses.delete(operation);
+  else if (mayBeLoggedOut(sent)) session?.end();
+  else if (session && mustGuessLoss(system.logIn) && (status === 404 || status < 400)) {
+    const count = (session.misses.get(operation) ?? 0) + 1;
+    session.misses.set(operation, count);
+    if (count >= missesMax) session.end();
+  }
   return { ...reading, session: problem ?? session?.number };
 }
 

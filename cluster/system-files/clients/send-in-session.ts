@@ -5,7 +5,7 @@ import type { TextOutcome } from "./exchange-text.ts";
 import { acceptsRedirect, fillRequest, summaryOf } from "./http-messages.ts";
 import { LoginError, type LoginPlace } from "./login.ts";
 import { type Visit, visit } from "./redirects.ts";
-import { type Session, type Sessions, sessionValues } from "./sessions.ts";
+import { mustGuessLoss, type Session, type Sessions, sessionValues } from "./sessions.ts";
 
 export type Sender = LoginPlace & {
   /** Null if the system has no login. */
@@ -44,14 +44,21 @@ export async function sendInSession(
   if (typeof within === "number" && within !== session?.number)
     return { node, outcome: notSent("the session was lost"), problem: "lost" };
   const values = { ...sender.values, ...sessionValues(session) };
+  const { logIn } = channel.system;
   const end = await visit(channel, node, fillRequest(request, sender.headers, values), {
-    cookies: session?.cookies,
+    cookies: logIn?.hasUsers ? session?.cookies : undefined,
     stopsAt: (redirect, next) =>
       sessions?.pages.has(next) || acceptsRedirect(request, values, redirect),
   });
   const { outcome, url, next } = end;
   const isLoggedOut = sessions?.isLoggedOut(end, values) === true;
-  if (isLoggedOut) session?.end();
+  const showsForm = !isLoggedOut && mustGuessLoss(logIn) && sessions?.pages.resembles(end);
+  if (isLoggedOut || showsForm) session?.end();
+  if (showsForm) {
+    const error =
+      "the response has the login form. If users who are logged in also get it, set `users.loggedOut`";
+    return { ...end, outcome: { kind: "lost", error }, problem: "lost" };
+  }
   // The write may have succeeded before the next page failed, so no rule may take that failure for the write's own.
   if (
     end.isAfterWrite &&

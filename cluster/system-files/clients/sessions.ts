@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { addSecret } from "../../interfaces/secrets.ts";
-import type { Login } from "../system.ts";
+import type { Login, RequestOperation } from "../system.ts";
 import { type Cookies, createCookies } from "./cookies.ts";
 import { isTrue, responseValues, type Values } from "./http-messages.ts";
 import { LoginError, type LoginPlace, sendLogin } from "./login.ts";
@@ -16,6 +16,8 @@ export type Session = {
   readonly values: Values;
   /** Whether an operation has used it. */
   isUsed: boolean;
+  /** By operation: how many of its latest calls in a row got a response that a lost session could explain. */
+  readonly misses: Map<RequestOperation, number>;
   /** Makes the user's next request log in again. */
   end(): void;
 };
@@ -70,6 +72,7 @@ export class Sessions {
       cookies,
       values: { ...account.values, ...named },
       isUsed: false,
+      misses: new Map(),
       end,
     };
   }
@@ -106,6 +109,11 @@ export class Sessions {
       return { values: { user }, cookies, refusal: error };
     }
   }
+}
+
+/** Whether users log in, and the system file does not say how a lost session shows. */
+export function mustGuessLoss(logIn: Login | null): boolean {
+  return logIn?.hasUsers === true && logIn.login.length > 0 && logIn.loggedOut === null;
 }
 
 /** The variables that a session gives to templates at this moment. */
