@@ -15,7 +15,6 @@ import {
   type RecordedCall,
   type Standing,
   standingOf,
-  unprovenCalls,
 } from "./evidence/lookups.ts";
 import {
   anomalyOf,
@@ -129,10 +128,9 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
     objects.push(object);
     const standing = standingOf(lookup, object.calls, rules);
     if (standing === "unsettled") unsettled.push(object);
-    if (standing === "no-proof")
-      for (const { invocation } of unprovenCalls(lookup, object.calls, rules))
-        dropped.add(invocation.f);
     const reason = whySkipped(object, standing);
+    for (const { invocation } of reason === unproven ? object.calls : [])
+      if (rules[invocation.f]?.unproven) dropped.add(invocation.f);
     for (const call of object.calls) reasons.set(call, reason);
     for (const call of rejected) reasons.set(call, null);
   }
@@ -167,9 +165,8 @@ function whySkipped({ lookup, calls, rules }: LookedUp, standing: Standing) {
   if (standing === "no-result") return withoutResult;
   if (standing === "no-proof") return unproven;
   if (standing === "unsettled") return lookup.error === undefined ? null : notLookedUp;
-  // A wrong lookup also finds nothing after a deletion.
-  if (lookup.isAbsent && unprovenCalls(lookup, calls.slice(0, 1), rules).length > 0)
-    return "deleted-and-never-seen";
+  // If the lookup never showed a creation, it may confirm any deletion.
+  if (rules[calls[0]?.invocation.f ?? ""]?.unproven) return unproven;
   // A deletion rightly expects an absent object, but that proves something only if another call created the object.
   return calls.every(({ invocation }) => rules[invocation.f]?.control?.holds) ? alwaysTrue : null;
 }

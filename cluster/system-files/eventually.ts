@@ -37,7 +37,7 @@ export function convertCustomOperations(written: SystemConfig, context: Context)
       const message = `eventually: uses \`result\`, but ${f} has none. Add an expression such as value: "\${body}" to ${f}`;
       context.report({ path, message, at: "key" });
     }
-    if (eventually && eventually.inferred && !written.application) {
+    if (compiled !== false && compiled?.isInferred && !written.application) {
       const message = "inferred: needs the warm-up of an application. Remove it";
       context.report({ path: [...path, "inferred"], message, at: "key" });
     }

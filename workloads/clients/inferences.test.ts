@@ -1,6 +1,11 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
+
 import t, { type Test } from "tap";
+import { proveInferences } from "../../cluster/run/lifecycle/prove-inferences.ts";
 import { openRun, WebApplication } from "../../cluster/system-files/testing/web-application.ts";
+import { Interpreter } from "../../nemesis/actor/interpreter.ts";
 import { nemesisLine } from "./recorder.ts";
+import { serveEach } from "./serve-each.ts";
 
 const lookup = (id: string, expect: string, more = {}) => ({
   http: `GET /notes/\${${id}}`,
@@ -46,22 +51,39 @@ async function openNotes(t: Test, quirks: Quirks) {
     drop: [create("extra"), remove],
   };
   const run = await openRun(t, application, { compose: "compose.yaml", journeys });
-  await run.load(30);
-  await run.check();
+  // Each pause takes no real time, and counts as half of the limit.
+  let nowNs = 0;
+  const clock = {
+    now: () => nowNs,
+    setTimer(_ms: number, next: () => void) {
+      nowNs += 5e9;
+      return run.clients.clock.setTimer(0, next);
+    },
+  };
+  const interpreter = { serveEach: serveEach.bind(null, run.clients) };
+  const actors = { ...run, interpreter, recoveryMs: 30_000 };
+  const options = { ...run, actors, clock, isOver: () => false };
+  const served = run.clients.operations.map(({ f }) => ({ f, node: "n1", isServed: true }));
+  await new Promise((done) =>
+    new Interpreter(clock as never).spawn(proveInferences(options as never, served), done),
+  );
   run.record(nemesisLine("warm-up", { hasPassed: true, unserved: [], withinMs: 1 }));
   await run.load(15);
-  return { ...run, notes };
+  return { ...run, notes, application };
 }
 
-t.test("an expectation that held without faults counts", async (t) => {
-  const quirks: Quirks = {};
-  const { check, load } = await openNotes(t, quirks);
-  t.match(await check(), { verdict: "valid", summary: /as expected$/ });
+t.test(
+  "an expectation that held without faults counts, even if the next step undoes it",
+  async (t) => {
+    const quirks: Quirks = {};
+    const { check, load } = await openNotes(t, quirks);
+    t.match(await check(), { verdict: "valid", summary: /as expected$/ });
 
-  quirks.shouts = true;
-  await load(30);
-  t.match(await check(), { verdict: "invalid", summary: /edit/ });
-});
+    quirks.shouts = true;
+    await load(30);
+    t.match(await check(), { verdict: "invalid", summary: /edit/ });
+  },
+);
 
 t.test("a normalized field and a soft deletion are dropped, but a loss is found", async (t) => {
   const { check, notes } = await openNotes(t, { shouts: true, deletesSoftly: true });
@@ -77,4 +99,15 @@ t.test("a normalized field and a soft deletion are dropped, but a loss is found"
 t.test("a lookup that finds nothing proves no deletion", async (t) => {
   const { check } = await openNotes(t, { findsNothing: true });
   t.match(await check(), { verdict: "vacuous", summary: /was dropped/ });
+});
+
+t.test("a lost session that gets status 404 confirms no deletion", async (t) => {
+  const quirks: Quirks = {};
+  const { check, load, application } = await openNotes(t, quirks);
+  quirks.deletesSoftly = true;
+  await load(30);
+  application.turnAway = (response) => response.writeHead(404).end();
+  application.sessions.clear();
+
+  t.not((await check()).verdict, "valid");
 });

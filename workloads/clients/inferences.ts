@@ -8,8 +8,6 @@ export class Inferences {
   /** The operations after which a lookup has missed an object, as it does after a rename. */
   readonly #missed = new Set<string>();
   #isWarmUp = true;
-  /** The index of the latest line that ended a wait. */
-  #waitedAt = -1;
 
   constructor(rules: Record<string, LookupRule>) {
     this.#rules = rules;
@@ -17,14 +15,7 @@ export class Inferences {
 
   /** Takes each line of the history. */
   push(op: Op): void {
-    const f = runLines.read(op)?.f;
-    if (f === "warm-up") this.#isWarmUp = false;
-    if (f === "drain") this.#waitedAt = op.index;
-  }
-
-  /** Whether a call of this object has not yet had its time to prove an expectation. */
-  isPending({ calls }: CalledObject): boolean {
-    return this.#isWarmUp && calls.some(({ invocation }) => invocation.index > this.#waitedAt);
+    if (runLines.read(op)?.f === "warm-up") this.#isWarmUp = false;
   }
 
   note({ calls }: CalledObject, { holds, isAbsent, error }: Lookup): void {

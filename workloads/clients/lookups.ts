@@ -24,8 +24,8 @@ type LookupsOptions = {
   readonly record: (line: JournalLine) => void;
 };
 
-/** Counts of all objects. `unsettled` includes those whose lookup `failed`, but not those that only an `unproven` inference contradicts. */
-type Round = { readonly unsettled: number; readonly failed: number; readonly unproven?: number };
+/** Counts of all objects. `unsettled` includes those whose lookup `failed`. */
+type Round = { readonly unsettled: number; readonly failed: number };
 
 /** A string stands for a failure. */
 type Seen = LookupResponse | string;
@@ -93,8 +93,11 @@ export class Lookups {
     }
   }
 
-  /** Looks up all objects, or those that are unsettled or have new calls. No call may be in flight. */
-  poll({ all }: { readonly all: boolean }, done: (round: Round) => void): void {
+  /** Looks up all objects, or those that are unsettled or have new calls, and those of the operation `including`. No call may be in flight. */
+  poll(
+    { all, including }: { readonly all: boolean; readonly including?: string },
+    done: (round: Round) => void,
+  ): void {
     this.#isStopped = false;
     const objects = [...this.#objects.byRequest.values()];
     const controls = [...this.#options.operations].flatMap(([f, { eventually }]) =>
@@ -115,7 +118,7 @@ export class Lookups {
         .filter(
           (object, at) =>
             at % threadCount === thread &&
-            (all || this.#isDue(object) || this.#awaitsProof(object)),
+            (all || this.#isDue(object) || object.calls.some(({ f }) => f === including)),
         )
         .sort((a, b) => Number(this.#hasFailed(a)) - Number(this.#hasFailed(b)))
         .map(jobOf),
@@ -131,12 +134,7 @@ export class Lookups {
         if (all || lookups.length > 0) this.#options.record(nemesisLine("lookups", line));
       } while (changes.length > 0);
       const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined);
-      const unproven = objects.filter((one) => this.#awaitsProof(one)).length;
-      done({
-        unsettled: objects.filter((one) => this.#isDue(one)).length,
-        failed: failed.length,
-        ...(unproven > 0 && { unproven }),
-      });
+      done({ unsettled: objects.filter((one) => this.#isDue(one)).length, failed: failed.length });
     };
     const probeSessions = (): void => {
       const witnesses = this.#scopes.takeWitnesses();
@@ -185,23 +183,15 @@ export class Lookups {
     this.#isStopped = true;
   }
 
-  #isDue(object: CalledObject): boolean {
-    return this.#standingOf(object) === "unsettled";
-  }
-
-  #awaitsProof(object: CalledObject): boolean {
-    return this.#inferences.isPending(object) && this.#standingOf(object) === "no-proof";
-  }
-
   /** Whether the inferred `eventually` of this operation has not held so far. */
   isUnproven(f: string): boolean {
     return this.#rules[f]?.unproven !== undefined;
   }
 
-  #standingOf(object: CalledObject): ReturnType<typeof standingOf> {
+  #isDue(object: CalledObject): boolean {
     const lookup = this.#recorded.get(object);
-    if (lookup?.calls.length !== object.calls.length) return "unsettled";
-    return standingOf(lookup, object.calls, this.#rules);
+    if (lookup?.calls.length !== object.calls.length) return true;
+    return standingOf(lookup, object.calls, this.#rules) === "unsettled";
   }
 
   /** Some applications respond to a lost session as if the user's objects did not exist, or with an ordinary page. */
@@ -212,11 +202,10 @@ export class Lookups {
     const read = (seen: Seen) => examine(object, seen, this.#rules);
     const old = read(first);
     const mayBeAnonymous = first.mayBeAnonymous && (old.isAbsent || old.holds.length === 0);
-    if (
-      !(old.isAbsent || mayBeAnonymous) ||
-      standingOf(old, object.calls, this.#rules) !== "unsettled"
-    )
-      return undefined;
+    const isUnsettled = standingOf(old, object.calls, this.#rules) === "unsettled";
+    // A lost session would also confirm every deletion.
+    const seemsDeleted = mayBeAnonymous && old.holds.length > 0;
+    if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted)) return undefined;
     const isSame = ({ holds, isAbsent }: Lookup) =>
       isAbsent === old.isAbsent && String(holds) === String(old.holds);
     // The object may just have changed between the two lookups.

@@ -178,7 +178,7 @@ export function standingOf(
 }
 
 /** The calls whose inferred expectation may be wrong about this response. */
-export function unprovenCalls(
+function unprovenCalls(
   { isAbsent, error }: Lookup,
   calls: readonly RecordedCall[],
   rules: LookupsLine["rules"],

@@ -15,6 +15,7 @@ import { plainText } from "../../interfaces/plain-text.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
 import { type DrainOptions, drainAndCheck } from "../../run/lifecycle/drain.ts";
+import { untilProven } from "../../run/lifecycle/prove-inferences.ts";
 import { checkCommands } from "../../run/verdict/checks/check-commands.ts";
 import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
 import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
@@ -36,6 +37,7 @@ type TrialChecks = {
   finish(): Promise<CheckerResult[]>;
 };
 
+const dropped = "does not hold. It is inferred, so a run drops it";
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
 /** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
@@ -88,19 +90,16 @@ export function createTrialChecks({
   async function drain(
     part: Pick<Subject, "commandChecks">,
     followers: Pick<DrainOptions["actors"], "lookups" | "effects">,
+    f?: string,
   ): Promise<void> {
     const options = {
-      ...env,
-      ...cluster,
-      onProgress: output.progress,
-      isOver: () => signal.aborted,
+      ...{ ...env, ...cluster, onProgress: output.progress, isOver: () => signal.aborted },
+      actors: { ...followers, recorder, recoveryMs: 0 },
+      subject: { timeouts, ...part },
     };
-    const actors = { ...followers, recorder, recoveryMs: 0 };
     function* run() {
-      isSettled = yield* drainAndCheck(
-        { ...options, actors, subject: { timeouts, ...part } },
-        "warm-up",
-      );
+      if (f !== undefined) yield* untilProven(options, f);
+      isSettled = yield* drainAndCheck(options, "warm-up");
     }
     await new Promise((resolve) => new Interpreter(env.clock).spawn(run(), resolve));
     signal.throwIfAborted();
@@ -113,15 +112,13 @@ export function createTrialChecks({
       recorder.record(newLine(process, "invoke", f, key, invocation));
       recorder.record(newLine(process, completion.type, f, key, completion));
       if (!isSettled || completion.type !== "ok" || !operations.get(f)?.eventually) return;
-      await drain({}, { lookups });
+      await drain({}, { lookups }, f);
       const request = lookupOf({
         ...invocation,
         result: completion.value,
         session: completion.session,
       });
-      const ifSettled = lookups.isUnproven(f)
-        ? "does not hold. It is inferred, so a run drops it"
-        : "holds";
+      const ifSettled = lookups.isUnproven(f) ? dropped : "holds";
       const seen = `${request}: ${responses.get(request)}  ->  ${isSettled ? ifSettled : "does not hold"}`;
       output.say(`    eventually ${printable(plainText(seen))}`);
     },

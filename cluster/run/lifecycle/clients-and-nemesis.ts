@@ -58,7 +58,7 @@ export type RunContext = {
 export type ClientsAndNemesis = {
   readonly interpreter: Interpreter;
   /** Present if an operation of the workload has `eventually`. */
-  readonly lookups?: Pick<Lookups, "poll" | "stop" | "watchNewCalls"> | undefined;
+  readonly lookups?: Pick<Lookups, "poll" | "stop" | "watchNewCalls" | "isUnproven"> | undefined;
   /** Present if a stand-in has a route to check. */
   readonly effects?: Effects | undefined;
   /** Present if a check lets the replicas lag. */

@@ -29,8 +29,6 @@ const pollMs = 500;
 const roundsPerProgressLine = 10;
 /** Without faults, a command that fails for this long is wrong. After faults, its service may still be restarting. */
 const warmUpRetryMs = 2000;
-/** An inferred `eventually` gets this long to hold. A wrong one would otherwise take the whole limit in every run. */
-const proofMs = 10_000;
 const outputCharsMax = 8000;
 
 /**
@@ -98,7 +96,6 @@ function* untilDrained(
   const deadline = startDeadline(options, limitMs);
   // Without `drained`, nothing shows a job that waits for its retry, and that job could still do damage.
   const isBlind = stage === "end" && subject.commandChecks?.drained.length === 0;
-  const proof = startDeadline(options, proofMs);
   const backlog = new Backlog();
   let retries = startDeadline(options, warmUpRetryMs);
   let unsettled = 0;
@@ -108,9 +105,7 @@ function* untilDrained(
     const all = isLast || (unsettled === 0 && drained.every(holds));
     if (lookups !== undefined && !isOver())
       unsettled = yield* resultOf<number>((done) =>
-        lookups.poll({ all }, ({ unsettled, unproven = 0 }) =>
-          done(unsettled + (isLast || proof.isDue() ? 0 : unproven)),
-        ),
+        lookups.poll({ all }, (seen) => done(seen.unsettled)),
       );
     let missing = 0;
     const isSettled = (): boolean => all && unsettled + missing === 0 && drained.every(holds);

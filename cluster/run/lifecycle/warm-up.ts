@@ -5,6 +5,7 @@ import type { ServeEachPlan } from "../../../workloads/clients/serve-each.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import { fitRate } from "./fit-rate.ts";
+import { proveInferences } from "./prove-inferences.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
 const loadMs = 4000;
@@ -27,6 +28,7 @@ export function* warmUp(options: StagesOptions): Routine<readonly Demand[] | nul
   const { served, ...line } = yield* untilServed(options, isOwed);
   let hasPassed = line.unserved.length === 0 && !isOver();
   if (hasPassed) {
+    yield* proveInferences(options, served);
     if (options.terms.fitsRate) yield* fitRate(options);
     if (calls) yield* resultOf<void>((done) => calls.beginWarmUp(done));
     const timer = clock.setTimer(loadMs, interpreter.stop);

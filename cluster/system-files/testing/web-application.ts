@@ -93,6 +93,7 @@ export function readKeys(t: Test, keys: object | string): System {
 
 export type WebRun = {
   readonly ops: Op[];
+  readonly subject: ReturnType<typeof systemSubject>;
   readonly lookups: ReturnType<typeof createCustomCalls>["lookups"];
   readonly clients: Parameters<typeof serveEach>[0] & { threads: Worker[] };
   preflight(): Promise<void> | undefined;
@@ -145,6 +146,7 @@ export async function openRun(t: Test, application: WebApplication, keys: object
   });
   return {
     ops,
+    subject,
     lookups,
     record,
     clients: { workers, threads, generator, clock, nodes, operations, pinned: new Map() },
