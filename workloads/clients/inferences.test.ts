@@ -109,5 +109,5 @@ t.test("a lost session that gets status 404 confirms no deletion", async (t) => 
   application.turnAway = (response) => response.writeHead(404).end();
   application.sessions.clear();
 
-  t.not((await check()).verdict, "valid");
+  t.match(await check(), { verdict: "invalid", summary: /remove/ });
 });

@@ -204,7 +204,7 @@ export class Lookups {
     const mayBeAnonymous = first.mayBeAnonymous && (old.isAbsent || old.holds.length === 0);
     const isUnsettled = standingOf(old, object.calls, this.#rules) === "unsettled";
     // A lost session would also confirm every deletion.
-    const seemsDeleted = mayBeAnonymous && old.holds.length > 0;
+    const seemsDeleted = first.session !== undefined && old.isAbsent && old.holds.length > 0;
     if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted)) return undefined;
     const isSame = ({ holds, isAbsent }: Lookup) =>
       isAbsent === old.isAbsent && String(holds) === String(old.holds);
