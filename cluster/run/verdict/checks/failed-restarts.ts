@@ -1,4 +1,4 @@
-import { type Anomaly, stallsIn } from "porcupine-ts";
+import { type Anomaly, type Op, stallsIn } from "porcupine-ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
@@ -151,6 +151,14 @@ function excuseOf(
 ): string | null {
   if (silentIn(record.looks.before).includes(node))
     return "it did not respond before that fault either";
+  // A saturated node may serve its open connections, but never get to the new one of a probe.
+  const servesLate = (op: Op): boolean =>
+    op.node === node &&
+    op.type === "ok" &&
+    2 * op.time > wait.fromNs + wait.toNs &&
+    op.time <= wait.toNs;
+  if (silentIn(record.looks.after).includes(node) && ops.some(servesLate))
+    return "it served clients during that time, so it may only be overloaded. Lower `rate`";
   const [damaged] = traitsOf(record.fault).cutsPower ? [] : damagedNodes(records, wait.toNs);
   if (damaged !== undefined) return `it may need ${damaged}, whose files a fault had damaged`;
   const shareOf = (stretches: readonly Stretch[]): number =>

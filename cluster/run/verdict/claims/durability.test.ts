@@ -341,3 +341,13 @@ t.test("the summary names a node that never served again after losing data", asy
     undefined,
   );
 });
+
+t.test("a node that misses its probes but keeps serving clients has not hung", async (t) => {
+  const verdictWith = (time: number, node: string) => {
+    const served = put(time, 0).map((line) => ({ ...line, node }));
+    return checkRestarts(loadFrom([fault("kill", 5, { silent: ["n2"] }), served]), {})[0]?.verdict;
+  };
+
+  t.equal(verdictWith(60, "n2"), "unknown");
+  t.same([verdictWith(60, "n1"), verdictWith(7, "n2")], ["invalid", "invalid"]);
+});
