@@ -110,6 +110,13 @@ export class CallGraph {
     );
   }
 
+  /** Whether another service calls one of these nodes. */
+  hasCallee(nodes: readonly string[]): boolean {
+    return this.edges.some(({ callee }) =>
+      this.#roles[callee]?.some((node) => nodes.includes(node)),
+    );
+  }
+
   get hasBrokenEdge(): boolean {
     return this.edges.some(({ silentAfter }) => silentAfter !== undefined);
   }

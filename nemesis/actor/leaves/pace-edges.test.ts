@@ -5,10 +5,11 @@ import { beginRun, faults as known } from "../../testing/begin-run.ts";
 import { fiveServices } from "../../testing/fake-calls.ts";
 import { fiveNodes } from "../../testing/fake-cluster.ts";
 import { Leadership } from "../../verdict/leadership.ts";
+import { sleep } from "../interpreter.ts";
 
 const forMs = { from: 500, to: 500 };
 
-function begin(entries: [string, FaultSpec["parameters"]?][], limits = {}) {
+function begin(entries: [string, FaultSpec["parameters"]?][], limits = {}, probes = {}) {
   const application = { excluded: [], unkillable: [], ...limits };
   const topology = { ...oneGroup(fiveNodes), roles: fiveServices, application };
   const leadership = Object.assign(new Leadership(5, topology), { hasWrittenSince: () => true });
@@ -16,7 +17,7 @@ function begin(entries: [string, FaultSpec["parameters"]?][], limits = {}) {
   const sequence = { leadership, recoveryMs: 3000, writesMin: 0, onEnd: () => undefined };
   const run = beginRun({ sequential: true, faults }, { topology, sequence, isHeld: true });
   run.nemesis.calls?.beginWarmUp(() => run.cluster.clock.run(4000));
-  run.nemesis.calls?.measure(() => run.nemesis.start());
+  run.nemesis.calls?.measure(() => run.nemesis.start(probes));
   return run;
 }
 
@@ -89,4 +90,19 @@ t.test("no restart follows a fault after which an edge stays silent", async (t) 
     { caller: "worker", callee: "queue", silentAfter: "refuse-requests-1" },
     { caller: "api", callee: "queue", perSecond: 0 },
   ]);
+});
+
+t.test("no restart repairs a worker that gave up when its queue restarted", async (t) => {
+  function* resumesWork() {
+    yield* sleep(100);
+    return false;
+  }
+  const kills = ["n1", "n5", "n3"].map((nodes): [string, { nodes: string }] => ["kill", { nodes }]);
+  const records = begin(kills, {}, { resumesWork }).finish();
+
+  t.same(
+    records.flatMap(({ targets }) => targets),
+    ["n1", "n5"],
+  );
+  t.match(records.at(-1), { stuck: /background work did not resume/ });
 });

@@ -70,11 +70,14 @@ export class Recovery {
     if (calls !== undefined) {
       if (calls.hasBrokenEdge) return "a service did not resume its calls";
       if (missing() !== null && untilMs < endMs) return missing();
-      const isInDoubt = this.#isWorkInDoubt || calls.hasQuietCaller(this.#restarted());
+      const restarted = this.#restarted();
+      // A consumer that gave up when its broker went away may still send heartbeats.
+      const isInDoubt =
+        this.#isWorkInDoubt || calls.hasQuietCaller(restarted) || calls.hasCallee(restarted);
       if (isInDoubt && resumesWork && !(yield* resumesWork()))
         return "its background work did not resume within `timeouts.drain`";
       // A service without a health check is ready at once, but has started only when its work resumes.
-      for (const node of this.#restarted())
+      for (const node of restarted)
         this.startMs.set(node, Math.min(this.#healedMs(), this.startMs.get(node) ?? Infinity));
     }
     const service = missing();
