@@ -32,7 +32,7 @@ function mayStopSeveral(shape: Shape): boolean {
   return servicesOf(shape).all.length > 1 && shape.allowsRestartAll;
 }
 
-/** With `outage`, a service that exits for want of the stopped one is started again. */
+/** With `outage`, a service that exits because it needs the stopped one is started again. */
 const briefly = { for: "200ms", outage: "allowed" };
 
 function kill(role: string) {
