@@ -291,3 +291,22 @@ t.test("a token that a step returns is masked, and an id is not", async (t) => {
   t.notMatch(shown, "given-by-a-step");
   t.match(shown, "id-of-the-grant");
 });
+
+t.test("work has not resumed while an early step stays undone and blocks the rest", async (t) => {
+  let isDone = false;
+  const application = new WebApplication(({ request }) =>
+    request.url?.includes("review") ? 500 : { isDone },
+  );
+  const steps = ["order", "review"].map((name) => ({
+    ...{ name, args: { id: "unique" }, http: `POST /${name}` },
+    eventually: { http: `GET /${name}/\${value.id}`, expect: "${body.isDone}" },
+  }));
+  const { load, lookups } = await openRun(t, application, { journeys: { steps } });
+  const watch = lookups?.watchNewCalls();
+  const ask = () => new Promise((done) => watch?.(done));
+
+  await load(6);
+  for (let round = 0; round < 7; round++) t.equal(await ask(), false);
+  isDone = true;
+  t.equal(await ask(), true);
+});

@@ -149,33 +149,43 @@ export class Lookups {
     let idleCount = 0;
     return (done) => {
       const fresh = [...this.#objects.byRequest.values()].slice(knownCount);
-      const groups = fresh
-        .map((object) => this.#finalCalls(object))
-        .filter((calls) => calls.length > 0);
-      // A load that only revisits older objects cannot show progress.
-      let isReached = groups.length === 0 && ++idleCount >= idleChecksMax;
-      const jobs = groups.slice(0, threadCount).map(
-        (calls): Job => ({
-          call: calls[0] as MadeCall,
-          onSeen: (seen) => {
-            isReached ||= calls.some((call) => holdsIn(seen, call));
-          },
-        }),
+      const all = fresh
+        .map((object) => this.#latestCalls(object))
+        .filter(({ length }) => length > 0);
+      // An early step of a journey may hold without any background work.
+      const final = all
+        .filter(([call]) => this.#isLastChecked(call?.f ?? ""))
+        .slice(0, threadCount);
+      if (final.length === 0 && ++idleCount < idleChecksMax) return done(false);
+      // If no journey gets that far, each earlier step must hold. A load that only revisits older objects cannot show progress.
+      const steps = [...new Set(all.map(([call]) => call?.f))];
+      const open = new Set(
+        final.length > 0 ? [final] : steps.map((f) => all.filter(([call]) => call?.f === f)),
       );
-      this.#send([jobs], () => done(isReached));
+      const jobs = [...open].flatMap((objects) =>
+        objects.slice(0, threadCount).map(
+          (calls): Job => ({
+            call: calls[0] as MadeCall,
+            onSeen: (seen) => {
+              if (calls.some((call) => holdsIn(seen, call))) open.delete(objects);
+            },
+          }),
+        ),
+      );
+      this.#send([jobs], () => done(open.size === 0));
     };
   }
 
-  /** The calls of an object's latest operation. An early step of a journey may hold without any background work. */
-  #finalCalls({ calls }: CalledObject): MadeCall[] {
+  /** The acknowledged calls of an object's latest operation. Empty if nothing says what that operation leaves behind. */
+  #latestCalls({ calls }: CalledObject): MadeCall[] {
+    const acknowledged = calls.filter(({ completion }) => completion?.type === "ok");
+    return acknowledged.filter(({ f }) => f === acknowledged.at(-1)?.f && !this.isUnproven(f));
+  }
+
+  #isLastChecked(f: string): boolean {
     const { operations } = this.#options;
-    const acknowledged = calls.filter(
-      ({ f, completion }) => completion?.type === "ok" && !this.isUnproven(f),
-    );
-    const latest = acknowledged.at(-1)?.f ?? "";
-    const steps = operations.get(latest)?.journey?.steps ?? [latest];
-    const last = steps.findLast((f) => operations.get(f)?.eventually && !this.isUnproven(f));
-    return acknowledged.filter(({ f }) => f === last);
+    const steps = operations.get(f)?.journey?.steps ?? [f];
+    return f === steps.findLast((one) => operations.get(one)?.eventually && !this.isUnproven(one));
   }
 
   /** Ends the current round when the requests in flight have ended. The remaining lookups count as failed. */
@@ -215,7 +225,7 @@ export class Lookups {
     };
     const onSeen: Job["onSeen"] = (second) => {
       const fresh = read(second);
-      update(old.isAbsent && fresh.holds.length > 0 ? second : first);
+      update(!isUnsettled || (old.isAbsent && fresh.holds.length > 0) ? second : first);
       return mayBeAnonymous && !fresh.error && !isSame(fresh)
         ? { call, onSeen: confirm }
         : undefined;

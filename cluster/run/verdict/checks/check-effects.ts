@@ -48,7 +48,7 @@ function anomaliesIn(record: EffectsRecord, { outcome, limitMs }: DrainLine): An
   const { name, standIn, repeated, missing, shared, problem } = record;
   const list = (kind: string, { total, examples }: typeof missing, expected: string, why: string) =>
     examples.map(({ value, count, calls: [operation, ...related] }, at): Anomaly => {
-      const observed = `${standIn} applied ${name} for ${printable(value)} ${plural(count, "time")}`;
+      const observed = `${standIn} applied ${name} ${plural(count, "time")} for ${printable(value)}`;
       return {
         ...{ kind: "custom", class: kind, nodes: [standIn], related, expected, observed },
         ...(operation !== undefined && { operation }),
