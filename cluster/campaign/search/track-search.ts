@@ -102,7 +102,8 @@ function afterBoot(
   const next: SearchProgress = {
     ...progress,
     points: [...progress.points.filter((_, at) => !isThinned || at % 2 === 1), point],
-    bootsMs: progress.bootsMs + bootMs,
+    // Zero means that this campaign has not booted the system.
+    bootsMs: progress.bootsMs + Math.max(1, bootMs),
     newTemplates: [...fresh, ...progress.newTemplates].slice(0, newTemplatesMax),
   };
   return { progress: next, knowledge, overheadMs: Math.max(0, bootMs - loadMs) };
