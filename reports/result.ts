@@ -210,7 +210,7 @@ export type RunResult = {
   readonly sentence: string;
   readonly workload: string;
   readonly subject: string;
-  readonly driver: "docker" | "process" | "sim" | "running";
+  readonly driver: "docker" | "process" | "sim" | "running" | "kubernetes";
   readonly nodes: readonly string[];
   /** The nodes of each role and of each zone, if the system declares them. */
   readonly roles?: Readonly<Record<string, readonly string[]>>;

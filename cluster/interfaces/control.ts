@@ -9,6 +9,7 @@ import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
 import type { NodeStart } from "./node-start.ts";
+import type { PodControl } from "./pods.ts";
 import type { BugModule, NodeOptions } from "./program.ts";
 import type { Readiness, ReadyProbes } from "./ready.ts";
 import type { ResourceControl } from "./resources.ts";
@@ -56,6 +57,10 @@ const realCapabilities = [
   "exec",
   // Observing the calls between services, and faults on them.
   "calls",
+  // Deleting or evicting a pod.
+  "replace-pod",
+  // Cutting a pod off from the Kubernetes API server.
+  "cut-api",
 ] as const;
 
 /** A schedule that needs a capability that its driver lacks is rejected before anything boots. */
@@ -222,6 +227,8 @@ export type Control = {
   readonly members?: MemberControl;
   /** Present with `calls`. */
   readonly calls?: CallControl;
+  /** Present with `replace-pod`. */
+  readonly pods?: PodControl;
   /** Present with `exec`. */
   readonly exec?: Exec;
   /** Returns either a copy or the live object that the driver keeps updating, so read it immediately. */
@@ -262,6 +269,8 @@ export type Cluster = {
   /** The addresses at which clients reach all other nodes that have a port. */
   readonly addresses: Readonly<Record<NodeName, Address>>;
   readonly probeProcess?: ProbeProcess;
+  /** See `ClientEnv.hasLeaderLabels`. */
+  readonly hasLeaderLabels?: ((node: NodeName) => boolean) | undefined;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher;
   /** See `ClientEnv.programEnv`. */
@@ -323,7 +332,7 @@ export type BootOptions = {
 };
 
 /** `running` is for an existing cluster. The system file selects it, and it cannot be selected by name. */
-export type DriverName = "docker" | "process" | "sim" | "running";
+export type DriverName = "docker" | "process" | "sim" | "running" | "kubernetes";
 
 export type Driver = {
   readonly name: DriverName;

@@ -1,9 +1,10 @@
 import type { ContainerPlan } from "./container.ts";
+import type { KubernetesPlan } from "./kubernetes.ts";
 import type { NodeProgram } from "./program.ts";
 import type { RunningCluster } from "./running.ts";
 
 /** What runs on the nodes of a subject. Each driver states which deployments it supports. */
-export type Deployment = Program | ContainerPlan | RunningCluster;
+export type Deployment = Program | ContainerPlan | RunningCluster | KubernetesPlan;
 
 /** A program that is written against `NodeEnv`, so that it runs both on real nodes and in the simulator. */
 export type Program = {
@@ -30,7 +31,11 @@ export function hostedOf(owner?: { readonly deployment: Deployment }): Program["
 }
 
 /** The part of a deployment that real nodes need. */
-export type RealDeployment = Pick<Program, "kind" | "programFile"> | ContainerPlan | RunningCluster;
+export type RealDeployment =
+  | Pick<Program, "kind" | "programFile">
+  | ContainerPlan
+  | RunningCluster
+  | KubernetesPlan;
 
 /** Gives access to the settings that only containers have. */
 export function containersOf(owner?: {

@@ -14,6 +14,7 @@ export type ClusterErrorCode =
   | "E_GO"
   | "E_PROXY"
   | "E_AGENT"
+  | "E_KUBERNETES"
   | "E_QUEUE"
   | "E_UNSUPPORTED"
   | "E_INTERRUPTED";

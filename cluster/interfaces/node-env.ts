@@ -171,6 +171,8 @@ export type ClientEnv = {
   /** Node addresses for clients that do not use `requester`. Absent in a simulation. */
   readonly addresses?: Readonly<Record<NodeName, Address>>;
   readonly probeProcess?: ProbeProcess | undefined;
+  /** Whether the node's pod is the last of its role to have received the labels of a leader. */
+  readonly hasLeaderLabels?: ((node: NodeName) => boolean) | undefined;
   /** Absent: client programs run on this machine. */
   readonly clientLauncher?: ClientLauncher | undefined;
   /** Returns more environment variables for a new process of a client program. */

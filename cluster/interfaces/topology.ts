@@ -29,6 +29,8 @@ export type Topology = {
   readonly zoneLatencyMs?: number;
   /** The nodes that clients talk to. Default: all. */
   readonly entry?: readonly NodeName[];
+  /** The Kubernetes Services in `entry`, each with the nodes that may be behind it. A Service has an address, but is no node. */
+  readonly services?: NodesByName;
   /** The nodes that start outside the cluster. They are in no group. */
   readonly spares?: readonly NodeName[];
   /** Present for an application, in which each Compose service is a role. */

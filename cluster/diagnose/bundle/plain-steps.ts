@@ -26,6 +26,7 @@ export function plainSteps(
   const system = withVariantName(subject, result.variant);
   const where = {
     docker: " in Docker",
+    kubernetes: " on Kubernetes",
     process: " on this machine",
     sim: " in Whitewater's simulator",
     running: "",

@@ -58,7 +58,7 @@ export function dockerDriver(
   return {
     name: "docker",
     hasContainers: true,
-    supports: ({ kind }) => kind !== "external",
+    supports: ({ kind }) => kind === "program" || kind === "containers",
     capabilities: new Set(capabilities.filter((can) => !missing.has(can))),
     missing,
     unavailable,
@@ -284,8 +284,8 @@ async function softwareOf(
   base: NodeImage,
 ): Promise<{ readonly software: PodSoftware; readonly images: SystemImages }> {
   const { deployment } = boot;
-  if (deployment.kind === "external")
-    throw new RangeError(`${boot.subject} is an existing cluster`);
+  if (deployment.kind !== "program" && deployment.kind !== "containers")
+    throw new RangeError(`${boot.subject} does not run in Docker`);
   if (deployment.kind === "program")
     return { software: await programSoftware(engine, { ...boot, deployment }), images: new Map() };
   const images = await ensureSystemImages(engine, deployment, { ...boot, base });

@@ -4,7 +4,13 @@ import { syntheticRun } from "../../../reports/testing/synthetic-run.ts";
 import type { DriverName } from "../../interfaces/control.ts";
 
 /** The compiler requires an entry for every driver. */
-const drivers: Record<DriverName, true> = { docker: true, process: true, sim: true, running: true };
+const drivers: Record<DriverName, true> = {
+  docker: true,
+  process: true,
+  sim: true,
+  running: true,
+  kubernetes: true,
+};
 
 t.test("the result of every driver can be written and read again", async (t) => {
   const folder = t.testdir({});

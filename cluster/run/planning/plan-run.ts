@@ -149,6 +149,7 @@ function checkDeployment(
     const problems = {
       program: `is a program, which the ${driver.name} driver cannot start`,
       containers: `runs in containers, so it needs Docker and cannot use --driver ${driver.name}`,
+      kubernetes: "runs on Kubernetes: pass --context, without --driver and --queue",
       external: "is an existing cluster: run the campaign without --driver and --queue",
     };
     throw new InputError(`${name} ${problems[deployment.kind]}`);

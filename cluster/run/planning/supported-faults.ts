@@ -52,7 +52,7 @@ export function whyNot(
   if (need === "upgrade" && deployment.kind !== "external") {
     if (deployment.kind === "program")
       return `${subject.name} is built in, and only a system file can define \`versions\``;
-    if (deployment.versions === undefined)
+    if (containersOf(subject)?.versions === undefined)
       return `${subject.name} has no \`versions\` in its system file`;
   }
   if (

@@ -1,0 +1,38 @@
+import type { ClockSetting } from "../../../interfaces/control.ts";
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import type { AgentCalls, AgentKind } from "../../agent/agent-protocol.ts";
+
+/** The fault agent in the network namespace of one pod. */
+export type PodAgent = {
+  ask<Kind extends AgentKind>(
+    kind: Kind,
+    args: Parameters<AgentCalls[Kind]>[0],
+    withinMs?: number,
+  ): ReturnType<AgentCalls[Kind]>;
+};
+
+/** The privileged agents of one run. The methods act on the role's container in a node's current pod, and are idempotent. */
+export type Agents = {
+  /**
+   * Ends the container's processes, and hides their exit from the kubelet. With `graceMs`, they first get SIGTERM and that
+   * long to exit. Until `release`, each later container of the node is killed and held too.
+   */
+  hold(node: NodeName, graceMs?: number): Promise<void>;
+  release(node: NodeName): Promise<void>;
+  /** Affects only the current container, because a liveness probe may rightly replace it. */
+  setFrozen(node: NodeName, isFrozen: boolean): Promise<void>;
+  /** The setting also applies to the node's later containers and pods. */
+  setClock(node: NodeName, setting: ClockSetting): Promise<void>;
+  readClock(node: NodeName): Promise<number | null>;
+  /** Asks the kernel. A held container is `gone`. */
+  state(node: NodeName): Promise<"running" | "paused" | "gone">;
+  /**
+   * Calls the listener once for each present and future pod of a node, as soon as its network has an address. That is
+   * usually before its program starts. The listener sends `hello`. The agent's calls reject once the pod is gone.
+   */
+  onPodNetwork(listener: (node: NodeName, pod: PodNetwork) => void): void;
+  /** Undoes every fault. */
+  close(): Promise<void>;
+};
+
+export type PodNetwork = { readonly uid: string; readonly ip: string; readonly agent: PodAgent };

@@ -1,0 +1,71 @@
+import type { ContainerPlan, NodeContainer } from "./container.ts";
+import type { NodeName } from "./node-env.ts";
+
+export type Labels = Readonly<Record<string, string>>;
+
+export function hasLabels(labels: Labels | undefined, wanted: Labels): boolean {
+  return Object.entries(wanted).every(([name, value]) => labels?.[name] === value);
+}
+
+export type KubernetesObject = {
+  readonly apiVersion: string;
+  readonly kind: string;
+  readonly metadata: {
+    readonly name?: string;
+    readonly namespace?: string;
+    readonly labels?: Labels;
+    readonly annotations?: Labels;
+  };
+  readonly [field: string]: unknown;
+};
+
+/** An object of the user's manifests or chart. `place` is its file and line, or its template. */
+export type Manifest = { readonly object: KubernetesObject; readonly place: string };
+
+/** The pods that are the nodes of one role. */
+export type PodRole = Pick<ContainerPlan, "port" | "setup"> & {
+  readonly name: string;
+  readonly place: string;
+  readonly nodes: readonly NodeName[];
+  readonly pods: Labels;
+  /** The container that faults and commands address. Null: the pod's default container. */
+  readonly container: string | null;
+  /** The data directory. False: the pods store nothing. Null: the file does not say. */
+  readonly data: string | false | null;
+  readonly leaderLabels: Labels | null;
+};
+
+/** A system that runs in a namespace of its own on a Kubernetes cluster. */
+export type KubernetesPlan = Pick<ContainerPlan, "setup" | "orders" | "version"> & {
+  readonly kind: "kubernetes";
+  /** The objects to create, without lists and Helm's tests. Rejects with an `InputError`. */
+  render(namespace: string): Promise<readonly Manifest[]>;
+  readonly roles: readonly PodRole[];
+  /** The Services that clients use, by their names in `Topology.services`. A null port is the Service's only port. */
+  readonly services: Readonly<
+    Record<string, { readonly name: string; readonly port: number | null; readonly place: string }>
+  >;
+  /** The stand-ins, for which the driver creates a pod and a Service. Each has a role of the same name. */
+  readonly standIns: Readonly<
+    Record<string, { readonly port: number; readonly container: NodeContainer }>
+  >;
+};
+
+/** What a run may do outside its namespace, if the user allows it. */
+export const permissions = [
+  "agent",
+  "cluster-objects",
+  "other-namespaces",
+  "exposed-services",
+  "host-access",
+  "hooks",
+] as const;
+export type Permission = (typeof permissions)[number];
+
+/** It comes only from the person who starts a run, and never from a system file or a stored run. */
+export type KubernetesAccess = {
+  readonly context: string;
+  readonly allow: readonly Permission[];
+  /** The image of the agents, the relay and the stand-ins. */
+  readonly agentImage?: string | undefined;
+};

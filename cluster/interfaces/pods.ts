@@ -1,0 +1,35 @@
+import type { NodeName } from "./node-env.ts";
+
+/** The pod of a node, as the API server last reported it. */
+export type PodState = {
+  readonly name: string;
+  readonly uid: string;
+  readonly isReady: boolean;
+  /** The volume that would lose data with the pod, such as `the emptyDir at /data`, or null. */
+  readonly volatileData: string | null;
+  /** Whether a controller replaces the pod. */
+  readonly isManaged: boolean;
+};
+
+/** The actions that only Kubernetes has. */
+export type PodControl = {
+  /** Null between a pod and its replacement. */
+  describe(node: NodeName): PodState | null;
+  /**
+   * Completes when the pod is gone. Its controller replaces it at once, and `Control.start` waits for the new process. `refusal`
+   * says why the cluster did not allow it, for example because of a disruption budget.
+   */
+  remove(
+    node: NodeName,
+    how: "delete" | "evict",
+    done: (error: Error | null, refusal: string | null) => void,
+  ): void;
+  /** The most time that Kubernetes itself adds to a stop or a heal, through grace periods and the kubelet's back-off. */
+  readonly delayMaxMs: number;
+  /** Present with `cut-api`. */
+  readonly api?: {
+    setCut(node: NodeName, isCut: boolean, done: (error: Error | null) => void): void;
+    /** Connects to the API server from the pod's network. Null if the node has no pod. */
+    probe(node: NodeName, done: (error: Error | null, isReachable: boolean | null) => void): void;
+  };
+};
