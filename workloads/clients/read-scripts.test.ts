@@ -75,15 +75,18 @@ t.test(
   },
 );
 
-t.test("each partition is read twice after a transaction with an unknown outcome", async (t) => {
-  const readsWith = (inLoad: Tamper) =>
-    run({ inLoad }).final.filter(({ f, type }) => f === "assign" && type === "ok").length;
-  t.equal(readsWith(honest), 4);
-  t.equal(
-    readsWith(({ f }) => f === "txn" && { type: "info", value: undefined }),
-    8,
-  );
-});
+t.test(
+  "each partition is read twice before and after the drain if a transaction is unknown",
+  async (t) => {
+    const readsWith = (inLoad: Tamper) =>
+      run({ inLoad }).final.filter(({ f, type }) => f === "assign" && type === "ok").length;
+    t.equal(readsWith(honest), 4);
+    t.equal(
+      readsWith(({ f }) => f === "txn" && { type: "info", value: undefined }),
+      16,
+    );
+  },
+);
 
 t.test("stopping ends the scripts in flight, and starts no later stage", async (t) => {
   const { outcome, final } = run({ stopAfterMs: 1 });

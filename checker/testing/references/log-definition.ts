@@ -127,7 +127,9 @@ export abstract class BasicDefinition {
   }
 
   isVacuous(): boolean {
-    const finalAt = Math.min(...keys.map((key) => this.finalRead(key)?.assign.start ?? Infinity));
+    const reads = keys.flatMap((key) => this.reads(key));
+    const finals = reads.filter(({ assign, end }) => end && this.isFinal(assign));
+    const finalAt = Math.min(...finals.map(({ assign }) => assign.start));
     const isEarly = ({ type, start }: Call) => type === "ok" && start < finalAt;
     if (!this.all("subscribe").some(isEarly)) return this.receipts.length === 0;
     if (!this.receipts.some(({ call }) => isEarly(call) && this.isMember(call))) return true;

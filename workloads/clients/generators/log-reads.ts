@@ -27,10 +27,13 @@ export function finalLogReads(
   }
 
   function drainGroup(group: string, key: string, received: ReadonlySet<Offset>): ReadScript {
+    /** The messages of the last complete drain. Joining takes seconds, so the group joins again only for new messages. */
+    let drained: readonly Offset[] | undefined;
     return {
       progress: () => received.size,
       *steps(process) {
         const messages = stored.get(key) ?? [];
+        if (drained !== undefined && drained.at(-1) === messages.at(-1)) return;
         yield { f: "subscribe", value: { keys: [key], group } };
         for (;;) {
           const committed =
@@ -42,6 +45,7 @@ export function finalLogReads(
           if (commit) yield commit;
         }
         yield { f: "offsets", key };
+        drained = messages;
       },
     };
   }
@@ -51,8 +55,14 @@ export function finalLogReads(
   );
   // Such a transaction may commit between the reads of two partitions, so only a second read shows that a part is missing.
   const again = consumers.hasUnknownTransaction ? keys : [];
-  const replicas = guarantees["compareReplicas"] === true ? replicaReads(keys, stored) : [];
-  return [keys.map(readPartition), again.map(readPartition), ...replicas, drains];
+  const round = (): ReadScript[][] => [
+    keys.map(readPartition),
+    again.map(readPartition),
+    ...(guarantees["compareReplicas"] === true ? replicaReads(keys, stored) : []),
+    drains,
+  ];
+  // It may also commit while the groups drain. Only later reads show whether its sends followed its offsets.
+  return again.length > 0 && drains.length > 0 ? [...round(), ...round()] : round();
 }
 
 /** Reads a partition up to the `last` offset that it has at the start. */
