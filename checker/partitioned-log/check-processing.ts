@@ -16,7 +16,12 @@ export function checkProcessing(partition: Partition, log: Log, found: Violation
       if (batch.group !== group || !isCommitted(by)) continue;
       for (const { id, message, offset } of partition.entriesOf(batch)) {
         const others = processors.get(id) ?? [];
-        if (others.includes(by)) continue;
+        if (others.includes(by)) {
+          // Kafka redelivers after a rebalance within a transaction. Only the client knows whether it used both copies.
+          const reason = `${who(by)} received ${what(message, offset)} twice and committed, so it may have processed the message twice`;
+          found.doubt(partition, `${reason}; abort a transaction when its group rebalances`);
+          continue;
+        }
         if (others.length === 0) found.note("processed");
         const rival = others.find((one) => !mayBeRewound(manual, offset, [one, by]));
         others.push(by);
@@ -37,8 +42,11 @@ export function unknownReceivers(partition: Partition, group: Group): Map<number
   const all = new Map<number, Call[]>();
   for (const batch of partition.batches) {
     if (batch.group !== group || batch.by.type !== "info") continue;
-    for (const { message } of partition.entriesOf(batch))
-      all.set(message.id, [...(all.get(message.id) ?? []), batch.by]);
+    for (const { message } of partition.entriesOf(batch)) {
+      const receivers = all.get(message.id) ?? [];
+      receivers.push(batch.by);
+      all.set(message.id, receivers);
+    }
   }
   return all;
 }

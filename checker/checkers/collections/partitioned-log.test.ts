@@ -75,6 +75,10 @@ t.test("a group processes each message in one committed transaction", async (t) 
   t.equal(once().verdict, "vacuous");
   t.match(once(txn(1), txn(3)).summary, "3 reprocessed messages");
   t.match(once(txn(1), listed(1)).summary, "1 lost offset commit");
+  const twice = [...subscribe(1), ...done(1, "txn", [["poll"], ["poll"]], [...polled, ...polled])];
+  t.match(once(twice), { verdict: "unknown", summary: "offset 0 of partition k1 twice" });
+  t.equal(once(twice, txn(3)).verdict, "invalid");
+  t.equal(check([sends, twice, readAll]).verdict, "valid");
 });
 
 t.test("an unknown transaction commits its offsets and its sends together", async (t) => {
@@ -153,6 +157,7 @@ t.test("groups that work only after the final reads are untested", async (t) => 
   const [start, all] = [[sends, subscribe(1)], poll(1, 0, 1, 2)];
 
   t.match(check([...start, readAll, all]), { verdict: "vacuous", summary: "group received" });
+  t.equal(check([...start, readAll, all, readAll]).verdict, "vacuous");
   t.match(check([...start, all, readAll, commit(2)]).summary, "no consumer group committed");
   t.equal(check([...start, all, commit(2), readAll]).verdict, "valid");
 });

@@ -54,9 +54,9 @@ class Definition extends BasicDefinition {
     yield* super.findings();
     const processed = this.processed();
     for (const a of processed) {
-      const again = processed.filter(
-        (b) => isSame(a, b) && a.offset === b.offset && a.call.start < b.call.start,
-      );
+      const copies = processed.filter((b) => b !== a && isSame(a, b) && a.offset === b.offset);
+      if (copies.some((b) => b.call === a.call)) yield "unknown";
+      const again = copies.filter((b) => a.call.start < b.call.start);
       const lower = this.calls.filter(
         (one) => one.type !== "fail" && commitIn(one, a.key) < a.offset && one.end > a.call.start,
       );

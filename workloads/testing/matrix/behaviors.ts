@@ -20,6 +20,8 @@ export type Behavior = {
   readonly isolation?: { readonly keeps?: readonly Level[]; readonly breaks?: readonly Level[] };
   /** Known gaps: the models whose default runs can pass, although the level forbids it. */
   readonly missedBy?: readonly ModelName[];
+  /** Whether the history cannot show if it does harm. */
+  readonly isUndecided?: boolean;
 };
 
 export const consistencyLevels: readonly ConsistencyLevel[] = [
@@ -160,6 +162,13 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
     switches: { processes: true, defect: "unfenced" },
     declares: { processing: "exactly-once" },
     models: [log],
+  },
+  pollsTwice: {
+    does: "delivers a message twice within one transaction",
+    switches: { processes: true, defect: "redelivers" },
+    declares: { processing: "exactly-once" },
+    models: [log],
+    isUndecided: true,
   },
   commitsAborted: {
     does: "commits the offsets of aborted transactions",
@@ -307,13 +316,14 @@ export const behaviors: Readonly<Record<string, Behavior>> = {
   },
 };
 
-export type Expectation = "accepted" | "detected" | "missed";
+export type Expectation = "accepted" | "detected" | "missed" | "undecided";
 
 /** What the default checks must do, for each value of `consistency` that the model allows, strongest first. */
 export function expectationsOf(behavior: Behavior, model: ModelName): Map<string, Expectation> {
   const { keeps, isolation, missedBy } = behavior;
   const expected = new Map<string, Expectation>();
-  const forbidden = missedBy?.includes(model) ? "missed" : "detected";
+  const noticed = behavior.isUndecided ? "undecided" : "detected";
+  const forbidden = missedBy?.includes(model) ? "missed" : noticed;
   if (transactional.includes(model)) {
     for (const level of levels) {
       if (isolation?.keeps?.some((kept) => has(impliedBy(kept), level)))

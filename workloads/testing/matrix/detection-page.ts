@@ -12,7 +12,13 @@ import {
 export const detectionPage: URL = new URL("../../../checker/docs/detection.md", import.meta.url);
 
 const plain = (Object.keys(models) as ModelName[]).filter((one) => !transactional.includes(one));
-const words = { accepted: "accepted", detected: "**detected**", missed: "*missed*", none: "–" };
+const words = {
+  accepted: "accepted",
+  detected: "**detected**",
+  missed: "*missed*",
+  undecided: "undecided",
+  none: "–",
+};
 const code = (names: readonly string[] = []): string =>
   names.map((name) => `\`${name}\``).join(", ") || words.none;
 

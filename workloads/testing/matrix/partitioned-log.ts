@@ -56,10 +56,14 @@ export const partitionedLog: Rules<Change> = {
     const positions = consumer as Positions;
     const isProcessing =
       switches["processes"] && group !== undefined && steps.some(([f]) => f === "poll");
-    if (isProcessing && defect !== "unfenced")
-      for (const key of positions.keys()) positions.set(key, committed(log, group, key) ?? -1);
+    const resume = (): void => {
+      for (const key of positions.keys())
+        positions.set(key, committed(log, group as string, key) ?? -1);
+    };
+    if (isProcessing && defect !== "unfenced") resume();
     const sent: Message[] = [];
     const result = steps.map(([f, key, value]) => {
+      if (f === "poll" && isProcessing && defect === "redelivers") resume();
       if (f === "poll") return [f, poll(log, context)];
       sent.push({ key, value });
       return [f, key, [endOf(log) + sent.length - 1, value]];

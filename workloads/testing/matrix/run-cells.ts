@@ -52,10 +52,11 @@ function compare(trial: Trial): string[] {
     const results = checks.map(({ checker, options }) =>
       checkers[checker]?.check(ops, options, budget),
     );
+    const otherwise = expected === "undecided" ? "unknown" : "valid";
     const isRight =
       expected === "detected"
         ? results.some((result) => result?.verdict === "invalid")
-        : results.every((result) => result?.verdict === "valid");
+        : results.every((result) => result?.verdict === otherwise);
     const got = results.map(
       (result, i) => `${checks[i]?.checker} is ${result?.verdict} (${result?.summary})`,
     );
