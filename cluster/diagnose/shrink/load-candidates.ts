@@ -45,12 +45,17 @@ function smaller(now: number, noun: string, more: number[], withCount: (n: numbe
 function fewerClients({ workload }: FailingRun): Variation[] {
   const counts = groupsIn(workload).map(({ clients }) => Number(clients));
   return smaller(Math.max(...counts), "client", [], (most) => {
-    const groups = groupsIn(workload).map((group) => ({
-      ...without(group, "clientsMax"),
-      clients: Math.min(most, Number(group["clients"])),
-    }));
+    const groups = groupsIn(workload).map((group) =>
+      withoutLooseLimit({ ...group, clients: Math.min(most, Number(group["clients"])) }),
+    );
     return "groups" in workload ? { ...workload, groups } : { ...groups[0] };
   });
+}
+
+/** Removes `clientsMax`, unless its default would allow more clients. */
+function withoutLooseLimit(group: Mapping): Mapping {
+  const isTight = Number(group["clientsMax"]) < 10 * Number(group["clients"]);
+  return isTight ? group : without(group, "clientsMax");
 }
 
 /** Cuts the time after the anomaly, the time before the first fault, or half of everything. */
@@ -108,6 +113,7 @@ function plainer({ workload }: FailingRun): Variation[] {
     ...inside("nemesis", "swarm"),
     ...["options", "clientsMax", "route", "arrivals", "collisions", "timeout", "randomStreams"]
       .filter((key) => key in workload)
+      .filter((key) => key !== "clientsMax" || !(key in withoutLooseLimit(workload)))
       .map((key) => ({ workload: without(workload, key), change: `without ${key}` })),
     ...inside("options", ...Object.keys(mappingIn(workload["options"]))),
     ...inside("keys", "choose", "rotateAfterOps"),

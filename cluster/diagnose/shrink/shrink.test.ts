@@ -94,6 +94,12 @@ t.test("replaces phases with the load of one phase, and then shortens the run", 
   t.ok(after.durationMs <= 10_000);
 });
 
+t.test("never raises the limit on clients", async (t) => {
+  const workload = { ...failure.workload, rate: "5/s", clients: 3, clientsMax: 3 };
+  const { after } = await shrink({ ...options, failure: { ...failure, workload } });
+  t.same([after.clients, after.clientsMax], [2, 3]);
+});
+
 t.test("an interrupt keeps the best result, and the budget ends the search", async (t) => {
   const stop = new AbortController();
   const interrupted = await shrink({
