@@ -26,8 +26,8 @@ type Inbox = { readonly env: NodeEnv; held: Frame[] | null; deliver(frame: Frame
 
 /** Carries the messages of one run. Only those between two nodes use the simulator's links, and meet their faults. */
 export class Router {
-  /** How many messages involved a client, and how many did not. */
-  readonly counts = { clients: 0, servers: 0 };
+  /** How many messages involved a client, and how many did not. `stale` counts the stale responses of services. */
+  readonly counts = { clients: 0, servers: 0, stale: 0 };
   /** Describes the first message to a client that was not a response. It often explains a timeout. */
   stray: string | undefined;
   readonly #options: RouterOptions;
@@ -152,6 +152,7 @@ export class Router {
       let isStale = false;
       const result = this.#services.get(dest)?.(body, src, () => {
         isStale = true;
+        this.counts.stale += 1;
       });
       const response = {
         src: dest,

@@ -32,7 +32,7 @@ function resultsOf(
     finalNs,
     isInterrupted: false,
     hasLagged,
-    messages: { clients: 0, servers: 0 },
+    messages: { clients: 0, servers: 4, stale: 2 },
     stray: undefined,
   });
 }
@@ -101,4 +101,9 @@ t.test("a node that fails its final read gets a note", async (t) => {
     results.find(({ checker }) => checker === "note")?.summary,
     /^the final read on n2 .*, n3 /,
   );
+});
+
+t.test("the count of messages mentions stale responses", async (t) => {
+  const results = resultsOf("g-counter", [["read", 0]], false, 0);
+  t.match(results.find(({ checker }) => checker === "messages")?.summary, "2 stale responses");
 });

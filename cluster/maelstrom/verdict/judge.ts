@@ -15,7 +15,7 @@ export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
   readonly finalNs: number;
   readonly isInterrupted: boolean;
   readonly hasLagged: boolean;
-  readonly messages: { readonly clients: number; readonly servers: number };
+  readonly messages: { readonly clients: number; readonly servers: number; readonly stale: number };
   readonly stray: string | undefined;
 };
 
@@ -145,11 +145,20 @@ function wrongShapes(calls: readonly Completed[]): CheckerResult[] {
   });
 }
 
-function traffic(operations: number, { clients, servers }: FinishedRun["messages"]): CheckerResult {
+function traffic(
+  operations: number,
+  { clients, servers, stale }: FinishedRun["messages"],
+): CheckerResult {
   const figures = (count: number) => ({ count, perOperation: count / Math.max(1, operations) });
   const stats = { servers: figures(servers), all: figures(clients + servers) };
   const [between, all] = [stats.servers, stats.all].map(
     ({ count, perOperation }) => `${perOperation.toFixed(2)} per operation (${formatCount(count)})`,
   );
-  return outcome("messages", "valid", `between servers: ${between}; with clients: ${all}`, stats);
+  const hint = stale > 0 ? `; ${plural(stale, "stale response")} from seq-kv or lww-kv` : "";
+  return outcome(
+    "messages",
+    "valid",
+    `between servers: ${between}; with clients: ${all}${hint}`,
+    stats,
+  );
 }
