@@ -22,8 +22,8 @@ export async function withFolder(
 ): Promise<RunRequest> {
   const ignore = (): void => undefined;
   const { drainSignal, abortSignal, onProgress = ignore, onViolation = ignore } = watcher;
-  // A simulated run has the same id each time, but still needs a new folder.
-  const run = plan.driver.isSimulated ? `${plan.run}-${timestamp(new Date())}` : plan.run;
+  // A simulated run has the same id each time, but still needs a new folder. Other ids already give the time.
+  const run = plan.driver.name === "sim" ? `${plan.run}-${timestamp(new Date())}` : plan.run;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
   return { ...plan, runDir, drainSignal, abortSignal, onProgress, onViolation };
 }
