@@ -1,0 +1,98 @@
+import { execFile } from "node:child_process";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { basename } from "node:path";
+import { promisify } from "node:util";
+import { machineFiles } from "../machine-protocol.ts";
+import { openNetwork } from "./network-namespace.ts";
+import { readText } from "./processes.ts";
+
+// Restoring a snapshot would not do, because a service mesh adds its rules after the pod's agent has started.
+// Instead, that agent's iptables is a wrapper. It marks each rule in a built-in chain, and lists each new chain in a file.
+
+const run = promisify(execFile);
+const programs = ["iptables", "ip6tables"];
+const wrappers = `${machineFiles.folder}/bin`;
+const mark = "-m comment --comment whitewater";
+const wrapper = `#!/bin/sh
+PATH=\${PATH#*:} program=\${0##*/}
+: >>"$WHITEWATER_CHAINS.$program"
+for chain in PREROUTING INPUT FORWARD OUTPUT POSTROUTING; do
+  case " $* " in *" -"[ACDIR]" $chain "*) exec "$program" "$@" ${mark} ;; esac
+done
+"$program" "$@" || exit
+case " $* " in *" -N "*) echo "$*" >>"$WHITEWATER_CHAINS.$program" ;; esac
+`;
+
+const install = `for tool in perl nsenter setpriv iptables; do
+  command -v $tool || { apt-get update -qq && apt-get install -qq --no-install-recommends iptables perl-base util-linux; exit; }
+done`;
+
+/** Installs the wrappers, and the tools that the image lacks. */
+export async function installTools(): Promise<void> {
+  const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive" };
+  await run("sh", ["-c", install], { env }).catch(({ stderr }) => {
+    const reason = String(stderr).trim().split("\n").at(-1);
+    throw new Error(
+      `its image needs iptables, perl, nsenter and setpriv, and apt-get could not install the missing ones (${reason}). Name an image that has them and Node.js with --agent-image`,
+    );
+  });
+  mkdirSync(wrappers);
+  for (const program of programs) writeFileSync(`${wrappers}/${program}`, wrapper, { mode: 0o755 });
+}
+
+/** The environment of a program whose rules `removeRules` can remove. `pod` is the pod's cgroup. */
+export function markingEnvironment(pod: string): NodeJS.ProcessEnv {
+  return {
+    ...process.env,
+    PATH: `${wrappers}:${process.env["PATH"]}`,
+    WHITEWATER_CHAINS: chainsFile(pod),
+  };
+}
+
+/** False if the pod exists, but has no process that leads to its network. CRI-O runs no sandbox process. */
+export async function removeRules(pod: string): Promise<boolean> {
+  const network = openNetwork(pod);
+  if (network === null) return !existsSync(pod);
+  try {
+    for (const program of programs) {
+      const chains = `${chainsFile(pod)}.${program}`;
+      if (!existsSync(chains)) continue;
+      const { stdout } = await run("nsenter", [network.option, `${program}-save`]);
+      const restored = run("nsenter", [network.option, `${program}-restore`, "-w", "--noflush"]);
+      restored.child.stdin?.on("error", () => {}); // the exit code reports it
+      restored.child.stdin?.end(formatRemoval(stdout, readText(chains).split("\n")));
+      await restored;
+    }
+    return true;
+  } finally {
+    network.close();
+  }
+}
+
+/** Turns the output of iptables-save into input for iptables-restore. `creations` are the commands that added chains. */
+export function formatRemoval(saved: string, creations: readonly string[]): string {
+  const created = creations.map(
+    (command) => `${/-t (\S+)/.exec(command)?.[1] ?? "filter"} ${/-N (\S+)/.exec(command)?.[1]}`,
+  );
+  const tables = saved
+    .split(/^\*/m)
+    .slice(1)
+    .map((section) => {
+      const [table, ...lines] = section.split("\n");
+      const all: string[] = section.match(/(?<=^:)\S+/gm) ?? [];
+      const chains = all.filter((chain) => created.includes(`${table} ${chain}`));
+      const changes = [
+        ...lines
+          .filter((line) => `${line} `.includes(` ${mark} `))
+          .map((line) => line.replace("-A", "-D")),
+        ...chains.map((chain) => `-F ${chain}`),
+        ...chains.map((chain) => `-X ${chain}`),
+      ];
+      return changes.length === 0 ? "" : `*${table}\n${changes.join("\n")}\nCOMMIT\n`;
+    });
+  return tables.join("");
+}
+
+function chainsFile(pod: string): string {
+  return `${machineFiles.folder}/${basename(pod)}`;
+}

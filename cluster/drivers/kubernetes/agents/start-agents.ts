@@ -1,0 +1,122 @@
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import type { AgentCalls } from "../../agent/agent-protocol.ts";
+import { allSettled } from "../../all-settled.ts";
+import type { Kubectl } from "../api/kubectl.ts";
+import type { Placement, Placements } from "../placements.ts";
+import type { Agents, PodAgent, PodNetwork } from "./agents.ts";
+import type { NetworkFound } from "./machine-protocol.ts";
+import { createNodeFaults, type NodeFaults, unhurriedMs } from "./node-faults.ts";
+import { type Machine, openMachine } from "./open-machine.ts";
+
+export { agentPod } from "./agent-pod.ts";
+
+type Options = {
+  /** Bound to the agents' own namespace. */
+  readonly kubectl: Kubectl;
+  readonly image: string;
+  readonly placements: Placements;
+  /** Aborts the start of an agent. Running agents stay until `close`, because the heals need them. */
+  readonly signal: AbortSignal;
+  /** Called at most once, if an agent cannot start or is lost. The faults on its machine are then undone. */
+  readonly onLost: (error: Error) => void;
+};
+
+/** Starts an agent on each machine when the first node is placed there. */
+export async function startAgents(options: Options): Promise<Agents> {
+  const { placements } = options;
+  const listeners: Parameters<Agents["onPodNetwork"]>[0][] = [];
+  const networks = new Map<NodeName, PodNetwork>();
+  const machines = createMachines(options, ({ uid, ip }, agent) => {
+    const node = placements.nodes.find((name) => placements.of(name)?.uid === uid);
+    if (node === undefined) return;
+    networks.set(node, { uid, ip, agent });
+    for (const listener of listeners) listener(node, { uid, ip, agent });
+  });
+  const faults = new Map<NodeName, NodeFaults>();
+  const faultsOf = (node: NodeName) => {
+    const known = faults.get(node) ?? createNodeFaults(() => placements.of(node), machines.watch);
+    faults.set(node, known);
+    return known;
+  };
+  const onChange = (node: NodeName): void => {
+    const placement = placements.of(node);
+    if (placement?.uid !== networks.get(node)?.uid) networks.delete(node);
+    // The search for the pod's network must not wait for the node's turn.
+    if (placement !== null) machines.watch(placement).catch(machines.lose);
+    faultsOf(node).follow().catch(machines.lose);
+  };
+  placements.onChange(onChange);
+  for (const node of placements.nodes) onChange(node);
+  return {
+    hold: (node, graceMs) => faultsOf(node).hold(graceMs),
+    release: (node) => faultsOf(node).release(),
+    setFrozen: (node, isFrozen) => faultsOf(node).setFrozen(isFrozen),
+    setClock: (node, setting) => faultsOf(node).setClock(setting),
+    readClock: (node) => faultsOf(node).readClock(),
+    state: (node) => faultsOf(node).state(),
+    onPodNetwork(listener) {
+      listeners.push(listener);
+      for (const [node, network] of networks) listener(node, network);
+    },
+    close: machines.close,
+  };
+}
+
+function createMachines(
+  { kubectl, image, signal, onLost }: Options,
+  onNetwork: (found: NetworkFound, agent: PodAgent) => void,
+) {
+  const machines = new Map<string, Promise<Machine>>();
+  const closing = new AbortController();
+  let closed: Promise<unknown> | undefined;
+  let isLost = false;
+
+  function lose(error: Error): void {
+    if (isLost || closing.signal.aborted || signal.aborted) return;
+    isLost = true;
+    onLost(error);
+  }
+
+  function open(machine: string): Promise<Machine> {
+    const opened: Promise<Machine> = openMachine({
+      kubectl,
+      image,
+      machine,
+      name: `agent-${machines.size + 1}`,
+      signal: AbortSignal.any([signal, closing.signal]),
+      onNetwork: (found) => onNetwork(found, podAgentOf(opened, found.uid)),
+      onLost: lose,
+    });
+    machines.set(machine, opened);
+    return opened;
+  }
+
+  return {
+    lose,
+    /** Declares a pod to the agent of its machine. */
+    async watch({ machine, uid, ip }: Placement): Promise<Machine> {
+      closing.signal.throwIfAborted();
+      const agent = await (machines.get(machine) ?? open(machine));
+      await agent.ask("watch", { uid, ip }, unhurriedMs);
+      return agent;
+    },
+    async close(): Promise<void> {
+      closing.abort();
+      // An agent that did not start has no faults.
+      closed ??= allSettled(
+        [...machines.values()].map(async (opened) => (await opened.catch(() => null))?.close()),
+      );
+      await closed;
+    },
+  };
+}
+
+/** The machine's agent applies the time limit. */
+function podAgentOf(machine: Promise<Machine>, uid: string): PodAgent {
+  return {
+    ask: (kind, args, withinMs) =>
+      machine.then(({ ask }) =>
+        ask("forward", { uid, command: { kind, args }, withinMs }, unhurriedMs),
+      ) as ReturnType<AgentCalls[typeof kind]>,
+  };
+}
