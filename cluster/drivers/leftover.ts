@@ -9,3 +9,15 @@ export type Leftover = {
   /** Idempotent. Returns the errors. */
   remove(): Promise<readonly unknown[]>;
 };
+
+/** Removes the leftovers whose owner is certainly gone. */
+export async function removeAbandoned(
+  leftovers: readonly Leftover[],
+  onProgress: (line: string) => void,
+): Promise<void> {
+  for (const { run, pid, remove } of leftovers.filter(({ state }) => state === "gone")) {
+    onProgress(`removing the leftovers of run ${run}, whose process (pid ${pid}) has exited`);
+    // Continue on errors: another run may be removing the same resources, or a container may have joined the network.
+    for (const error of await remove()) onProgress(`run ${run}: ${String(error)}`);
+  }
+}

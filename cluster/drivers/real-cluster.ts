@@ -41,6 +41,9 @@ export type RealCluster = {
   readonly clientContainer?: ClientContainer | null;
   /** Absent or null: the run collects no assertions. */
   readonly assertions?: AssertionCollector | null;
+  readonly hasLeaderLabels?: Cluster["hasLeaderLabels"];
+  /** Writes the driver's own files into the run's folder. Never rejects. */
+  readonly save?: (folder: string) => Promise<void>;
   readonly provenance: Readonly<Record<string, string>>;
   readonly starts?: Cluster["starts"];
   /** See `Cluster.clockErrorNs`. Absent: there is no clock error. */
@@ -119,14 +122,11 @@ export async function bootCluster(
       unexpectedExits: () => exits.splice(0),
       pids: () => pidsOf(nodes),
       programEnv: cluster.assertions?.programEnv,
-      collect: (folder) => saveFiles(folder, sources).then(() => cluster.assertions?.save(folder)),
+      hasLeaderLabels: cluster.hasLeaderLabels,
+      collect: (folder) => collect(folder, cluster, sources),
       failingSidecars: () => findFailing(cluster.sidecars ?? new Map()),
       clockErrorNs: cluster.clockErrorNs ?? (() => 0),
-      keep: async () => {
-        const kept = await cluster.keep();
-        await detach();
-        return kept;
-      },
+      keep: () => cluster.keep().then((kept) => detach().then(() => kept)),
       down: () => {
         down ??= removeAll(cleanUps);
         return down;
@@ -136,6 +136,12 @@ export async function bootCluster(
     if (boot.runDir !== undefined) await saveFiles(boot.runDir, sources);
     throw await undoBoot(error, cleanUps, signal, explain);
   }
+}
+
+async function collect(folder: string, cluster: RealCluster, sources: Creation["sources"]) {
+  await saveFiles(folder, sources);
+  await cluster.assertions?.save(folder);
+  await cluster.save?.(folder);
 }
 
 /** Passes the nodes' starts and output to the listener, once there is one. */

@@ -50,3 +50,10 @@ export type Counter = keyof typeof noCounters;
 export function addTo(counters: MutableCounters, name: keyof Counters, count = 0): void {
   counters[name] = (counters[name] ?? 0) + count;
 }
+
+export function sumOfCounters(all: Iterable<Counters>): Counters {
+  const total: MutableCounters = { ...noCounters };
+  for (const one of all)
+    for (const name of Object.keys(one) as (keyof Counters)[]) addTo(total, name, one[name]);
+  return total;
+}

@@ -8,10 +8,10 @@ import { readTail } from "../read-tail.ts";
 import { serveLines } from "../rpc.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
 import { askStandIn } from "./ask-stand-in.ts";
-import { listenForBeacons, receiveBeacons, sendBeacons } from "./beacons.ts";
+import { listenForBeacons, reach, receiveBeacons, sendBeacons } from "./beacons.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { countCalls, watchCalls } from "./count-calls.ts";
-import { requireFirewall, setDropped } from "./drop-packets.ts";
+import { requireFirewall, setDropped, setMuted, setSevered } from "./drop-packets.ts";
 import { isolate } from "./isolate.ts";
 import { pinNeighbours } from "./pin-neighbours.ts";
 import {
@@ -49,6 +49,9 @@ const calls: AgentCalls = {
   pin: pinNeighbours,
   block: ({ sources }) => inTurn(() => setDropped(sources, true)),
   unblock: ({ sources }) => inTurn(() => setDropped(sources, false)),
+  mute: ({ to, isSet }) => inTurn(() => setMuted(to, isSet)),
+  sever: (args) => inTurn(() => setSevered(args)),
+  reach,
   shape: ({ sources, shape }) => inTurn(() => setShape(sources, shape)),
   delay: ({ sources, ms }) => inTurn(() => setLatency(sources, ms)),
   count: async ({ source }) => countsOf(source),

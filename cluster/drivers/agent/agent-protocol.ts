@@ -1,6 +1,7 @@
 import type { Failure, Trap, TrapState } from "../../interfaces/calls.ts";
 import type { Counters } from "../../interfaces/counters.ts";
 import type { LinkShape } from "../../interfaces/link-shape.ts";
+import type { Address } from "../../interfaces/node-env.ts";
 import type { Ledger } from "../../interfaces/stand-ins.ts";
 
 /** The calls that a pod's agent supports. */
@@ -19,6 +20,12 @@ export type AgentCalls = {
   /** Drops all packets that come from these addresses; already blocked ones stay blocked. */
   block(args: { readonly sources: readonly string[] }): Promise<void>;
   unblock(args: { readonly sources: readonly string[] }): Promise<void>;
+  /** Drops packets to these addresses as they leave, because the receiver may see them with the address of a Service. */
+  mute(args: { readonly to: readonly string[]; readonly isSet: boolean }): Promise<void>;
+  /** Drops the packets to and from one TCP port. */
+  sever(args: Address & { readonly isSet: boolean }): Promise<void>;
+  /** Opens a TCP connection. Resolves with what the server sent until it closed it, or with null if it could not be opened. */
+  reach(args: Address & { readonly withinMs: number }): Promise<string | null>;
   /** Drops, delays or holds packets from these addresses. A null shape stops that. */
   shape(args: {
     readonly sources: readonly string[];
@@ -74,6 +81,12 @@ export type AgentCalls = {
 type TrapArgs = { readonly sources: readonly string[]; readonly trap: Trap | Failure };
 
 export type AgentKind = keyof AgentCalls;
+
+export type AskAgent = <Kind extends AgentKind>(
+  kind: Kind,
+  args: Parameters<AgentCalls[Kind]>[0],
+  withinMs?: number,
+) => ReturnType<AgentCalls[Kind]>;
 
 /** A call as it goes over the stream. */
 export type AgentCommand = { readonly kind: AgentKind; readonly args: unknown };

@@ -1,5 +1,6 @@
 import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type AgentCalls, agentPort } from "./agent-protocol.ts";
 
@@ -44,3 +45,16 @@ export const receiveBeacons: AgentCalls["hear"] = async ({ nonce, from, withinMs
   }
   return heardNow();
 };
+
+export const reach: AgentCalls["reach"] = ({ host, port, withinMs }) =>
+  new Promise((resolve) => {
+    let said: string | null = null;
+    const socket = connect({ host, port, signal: AbortSignal.timeout(withinMs) }, () => {
+      said = "";
+      socket.end();
+    });
+    socket.on("data", (chunk) => {
+      said = `${said}${chunk}`;
+    });
+    socket.on("error", () => socket.destroy()).on("close", () => resolve(said));
+  });

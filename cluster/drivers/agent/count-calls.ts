@@ -3,20 +3,28 @@ import { iptables } from "./drop-packets.ts";
 // The kernel counts, so no packet leaves its usual path. Connection tracking knows which end opened a connection.
 
 const chain = "CALLS";
+const ways = [
+  ["OUTPUT", "ORIGINAL", "-d"],
+  ["INPUT", "REPLY", "-s"],
+] as const;
+const watched = new Set<string>();
+let created: Promise<void> | undefined;
 
-/** Counts the messages on the TCP connections that this pod opens to these addresses. */
+/** Counts the messages on the TCP connections that this pod opens to these addresses, in addition to earlier ones. */
 export async function watchCalls(peers: readonly string[]): Promise<void> {
+  const added = peers.filter((peer) => !watched.has(peer));
+  for (const peer of added) watched.add(peer);
+  created ??= createChain();
+  await created;
+  if (added.length === 0) return;
+  for (const [, , end] of ways) await iptables(["-A", chain, end, added.join(",")]);
+}
+
+async function createChain(): Promise<void> {
   await iptables(["-N", chain]);
-  if (peers.length === 0) return;
-  const ways = [
-    ["OUTPUT", "ORIGINAL", "-d"],
-    ["INPUT", "REPLY", "-s"],
-  ] as const;
-  for (const [hook, direction, end] of ways) {
-    const messages = ["-p", "tcp", "--tcp-flags", "PSH", "PSH"];
+  const messages = ["-p", "tcp", "--tcp-flags", "PSH", "PSH"];
+  for (const [hook, direction] of ways)
     await iptables(["-A", hook, ...messages, "-m", "conntrack", "--ctdir", direction, "-j", chain]);
-    await iptables(["-A", chain, end, peers.join(",")]);
-  }
 }
 
 /** By the callee's address. */

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import type { AgentCalls } from "./agent-protocol.ts";
 
 // These rules apply in the network namespace that the holder shares with its node, so the node never sees dropped packets.
 
@@ -15,6 +16,19 @@ export async function setDropped(sources: readonly string[], isDropped: boolean)
     else dropped.delete(source);
   }
 }
+
+/** A program sees an error if its own datagram is dropped here, so the receiver drops those that it can recognize. */
+export async function setMuted(to: readonly string[], isSet: boolean): Promise<void> {
+  const rule = [isSet ? "-A" : "-D", "OUTPUT", "-d", to.join(","), "-j", "DROP"];
+  await iptables([...rule, "-p", "tcp"]);
+  await iptables([...rule, "-p", "udp", "-m", "conntrack", "--ctdir", "REPLY"]);
+}
+
+export const setSevered: AgentCalls["sever"] = async ({ host, port, isSet }) => {
+  const [change, drop] = [isSet ? "-A" : "-D", ["-j", "DROP", "-p", "tcp"]];
+  await iptables([change, "OUTPUT", ...drop, "-d", host, "--dport", String(port)]);
+  await iptables([change, "INPUT", ...drop, "-s", host, "--sport", String(port)]);
+};
 
 /** Rejects if iptables does not work. */
 export function requireFirewall(): Promise<unknown> {

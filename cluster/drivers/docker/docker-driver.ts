@@ -11,6 +11,8 @@ import { allSettled } from "../all-settled.ts";
 import { bundleModule } from "../bundle-program.ts";
 import { bootCluster, type Creation, type RealCluster } from "../real-cluster.ts";
 import { memberOf, shapingCapabilities } from "../real-control.ts";
+import { runCheck } from "../run-check.ts";
+import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { currentOwner } from "../run-owner.ts";
 import { createClusterDisks, fuseCapabilities, loopCapabilities } from "./disk/cluster-disks.ts";
 import { type Engine, requireEngine, unavailable } from "./engine/engine.ts";
@@ -31,12 +33,11 @@ import { createNodeContainer } from "./pod/node-container.ts";
 import { type Holder, introducePeers, type Pod, type PodPlan, startHolder } from "./pod/pod.ts";
 import { createPodCalls, watchCalls } from "./pod/pod-calls.ts";
 import { createPodLinks, delayZones } from "./pod/pod-links.ts";
+import { shellOf } from "./pod/pod-shell.ts";
 import type { PodSoftware } from "./pod/pod-software.ts";
 import { programSoftware } from "./pod/program-software.ts";
-import { runCheck } from "./pod/run-check.ts";
 import { startContainers } from "./pod/start-containers.ts";
 import { thirdPartySoftware } from "./pod/third-party-software.ts";
-import { bootLabel, ownerLabels, runLabel } from "./run-labels.ts";
 
 const capabilities = [
   ...shapingCapabilities,
@@ -179,8 +180,7 @@ async function createContainers(
     sidecars: others,
     clockErrorNs: clock.errorNs,
     links: linksOf(podOf, boot),
-    runCheck: (node, run, done) =>
-      runCheck(memberOf(podOf, node).container, run, signal).then(done),
+    runCheck: (node, run, done) => runCheck(shellOf(memberOf(podOf, node)), run, signal).then(done),
     runOrder: (node, order) => software.runOrder(memberOf(podOf, node), order),
     clients: clients.addresses,
     ready: {

@@ -1,7 +1,7 @@
 import { randomInt, randomUUID } from "node:crypto";
 import type Docker from "dockerode";
+import type { Labels } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
-import type { Labels } from "../run-labels.ts";
 import { createDiskAgent, type DiskAgent } from "./disk-agent.ts";
 import { diskLabels } from "./disk-labels.ts";
 import { type DeviceCalls, type DiskId, imagesFolder, type MountCalls } from "./disk-protocol.ts";

@@ -2,10 +2,10 @@ import type Docker from "dockerode";
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { bundleModule } from "../../bundle-program.ts";
+import type { Labels } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
 import { rpcOverStream } from "../pod/agent-client.ts";
 import { allStreams, attachedProgram, confined } from "../pod/pod.ts";
-import type { Labels } from "../run-labels.ts";
 import type { DiskCommand } from "./disk-protocol.ts";
 
 /** Formatting, copying and syncing take a while on a busy machine. */

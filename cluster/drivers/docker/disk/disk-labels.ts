@@ -1,4 +1,4 @@
-import type { Labels } from "../run-labels.ts";
+import type { Labels } from "../../run-labels.ts";
 import type { DiskId } from "./disk-protocol.ts";
 
 /** What the cleanup needs to release a disk after its run has been killed. */

@@ -1,8 +1,8 @@
 import type Docker from "dockerode";
+import type { Labels } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
 import { statusOf } from "../engine/engine-error.ts";
 import { runOnce } from "../engine/run-once.ts";
-import type { Labels } from "../run-labels.ts";
 import type { DiskRecord } from "./disk-labels.ts";
 import { diskFolder } from "./disk-protocol.ts";
 import { fileSystemScript, removeDevicesScript } from "./kernel-scripts.ts";

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import t from "tap";
+import { bootLabel, ownerLabels, runLabel } from "../../run-labels.ts";
 import { currentOwner } from "../../run-owner.ts";
 import { requireEngine } from "../engine/engine.ts";
 import { ensureNodeImage } from "../engine/node-image.ts";
 import { removeBoot } from "../engine/remove-leftovers.ts";
-import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 import { tryDisk } from "./try-disk.ts";
 

@@ -1,5 +1,5 @@
 import type { ComposeTopology } from "../../../interfaces/container.ts";
-import type { Labels } from "../run-labels.ts";
+import type { Labels } from "../../run-labels.ts";
 import { remoteHost } from "../settings/find-endpoint.ts";
 import type { Engine } from "./engine.ts";
 import { engineError } from "./engine-error.ts";

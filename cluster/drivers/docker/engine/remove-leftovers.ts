@@ -1,9 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ContainerInfo } from "dockerode";
-import type { Leftover } from "../../leftover.ts";
-import { currentOwner, judgeOwner, processStartTime } from "../../run-owner.ts";
-import { parseDiskRecord } from "../disk/disk-labels.ts";
-import { removeDevices, thawDisks } from "../disk/release-disks.ts";
+import { type Leftover, removeAbandoned } from "../../leftover.ts";
 import {
   bootLabel,
   isKeptName,
@@ -11,7 +8,10 @@ import {
   nodeLabel,
   parseOwner,
   runLabel,
-} from "../run-labels.ts";
+} from "../../run-labels.ts";
+import { currentOwner, judgeOwner, processStartTime } from "../../run-owner.ts";
+import { parseDiskRecord } from "../disk/disk-labels.ts";
+import { removeDevices, thawDisks } from "../disk/release-disks.ts";
 import type { Engine } from "./engine.ts";
 import { accepting, statusOf } from "./engine-error.ts";
 import { leaveNetwork } from "./own-container.ts";
@@ -25,18 +25,14 @@ export async function removeLeftovers(
   engine: Engine,
   onProgress: (line: string) => void,
 ): Promise<void> {
-  for (const { run, state, pid, remove } of await findLeftovers(engine)) {
-    if (state === "undecidable") {
-      onProgress(
-        `keeping the containers of run ${run}, which may still be running on another host. To remove them: ` +
-          `whitewater clean ${run}`,
-      );
-    }
-    if (state !== "gone") continue;
-    onProgress(`removing the leftovers of run ${run}, whose process (pid ${pid}) has exited`);
-    // Continue on errors: another run may be removing the same resources, or a container may have joined the network.
-    for (const error of await remove()) onProgress(`run ${run}: ${String(error)}`);
+  const leftovers = await findLeftovers(engine);
+  for (const { run } of leftovers.filter(({ state }) => state === "undecidable")) {
+    onProgress(
+      `keeping the containers of run ${run}, which may still be running on another host. To remove them: ` +
+        `whitewater clean ${run}`,
+    );
   }
+  await removeAbandoned(leftovers, onProgress);
 }
 
 /** Everything in the engine that has our label, by boot. */

@@ -1,5 +1,5 @@
 import type Docker from "dockerode";
-import type { Labels } from "../run-labels.ts";
+import type { Labels } from "../../run-labels.ts";
 import { readContainerLog } from "./container-log.ts";
 import type { Engine } from "./engine.ts";
 import { accepting } from "./engine-error.ts";

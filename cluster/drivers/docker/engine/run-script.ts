@@ -1,22 +1,12 @@
 import { PassThrough } from "node:stream";
 import { plainText } from "../../../interfaces/plain-text.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
+import { plainWords, type ScriptEnd, type ScriptLimits } from "../../shell.ts";
 import type { Engine } from "./engine.ts";
 import { statusOf } from "./engine-error.ts";
 import { inTurn } from "./exec-turns.ts";
 
 type Container = ReturnType<Engine["getContainer"]>;
-
-/** How a command in a container ended, and what it wrote to standard output and error. */
-export type ScriptEnd = {
-  /** Null if the container is not running, or the command was abandoned. */
-  readonly code: number | null;
-  readonly said: string;
-  /** With `separatesErrors`: standard error, which `said` then omits. */
-  readonly errors?: string;
-  /** The command timed out. */
-  readonly isStopped: boolean;
-};
 
 /** How long to wait after a kill. No process exits in a frozen container. */
 const endWithinMs = scaled(5_000);
@@ -25,14 +15,6 @@ const chunksMax = 1_000;
 
 /** How the engine reports an image without a shell. */
 const noShell = /^OCI runtime exec failed: .*exec: "sh": executable file not found/;
-/** A program and arguments that a shell would only split at spaces. */
-const plainCommand = /^[\w./-]+(?: +[\w./:=,@+-]+)*$/;
-
-type Limits = {
-  readonly withinMs?: number;
-  readonly signal?: AbortSignal;
-  readonly separatesErrors?: boolean;
-};
 
 /**
  * Runs a script with `sh` in a container, as its user, `args` as `$1` and so on. It is killed, with what it started, when
@@ -42,7 +24,7 @@ type Limits = {
 export async function runScript(
   container: Container,
   script: string | readonly string[],
-  { args = [], ...limits }: Limits & { readonly args?: readonly string[] } = {},
+  { args = [], ...limits }: ScriptLimits & { readonly args?: readonly string[] } = {},
 ): Promise<ScriptEnd> {
   const argv = typeof script === "string" ? ["sh", "-c", script, "sh", ...args] : script;
   // The engine can start a command but not kill it, so the shell prints its pid first and keeps that pid through `exec`. A
@@ -56,15 +38,14 @@ export async function runScript(
   ];
   const end = await runCommand(container, wrapped, limits);
   if (end.code === 0 || !noShell.test(end.errors || end.said)) return end;
-  if (typeof script !== "string") return runCommand(container, script, limits);
-  const command = script.trim();
-  return plainCommand.test(command) ? runCommand(container, command.split(/ +/), limits) : end;
+  const words = typeof script === "string" ? plainWords(script) : script;
+  return words === null ? end : runCommand(container, words, limits);
 }
 
 async function runCommand(
   container: Container,
   command: readonly string[],
-  { withinMs = scaled(30_000), signal, separatesErrors }: Limits,
+  { withinMs = scaled(30_000), signal, separatesErrors }: ScriptLimits,
 ): Promise<ScriptEnd> {
   const printsPid = command[0] === "sh";
   const errors = separatesErrors ? collect() : undefined;

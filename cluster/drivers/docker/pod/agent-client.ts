@@ -1,18 +1,14 @@
 import { createInterface } from "node:readline";
 import { type Duplex, PassThrough } from "node:stream";
 import { ClusterError } from "../../../interfaces/errors.ts";
-import type { AgentCalls, AgentCommand, AgentKind } from "../../agent/agent-protocol.ts";
+import type { AgentCalls, AgentCommand, AskAgent } from "../../agent/agent-protocol.ts";
 import { createRpcClient, type RpcClient } from "../../rpc.ts";
 import type { Engine } from "../engine/engine.ts";
 
 /** A client for one pod's agent. It uses the attach stream, which no network fault can cut. */
 export type Agent = {
   /** Rejects with E_AGENT if the agent fails, is gone, or does not respond in time. */
-  ask<Kind extends AgentKind>(
-    kind: Kind,
-    args: Parameters<AgentCalls[Kind]>[0],
-    withinMs?: number,
-  ): ReturnType<AgentCalls[Kind]>;
+  readonly ask: AskAgent;
   close(): void;
 };
 

@@ -7,13 +7,13 @@ import type { Cluster } from "../../../interfaces/control.ts";
 import { plainLink } from "../../../interfaces/link-shape.ts";
 import { readCompose } from "../../../system-files/compose/read-compose.ts";
 import { memberOf } from "../../real-control.ts";
+import { bootLabel, ownerLabels, runLabel } from "../../run-labels.ts";
 import { currentOwner } from "../../run-owner.ts";
 import { readContainerLog } from "../engine/container-log.ts";
 import { type Engine, requireEngine } from "../engine/engine.ts";
 import { ensureNodeImage } from "../engine/node-image.ts";
 import { removeBoot } from "../engine/remove-leftovers.ts";
 import { runScript } from "../engine/run-script.ts";
-import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { bootEcho, settled } from "../testing/boot-echo.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 

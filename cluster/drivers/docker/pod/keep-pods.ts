@@ -1,8 +1,8 @@
 import type { KeptNode } from "../../../interfaces/control.ts";
 import type { Address, NodeName } from "../../../interfaces/node-env.ts";
+import { keptName } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
-import { keptName } from "../run-labels.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Holder } from "./pod.ts";
 

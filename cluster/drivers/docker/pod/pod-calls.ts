@@ -6,9 +6,9 @@ import {
   linkKey,
 } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { askEach, type LinkEnd } from "../../agent-links.ts";
 import { deliver, finish, memberOf } from "../../real-control.ts";
 import type { Pod } from "./pod.ts";
-import { askEach } from "./pod-links.ts";
 
 /** Must precede the start of the nodes, so that the kernel knows the caller of every pooled connection. */
 export async function watchCalls(pods: readonly Pod[], { needs }: BootOptions): Promise<void> {
@@ -34,7 +34,7 @@ export function createPodCalls(pods: ReadonlyMap<NodeName, Pod>): CallControl {
   function askReceivers<Answer>(
     links: readonly Link[],
     { side }: Pick<Trap, "side">,
-    ask: (pod: Pod, sources: readonly string[]) => Promise<Answer>,
+    ask: (pod: LinkEnd, sources: readonly string[]) => Promise<Answer>,
   ): Promise<Answer[]> {
     return Promise.all(askEach(pods, links, side === "requests" ? "to" : "from", ask).values());
   }

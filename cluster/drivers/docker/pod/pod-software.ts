@@ -1,10 +1,10 @@
 import type { NodeStart } from "../../../interfaces/node-start.ts";
 import type { CommandProbe } from "../../../interfaces/ready.ts";
 import type { CommandEnd } from "../../command-end.ts";
+import type { SetupOptions } from "../../run-setup.ts";
 import type { Engine } from "../engine/engine.ts";
 import type { EngineClock } from "./engine-clock.ts";
 import type { Holder, Pod, PodPlan } from "./pod.ts";
-import type { SetupOptions } from "./run-setup.ts";
 
 export type Container = ReturnType<Engine["getContainer"]>;
 

@@ -9,9 +9,9 @@ import type {
 import { ClusterError } from "../../../interfaces/errors.ts";
 import { scaled, timeoutScale, timeoutScaleVariable } from "../../../interfaces/timeout-scale.ts";
 import { agentPort, clockCapabilities } from "../../agent/agent-protocol.ts";
+import type { Labels } from "../../run-labels.ts";
 import { type Engine, isPodman } from "../engine/engine.ts";
 import { engineError } from "../engine/engine-error.ts";
-import type { Labels } from "../run-labels.ts";
 import { type Agent, openAgent } from "./agent-client.ts";
 import type { EngineClock } from "./engine-clock.ts";
 

@@ -2,8 +2,8 @@ import type { BootOptions } from "../../../interfaces/control.ts";
 import { nodeFiles } from "../../../interfaces/node-launch.ts";
 import { podFiles } from "../../agent/agent-protocol.ts";
 import { bundleProgram } from "../../bundle-program.ts";
+import { nodeLabel } from "../../run-labels.ts";
 import type { Engine } from "../engine/engine.ts";
-import { nodeLabel } from "../run-labels.ts";
 import { confined, type Holder, nodeUid, volumeOf } from "./pod.ts";
 import type { PodSoftware } from "./pod-software.ts";
 

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import t from "tap";
 import type { BootOptions } from "../../../interfaces/control.ts";
+import { runLabel } from "../../run-labels.ts";
 import { dockerDriver } from "../docker-driver.ts";
 import { requireEngine } from "../engine/engine.ts";
 import { runScript } from "../engine/run-script.ts";
-import { runLabel } from "../run-labels.ts";
 import { settled } from "../testing/boot-echo.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 

@@ -2,13 +2,14 @@ import type { ContainerPlan } from "../../../interfaces/container.ts";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { imageFact, plannedImages, tagFact } from "../../../interfaces/planned-images.ts";
 import { commandError, commandWithinMs } from "../../command-end.ts";
+import { runSetup } from "../../run-setup.ts";
 import type { Engine } from "../engine/engine.ts";
 import { runScript } from "../engine/run-script.ts";
 import type { SystemImages } from "../engine/system-image.ts";
 import { describedNodes, imageOf } from "./described-nodes.ts";
 import type { Holder } from "./pod.ts";
+import { shellOf } from "./pod-shell.ts";
 import type { PodSoftware } from "./pod-software.ts";
-import { runSetup } from "./run-setup.ts";
 
 /** Unmodified third-party nodes, with their own image, user and file system, which survive kills. */
 export function thirdPartySoftware(
@@ -57,8 +58,9 @@ export function thirdPartySoftware(
     async settle(pods, options) {
       const [first] = pods;
       if (first === undefined) return {};
-      for (const pod of pods) if (!(await runSetup(pod, roleSetup(pod), options))) return {};
-      const isDone = await runSetup(first, containers.setup(placeOf(first)), options);
+      for (const pod of pods)
+        if (!(await runSetup(shellOf(pod), roleSetup(pod), options))) return {};
+      const isDone = await runSetup(shellOf(first), containers.setup(placeOf(first)), options);
       // The health check reports how the node exited.
       if (!isDone) return {};
       const packages = await packageVersions(

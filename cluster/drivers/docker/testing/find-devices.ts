@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
+import { runLabel } from "../../run-labels.ts";
 import { type DiskRecord, parseDiskRecord } from "../disk/disk-labels.ts";
 import { openEngine } from "../engine/engine.ts";
-import { runLabel } from "../run-labels.ts";
 
 export async function findDisks(run: string): Promise<(DiskRecord & { volume: string })[]> {
   const { Volumes } = await openEngine().listVolumes({

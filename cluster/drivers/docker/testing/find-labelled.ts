@@ -1,5 +1,5 @@
+import { runLabel } from "../../run-labels.ts";
 import { openEngine } from "../engine/engine.ts";
-import { runLabel } from "../run-labels.ts";
 
 /** Names of all containers, networks and volumes of a run. */
 export async function findLabelled(run: string): Promise<string[]> {

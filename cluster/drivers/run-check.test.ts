@@ -1,6 +1,7 @@
 import { PassThrough, type Writable } from "node:stream";
 import t from "tap";
-import type { Container } from "./pod-software.ts";
+import { shellOf } from "./docker/pod/pod-shell.ts";
+import type { Container } from "./docker/pod/pod-software.ts";
 import { runCheck } from "./run-check.ts";
 
 function outcomeOf(code: number, stdout: string, stderr: string) {
@@ -11,7 +12,11 @@ function outcomeOf(code: number, stdout: string, stderr: string) {
     stream.resume().end();
   };
   const container = { exec: async () => exec, modem: { demuxStream } } as unknown as Container;
-  return runCheck(container, "query | wc -l", new AbortController().signal);
+  return runCheck(
+    shellOf({ node: "n1", container }),
+    "query | wc -l",
+    new AbortController().signal,
+  );
 }
 
 t.test("only a command that worked has an output", async (t) => {

@@ -1,6 +1,6 @@
 import t from "tap";
-import { currentOwner, judgeOwner, type Owner } from "../run-owner.ts";
 import { ownerLabels, parseOwner } from "./run-labels.ts";
+import { currentOwner, judgeOwner, type Owner } from "./run-owner.ts";
 
 t.test("an owner survives a round trip through labels", async (t) => {
   const owner: Owner = {

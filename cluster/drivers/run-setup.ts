@@ -1,22 +1,17 @@
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { SetupStep } from "../../../interfaces/container.ts";
-import type { BootOptions } from "../../../interfaces/control.ts";
-import { ClusterError } from "../../../interfaces/errors.ts";
-import type { Address, NodeName } from "../../../interfaces/node-env.ts";
-import { outputSummary } from "../../../interfaces/output-summary.ts";
-import { scaled } from "../../../interfaces/timeout-scale.ts";
-import { durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
-import { readLastLines } from "../engine/container-log.ts";
-import { engineError } from "../engine/engine-error.ts";
-import { runScript, type ScriptEnd } from "../engine/run-script.ts";
-import type { Pod } from "./pod.ts";
+import type { SetupStep } from "../interfaces/container.ts";
+import type { BootOptions } from "../interfaces/control.ts";
+import { ClusterError } from "../interfaces/errors.ts";
+import type { Address, NodeName } from "../interfaces/node-env.ts";
+import { outputSummary } from "../interfaces/output-summary.ts";
+import { scaled } from "../interfaces/timeout-scale.ts";
+import { durationText, raiseTimeout } from "../interfaces/timeouts.ts";
+import { noShell, type ScriptEnd, type Shell } from "./shell.ts";
 
 const pauseMs = 250;
 const connectWithinMs = scaled(1000);
 const linesQuoted = 5;
-/** The engine's error for an image without a shell. Retrying does not help. */
-const noShell = 'exec: "sh": executable file not found';
 
 export type SetupOptions = Pick<BootOptions, "signal" | "onProgress" | "onDetail"> & {
   /** `timeouts.start`. */
@@ -37,7 +32,7 @@ type Ports = { readonly closed: Set<NodeName>; openedMs: number };
  * system counts as starting, so a slow start uses up `timeouts.start` and not `timeouts.setup`.
  */
 export async function runSetup(
-  pod: Pod,
+  shell: Shell,
   steps: readonly SetupStep[],
   options: SetupOptions,
 ): Promise<boolean> {
@@ -52,9 +47,9 @@ export async function runSetup(
         ports.closed.size > 0
           ? Math.max(startEndMs, beganMs + step.withinMs)
           : Math.max(ports.openedMs, beganMs) + step.withinMs;
-      const end = await repeat(pod, step, endMs, options);
+      const end = await repeat(shell, step, endMs, options);
       if (end === null) return false;
-      if (end.code !== 0) throw await timedOut(pod, step, end, ports, options.startMs);
+      if (end.code !== 0) throw await timedOut(shell, step, end, ports, options.startMs);
     }
     return true;
   } finally {
@@ -64,20 +59,20 @@ export async function runSetup(
 
 /** The end of the last attempt; null when a node has exited for good. */
 async function repeat(
-  { container }: Pod,
+  { run, errorOf }: Shell,
   { script, withinMs }: SetupStep,
   endMs: () => number,
   { signal, onProgress, onDetail, hasNodeEnded }: SetupOptions,
 ): Promise<ScriptEnd | null> {
   onProgress(`running setup: ${script.trim()}`);
   for (let attempt = 1; ; attempt += 1) {
-    const end = await runScript(container, script, { withinMs, signal });
+    const end = await run(script, { withinMs, signal });
     signal.throwIfAborted();
     for (const line of end.said === "" ? [] : end.said.split("\n")) onDetail?.(`setup | ${line}`);
     onDetail?.(`setup attempt ${attempt} ${outcomeOf(end)}`);
     if (end.code === 0) return end;
     if (hasNodeEnded()) return null;
-    if (end.said.includes(noShell)) throw engineError(`setup: \`${script.trim()}\``, end.said);
+    if (end.said.includes(noShell)) throw errorOf(`setup: \`${script.trim()}\``, end.said);
     if (performance.now() > endMs()) return end;
     await sleep(pauseMs);
   }
@@ -89,13 +84,13 @@ function outcomeOf({ code, isStopped }: ScriptEnd): string {
 }
 
 async function timedOut(
-  { node, container }: Pod,
+  { node, lastLines }: Shell,
   { place, script, withinMs }: SetupStep,
   end: ScriptEnd,
   { closed }: Ports,
   startMs: number,
 ): Promise<ClusterError> {
-  const log = await readLastLines(container, linesQuoted);
+  const log = await lastLines(linesQuoted);
   const output = outputSummary(end.said);
   const waitedMs = closed.size > 0 ? Math.max(startMs, withinMs) : withinMs;
   const lines = [

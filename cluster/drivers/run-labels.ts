@@ -1,4 +1,4 @@
-import type { Owner } from "../run-owner.ts";
+import type { Owner } from "./run-owner.ts";
 
 export type Labels = Readonly<Record<string, string>>;
 

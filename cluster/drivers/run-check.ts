@@ -1,21 +1,20 @@
 import { messageOf } from "porcupine-ts";
-import type { CommandCheck, CommandOutcome } from "../../../interfaces/command-checks.ts";
-import { outputSummary } from "../../../interfaces/output-summary.ts";
-import { commandWithinMs, describeFailure } from "../../command-end.ts";
-import { runScript } from "../engine/run-script.ts";
-import type { Container } from "./pod-software.ts";
+import type { CommandCheck, CommandOutcome } from "../interfaces/command-checks.ts";
+import { outputSummary } from "../interfaces/output-summary.ts";
+import { commandWithinMs, describeFailure } from "./command-end.ts";
+import type { Shell } from "./shell.ts";
 
 /** A warning, such as one about a password in the arguments, or its continuation. */
 const harmlessLine = /warn(ing)?[:\]]|deprecated|^(NOTICE|DETAIL|HINT|\s|$)/i;
 
 /** Runs a `drained` or `check` command. Never rejects. */
 export async function runCheck(
-  container: Container,
+  shell: Shell,
   run: CommandCheck["run"],
   signal: AbortSignal,
 ): Promise<CommandOutcome> {
   const options = { signal, withinMs: commandWithinMs, separatesErrors: true };
-  const end = await runScript(container, run, options).catch(messageOf);
+  const end = await shell.run(run, options).catch(messageOf);
   if (typeof end === "string") return { error: `could not be run: ${end}`, hasExited: false };
   const { code, said, errors = "", isStopped } = end;
   if (code !== 0 || isStopped) {
