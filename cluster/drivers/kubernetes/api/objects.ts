@@ -78,8 +78,6 @@ export type ClusterEvent = Stored &
     readonly involvedObject: { kind: string; name: string; uid?: string };
   };
 
-export type Job = Stored & { readonly status: { readonly conditions?: readonly Condition[] } };
-
 export function holds(conditions: readonly Condition[] | undefined, type: string): boolean {
   return conditions?.some((one) => one.type === type && one.status === "True") === true;
 }

@@ -1,0 +1,201 @@
+import { randomBytes } from "node:crypto";
+import type { BootOptions, Capability, KeptNode } from "../../interfaces/control.ts";
+import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
+import { allSettled } from "../all-settled.ts";
+import { removeAbandoned } from "../leftover.ts";
+import type { Creation, RealCluster } from "../real-cluster.ts";
+import type { RealLinks } from "../real-control.ts";
+import { admitObjects, readScopes } from "./admit-objects.ts";
+import { startAgents } from "./agents/start-agents.ts";
+import { openKubectl } from "./api/kubectl.ts";
+import { containerOf } from "./api/pod-status.ts";
+import { findLeftovers } from "./leftovers.ts";
+import { checkNetwork } from "./links/check-network.ts";
+import { createApiCuts } from "./links/cut-api.ts";
+import { createPodCalls } from "./links/pod-calls.ts";
+import { createPodLinks } from "./links/pod-links.ts";
+import { PodNetworks } from "./links/pod-networks.ts";
+import { viewNamespace } from "./namespace-view.ts";
+import { awaitStart } from "./nodes/await-start.ts";
+import { NodePods } from "./nodes/node-pods.ts";
+import { createPodCommands } from "./nodes/pod-commands.ts";
+import { withPodControl } from "./nodes/pod-control.ts";
+import { PodLogs } from "./nodes/pod-logs.ts";
+import { createPodNode, reportLives } from "./nodes/pod-nodes.ts";
+import { Restarts } from "./nodes/restarts.ts";
+import { recordTimeline } from "./record-timeline.ts";
+import { openRelay, requireServices } from "./relay/open-relay.ts";
+import { relayObjects } from "./relay/relay-objects.ts";
+import type { Run } from "./run.ts";
+import {
+  createObjects,
+  finalizeResources,
+  keptAnnotation,
+  namespaceName,
+  type OwnNamespace,
+  openNamespace,
+  removeNamespace,
+} from "./run-namespace.ts";
+
+type Settings = KubernetesAccess & {
+  readonly image: string;
+  readonly capabilities: ReadonlySet<Capability>;
+  readonly usesAgents: boolean;
+};
+
+const noLinks: RealLinks = {
+  cut: () => Promise.reject(new Error("network faults need the agent")),
+  join: async () => {},
+  probe: async (links) => links.map(() => "unknown"),
+};
+
+/** Creates the system's objects, and resolves when its pods are ready. */
+export async function bootPods(
+  boot: BootOptions,
+  settings: Settings,
+  creation: Creation,
+): Promise<RealCluster> {
+  const { plan, objects, own, ofAgents } = await createNamespaces(boot, settings, creation);
+  const run = watchRun({ boot, plan, kubectl: own.kubectl }, creation);
+  const { pods } = run;
+  const logs = new PodLogs(run, creation);
+  const save = recordTimeline(run);
+  const faults = ofAgents && (await openFaults(run, ofAgents, settings.image, creation));
+  const agents = faults?.agents ?? null;
+  await createObjects(own, objects, boot.signal);
+  const { clients, ready, checkPorts } = await openRelay(run, creation);
+  await awaitStart(run, logs, "running");
+  const commands = createPodCommands(run, logs);
+  await commands.setUp(clients);
+  await awaitStart(run, logs, "ready");
+  requireServices(run);
+  await faults?.check();
+  const restarts = new Restarts(run, agents);
+  reportLives(run, { restarts, logs }, creation);
+  const means = { agents, restarts, checkPorts };
+  return {
+    nodes: new Map(pods.nodes.map((node) => [node, createPodNode(run, node, means)])),
+    links: faults?.links ?? noLinks,
+    clients,
+    ready: { addresses: ready, run: commands.runReady },
+    runCheck: commands.runCheck,
+    runOrder: commands.runOrder,
+    hasLeaderLabels: (node) => pods.hasLeaderLabels(node),
+    extendControl: (control) => ({
+      ...withPodControl(control, run, restarts, faults?.api),
+      capabilities: settings.capabilities,
+      exec: commands.exec,
+    }),
+    save,
+    starts: pods.nodes.map(commands.describeStart),
+    provenance: { ...(await describeCluster(run)), ...(await commands.readVersion()) },
+    async keep() {
+      await own.kubectl.run([
+        "annotate",
+        `namespace/${own.kubectl.namespace}`,
+        `${keptAnnotation}=true`,
+      ]);
+      run.view.close();
+      await agents?.close();
+      if (ofAgents) await removeNamespace(ofAgents);
+      return keptNodes(run);
+    },
+  };
+}
+
+/** Nothing is created until every object has been admitted. */
+async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUps }: Creation) {
+  const { deployment: plan, signal, onProgress } = boot;
+  if (plan.kind !== "kubernetes")
+    throw new RangeError(`${boot.subject} does not run on Kubernetes`);
+  const { context, allow, image } = settings;
+  const marks = { boot: randomBytes(4).toString("hex"), run: boot.run };
+  const namespace = namespaceName(marks.boot, "system");
+  const [manifests, scopes, leftovers] = await Promise.all([
+    plan.render(namespace),
+    readScopes(openKubectl(context, namespace), signal),
+    findLeftovers(context),
+  ]);
+  const admitted = admitObjects(manifests, { namespace, allow, scopes });
+  const objects = [...relayObjects(image), ...admitted];
+  await removeAbandoned(leftovers, onProgress);
+  signal.throwIfAborted();
+  onProgress(`creating the namespace ${namespace} in the context ${context}`);
+  const own = await openNamespace(context, "system", marks);
+  const created = [own];
+  cleanUps.push(
+    () => allSettled(created.map(removeNamespace)),
+    () => finalizeResources(own, admitted),
+  );
+  if (settings.usesAgents) created.push(await openNamespace(context, "agents", marks));
+  return { plan, objects, own, ofAgents: created[1] };
+}
+
+function watchRun(
+  given: Pick<Run, "boot" | "plan" | "kubectl">,
+  { cleanUps, detachers, onExit }: Creation,
+): Run {
+  const { boot, plan, kubectl } = given;
+  const now = (): number => Number(process.hrtime.bigint()) - boot.originNs;
+  let isOver = false;
+  const onLost = ({ message }: Error): void => {
+    if (isOver) return;
+    isOver = true;
+    const exit = { node: boot.nodes[0] ?? "", atNs: now(), isFatal: false, lastLines: [] };
+    onExit({
+      ...exit,
+      reason: `Whitewater lost track of the pods: ${message}`,
+      isEnvironment: true,
+      isOutOfReach: true,
+    });
+  };
+  const view = viewNamespace(kubectl, onLost);
+  detachers.push(view.close);
+  cleanUps.push(view.close);
+  return { ...given, view, pods: new NodePods(plan.roles, view), now, onLost };
+}
+
+async function openFaults(run: Run, { kubectl }: OwnNamespace, image: string, creation: Creation) {
+  const {
+    pods,
+    onLost,
+    boot: { needs, signal },
+  } = run;
+  const agents = await startAgents({ kubectl, image, placements: pods, signal, onLost });
+  // A frozen or held container would keep its namespace from being removed.
+  creation.cleanUps.push(() => agents.close());
+  const networks = new PodNetworks(run, agents);
+  const links = {
+    ...createPodLinks(networks),
+    ...(needs.has("calls") && { calls: createPodCalls(networks, pods.nodes) }),
+  };
+  const api = needs.has("cut-api") ? await createApiCuts(run.kubectl, networks) : undefined;
+  return { agents, links, api, check: () => checkNetwork(run, networks, links) };
+}
+
+async function describeCluster({ kubectl, pods }: Run): Promise<Record<string, string>> {
+  const { gitVersion } = await kubectl.json<{ gitVersion: string }>(["get", "--raw=/version"]);
+  const images = pods.nodes.map((node) => {
+    const pod = pods.podOf(node);
+    return `${pod && containerOf(pod, pods.roleOf(node).container)?.image} ${pods.statusOf(node)?.imageID}`;
+  });
+  return {
+    driver: "kubernetes",
+    kubernetes: gitVersion,
+    namespace: kubectl.namespace,
+    system: [...new Set(images)].join(", "),
+    nodes: pods.nodes.map((node) => `${node} is ${pods.of(node)?.pod}`).join(", "),
+    clients: "a relay pod, over kubectl exec",
+  };
+}
+
+function keptNodes({ kubectl: { context, namespace }, pods }: Run): KeptNode[] {
+  return pods.nodes.map((node) => {
+    const { ip, pod, containerId } = pods.of(node) ?? {};
+    return {
+      node,
+      address: containerId ? `${ip}:${pods.roleOf(node).port}` : null,
+      look: `kubectl --context ${context} -n ${namespace} exec -it ${pod} -- sh`,
+    };
+  });
+}

@@ -1,0 +1,63 @@
+import type { Control, Done } from "../../../interfaces/control.ts";
+import type { PodControl } from "../../../interfaces/pods.ts";
+import { deliver, finish } from "../../real-control.ts";
+import { isReady, ownerOf } from "../api/pod-status.ts";
+import type { Run } from "../run.ts";
+import type { Restarts } from "./restarts.ts";
+import { volatileData } from "./volatile-data.ts";
+
+/** Adds the actions on pods. Each heal also waits for the containers that the kubelet holds back. */
+export function withPodControl(
+  control: Control,
+  { pods }: Run,
+  restarts: Restarts,
+  api: PodControl["api"],
+): Control {
+  const afterBackOffs =
+    (done: Done, isHeal = true): Done =>
+    (error) =>
+      error === null && isHeal ? finish(restarts.outwaitBackOffs(), done) : done(error);
+  const { calls } = control;
+  return {
+    ...control,
+    start: (node, done) => control.start(node, afterBackOffs(done)),
+    resume: (node, done) => control.resume(node, afterBackOffs(done)),
+    join: (links, done) => control.join(links, afterBackOffs(done)),
+    shapeLinks: (links, shape, done) =>
+      control.shapeLinks(links, shape, afterBackOffs(done, !shape)),
+    setClock: (node, setting, done) =>
+      control.setClock(
+        node,
+        setting,
+        afterBackOffs(done, setting.offsetMs === 0 && setting.rate === 1),
+      ),
+    ...(calls && {
+      calls: {
+        ...calls,
+        setTrap: (links, trap, isSet, done) =>
+          calls.setTrap(links, trap, isSet, afterBackOffs(done, !isSet)),
+      },
+    }),
+    pods: {
+      describe(node) {
+        const pod = pods.podOf(node);
+        if (pod === null) return null;
+        return {
+          name: pod.metadata.name,
+          uid: pod.metadata.uid,
+          isReady: isReady(pod),
+          volatileData: volatileData(pod, pods.roleOf(node)),
+          isManaged: ownerOf(pod) !== undefined,
+        };
+      },
+      remove: (node, how, done) => deliver(restarts.remove(node, how), null, done),
+      delayMaxMs: restarts.delayMaxMs,
+      ...(api && {
+        api: {
+          ...api,
+          setCut: (node, isCut, done) => api.setCut(node, isCut, afterBackOffs(done, !isCut)),
+        },
+      }),
+    },
+  };
+}

@@ -1,0 +1,167 @@
+import type { NodeName } from "../../../interfaces/node-env.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
+import type { Agents } from "../agents/agents.ts";
+import { kubernetesError } from "../api/kubectl.ts";
+import type { Pod } from "../api/objects.ts";
+import { isLeaving, isReady, ownerOf, whyNotReady } from "../api/pod-status.ts";
+import type { Run } from "../run.ts";
+import { volatileData } from "./volatile-data.ts";
+
+/** The kubelet's longest back-off, and time for a new pod to start. */
+const startWithinMs = 300_000 + scaled(60_000);
+/** A pod whose init containers run for this long waits for the system, and not for Kubernetes. */
+const initMs = 5000;
+
+/** Stops and starts the nodes, whose containers only the kubelet can start. */
+export class Restarts {
+  readonly #run: Run;
+  readonly #agents: Agents | null;
+  readonly #held = new Set<NodeName>();
+  /** The ids of the containers that a fault has ended. */
+  readonly #stopped = new Set<string | undefined>();
+  /** The UIDs of the pods that Whitewater has deleted. The watch reports that a little later. */
+  readonly #removed = new Set<string>();
+
+  constructor(run: Run, agents: Agents | null) {
+    this.#run = run;
+    this.#agents = agents;
+    run.pods.onChange((node) => {
+      if (this.#held.has(node)) this.#stopped.add(run.pods.statusOf(node)?.containerID);
+    });
+  }
+
+  /** See `PodControl.delayMaxMs`. */
+  get delayMaxMs(): number {
+    return startWithinMs + Math.max(0, ...this.#run.view.all("pods").map(graceMsOf));
+  }
+
+  isHeld(node: NodeName): boolean {
+    return this.#held.has(node);
+  }
+
+  /** Whether a fault explains the end of this container. */
+  wasStopped({ metadata }: Pod, containerId: string | undefined): boolean {
+    return this.#stopped.has(containerId) || this.#removed.has(metadata.uid);
+  }
+
+  async stop(node: NodeName, { isGraceful }: { readonly isGraceful: boolean }): Promise<void> {
+    const { pods } = this.#run;
+    const pod = pods.podOf(node);
+    this.#held.add(node);
+    this.#stopped.add(pods.statusOf(node)?.containerID);
+    await this.#agents?.hold(node, isGraceful && pod ? graceMsOf(pod) : undefined);
+  }
+
+  /** Resolves when the node has a container that started after its last stop or back-off. */
+  async start(node: NodeName): Promise<void> {
+    const { pods, view, boot } = this.#run;
+    const before = pods.statusOf(node);
+    const isDown = this.#held.has(node) || !before?.state?.running;
+    try {
+      // The kubelet delays each restart but the first by 10 s to 5 minutes. A new pod starts at once.
+      if (isDown && before?.restartCount && (await this.#mayReplace(node)))
+        await this.#requestRemoval(node, "delete");
+    } finally {
+      if (this.#held.delete(node)) await this.#agents?.release(node);
+    }
+    const hasStarted = (): boolean => {
+      const [pod, id] = [pods.podOf(node), pods.statusOf(node)?.containerID];
+      if (!pod || !id || isLeaving(pod) || this.wasStopped(pod, id)) return false;
+      return !isDown || id !== before?.containerID;
+    };
+    const isOver = (): boolean => hasStarted() || this.#held.has(node) || boot.signal.aborted;
+    const waitsForSystem = (): boolean => {
+      const { status } = pods.podOf(node) ?? {};
+      // An operator or an ordered StatefulSet may create a pod only while the others are ready.
+      if (status === undefined) return !this.#areOthersReady(node);
+      return (
+        status.phase === "Pending" && status.initContainerStatuses?.[0]?.containerID !== undefined
+      );
+    };
+    for (const endMs = performance.now() + this.delayMaxMs; performance.now() < endMs; ) {
+      const wasWaiting = waitsForSystem();
+      if ((await view.until(isOver, initMs)) || (wasWaiting && waitsForSystem())) return;
+    }
+    const pod = pods.podOf(node);
+    const reason = pod === null ? "no pod replaced its own" : whyNotReady(pod);
+    throw kubernetesError(`Kubernetes did not start ${node} again: ${reason}`);
+  }
+
+  /** Waits for the containers that exited on their own or failed a probe, so that the kubelet's delay counts as part of the fault. */
+  async outwaitBackOffs(): Promise<void> {
+    const { pods } = this.#run;
+    const waiting = pods.nodes.filter((node) => {
+      const [pod, status] = [pods.podOf(node), pods.statusOf(node)];
+      if (!pod || !status?.containerID || status.state?.running) return false;
+      return !this.#held.has(node) && !this.wasStopped(pod, status.containerID);
+    });
+    await Promise.all(waiting.map((node) => this.start(node)));
+  }
+
+  /** See `PodControl.remove`. */
+  async remove(node: NodeName, how: "delete" | "evict"): Promise<string | null> {
+    const { pods, view, boot } = this.#run;
+    const { uid, name } = pods.podOf(node)?.metadata ?? {};
+    const refusal = await this.#requestRemoval(node, how);
+    if (refusal !== null) return refusal;
+    const isGone = (): boolean =>
+      boot.signal.aborted || view.all("pods").every(({ metadata }) => metadata.uid !== uid);
+    if (await view.until(isGone, this.delayMaxMs)) return null;
+    throw kubernetesError(`Kubernetes did not remove the pod ${name}. Check its finalizers`);
+  }
+
+  async #requestRemoval(node: NodeName, how: "delete" | "evict"): Promise<string | null> {
+    const { kubectl, pods } = this.#run;
+    const { name, uid } = pods.podOf(node)?.metadata ?? {};
+    if (uid === undefined || this.#removed.has(uid)) return null;
+    const path = `/api/v1/namespaces/${kubectl.namespace}/pods/${name}`;
+    const deleteOptions = { preconditions: { uid } };
+    const eviction = {
+      apiVersion: "policy/v1",
+      kind: "Eviction",
+      metadata: { name },
+      deleteOptions,
+    };
+    const args =
+      how === "evict" ? ["create", `--raw=${path}/eviction`] : ["delete", `--raw=${path}`];
+    const input = JSON.stringify(how === "evict" ? eviction : deleteOptions);
+    this.#removed.add(uid);
+    const { code, stderr } = await kubectl.attempt([...args, "--filename=-"], { input });
+    if (code === 0 || /\((NotFound|Conflict)\)/.test(stderr)) return null;
+    this.#removed.delete(uid);
+    const reason = stderr
+      .replace(/^Error from server.*?: /, "")
+      .trim()
+      .replace(/\.$/, "");
+    if (/disruption ?budget|\(Forbidden\)|denied the request/i.test(stderr)) return reason;
+    throw kubernetesError(`cannot ${how} the pod ${name}: ${reason}`);
+  }
+
+  /** Whether a new pod would have the same data, and would start whatever happens to the other nodes. */
+  async #mayReplace(node: NodeName): Promise<boolean> {
+    const { kubectl, pods } = this.#run;
+    const pod = pods.podOf(node);
+    const owner = pod && ownerOf(pod);
+    if (!pod || !owner || volatileData(pod, pods.roleOf(node)) !== null) return false;
+    if (this.#areOthersReady(node)) return true;
+    if (pod.spec.initContainers?.length) return false;
+    if (owner.kind !== "StatefulSet") return ["ReplicaSet", "DaemonSet"].includes(owner.kind);
+    const path = `/apis/apps/v1/namespaces/${kubectl.namespace}/statefulsets/${owner.name}`;
+    const { code, stdout } = await kubectl.attempt(["get", `--raw=${path}`]);
+    const { podManagementPolicy, replicas } = code === 0 ? JSON.parse(stdout).spec : ({} as never);
+    return podManagementPolicy === "Parallel" || replicas === 1;
+  }
+
+  #areOthersReady(node: NodeName): boolean {
+    const { pods } = this.#run;
+    return pods.nodes.every((other) => {
+      const pod = pods.podOf(other);
+      if (other === node) return true;
+      return pod && isReady(pod) && !this.wasStopped(pod, pods.statusOf(other)?.containerID);
+    });
+  }
+}
+
+function graceMsOf({ spec }: Pod): number {
+  return (spec.terminationGracePeriodSeconds ?? 30) * 1000;
+}

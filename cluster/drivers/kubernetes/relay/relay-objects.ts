@@ -1,0 +1,31 @@
+import type { KubernetesObject } from "../../../interfaces/kubernetes.ts";
+
+export const relayName = "whitewater-relay";
+/** The relay's only port. It tells a caller the address from which the connection arrived, and forwards nothing. */
+export const mirrorPort = 61_703;
+
+/** The strictest level of Pod Security admits this pod. */
+export function relayObjects(image: string): KubernetesObject[] {
+  const labels = { "whitewater.part": "relay" };
+  const common = { apiVersion: "v1", metadata: { name: relayName, labels } };
+  const securityContext = {
+    runAsNonRoot: true,
+    runAsUser: 65_534,
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"] },
+    seccompProfile: { type: "RuntimeDefault" },
+  };
+  const container = { name: "relay", image, imagePullPolicy: "IfNotPresent", securityContext };
+  const spec = {
+    // A new namespace gets its default account a little later.
+    serviceAccountName: relayName,
+    automountServiceAccountToken: false,
+    terminationGracePeriodSeconds: 1,
+    containers: [{ ...container, command: ["sleep", "infinity"] }],
+  };
+  return [
+    { ...common, kind: "ServiceAccount" },
+    { ...common, kind: "Pod", spec },
+    { ...common, kind: "Service", spec: { selector: labels, ports: [{ port: mirrorPort }] } },
+  ];
+}
