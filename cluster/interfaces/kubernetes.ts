@@ -7,6 +7,10 @@ export function hasLabels(labels: Labels | undefined, wanted: Labels): boolean {
   return Object.entries(wanted).every(([name, value]) => labels?.[name] === value);
 }
 
+export function standInLabels(name: string): Labels {
+  return { "whitewater.stand-in": name };
+}
+
 export type KubernetesObject = {
   readonly apiVersion: string;
   readonly kind: string;
@@ -47,7 +51,15 @@ export type KubernetesPlan = Pick<ContainerPlan, "setup" | "orders" | "version">
   >;
   /** The stand-ins, for which the driver creates a pod and a Service. Each has a role of the same name. */
   readonly standIns: Readonly<
-    Record<string, { readonly port: number; readonly container: NodeContainer }>
+    Record<
+      string,
+      {
+        readonly port: number;
+        readonly container: NodeContainer;
+        /** The ports of each Service that leads to it. */
+        readonly services: Readonly<Record<string, readonly number[]>>;
+      }
+    >
   >;
 };
 

@@ -1,3 +1,5 @@
+import { unescape as unescapeUrl } from "node:querystring";
+
 /**
  * Strings that this process never prints or writes: passwords, tokens and keys of systems under test. The set is global
  * instead of per run because any output may contain them, including logs, responses and errors.
@@ -58,6 +60,22 @@ export function addSecret(value: string): void {
     hidden.delete(value);
     addWeakSecret(value);
   }
+}
+
+/** A password, in which people leave `@` and `/` unescaped, or a token in place of the user. A port and a path are neither. */
+const urlPassword =
+  /:\/\/[^\s:/@]*:(?!\d+[/?,])([^\s/@]*(?:\/[^\s@]*)?(?:@[^\s/@,?]*)*)@|https?:\/\/([\w-]{16,})@/g;
+
+/** Masks `secret` everywhere from now on, unless it is a word such as `postgres`, which files also use for other things. */
+export function learnSecret(secret: string): void {
+  if (/^[a-z]{1,10}$/.test(secret)) addWeakSecret(secret);
+  else addSecret(secret);
+}
+
+/** Masks the passwords of the URLs in a variable's value from now on, as they are written and as a server receives them. */
+export function learnUrlPasswords(value: string): void {
+  for (const [, password, token = ""] of value.matchAll(urlPassword))
+    for (const form of [password ?? token, unescapeUrl(password ?? token)]) learnSecret(form);
 }
 
 export function knowsSecrets(): boolean {

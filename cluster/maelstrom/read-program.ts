@@ -11,7 +11,7 @@ import type { Prepared } from "../guests/guest.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { sha256 } from "../system-files/archive/archived-system.ts";
 import { trustRun } from "../system-files/archive/trusted-runs.ts";
-import { readText } from "../system-files/read-system.ts";
+import { readText } from "../system-files/read-text.ts";
 import { type Config, configKeys, configSchema, type PreparedSystem } from "./config.ts";
 import { subjectOf } from "./subject.ts";
 

@@ -62,6 +62,11 @@ function* checkLeader(
   leader: NonNullable<SystemConfig["leader"]>,
   path: Path,
 ): Generator<Diagnostic> {
+  if (leader.label !== undefined) {
+    const message = "leader: expected either `label` or a request, got both";
+    if (Object.keys(leader).length > 1) yield { path, message, at: "key" };
+    return;
+  }
   yield* checkRequest(leader, path);
   if ((leader.isLeader ?? leader.shards) === undefined)
     yield {

@@ -10,6 +10,8 @@ import { type Context, Converter } from "./converter.ts";
 import { builtInModels } from "./custom-operations.ts";
 import { convertCustomOperations } from "./eventually.ts";
 import { parseGuarantees } from "./guarantees.ts";
+import { convertKubernetes } from "./kubernetes/convert-kubernetes.ts";
+import type { Kubernetes } from "./kubernetes/read-kubernetes.ts";
 import { convertReady } from "./ready.ts";
 import { convertRoles } from "./roles/convert-roles.ts";
 import { convertTopology } from "./roles/convert-topology.ts";
@@ -20,14 +22,16 @@ import { convertSuite } from "./suite/suite-key.ts";
 import type { System } from "./system.ts";
 import type { SystemConfig } from "./system-config.ts";
 import { declaredNames } from "./template-names.ts";
-import { parseTimeouts } from "./timeouts.ts";
+import { parseTimeouts, podsStartMs } from "./timeouts.ts";
 import { convertLogin } from "./users.ts";
+
+type Sources = { readonly compose: Compose | null; readonly kubernetes?: Kubernetes | undefined };
 
 /** The result is usable only if `report` received no mistake. `compose` is null if the system file defines what the nodes run. */
 export function convertSystem(
   written: SystemConfig,
   file: string,
-  { compose, ...given }: Omit<Context, "topology"> & { readonly compose: Compose | null },
+  { compose, kubernetes, ...given }: Omit<Context, "topology"> & Sources,
 ): Omit<
   System,
   "placeOf" | "text" | "needsFiles" | "sources" | "parts" | "programs" | "variables" | "checks"
@@ -64,17 +68,19 @@ export function convertSystem(
         recoveryMs: recoveryDefaultMs,
         operationMs: applicationOperationMs,
       }),
-      ...parseTimeouts(written.timeouts, compose),
+      ...parseTimeouts(written.timeouts, kubernetes ? { healthyWithinMs: podsStartMs } : compose),
     },
     ready: convertReady(written, { ...context, deployment, tls, compile: convert }),
     client: convert.client(written),
     tls,
     fail: convert.patterns(fail, "fail"),
     tryNextNode: convert.patterns(tryNextNode, "tryNextNode"),
-    leader: leader === undefined ? null : convert.leader(leader),
+    leader: leader === undefined || leader.label ? null : convert.leader(leader),
     logIn: convertLogin(written, context),
     ...convertSuite(written, context),
   };
   if (written.roles === undefined || deployment.kind === "external") return system;
-  return { ...system, ...convertRoles(written, { ...system, deployment }, compose, context) };
+  const roles = convertRoles(written, { ...system, deployment }, compose, context);
+  const pods = kubernetes && convertKubernetes(written, kubernetes, roles.deployment, context);
+  return { ...system, ...roles, deployment: pods ?? roles.deployment };
 }

@@ -30,6 +30,7 @@ import { writtenOperations } from "./custom-operations.ts";
 import { dataOf, placeOfDataPath } from "./data-directory.ts";
 import { convertMembership } from "./membership.ts";
 import {
+  commandValues,
   filledTexts,
   localValues,
   type PlaceValues,
@@ -145,10 +146,10 @@ export class Converter {
       setup: (place) =>
         steps.map((text, at) => ({
           place: this.#context.placeOf(Array.isArray(written.setup) ? ["setup", at] : ["setup"]),
-          script: String(text(placeValues(place, port))),
+          script: String(text(commandValues(place, written))),
           withinMs: parseTimeouts(written.timeouts).setupMs,
         })),
-      orders: this.commands(written.admin, "admin", (place: NodePlace) => placeValues(place, port)),
+      orders: this.commands(written.admin, "admin", (at: NodePlace) => commandValues(at, written)),
       spares: this.#context.topology.spares,
       membership: convertMembership(written, (key, source) => {
         const text = this.text(source, placeNames, [key]);

@@ -4,6 +4,7 @@ import type { Address, NodeName } from "../interfaces/node-env.ts";
 import type { Topology } from "../interfaces/topology.ts";
 import type { Template } from "./compile-template.ts";
 import type { System } from "./system.ts";
+import type { SystemConfig } from "./system-config.ts";
 import { secrets } from "./system-secrets.ts";
 
 export type PlaceValues = Readonly<Record<string, unknown>>;
@@ -21,6 +22,12 @@ export function placeValues({ node, nodes, ip, outside }: NodePlace, port: numbe
     secret: secrets,
     ...(outside && { outside }),
   };
+}
+
+/** The values for a command in a node. The name of a node does not resolve in a pod, so `address` has the IP address there. */
+export function commandValues(place: NodePlace, { port, kubernetes }: SystemConfig): PlaceValues {
+  const address = port === 0 ? place.ip : `${place.ip}:${port}`;
+  return { ...placeValues(place, port), ...(kubernetes && { address }) };
 }
 
 /** The same for a node that is a local process. */
@@ -46,6 +53,11 @@ export function requestValues(
   return mapValues(addresses, ({ host: ip, port }, node) => {
     if (deployment.kind === "containers")
       return placeValues({ node, nodes, ip }, planOf(deployment, node).port);
+    if (deployment.kind === "kubernetes") {
+      const { roles, services } = deployment;
+      const own = services[node] ?? roles.find((role) => role.nodes.includes(node));
+      return placeValues({ node, nodes: roles.flatMap((role) => role.nodes), ip }, own?.port ?? 0);
+    }
     const own = deployment.addresses[node] ?? { host: ip, port };
     const values = placeValues({ node, nodes, ip: own.host }, own.port);
     return { ...values, address: `${own.host}:${own.port}` };

@@ -1,6 +1,4 @@
-import { readFileSync } from "node:fs";
 import { basename, dirname, extname, resolve } from "node:path";
-import { decodeText, messageOf } from "porcupine-ts";
 import { stringify } from "yaml";
 import { resolveAliases } from "../../workloads/yaml/aliases.ts";
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
@@ -22,18 +20,22 @@ import {
 } from "../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../interfaces/callbacks.ts";
 import { InputError } from "../interfaces/errors.ts";
+import { learnUrlPasswords } from "../interfaces/secrets.ts";
 import { allVariants, type Variant } from "../interfaces/variants.ts";
-import { learnUrlPasswords } from "./archive/redact.ts";
 import { checkClient, checkGuarantees } from "./check-model.ts";
 import { checkRequests, warnAnswers } from "./check-requests.ts";
 import { checkCompose } from "./compose/check-compose.ts";
 import { findOverride } from "./compose/compose-files.ts";
 import { type Compose, readCompose } from "./compose/read-compose.ts";
 import { convertSystem } from "./convert-system.ts";
+import type { Context } from "./converter.ts";
 import { checkCustomOperations, checkOperationNames } from "./custom-operations.ts";
 import { checkData, type DataConfig, dataOf } from "./data-directory.ts";
 import { isIsolationLevel } from "./guarantees.ts";
 import { checkJourneys, withSteps } from "./journeys.ts";
+import { checkKubernetesKeys, withoutContainers } from "./kubernetes/kubernetes-keys.ts";
+import { type Kubernetes, readKubernetes } from "./kubernetes/read-kubernetes.ts";
+import { readText } from "./read-text.ts";
 import { checkReady } from "./ready.ts";
 import { entryPorts, isApplication, withServiceRoles } from "./roles/application.ts";
 import { checkTopology } from "./roles/check-topology.ts";
@@ -70,10 +72,14 @@ export function readSystem(
 ): System {
   const { source: whole, chosen } = readVariant(path, variant);
   const source = checkShape(path, whole, models);
-  throwIfAny([...checkTopology(source.value as SystemConfig)].map(source.locate));
   const folderOf = (path: Path): string =>
     dirname(resolve(source.locate({ path, message: "" }).file));
-  const { written, compose } = readNodes(source, folderOf, kept);
+  const placeOf = (path: Path): string => {
+    const { file, line, column } = source.locate({ path, message: "", at: "key" });
+    return `${file}:${line}:${column}`;
+  };
+  const reading = { folderOf, placeOf, variant: chosen?.values };
+  const { written, compose, kubernetes } = readNodes(source, reading, kept);
   compose?.variables.forEach(learnUrlPasswords);
   const problems = [
     ...(written.load ? [] : [...checkOperationNames(written), ...checkCustomOperations(written)]),
@@ -88,13 +94,8 @@ export function readSystem(
     ...checkVersions(written),
     ...checkRunningNodes(written),
   ];
-  const placeOf = (path: Path): string => {
-    const { file, line, column } = source.locate({ path, message: "", at: "key" });
-    return `${file}:${line}:${column}`;
-  };
   const report = (finding: Diagnostic): number => problems.push(finding);
-  const context = { folderOf, placeOf, report, compose, variant: chosen?.values };
-  const system = convertSystem(written, resolve(path), context);
+  const system = convertSystem(written, resolve(path), { ...reading, report, compose, kubernetes });
   throwIfAny([...problems.map(source.locate), ...(compose?.problems ?? [])]);
   const text = textToKeep(whole.value);
   const isWhole = text === stringify(whole.value);
@@ -107,12 +108,12 @@ export function readSystem(
   const parts: SystemPart[] = [
     ...source.files.map((file) => ({ path: resolve(file), holds: "yaml" as const })),
     ...[...files, ...ofTls].map((path) => ({ path })),
-    ...(compose?.parts ?? []),
+    ...((compose ?? kubernetes)?.parts ?? []),
     ...ofChecks,
     ...(system.suite ? [{ path: system.suite.folder, files: [] }] : []),
   ];
   const warnings = [...warnAnswers(written), ...warnCertificates(parts)].map(source.locate);
-  printWarnings([...warnings, ...(compose?.notes ?? [])], onWarning);
+  printWarnings([...warnings, ...((compose ?? kubernetes)?.notes ?? [])], onWarning);
   const sources = [...parts.map(({ path }) => path), ...namedFolders(system)];
   const programs = [
     ...(system.client.kind === "program" ? [system.client] : []),
@@ -146,7 +147,7 @@ function checkShape<Source extends YamlSource>(
       `${path} has \`bin\`, so it supports neither \`try\`, \`extends\`, variants nor --queue. Use it with \`run\`, \`sim\` or \`campaign\``,
     );
   }
-  throwIfAny([...checkLoad(keys)].map(source.locate));
+  throwIfAny([...checkLoad(keys), ...checkKubernetesKeys(keys)].map(source.locate));
   const value = "journeys" in keys || "load" in keys ? { operations: {}, ...keys } : source.value;
   throwIfAny(findSchemaProblems(value, schemaOf(value, models)).map(source.locate));
   throwIfAny([...checkJourneys(value as SystemConfig)].map(source.locate));
@@ -223,21 +224,23 @@ function copiedFiles(written: SystemConfig, folderOf: (path: Path) => string): s
   );
 }
 
-/** The file with all its nodes in `nodes`, and its Compose file. Only the Compose file knows the nodes of an application. */
+/** The file with all its nodes in `nodes`, and its Compose file or manifests. Only those know the nodes of an application. */
 function readNodes(
   source: YamlSource,
-  folderOf: (path: Path) => string,
+  reading: Pick<Context, "folderOf" | "placeOf" | "variant">,
   kept: System["variables"] | undefined,
-): { readonly written: SystemConfig; readonly compose: Compose | null } {
+): { written: SystemConfig; compose: Compose | null; kubernetes?: Kubernetes } {
   const file = source.value as SystemConfig;
+  if (file.kubernetes) return { ...readKubernetes(source, reading), compose: null };
+  throwIfAny([...checkTopology(file)].map(source.locate));
   const written = isApplication(file)
     ? { services: {}, ...file, nodes: [...entryPorts(file).keys()] }
     : withAllNodes(file);
   throwIfAny(checkWithRoles(written, checkCompose).map(source.locate));
-  const compose = composeOf(written, folderOf, kept);
+  const compose = composeOf(written, reading.folderOf, kept);
   if (compose === null || !isApplication(file)) return { written, compose };
   throwIfAny(compose.problems);
-  return { written: withAllNodes(withServiceRoles(file, compose)), compose };
+  return { written: withAllNodes(withServiceRoles(file, compose.services)), compose };
 }
 
 /** Null if the nodes are not Compose services. */
@@ -265,6 +268,7 @@ function composeOf(
 /** Nodes of an existing cluster need no image, and Compose services define their own. */
 function schemaOf(value: unknown, models: ModelFunctions): Schema {
   const written = mappingIn(value) as Partial<SystemConfig>;
+  if ("kubernetes" in written) return systemSchema(models.keys(), "kubernetes");
   if (written.roles !== undefined || isApplication(written))
     return systemSchema(models.keys(), "roles");
   if (runningPlaces(written) !== null) return systemSchema(models.keys(), "running");
@@ -309,7 +313,8 @@ export function readExtended(
 }
 
 function inherit(base: Mapping, own: Mapping): Mapping {
-  const merged = mappingIn(overlay(withoutReplaced(withoutOtherLoad(base, own), own), own));
+  const kept = withoutContainers(withoutOtherLoad(base, own), own);
+  const merged = mappingIn(overlay(withoutReplaced(kept, own), own));
   // An existing cluster may extend the file of a system that Whitewater starts.
   if (runningPlaces(merged as SystemConfig) !== null) {
     // It can have zones, but the inherited ones describe other nodes.
@@ -323,9 +328,14 @@ function inherit(base: Mapping, own: Mapping): Mapping {
   return { ...merged, data: overlay(under, over) };
 }
 
-/** A probe replaces the inherited one, which may be of another kind. Roles replace the inherited `nodes` and `needs`. */
+/** A probe or a leader's label replaces the inherited one, which may be of another kind. Roles replace the inherited `nodes` and `needs`. */
 function withoutReplaced(base: Mapping, own: Mapping): Mapping {
-  const kept = "ready" in own ? { ...base, ready: false } : base;
+  const hasLabel = [base, own].some(({ leader }) => "label" in mappingIn(leader));
+  const kept = {
+    ...base,
+    ...("ready" in own && { ready: false }),
+    ...("leader" in own && hasLabel && { leader: false }),
+  };
   if (!("roles" in own)) return kept;
   const { nodes: _nodes, needs: _needs, spares: _spares, roles, ...others }: Mapping = kept;
   const ownRoles = mappingIn(own["roles"]);
@@ -343,14 +353,6 @@ function withCurrentKeys<Source extends YamlSource>(source: Source, inherited?: 
   const isImplied =
     promise === "linearizable" && isIsolationLevel(others["consistency"] ?? inherited);
   return resolveAliases(isImplied ? { ...source, value: others } : source, systemSchema([]));
-}
-
-export function readText(path: string): string {
-  try {
-    return decodeText(readFileSync(path));
-  } catch (error) {
-    throw new InputError(`cannot read ${path}: ${messageOf(error)}`, { cause: error });
-  }
 }
 
 /** Mappings are merged key by key. Everything else is replaced. */

@@ -8,7 +8,7 @@ import { durationText } from "../interfaces/timeouts.ts";
 import { Connections } from "./clients/connections.ts";
 import type { TextOutcome } from "./clients/exchange-text.ts";
 import { fillRequest, isSuccess, responseValues } from "./clients/http-messages.ts";
-import { type PlaceValues, placeValues, requestValues } from "./place-values.ts";
+import { commandValues, type PlaceValues, requestValues } from "./place-values.ts";
 import { runningPlaces } from "./running-nodes.ts";
 import type { RequestOperation, System } from "./system.ts";
 import type { OperationConfig, SystemConfig } from "./system-config.ts";
@@ -72,7 +72,8 @@ type Context = Pick<System, "deployment" | "tls" | "placeOf"> & {
 };
 
 /** Null when the file has no probe, or its probe has a mistake. */
-export function convertReady({ ready, port }: SystemConfig, context: Context): ReadyProbe | null {
+export function convertReady(written: SystemConfig, context: Context): ReadyProbe | null {
+  const { ready } = written;
   if (ready === undefined || ready === false) return null;
   const { compile, placeOf, report } = context;
   const { command, log, timeout } = ready;
@@ -88,7 +89,7 @@ export function convertReady({ ready, port }: SystemConfig, context: Context): R
     }
   }
   if (command !== undefined) {
-    const values = (place: NodePlace): PlaceValues => placeValues(place, port);
+    const values = (place: NodePlace): PlaceValues => commandValues(place, written);
     const [compiled] = Object.values(compile.commands({ command }, "ready", values));
     return compiled === undefined ? null : { ...common, kind: "command", script: compiled.script };
   }

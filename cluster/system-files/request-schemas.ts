@@ -12,6 +12,7 @@ import {
 } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
 import { customKeys } from "./custom-operations.ts";
+import { labelsSchema } from "./kubernetes/kubernetes-keys.ts";
 import { readyTimeoutDefault } from "./ready.ts";
 
 export const text: Schema = { title: "a string", type: "string" };
@@ -202,6 +203,10 @@ export const leader: Schema = mapping(
       "An expression for the leader's term or epoch: a number that increases with each new leader.",
     ),
     shards: key(text, "An expression for the node's shards, instead of `isLeader` and `term`."),
+    label: key(
+      labelsSchema,
+      "With `kubernetes`: the labels of the leader's pod, instead of a request.",
+    ),
   },
 );
 

@@ -4,6 +4,7 @@ import type { SystemConfig } from "./system-config.ts";
 
 /** The keys that an existing cluster rejects, and does not inherit. */
 export const ownNodeKeys = [
+  "kubernetes",
   "data",
   "versions",
   "variants",

@@ -1,5 +1,6 @@
 import type { WrittenCheck } from "../../workloads/reader/check-entries.ts";
 import type { ImageConfig } from "../../workloads/reader/image.ts";
+import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { Scope } from "../interfaces/custom-operations.ts";
 import type { StandIns } from "../interfaces/stand-ins.ts";
 import type { Topology } from "../interfaces/topology.ts";
@@ -76,12 +77,32 @@ export type VersionConfig = Partial<
   Pick<SystemConfig, "image" | "command" | "user" | "env" | "files">
 >;
 
+export type KubernetesConfig = {
+  readonly manifests?: string | readonly string[];
+  readonly helm?: {
+    readonly chart: string;
+    readonly values?: string | readonly string[];
+    readonly set?: Readonly<Record<string, unknown>>;
+    readonly release?: string;
+  };
+};
+
+/** A Kubernetes Service in `entry`, with the roles that may be behind it. */
+export type EntryService = {
+  readonly service: string;
+  readonly port: number | null;
+  readonly roles: readonly string[];
+  readonly path: Path;
+};
+
 export type NeedsConfig = "majority" | "all" | "any" | number;
 
 export type RoleConfig = VersionConfig &
   Pick<SystemConfig, "local" | "ready" | "setup" | "needs"> &
   MembershipConfig & {
     readonly nodes: number | readonly string[];
+    readonly pods?: TemplatesConfig;
+    readonly container?: string;
     readonly port?: number | false;
     readonly data?: DataConfig | false;
     readonly leader?: SystemConfig["leader"] | false;
@@ -102,6 +123,7 @@ export type SystemConfig = MembershipConfig & {
   readonly summary?: string;
   readonly image: ImageConfig | readonly ImageConfig[];
   readonly compose?: string | readonly string[];
+  readonly kubernetes?: KubernetesConfig;
   readonly ignore?: readonly string[];
   readonly command?: string;
   readonly local?: string;
@@ -117,6 +139,8 @@ export type SystemConfig = MembershipConfig & {
   readonly nodes?: number | readonly string[];
   readonly roles?: Readonly<Record<string, RoleConfig>>;
   readonly entry?: string | readonly string[];
+  /** Not a key: `readKubernetes` moves them here from `entry`. */
+  readonly entryServices?: readonly EntryService[];
   readonly services?: Readonly<Record<string, ServiceConfig>>;
   /** Not a key: `withServiceRoles` adds it. The roles then list the names of their nodes. */
   readonly application?: Topology["application"];
@@ -137,6 +161,7 @@ export type SystemConfig = MembershipConfig & {
   readonly ready?: ReadyConfig | false;
   readonly restart?: "always";
   readonly leader?: RequestConfig & {
+    readonly label?: TemplatesConfig;
     readonly isLeader?: string;
     readonly shards?: string;
     readonly term?: string;

@@ -20,6 +20,7 @@ import { aliases } from "../interfaces/aliases.ts";
 import { drainedSchema, invariantSchema } from "./command-checks.ts";
 import { dataSchema } from "./data-directory.ts";
 import { guaranteeKeys } from "./guarantees.ts";
+import { kubernetesSchema } from "./kubernetes/kubernetes-keys.ts";
 import {
   auth,
   journeys,
@@ -111,7 +112,7 @@ const program = mapping(
 const software: KeySchemas = {
   image: key(
     images,
-    "The nodes' image: a name, `{ build: FOLDER }` for a folder with a Dockerfile, or `{ packages: [...] }` for Debian packages. For a list, Whitewater uses the first image that is available. It uses an image for another CPU architecture only if no later entry works. Not needed with `compose` or for an existing cluster.",
+    "The nodes' image: a name, `{ build: FOLDER }` for a folder with a Dockerfile, or `{ packages: [...] }` for Debian packages. For a list, Whitewater uses the first image that is available. It uses an image for another CPU architecture only if no later entry works. Not needed with `compose` or `kubernetes`, or for an existing cluster.",
   ),
   compose: key(
     {
@@ -120,6 +121,7 @@ const software: KeySchemas = {
     },
     "A Docker Compose file or a list of files to merge, instead of `image`, `command`, `user`, `env`, `files` and `restart`. List the services that are nodes in `nodes`.",
   ),
+  kubernetes: kubernetesSchema,
   ignore: key(
     { title: "a list of keys and services", type: "array", items: text },
     "The parts of the Compose file to ignore: service keys such as `privileged`, and services that are not nodes.",
@@ -224,8 +226,11 @@ const requiredKeys = {
   compose: ["system", "nodes", "port", "operations"],
   running: ["system", "operations"],
   roles: ["system", "operations"],
+  kubernetes: ["system", "operations"],
   part: [],
 } as const;
+
+const requiredOfRoles: Readonly<Record<string, string[]>> = { kubernetes: ["pods"], part: [] };
 
 const rateKey = key(
   rate,
@@ -320,7 +325,7 @@ export function systemSchema(
     $schema: "http://json-schema.org/draft-07/schema#",
     ...mapping(
       "a system: a mapping with at least system, image, port, model and operations",
-      { ...keys, ...topologyKeys(keys) },
+      { ...keys, ...topologyKeys(keys, requiredOfRoles[kind] ?? ["nodes"]) },
       ...requiredKeys[kind],
     ),
   };

@@ -4,6 +4,7 @@ import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import type { CommandChecks } from "../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../interfaces/container.ts";
 import type { CustomOperations } from "../interfaces/custom-operations.ts";
+import type { KubernetesPlan } from "../interfaces/kubernetes.ts";
 import type { NodeName } from "../interfaces/node-env.ts";
 import type { ReadyProbes } from "../interfaces/ready.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
@@ -78,6 +79,12 @@ export type LeaderRequest = RequestText & {
   readonly term: Template | null;
 };
 
+/** The labels of a node's pod show whether it is the leader. */
+type LeaderLabel = Pick<LeaderRequest, "group"> & {
+  readonly isLabel: true;
+  readonly shards?: never;
+};
+
 /** One request of a sign-up or a login. */
 export type LoginRequest = RequestText & {
   /** The location, such as `system.yaml:16:1`. */
@@ -143,7 +150,7 @@ export type System = NamedNodes & {
   /** The supported numbers of nodes. */
   readonly nodeCounts: readonly number[];
   readonly topology: (nodes: readonly NodeName[]) => Topology;
-  readonly deployment: ContainerPlan | RunningCluster;
+  readonly deployment: ContainerPlan | RunningCluster | KubernetesPlan;
   /** The default model, used if the workload names none. It is `custom` if the system has no built-in model. */
   readonly model: string;
   /** All models that its clients implement, starting with the default. */
@@ -187,7 +194,7 @@ export type System = NamedNodes & {
   /** Null: the nodes do not report the leader. */
   readonly leader: LeaderRequest | null;
   /** With roles, what replaces `leader` for each node. False: the node never leads. */
-  readonly leaders?: Readonly<Record<NodeName, LeaderRequest | null | false>>;
+  readonly leaders?: Readonly<Record<NodeName, LeaderRequest | LeaderLabel | null | false>>;
   /** Null: requests need no session. */
   readonly logIn: Login | null;
 };

@@ -16,11 +16,14 @@ export type TimeoutsConfig = Readonly<
   Partial<WithDefault & Record<"start" | "call" | "drain" | "operation" | "recovery", string>>
 >;
 
+/** Pods wait for images and volumes, and those of a StatefulSet start one after the other. */
+export const podsStartMs = 300_000;
+
 const keys = {
   start: key(
     duration,
     "The limit for each wait during startup, separately: a Compose dependency, the ports during `setup`, the `ready` probe, responses and a leader, and the preflight check. " +
-      `Default: ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with Compose (longer if a health check allows it).`,
+      `Default: ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with Compose (longer if a health check allows it), or ${durationText(podsStartMs)} with Kubernetes.`,
   ),
   setup: key(
     duration,

@@ -5,6 +5,7 @@ import { loadSchedule } from "../../../workloads/reader/load-schedule.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { type OnWarning, throwIfAny } from "../../../workloads/yaml/workload-error.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
+import { containersOf } from "../../interfaces/deployment.ts";
 import { type FullRegistries, loadRegistries } from "../../registry/registry.ts";
 import { type NamedFile, readNamed } from "../../run/prepare/named-file.ts";
 import { isProgramFile, withSystem } from "../../run/prepare/with-system.ts";
@@ -117,9 +118,9 @@ const readers: Readonly<
       deployment.kind === "external"
         ? { nodes: Object.values(deployment.addresses) }
         : {
-            image: deployment.images,
+            image: containersOf(system)?.images,
             nodes: nodesDefault,
-            port: deployment.port,
+            port: containersOf(system)?.port,
           };
     const variants = others.length === 0 ? "" : `, ${others.length + 1} variants`;
     return {

@@ -12,7 +12,8 @@ import { convertService, type Service } from "../../system-files/compose/convert
 import { enabledServices } from "../../system-files/compose/read-compose.ts";
 import { refusedKeys } from "../../system-files/compose/service-keys.ts";
 import { dependenciesOf } from "../../system-files/compose/starts-after.ts";
-import { readSystem, readText } from "../../system-files/read-system.ts";
+import { readSystem } from "../../system-files/read-system.ts";
+import { readText } from "../../system-files/read-text.ts";
 import { storeExamples } from "./store-examples.ts";
 import type { Template } from "./template.ts";
 

@@ -11,7 +11,8 @@ import { isProgramFile, isSystemFile } from "../../run/prepare/with-system.ts";
 import { pipPackages } from "../../system-files/archive/dependencies.ts";
 import { programFiles } from "../../system-files/archive/program-files.ts";
 import { filesInGit } from "../../system-files/compose/mounts.ts";
-import { readAllVariants, readText } from "../../system-files/read-system.ts";
+import { readAllVariants } from "../../system-files/read-system.ts";
+import { readText } from "../../system-files/read-text.ts";
 import type { System, SystemPart } from "../../system-files/system.ts";
 import { testedSecrets } from "./tested-file.ts";
 

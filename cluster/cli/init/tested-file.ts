@@ -2,7 +2,8 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { findOverride } from "../../system-files/compose/compose-files.ts";
-import { readExtended, readText } from "../../system-files/read-system.ts";
+import { readExtended } from "../../system-files/read-system.ts";
+import { readText } from "../../system-files/read-text.ts";
 import { isSecretName, secretsUsedIn } from "../../system-files/system-secrets.ts";
 
 /** The file that a workflow or a campaign in this folder runs. A system file needs no workload. */

@@ -10,7 +10,8 @@ import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { Variant } from "../../interfaces/variants.ts";
 import { defaultWorkload } from "../../system-files/default-workload.ts";
-import { readSystem, readText } from "../../system-files/read-system.ts";
+import { readSystem } from "../../system-files/read-system.ts";
+import { readText } from "../../system-files/read-text.ts";
 import { systemSubject } from "../../system-files/system-subject.ts";
 import type { Registries } from "../planning/plan-run.ts";
 import type { NamedFile } from "./named-file.ts";
@@ -45,7 +46,7 @@ export function withSystem(
 /** A workload has the key `system` too, so other keys decide. */
 export function isSystemFile({ file, text }: NamedFile): boolean {
   const written = mappingIn(parseYamlSource(file, text).value);
-  const hasOwnKey = ["bin", "image", "compose", "extends", "port", "roles"].some(
+  const hasOwnKey = ["bin", "image", "compose", "kubernetes", "extends", "port", "roles"].some(
     (key) => key in written,
   );
   return hasOwnKey || Array.isArray(written["nodes"]);

@@ -1,10 +1,7 @@
-import { unescape as unescapeUrl } from "node:querystring";
 import { isDeepStrictEqual } from "node:util";
 import { decodeText } from "porcupine-ts";
 import { isAlias, isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from "yaml";
 import {
-  addSecret,
-  addWeakSecret,
   hideInField,
   hideSecrets,
   isName,
@@ -32,10 +29,6 @@ const start = String.raw`[^\s"'\`\\$%{}()[\]<|>+,;:.=*-]`;
 const value = String.raw`(${start}[^\s"'\`\\]*)`;
 /** It is escaped in JSON that a log line quotes. */
 const quote = String.raw`\\?["']`;
-
-/** A password, in which people leave `@` and `/` unescaped, or a token in place of the user. A port and a path are neither. */
-const urlPassword =
-  /:\/\/[^\s:/@]*:(?!\d+[/?,])([^\s/@]*(?:\/[^\s@]*)?(?:@[^\s/@,?]*)*)@|https?:\/\/([\w-]{16,})@/g;
 
 /** In each pattern, the first group stays and the second is the secret. */
 const inUrl = /(:\/\/[^\s:/@"']*:)([^\s/@${%"'][^\s/@]*)(?=@)/g;
@@ -135,18 +128,6 @@ function hideInVariables(text: string): string {
     const hidden = hideValue(name, value);
     return hidden === value ? whole : `${name}="${hidden}"`;
   });
-}
-
-/** Masks `secret` everywhere from now on, unless it is a word such as `postgres`, which files also use for other things. */
-export function learnSecret(secret: string): void {
-  if (/^[a-z]{1,10}$/.test(secret)) addWeakSecret(secret);
-  else addSecret(secret);
-}
-
-/** Masks the passwords of the URLs in a variable's value from now on, as they are written and as a server receives them. */
-export function learnUrlPasswords(value: string): void {
-  for (const [, password, token = ""] of value.matchAll(urlPassword))
-    for (const form of [password ?? token, unescapeUrl(password ?? token)]) learnSecret(form);
 }
 
 /** Replaces secrets with `***`, and keeps JSON and YAML valid. `onFound` receives each secret that a pattern found. */

@@ -92,8 +92,14 @@ function targetOf({ status, headers: { location } }: Answer, base: URL | null): 
 /** A container does not know its published port, so it may call itself `localhost` with its own. */
 function isSameSite(next: URL, url: URL | null, { deployment }: System): boolean {
   if (url === null) return false;
-  const plans =
-    deployment.kind === "containers" ? [deployment, ...Object.values(deployment.ofRole ?? {})] : [];
+  const plans = [
+    ...(deployment.kind === "containers"
+      ? [deployment, ...Object.values(deployment.ofRole ?? {})]
+      : []),
+    ...(deployment.kind === "kubernetes"
+      ? [...deployment.roles, ...Object.values(deployment.services)]
+      : []),
+  ];
   const isLocal = next.hostname === "localhost" || next.hostname === url.hostname;
   return isLocal && (next.port === url.port || plans.some(({ port }) => port === portOf(next)));
 }
@@ -107,6 +113,10 @@ function nodeAt(next: URL, { nodes, system: { deployment } }: Channel): NodeName
   if (deployment.kind === "containers") {
     const places = deployment.topology?.places ?? {};
     return nodes.find((node) => node === hostname || places[node]?.aliases.includes(hostname));
+  }
+  if (deployment.kind === "kubernetes") {
+    const name = hostname.replace(/\.[\w-]+\.svc(\..+)?$/, "");
+    return nodes.find((node) => (deployment.services[node]?.name ?? node) === name);
   }
   const { addresses } = deployment;
   return nodes.find(

@@ -34,6 +34,8 @@ export class RunClients {
   readonly #entry: readonly NodeName[];
   readonly #spares: readonly NodeName[];
   readonly #probeProcess: ClientEnv["probeProcess"];
+  readonly #hasLeaderLabels: ClientEnv["hasLeaderLabels"];
+  readonly #services: readonly string[];
   readonly #places: Readonly<Record<NodeName, PlaceValues>>;
   readonly #versions = new VersionNumbers();
   readonly #connections: Connections;
@@ -54,10 +56,12 @@ export class RunClients {
     this.#sessions = system.logIn && new Sessions(system.logIn);
     this.#addresses = addresses;
     const nodes = Object.keys(addresses);
-    const { entry = nodes, spares = [], roles } = system.topology(nodes);
+    const { entry = nodes, spares = [], roles, services = {} } = system.topology(nodes);
     this.#entry = entry;
     this.#spares = spares;
     this.#probeProcess = env.probeProcess;
+    this.#hasLeaderLabels = env.hasLeaderLabels;
+    this.#services = Object.keys(services);
     this.#places = requestValues(system, addresses);
     this.programs =
       client.kind === "http"
@@ -158,6 +162,13 @@ export class RunClients {
       return kind === "answers" ? { kind, status: {} } : { kind };
     }
     const leader = this.#leaderOf(node);
+    if (leader && "isLabel" in leader) {
+      // A pod keeps its labels while its program is down.
+      const kind = await probePort(address, timeoutMs);
+      const { isLabel: _, ...group } = leader;
+      const role = this.#hasLeaderLabels?.(node) ? "leader" : "follower";
+      return kind === "answers" ? { kind, status: { role, ...group } } : { kind };
+    }
     // Only an entry node understands the read that replaces a `leader` request.
     if (leader || (this.#status === null && this.#entry.includes(node))) {
       const system = { ...this.#system, leader: leader || null };
@@ -171,7 +182,8 @@ export class RunClients {
     return { kind, status: await this.#status.of(node, untilMs - performance.now()) };
   }
 
-  #leaderOf(node: NodeName): System["leader"] | false {
+  #leaderOf(node: NodeName): NonNullable<System["leaders"]>[NodeName] {
+    if (this.#services.includes(node)) return false;
     return this.#system.leaders?.[node] ?? this.#system.leader;
   }
 

@@ -7,17 +7,20 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { reservedNames } from "../../interfaces/selector-words.ts";
 import type { ComposeSource } from "./compose-source.ts";
 import type { Service } from "./convert-service.ts";
-import { storeOf } from "./known-stores.ts";
+import { storeName, storeOf } from "./known-stores.ts";
 import { dependenciesOf } from "./starts-after.ts";
 import { readDuration } from "./units.ts";
 
 /** `api`, or `api-1`, `api-2` and so on. A node is never called like a selector. */
+export function replicaNames(name: string, count: number): NodeName[] {
+  if (count === 1 && !reservedNames.includes(name)) return [name];
+  return Array.from({ length: count }, (_, at) => `${name}-${at + 1}`);
+}
+
 export function replicasOf(source: ComposeSource, { name, written }: Service): NodeName[] {
   const { scale, deploy } = written;
   const text = String(scale ?? mappingIn(deploy)["replicas"] ?? 1);
-  if (text === "1" && !reservedNames.includes(name)) return [name];
-  if (/^\d+$/.test(text) && Number(text) <= nodesMax)
-    return Array.from({ length: Number(text) }, (_, at) => `${name}-${at + 1}`);
+  if (/^\d+$/.test(text) && Number(text) <= nodesMax) return replicaNames(name, Number(text));
   const path = ["services", name, ...(scale === undefined ? ["deploy", "replicas"] : ["scale"])];
   source.refuse(path, `${path.at(-1)}: expected a number from 0 to ${nodesMax}, got ${text}`);
   return [name];
@@ -41,7 +44,7 @@ export function isJob(source: ComposeSource, service: Service, all: readonly Ser
 /** An unknown service counts if it writes to a named volume, unless it runs the code of an entry service. */
 export function isStore(service: Service, entries: readonly Service[]): boolean {
   const { name, written, image, container } = service;
-  if (storeOf(name, written) !== null || /(^|[-_])(db|database|broker)$/.test(name)) return true;
+  if (storeOf(name, written) !== null || storeName.test(name)) return true;
   if (entries.some((entry) => isDeepStrictEqual(entry.image, image))) return false;
   const disks = Object.values(container.disks ?? {});
   return disks.some((disk) => disk.name.startsWith("volume ") && !disk.isReadOnly);

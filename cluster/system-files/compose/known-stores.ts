@@ -14,6 +14,9 @@ const stores = {
     /^(activemq|beanstalkd|cassandra|clickhouse|cockroach|couchdb|elasticmq|elasticsearch|etcd|influxdb|localstack|meilisearch|minio|(eclipse-)?mosquitto|mssql|neo4j|nsqd|opensearch|pulsar|scylla|(cp-)?zookeeper)$/,
 };
 
+/** What people call a store of any kind. */
+export const storeName: RegExp = /(^|[-_])(db|database|broker)$/;
+
 /** A store's client in a health check. The match is one of the names above. */
 const probe = /pg_isready|\b[a-z]+(?=-?(admin|cli|ctl|diagnostics)\b)|mongo(?=sh)/;
 const otherHost = /([ ,](-h|--host)[ ,=]?|:\/\/)(?!localhost|127\.)[^ ,=]|PGHOST|_UR[IL]\b/;

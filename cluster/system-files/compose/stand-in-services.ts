@@ -1,7 +1,7 @@
 import { Document } from "yaml";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
-import type { StartsAfter } from "../../interfaces/container.ts";
+import type { NodeContainer, StartsAfter } from "../../interfaces/container.ts";
 import { type StandIn, type StandIns, standInFiles } from "../../interfaces/stand-ins.ts";
 import type { Service } from "./convert-service.ts";
 import { networksOf } from "./networks.ts";
@@ -33,13 +33,17 @@ export function composeFileOf(standIns: StandIns, written: Mapping): string {
 /** Adds what a Compose file cannot say: Whitewater's own image and program. */
 export function asStandIn(service: Service, standIn: StandIn | undefined): Service {
   if (standIn === undefined) return service;
-  const files = { [standInFiles.routes]: Buffer.from(JSON.stringify(standIn)) };
-  const bundled = { module: "system-files/stand-ins/stand-in-main", to: standInFiles.program };
   return {
     ...service,
     image: { packages: [] },
-    container: { ...service.container, files, bundled },
+    container: { ...service.container, ...standInProgram(standIn) },
   };
+}
+
+export function standInProgram(standIn: StandIn): Pick<NodeContainer, "files" | "bundled"> {
+  const files = { [standInFiles.routes]: Buffer.from(JSON.stringify(standIn)) };
+  const bundled = { module: "system-files/stand-ins/stand-in-main", to: standInFiles.program };
+  return { files, bundled };
 }
 
 type Waits = ReadonlyMap<string, readonly StartsAfter[]>;

@@ -9,8 +9,11 @@ const clusterKeys =
     " ",
   );
 
-export function isApplication({ compose, entry, nodes, roles }: Partial<SystemConfig>): boolean {
-  return compose !== undefined && entry !== undefined && (nodes ?? roles) === undefined;
+export function isApplication(written: Partial<SystemConfig>): boolean {
+  const { compose, kubernetes, entry, nodes, roles } = written;
+  return (
+    (compose ?? kubernetes) !== undefined && entry !== undefined && (nodes ?? roles) === undefined
+  );
 }
 
 /** The port of each entry service. */
@@ -21,8 +24,11 @@ export function entryPorts({ entry = [] }: SystemConfig): Map<string, number> {
 
 /** The rules that need no Compose file. */
 export function* checkApplication(written: SystemConfig): Generator<Diagnostic> {
+  const cluster = written.kubernetes
+    ? "pods of a cluster in `roles`"
+    : "services of a cluster in `nodes`";
   for (const key of clusterKeys.filter((key) => key in written)) {
-    const message = `${key}: does not apply to an application. Remove it, or list the services of a cluster in \`nodes\``;
+    const message = `${key}: does not apply to an application. Remove it, or list the ${cluster}`;
     yield { path: [key], message, at: "key" };
   }
   const ports = [...entryPorts(written).values()];
@@ -37,19 +43,23 @@ export function* checkApplication(written: SystemConfig): Generator<Diagnostic> 
 }
 
 /** Rewrites an application as a file with one role for each long-running service. */
-export function withServiceRoles(written: SystemConfig, { services }: Compose): SystemConfig {
-  const ports = entryPorts(written);
+export function withServiceRoles(
+  written: SystemConfig,
+  services: Readonly<Record<string, Compose["services"][string] & { keys?: Partial<RoleConfig> }>>,
+  ports: ReadonlyMap<string, number> = entryPorts(written),
+): SystemConfig {
   const names = Object.keys(services);
   const own = (name: string) => written.services?.[name] ?? {};
   const isKillable = (name: string): boolean =>
     own(name).survives?.includes("kill") ?? !services[name]?.isStore;
   return {
     ...written,
-    entry: [...ports.keys()],
+    entry: [...entryPorts(written).keys()],
     failover: false,
     roles: mapValues(
       services,
-      ({ nodes, isStore }, name): RoleConfig => ({
+      ({ nodes, isStore, keys }, name): RoleConfig => ({
+        ...keys,
         nodes,
         port: ports.get(name) ?? false,
         leader: false,

@@ -37,7 +37,8 @@ export function* checkTopology(written: SystemConfig): Generator<Diagnostic> {
     yield problem([key], "cannot be combined with `roles`. Set it in each role instead");
   const files = roleFiles(written);
   for (const role of files) yield* checkRole(role, files);
-  yield* checkEntry(entry, files);
+  // The list is empty if it had only Services.
+  if (entry?.length !== 0) yield* checkEntry(entry, files);
 }
 
 function* checkNeeds(path: Path, needs: NeedsConfig | undefined, count: number, least = 1) {
@@ -55,7 +56,7 @@ function* checkRole({ name, nodes, own, merged }: RoleFile, all: readonly RoleFi
     yield problem([...path, "nodes"], text);
   } else if (compose !== undefined && typeof own.nodes === "number") {
     yield unexpected([...path, "nodes"], `a list of services in ${compose}`, own.nodes);
-  } else if (compose === undefined && image === undefined) {
+  } else if ((compose ?? image ?? merged.kubernetes) === undefined) {
     yield problem(path, "has no image. Set `image` in the role or at the top level");
   }
   for (const [at, service] of (Array.isArray(own.nodes) ? own.nodes : []).entries()) {

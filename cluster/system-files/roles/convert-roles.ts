@@ -14,7 +14,7 @@ export function convertRoles(
   whole: Pick<System, "tls" | "leader"> & { readonly deployment: ContainerPlan },
   compose: Compose | null,
   outer: Context,
-): Pick<System, "deployment" | "ready" | "leaders"> {
+): Pick<System, "ready" | "leaders"> & { readonly deployment: ContainerPlan } {
   const roles = roleFiles(written).map((role) => {
     const context: Context = {
       ...outer,
@@ -36,14 +36,17 @@ export function convertRoles(
   const probes = byNode(roles, ({ merged, context, compile }) =>
     convertReady(merged, { ...context, deployment, tls: whole.tls, compile }),
   );
-  // The driver adds the health checks of an application's services.
-  const hasProbe = written.application || Object.values(probes).some((probe) => probe !== null);
-  const place = outer.placeOf([written.application ? "compose" : "roles"]);
+  // The driver adds the health checks of an application's services, and the readiness of pods.
+  const checkedBy = written.kubernetes ? "kubernetes" : written.application && "compose";
+  const hasProbe = checkedBy || Object.values(probes).some((probe) => probe !== null);
+  const place = outer.placeOf([checkedBy ?? "roles"]);
   return {
     deployment,
     ready: hasProbe ? { kind: "by-node", place, probes } : null,
     leaders: byNode(roles, ({ name, own: { leader }, merged, compile }) => {
       if (leader === false || merged.port === 0) return false;
+      if ((leader ?? written.leader)?.label)
+        return { isLabel: true as const, ...(leader && { group: name }) };
       return leader === undefined ? whole.leader : { ...compile.leader(leader), group: name };
     }),
   };

@@ -11,7 +11,7 @@ import {
 } from "../../interfaces/topology.ts";
 import { sparesOf } from "../membership.ts";
 import type { System } from "../system.ts";
-import type { NeedsConfig, SystemConfig } from "../system-config.ts";
+import type { EntryService, NeedsConfig, SystemConfig } from "../system-config.ts";
 import { countOf, roleFiles } from "./role-files.ts";
 
 /** The sizes and the shape of the cluster. `written.nodes` includes the nodes of all roles. */
@@ -67,11 +67,23 @@ function rolesOf(written: SystemConfig): Topology {
   const entry = roles.filter(
     ({ name, merged }) => merged.port > 0 && [written.entry ?? name].flat().includes(name),
   );
+  const services = mapValues(entryServicesOf(written), (service) =>
+    roles.flatMap(({ name, nodes }) => (service.roles.includes(name) ? nodes : [])),
+  );
   return {
     groups: roles.map(({ name, nodes, own }) => groupOf(name, nodes, own.needs, "all")),
     roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])),
-    entry: entry.flatMap(({ nodes }) => nodes),
+    entry: [...entry.flatMap(({ nodes }) => nodes), ...Object.keys(services)],
+    ...(Object.keys(services).length > 0 && { services }),
   };
+}
+
+/** The Services by their names in a run. A Service gets a suffix if a node or another entry has its name. */
+export function entryServicesOf(written: SystemConfig): Record<string, EntryService> {
+  const { entry, entryServices = [] } = written;
+  const taken = [entry, ...roleFiles(written).map(({ nodes }) => nodes)].flat();
+  const free = (name: string): string => (taken.includes(name) ? free(`${name}-service`) : name);
+  return Object.fromEntries(entryServices.map((one) => [free(one.service), one]));
 }
 
 /** The nodes of a role are consecutive, so dealing out all nodes in turn also spreads each role. */

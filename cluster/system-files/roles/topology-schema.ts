@@ -11,6 +11,7 @@ import {
   sentence,
   when,
 } from "../../../workloads/yaml/schema.ts";
+import { labelsSchema, serviceEntrySchema } from "../kubernetes/kubernetes-keys.ts";
 import { membershipKeys } from "../membership.ts";
 
 /** JavaScript would move a numeric name to the front, and so change the order of the nodes. */
@@ -30,6 +31,11 @@ const needs: Schema = {
   title: "majority, all, any or a number of nodes",
   anyOf: [{ enum: ["majority", "all", "any"] }, integer(0, nodesMax)],
 };
+
+const entry = when({ type: "object" }, serviceEntrySchema, {
+  ...sentence,
+  title: "SERVICE:PORT, a role, or a list of these",
+});
 
 const service = mapping("a mapping with faults, survives or job", {
   faults: key(boolean, "Whether faults may target the service.", true),
@@ -58,7 +64,7 @@ function byName(title: string, value: Schema): Schema {
   };
 }
 
-function roleSchema(top: KeySchemas): Schema {
+function roleSchema(top: KeySchemas, required: readonly string[]): Schema {
   const own = (name: string, text: string): Schema => key(top[name] ?? {}, text);
   const optional = (name: string, text: string): Schema => key(orFalse(top[name] ?? {}), text);
   const nodes = {
@@ -66,7 +72,15 @@ function roleSchema(top: KeySchemas): Schema {
     anyOf: [integer(1, nodesMax), names],
   };
   const keys = {
-    nodes: key(nodes, "The number of nodes. With `compose`, the list of services."),
+    nodes: key(
+      nodes,
+      "The number of nodes. With `compose`, the list of services. With `kubernetes`, it is needed only if the manifests do not have the replicas, as with an operator.",
+    ),
+    pods: key(labelsSchema, "With `kubernetes`: the labels of the pods that are the role's nodes."),
+    container: key(
+      sentence,
+      "With `kubernetes`: the container for faults and commands. Default: the pod's default container.",
+    ),
     needs: key(
       needs,
       "How many of the role's nodes must be up and connected for the system to be available: `majority`, `all`, `any` or a number.",
@@ -88,24 +102,28 @@ function roleSchema(top: KeySchemas): Schema {
     setup: own("setup", "Commands for the role's first node, before the top-level `setup`."),
     ...membershipKeys,
   };
-  return mapping("a role: a mapping with at least nodes", keys, "nodes");
+  return mapping(
+    `a role: a mapping with at least ${required[0] ?? "nodes or pods"}`,
+    keys,
+    ...required,
+  );
 }
 
 /** The keys that declare the shape of a cluster. `top` has the schemas of the other top-level keys. */
-export function topologyKeys(top: KeySchemas): KeySchemas {
+export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[]): KeySchemas {
   const zones = byName("a list of zones, or a mapping from zones to their nodes", names);
   return {
     roles: key(
-      byName("a mapping of roles by name", roleSchema(top)),
+      byName("a mapping of roles by name", roleSchema(top, requiredOfRole)),
       "The kinds of node by name, instead of `nodes`. The nodes are named `n1`, `n2` and so on in the order of the roles. Not available for an existing cluster.",
     ),
     entry: key(
-      { title: "SERVICE:PORT, a role, or a list of these", anyOf: [sentence, names] },
-      "Where clients connect: one value or a list. For an application (`compose` without `nodes` or `roles`), a service and its container port, such as `api:8080`. Otherwise a role. Default: all roles with a port.",
+      when({ type: "array" }, { ...names, items: entry }, entry),
+      "Where clients connect: one value or a list. For an application (`compose` or `kubernetes`, without `nodes` or `roles`), a service or workload and its container port, such as `api:8080`. Otherwise a role. With `kubernetes`, also `{ service: NAME }`. Default: all roles with a port.",
     ),
     services: key(
       { title: "a mapping of services by name", type: "object", additionalProperties: service },
-      "For an application: settings for its Compose services, by name.",
+      "For an application: settings for its Compose services or Kubernetes workloads, by name.",
     ),
     needs: key(
       needs,

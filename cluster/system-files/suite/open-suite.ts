@@ -22,7 +22,9 @@ export function openSuite(
   { addresses = {}, logFolder }: Pick<ClientEnv, "addresses" | "logFolder">,
 ): Suite {
   assert(suite !== undefined, "the system has `load`");
-  const { roles = {} } = topology(Object.keys(addresses));
+  const { roles = {}, services: balanced = {} } = topology(Object.keys(addresses));
+  // A Kubernetes Service chooses the replica itself.
+  const targetsOf = (name: string) => (Object.hasOwn(balanced, name) ? [name] : roles[name]);
   const services = suite.services.map((name) => ({ name, proxy: new RecordingProxy(tls) }));
   const launch = launchLocally(suite.original ?? suite.folder);
   // A prompt must not wait for input.
@@ -63,7 +65,7 @@ export function openSuite(
       round.onEnd(how === "exited with code 0" ? null : failure);
     };
     for (const { name, proxy } of services) {
-      const replicas = roles[name] ?? [];
+      const replicas = targetsOf(name) ?? [];
       const node = replicas[round.turn % replicas.length] ?? "";
       proxy.aimAt({ ...round, node, address: addresses[node] ?? assert.fail(`no node ${node}`) });
     }
@@ -78,7 +80,7 @@ export function openSuite(
   }
 
   return {
-    turns: Math.max(...services.map(({ name }) => roles[name]?.length ?? 1)),
+    turns: Math.max(...services.map(({ name }) => targetsOf(name)?.length ?? 1)),
     start,
     close() {
       const close = () => services.forEach(({ proxy }) => void proxy.close());

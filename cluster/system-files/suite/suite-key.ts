@@ -43,12 +43,16 @@ export function* checkLoad(written: Partial<SystemConfig>): Generator<Diagnostic
 /** What `load` changes in a system. */
 export function convertSuite(
   { load, entry = [] }: SystemConfig,
-  { folderOf }: Context,
+  { folderOf, topology }: Context,
 ): Partial<System> {
   if (load === undefined) return {};
   const operation = { args: {}, hasKey: false, isReadOnly: false, isFinal: false, weight: 1 };
   return {
-    suite: { command: load.run, folder: folderOf(["load", "run"]), services: [entry].flat() },
+    suite: {
+      command: load.run,
+      folder: folderOf(["load", "run"]),
+      services: [entry, Object.keys(topology.services ?? {})].flat(),
+    },
     customOperations: new Map([[suiteOperation, operation]]),
   };
 }

@@ -15,7 +15,7 @@ import {
   parseYamlSource,
 } from "../../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../../interfaces/errors.ts";
-import { readText } from "../../../system-files/read-system.ts";
+import { readText } from "../../../system-files/read-text.ts";
 import { shortLine } from "./quote.ts";
 
 export type Description = {

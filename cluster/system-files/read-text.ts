@@ -1,0 +1,11 @@
+import { readFileSync } from "node:fs";
+import { decodeText, messageOf } from "porcupine-ts";
+import { InputError } from "../interfaces/errors.ts";
+
+export function readText(path: string): string {
+  try {
+    return decodeText(readFileSync(path));
+  } catch (error) {
+    throw new InputError(`cannot read ${path}: ${messageOf(error)}`, { cause: error });
+  }
+}
