@@ -86,6 +86,8 @@ export type FaultContext = {
   readonly admin: Admin;
   /** If the load is a suite: how long it may take until a request comes again. */
   readonly roundMs?: number | undefined;
+  /** The `timeouts.restart` of a system file. */
+  readonly restartMs?: number | undefined;
 };
 
 /** The result of one probe of the targets, as plain JSON. Each fault defines its own contents. */
@@ -107,6 +109,8 @@ export type Judgement = {
   readonly effective: boolean | null;
   /** Set if the fault saw none of the system's traffic. Briefly describes what was missing. */
   readonly missed?: string;
+  /** Why the cluster does not allow this fault, if it therefore changed nothing. */
+  readonly excluded?: string;
   /** Set if the effect leaves a trace, so that the proof holds even if the heal came before the probe. */
   readonly leavesTrace?: true;
   /** Whether the effect was gone after the heal. */
@@ -162,6 +166,8 @@ export type FaultTraits = {
   readonly onClientTraffic?: true;
   /** Set if its targets lose all their data. */
   readonly erasesData?: true;
+  /** Set if it stops its targets gracefully, and they return in new pods. They keep only their persistent volumes. */
+  readonly replacesPods?: true;
   /** Set if it cuts the power. Its targets must recover from the files that are left. */
   readonly cutsPower?: true;
   /** Set if a failed injection is a mistake in the setup, which a longer run would not fix. */

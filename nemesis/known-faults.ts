@@ -4,9 +4,12 @@ import { fault as clock } from "./faults/clock.ts";
 import { fault as clog } from "./faults/clog.ts";
 import { fault as crash } from "./faults/crash.ts";
 import { fault as crashPoint } from "./faults/crash-point.ts";
+import { fault as cutApi } from "./faults/cut-api.ts";
 import { fault as delayResponses } from "./faults/delay-responses.ts";
+import { fault as deletePod } from "./faults/delete-pod.ts";
 import { fault as disk } from "./faults/disk.ts";
 import { fault as dropRequests } from "./faults/drop-requests.ts";
+import { fault as evictPod } from "./faults/evict-pod.ts";
 import { fault as failRequests } from "./faults/fail-requests.ts";
 import { fault as kill } from "./faults/kill.ts";
 import { fault as killCaller } from "./faults/kill-caller.ts";
@@ -23,6 +26,7 @@ import { fault as pause } from "./faults/pause.ts";
 import { fault as powerLoss } from "./faults/power-loss.ts";
 import { fault as refuseRequests } from "./faults/refuse-requests.ts";
 import { fault as reset } from "./faults/reset.ts";
+import { fault as rollout } from "./faults/rollout.ts";
 import { fault as slowLinks } from "./faults/slow-links.ts";
 import { fault as throttleCpu } from "./faults/throttle-cpu.ts";
 import { fault as throttleLinks } from "./faults/throttle-links.ts";
@@ -35,9 +39,12 @@ const builtIn: readonly Fault[] = [
   clog,
   crash,
   crashPoint,
+  cutApi,
   delayResponses,
+  deletePod,
   disk,
   dropRequests,
+  evictPod,
   failRequests,
   kill,
   killCaller,
@@ -54,6 +61,7 @@ const builtIn: readonly Fault[] = [
   powerLoss,
   refuseRequests,
   reset,
+  rollout,
   slowLinks,
   throttleCpu,
   throttleLinks,

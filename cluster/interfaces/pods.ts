@@ -33,3 +33,8 @@ export type PodControl = {
     probe(node: NodeName, done: (error: Error | null, isReachable: boolean | null) => void): void;
   };
 };
+
+export const whyNoDiskFaults = "Whitewater cannot break the volumes of a pod";
+
+/** The capabilities that only Kubernetes has. */
+export const podNeeds: readonly string[] = ["replace-pod", "cut-api"];

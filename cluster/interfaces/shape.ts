@@ -11,5 +11,7 @@ export type Shape = Topology & {
   readonly entryLeads?: "yes" | "no" | "maybe";
   /** If false, the nodes that are down, cut off or starting must never break `needs`. */
   readonly allowsRestartAll: boolean;
+  /** Present if the nodes are pods. Labels on the leader suggest that it is elected through the API server. */
+  readonly kubernetes?: { readonly hasLeaderLabels: boolean };
   readonly isPromised: (fault: string) => boolean;
 };

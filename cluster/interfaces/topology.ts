@@ -96,6 +96,24 @@ export function faultableNodes(
   return nodes.filter((node) => !spared.includes(labelOf(roles, node) ?? ""));
 }
 
+/** Replaces each Service among these names with the nodes that may be behind it. */
+export function nodesBehind(
+  names: readonly string[],
+  { services = {} }: Partial<Topology>,
+): NodeName[] {
+  return [
+    ...new Set(names.flatMap((name) => (Object.hasOwn(services, name) && services[name]) || name)),
+  ];
+}
+
+/** The names at which a fault on client traffic can act: these nodes, and the Services. */
+export function withServices(
+  nodes: readonly NodeName[],
+  { services = {} }: Partial<Topology> = {},
+): string[] {
+  return [...new Set([...nodes, ...Object.keys(services)])];
+}
+
 /** The role or the zone of a node. */
 export function labelOf(labels: NodesByName | undefined, node: NodeName): string | undefined {
   return labels && Object.keys(labels).find((name) => labels[name]?.includes(node));

@@ -12,7 +12,7 @@ import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
-import { nodeNames, type Topology } from "../interfaces/topology.ts";
+import { nodeNames, nodesBehind, type Topology } from "../interfaces/topology.ts";
 import { operationsOf, type System } from "./system.ts";
 
 export const defaultFaults: readonly string[] = [
@@ -36,6 +36,10 @@ const promisedWith: Readonly<Record<string, string>> = {
   clog: "slow-links",
   "lossy-links": "slow-links",
   "kill-caller": "kill",
+  "delete-pod": "kill",
+  "evict-pod": "kill",
+  rollout: "kill",
+  "cut-api": "partition",
   "refuse-requests": "partition",
   "drop-requests": "partition",
   "fail-requests": "lose-messages",
@@ -60,7 +64,7 @@ export function promises(
 export function shapeOf(system: System): Shape {
   const all = nodeNames(system.nodesDefault, system);
   const topology = system.topology(all);
-  const { timeouts, hasFailover, allowsRestartAll } = system;
+  const { timeouts, hasFailover, allowsRestartAll, deployment } = system;
   const unpromised = unpromisedFaults(system);
   const isPromised = (fault: string): boolean =>
     optionalFaults.includes(fault)
@@ -75,6 +79,9 @@ export function shapeOf(system: System): Shape {
     allowsRestartAll,
     isPromised,
     entryLeads: entryLeads(system, topology),
+    ...(deployment.kind === "kubernetes" && {
+      kubernetes: { hasLeaderLabels: deployment.roles.some(({ leaderLabels }) => leaderLabels) },
+    }),
   };
 }
 
@@ -86,9 +93,9 @@ function scheduleOf(shape: Shape): object {
 
 function entryLeads(
   { leaders, client }: System,
-  { entry = [] }: Topology,
+  topology: Topology,
 ): NonNullable<Shape["entryLeads"]> {
-  const requests = entry.map((node) => leaders?.[node]);
+  const requests = nodesBehind(topology.entry ?? [], topology).map((node) => leaders?.[node]);
   if (requests.every((one) => one && one.group !== undefined)) return "yes";
   // A client program may report a leader for any node that has no request.
   const isReported = client.kind === "http" && Object.values(leaders ?? {}).some(Boolean);
@@ -106,8 +113,10 @@ export function unpromisedFaults({ survives }: Pick<System, "survives">): readon
  */
 export function defaultSchedules(
   system: Pick<System, "leader" | "nodesDefault" | "survives"> &
-    Partial<Pick<System, "allowsRestartAll" | "leaders">>,
+    Partial<Pick<System, "allowsRestartAll" | "leaders" | "deployment">>,
 ): readonly string[] {
+  // Pods get no power loss, and only the default faults adapt to a cluster that admits no agent.
+  if (system.deployment?.kind === "kubernetes") return [];
   const unpromised = unpromisedFaults(system);
   const isOwed = !unpromised.includes("pause") && !unpromised.includes("slow-links");
   const hasLeader = Object.values(system.leaders ?? [system.leader]).some(Boolean);

@@ -29,6 +29,11 @@ export class ActiveFaults {
     if (lasting !== null) this.#lastingById.set(id, lasting);
   }
 
+  /** For an instance that the cluster refused. */
+  dropLasting({ id }: FaultRun): void {
+    this.#lastingById.delete(id);
+  }
+
   /** Heals every instance as soon as possible. */
   endAll(): void {
     for (const run of this.#runs) run.end();

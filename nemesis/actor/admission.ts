@@ -24,6 +24,8 @@ export type Target = { readonly fault: Fault; readonly instance: Instance };
 /** Decides whether an instance may start, given the active faults of its schedule, the fault limits and the driver. */
 export class Admission {
   readonly matches: SubsetMatches = new SubsetMatches();
+  /** The reasons so far that lie in how the system is deployed, so that no longer run would remove them. */
+  readonly exclusions: Set<string> = new Set();
   readonly #options: NemesisOptions;
   readonly #known: Known;
   readonly #active: ActiveFaults;
@@ -94,7 +96,31 @@ export class Admission {
 
   #fit(fault: Fault, given: Instance): Target | string {
     const instance = fault.fit?.(given, this.#options.control.capabilities) ?? given;
-    return typeof instance === "string" ? instance : { fault, instance };
+    if (typeof instance === "string") return instance;
+    return fault.replacesPods ? this.#fitToPods(fault, instance) : { fault, instance };
+  }
+
+  /** Only the running pods show whether they would return, and with their data. One that loses its data counts as wiped. */
+  #fitToPods(fault: Fault, instance: Instance): Target | string {
+    const { control, spec, survivesDataLoss } = this.#options;
+    const exclude = (reason: string): string => {
+      this.exclusions.add(reason);
+      return reason;
+    };
+    const losses = new Map<NodeName, string>();
+    for (const node of instance.targets) {
+      const pod = control.pods?.describe(node);
+      if (!pod) return `${node} has no pod`;
+      if (!pod.isManaged) return exclude(`no controller would replace the pod of ${node}`);
+      if (pod.volatileData !== null) losses.set(node, pod.volatileData);
+    }
+    if (losses.size === 0) return { fault, instance };
+    const [forgets, [volume]] = [[...losses.keys()], losses.values()];
+    const effect = { ...instance.effect, forgets, damaged: forgets };
+    const whyNot = hasLimits(spec, true) ? this.#whyNot(effect) : null;
+    if (whyNot === null) return { fault, instance: { ...instance, effect } };
+    const limit = survivesDataLoss ? whyNot : "`survives` lacks `data-loss`";
+    return exclude(`${forgets.join(", ")} would lose ${volume}, and ${limit}`);
   }
 
   /** Implements `unless: unavailable`, for an entry that takes these nodes away. */

@@ -53,6 +53,8 @@ export type FaultRunOptions = ProofOptions &
     readonly restartMs?: number | undefined;
     /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
     readonly isGivenUp: () => boolean;
+    /** The time that the limits of the heal count. */
+    readonly limitNowNs: () => number;
     readonly whyOutside?: () => string | undefined;
     readonly emit: (line: FaultLine) => void;
     /** Called after every change of `phase`. */
@@ -347,6 +349,7 @@ export class FaultRun {
         id: this.id,
         effective: failure === null ? effective : false,
         ...(judged.missed !== undefined && !isUnseen && { missed: judged.missed }),
+        ...(judged.excluded && { excluded: judged.excluded }),
         healed: isOver,
         ...(!isOver && notReady && { notReady }),
         evidence: failure === null ? evidence : `injection failed: ${failure.message}; ${evidence}`,
@@ -359,19 +362,19 @@ export class FaultRun {
   /** Whether the fault could have no effect, because its targets had refused to start on damaged files. */
   #wasInVain({ effective, leavesTrace }: Judgement): boolean {
     const { context, gone } = this.#options;
-    if (effective !== false || leavesTrace || context.control.probeDisk === undefined) return false;
+    const { probeDisk, pods } = context.control;
+    if (effective !== false || leavesTrace || !(probeDisk ?? pods)) return false;
     return withoutGone(this.instance, gone()) === null;
   }
 
   #isPast(deadlineNs: number): boolean {
-    const { context, isGivenUp } = this.#options;
-    return isGivenUp() || context.clock.now() >= deadlineNs;
+    return this.#options.isGivenUp() || this.#options.limitNowNs() >= deadlineNs;
   }
 
   #deadlineNs(): number {
-    const { restartMs, context } = this.#options;
+    const { restartMs, context, limitNowNs } = this.#options;
     const step = { isVerifying: this.phase === "verifying", restartMs };
-    return context.clock.now() + healLimitMs(this.instance.effect, step, context.clock) * 1e6;
+    return limitNowNs() + healLimitMs(this.instance.effect, step, context.clock) * 1e6;
   }
 
   /** Restarts the time limit while other faults block the heal. */

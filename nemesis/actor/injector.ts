@@ -23,6 +23,7 @@ import type { Target } from "./admission.ts";
 import type { Recorded, Requests, Started } from "./exact-replay.ts";
 import { FaultRun, type FaultRunOptions, type Timing } from "./fault-run.ts";
 import type { NemesisOptions } from "./nemesis-options.ts";
+import { PodDelays } from "./pod-delays.ts";
 import { progressText } from "./progress-text.ts";
 import { createSharedControl, type SharedControl } from "./shared-control.ts";
 
@@ -72,6 +73,7 @@ export class Injector {
   readonly #sharedControl: SharedControl;
   /** The instances under which no service is owed, whatever the quorums. */
   readonly #excusing = new Set<FaultRun>();
+  readonly #delays: PodDelays[] = [];
   #hasMajority = true;
 
   constructor(options: NemesisOptions) {
@@ -120,16 +122,23 @@ export class Injector {
   /** Creates an instance, which the caller starts. */
   add(injection: Injection, untilNs: number, onFinished: () => void): FaultRun {
     const { draws: replayed, baseline, plannedMs, labels, ...given } = injection;
-    const { clock, simulated, restartMs } = this.#options;
+    const {
+      clock,
+      simulated,
+      restartMs,
+      control: { pods },
+    } = this.#options;
     const unreserved = given.unreserved ?? baseline !== undefined;
     const world = given.direct === true ? simulated : undefined;
     const own = world?.direct ?? baseline?.requests ?? simulated?.open(replayed);
     const fault = world === undefined ? given.fault : provenByState(given.fault, world.state);
+    const delays = pods && new PodDelays(clock, pods.delayMaxMs, () => this.#noteQuorum());
+    if (delays) this.#delays.push(delays);
     const run: FaultRun = new FaultRun({
       // A leading spread would give each object its own hidden class.
       untilNs,
       ...given,
-      ...this.#proofOptions(given.id, { ...given, fault }, own),
+      ...this.#proofOptions(given.id, { ...given, fault: delays?.measuring(fault) ?? fault }, own),
       direct: world !== undefined,
       before: baseline?.before,
       unreserved,
@@ -138,7 +147,9 @@ export class Injector {
       failing: () => this.active.failing(),
       whyOutside: () => this.known.roster?.whyOutside(given.instance),
       isGivenUp: () => this.isGivenUp,
+      limitNowNs: () => clock.now() - (delays?.waitedNs ?? 0),
       emit: (line) => {
+        if (line.f === "judge" && line.value.excluded) this.active.dropLasting(run);
         if (line.f === "inject" && this.#excusesService(given)) this.#excusing.add(run);
         if (line.f !== "inject") this.emit(line);
         else this.emit(this.#withLeadsAndGroups({ ...line.value, ...labels }, given));
@@ -231,6 +242,7 @@ export class Injector {
         clock,
         status,
         admin,
+        restartMs: this.#options.restartMs,
         roundMs: this.#options.sequence?.suite?.roundMs,
       },
       others: () => this.active.othersThan(id),
@@ -257,7 +269,10 @@ export class Injector {
     if (operationMs !== undefined) effects.push(...this.active.tooSlow(operationMs));
     for (const run of this.#excusing)
       if (run.phase !== "active" && !restarting.includes(run)) this.#excusing.delete(run);
-    const isExcused = this.#excusing.size > 0 || this.known.roster?.isChanging;
+    const isExcused =
+      this.#excusing.size > 0 ||
+      this.#delays.some(({ isWaiting }) => isWaiting) ||
+      this.known.roster?.isChanging;
     const majority = !isExcused && hasQuorums(this.#topology(), effects);
     if (majority !== this.#hasMajority) this.emit({ f: "quorum", value: { majority } });
     this.#hasMajority = majority;

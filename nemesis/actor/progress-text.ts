@@ -40,6 +40,7 @@ export function progressText(line: FaultLine, lines: readonly FaultLine[]): stri
       .filter(Boolean)
       .join(" ");
   }
+  if (f === "judge" && value.excluded) return oneLine(`skip ${name}: ${value.excluded}`);
   if (f === "judge" && value.healed === false) {
     if (traitsOf(fault).cutsPower || value.notReady)
       return `not all of ${nodes} came back after the ${name}: ${value.evidence}`;

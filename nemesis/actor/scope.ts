@@ -149,8 +149,17 @@ export class Scope {
     return isProvable && this.options.simulated !== undefined;
   }
 
-  skip(fault: string, reason: string, id: string = this.injector.ids.next(fault)): undefined {
-    this.injector.emit({ f: "skip", value: { id, fault, reason } });
+  skip(
+    fault: string,
+    reason: string,
+    id: string = this.injector.ids.next(fault),
+    situation?: string,
+  ): undefined {
+    const exclusion = this.admission.exclusions.has(reason) && {
+      excluded: reason,
+      ...(situation && { situation }),
+    };
+    this.injector.emit({ f: "skip", value: { id, fault, reason, ...exclusion } });
   }
 
   /** Records a fault that the end of the load left out. */

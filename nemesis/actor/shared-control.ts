@@ -29,8 +29,15 @@ export function createSharedControl(control: Control): SharedControl {
   const nodeCalls = shareNodes(control, inTurn);
   const linkCalls = shareLinks(control, inTurn);
   const engineCalls = shareEngine(control, inTurn);
+  const podCalls = sharePods(control, inTurn);
   return {
-    forInstance: (id) => ({ ...control, ...nodeCalls(id), ...linkCalls(id), ...engineCalls(id) }),
+    forInstance: (id) => ({
+      ...control,
+      ...nodeCalls(id),
+      ...linkCalls(id),
+      ...engineCalls(id),
+      ...podCalls(id),
+    }),
   };
 }
 
@@ -144,6 +151,37 @@ function shareEngine({ resources, versions, calls }: Control, inTurn: Turns): Sh
       }),
     };
   };
+}
+
+/** A pod reaches the API server again when its last holder releases it. */
+function sharePods({ pods }: Control, inTurn: Turns): Share {
+  if (pods === undefined) return () => ({});
+  const [{ api }, cuts] = [pods, new Claims()];
+  return (id) => ({
+    pods: {
+      delayMaxMs: pods.delayMaxMs,
+      describe: (node) => pods.describe(node),
+      remove(node, how, done) {
+        let refusal: string | null = null;
+        const call: Call = (next) =>
+          pods.remove(node, how, (error, reason) => {
+            refusal = reason;
+            next(error);
+          });
+        inTurn(node, (error) => done(error, refusal), call);
+      },
+      ...(api && {
+        api: {
+          probe: (node, done) => api.probe(node, done),
+          setCut: (node, isCut, done) =>
+            inTurn(`${node}>api`, done, (next) => {
+              cuts.want(node, id, isCut || null);
+              api.setCut(node, cuts.of(node).size > 0, next);
+            }),
+        },
+      }),
+    },
+  });
 }
 
 /** A link is restored when its last holder releases it. With several shapes, the highest value of each field applies. */

@@ -1,5 +1,6 @@
 import { forEach } from "../../cluster/interfaces/callbacks.ts";
 import type { Done } from "../../cluster/interfaces/control.ts";
+import { withServices } from "../../cluster/interfaces/topology.ts";
 import type { Fault, Observation } from "../fault.ts";
 import { judgeClientTraffic, probeClientTraffic } from "../probes/client-traffic-probe.ts";
 import { drawNumber, permilleSchema, shareSchema } from "../targets/draw-numbers.ts";
@@ -41,7 +42,8 @@ export const fault: Fault = {
   resolve(view, parameters, rng) {
     const { entry = view.nodes } = view.topology;
     const whyNot = (node: string) => (entry.includes(node) ? null : "is not an entry node");
-    const targets = drawNodes(parameters["nodes"], view, rng, whyNot, "all");
+    const nodes = withServices(view.nodes, view.topology);
+    const targets = drawNodes(parameters["nodes"], { ...view, nodes }, rng, whyNot, "all");
     if (typeof targets === "string") return targets;
     const loss = {
       requestsPermille: drawNumber(parameters["requests"], rng, 0),

@@ -21,6 +21,7 @@ import type { FaultContext } from "../fault.ts";
 import { createFakeCalls, type FakeCalls } from "./fake-calls.ts";
 import { createFakeCounters } from "./fake-counters.ts";
 import { createFakeEngine } from "./fake-engine.ts";
+import { createFakePods } from "./fake-pods.ts";
 import { createVirtualClock, type VirtualClock } from "./virtual-clock.ts";
 
 export const fiveNodes: readonly NodeName[] = ["n1", "n2", "n3", "n4", "n5"];
@@ -100,6 +101,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
   let leader: NodeName | null = names[0] ?? null;
 
   const engine = createFakeEngine(call, nodeOf);
+  const pods = createFakePods(call, nodeOf);
   const traffic = createFakeCalls(call, clock);
   const cluster: FakeCluster = {
     traffic,
@@ -109,6 +111,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     isWhole: () =>
       engine.isWhole() &&
       traffic.isWhole() &&
+      pods.isWhole() &&
       cutLinks.size === 0 &&
       shapes.size === 0 &&
       [...nodes.values()].every(
@@ -151,6 +154,7 @@ export function createFakeCluster(seed: number | string = 1): FakeCluster {
     return {
       ...engine.control,
       calls: traffic,
+      pods,
       nodes: names,
       capabilities: new Set(allCapabilities),
       kill: change("kill", { isDown: true }),

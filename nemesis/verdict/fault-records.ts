@@ -54,6 +54,8 @@ export type FaultRecord = {
   readonly skipped: string | null;
   /** Set if the instance was skipped only because the load had no time for it. */
   readonly skipCode?: SkipCode;
+  /** The reason in `skipped`, if the deployment rules the fault out. Its claims are then excluded, and not missing. */
+  readonly excluded?: string;
   /** Set if the load ended early because the system had not recovered. Describes what was missing. */
   readonly stuck?: string;
 };
@@ -101,9 +103,13 @@ export type FaultValues = Pick<CheckedValues, "healed" | "quorum"> & {
   /** The heal begins, `lateNs` after it was due. */
   readonly heal: { readonly id: string; readonly lateNs?: number };
   /** The last line of an instance. */
-  readonly judge: Fields<"effective" | "missed" | "healed" | "notReady" | "evidence" | "looks">;
+  readonly judge: Fields<
+    "effective" | "missed" | "excluded" | "healed" | "notReady" | "evidence" | "looks"
+  >;
   /** The only line of an instance that found no target. */
-  readonly skip: Fields<"fault" | "unmet" | "stuck"> & { readonly reason: string };
+  readonly skip: Fields<"fault" | "unmet" | "stuck" | "excluded" | "situation"> & {
+    readonly reason: string;
+  };
   /** These nodes failed their `ready` probe for the whole recovery limit after the heal of the fault `after`. */
   readonly unready: { readonly nodes: readonly string[]; readonly after: string };
   /** The call graph of an application. */
@@ -150,6 +156,12 @@ export function isCovered(
   );
 }
 
+/** Why the deployment ruled these faults out, unless one of them was injected. */
+export function whyExcluded(records: readonly FaultRecord[]): string | undefined {
+  if (records.some(({ injectedAt }) => injectedAt !== null)) return undefined;
+  return records.find(({ excluded }) => excluded)?.excluded;
+}
+
 type Mutable<T> = { -readonly [field in keyof T]: T[field] };
 
 /** Applies one line to its record. */
@@ -177,6 +189,9 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
       break;
     case "judge":
       Object.assign(record, value);
+      // The announced effect never happened, so it must excuse nothing.
+      if (value.excluded)
+        Object.assign(record, emptyRecord(record.id), { skipped: value.excluded });
       break;
     case "skip": {
       const skipCode = skipCodeOf(value.reason);
@@ -184,6 +199,8 @@ function applyLine(record: Mutable<FaultRecord>, { f, value }: FaultLine, time: 
       record.fault = value.fault ?? record.fault;
       record.skipped = value.reason ?? "";
       if (value.unmet) record.unmet = value.unmet;
+      if (value.excluded) record.excluded = value.excluded;
+      if (value.situation) record.situation = value.situation;
       if (value.stuck) record.stuck = value.stuck;
       break;
     }

@@ -65,9 +65,10 @@ export class Leadership {
     const [only] = this.#led();
     if (only !== undefined)
       return !this.isDivided && (only.hadTie || only.claimants) ? "several" : "reported";
-    const { entry, roles } = this.#topology;
+    const { entry, roles, services = {} } = this.#topology;
     const entryCount = (roles && entry?.length) ?? this.#nodeCount;
-    // Gateways hide which of the nodes behind them accept writes.
+    // Services and gateways hide which of the nodes behind them accept writes.
+    if (Object.keys(services).length > 0) return "unknown";
     if (entryCount < this.#nodeCount && (entryCount === 1 || this.#hasSeveralWriters))
       return "unknown";
     if (this.#hasSeveralWriters) return "several";

@@ -1,5 +1,6 @@
 import { currentName } from "../../cluster/interfaces/aliases.ts";
 import { leaderNames, selectors } from "../../cluster/interfaces/selector-words.ts";
+import { withServices } from "../../cluster/interfaces/topology.ts";
 import { defaultVersion } from "../../cluster/interfaces/versions.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { traitsOf } from "../../nemesis/known-faults.ts";
@@ -170,7 +171,8 @@ function* checkFault(
   }
   if (nodes === undefined) return;
   const services = Object.keys((topology?.application && topology.roles) ?? {});
-  const names = [...new Set([...services, ...nodes])];
+  const places = traitsOf(fault["fault"]).onClientTraffic ? withServices(nodes, topology) : nodes;
+  const names = [...new Set([...services, ...places])];
   const known = [...new Set([...selectors, ...others, ...names])];
   for (const key of nodeKeysOf(fault["fault"])) {
     yield* checkSubsets(named[key], [...path, key], topology);

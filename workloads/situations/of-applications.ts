@@ -3,7 +3,7 @@ import { callDefaultMs } from "../../cluster/interfaces/timeouts.ts";
 import { sparedServices } from "../../cluster/interfaces/topology.ts";
 import { failures } from "../../nemesis/faults/fail-requests.ts";
 import { formatDuration } from "../yaml/units.ts";
-import type { Situation, Written } from "./situation.ts";
+import { allLoseApi, isOnKubernetes, type Situation, type Written } from "./situation.ts";
 
 /**
  * Workers must keep up with the rate, or a fault would hit calls from long before it. Few, patient clients slow down with the
@@ -113,6 +113,20 @@ export const ofApplications: readonly Situation[] = [
         ? [{ situation: "all-start-at-once", ...starts, ...first, for: "200ms", ...script }]
         : [];
     },
+  },
+  // Unlike a restart, a new pod has a new address.
+  {
+    applies: (shape) => isOnKubernetes(shape) && servicesOf(shape).all.length > 0,
+    entries: (shape) => [
+      ...servicesOf(shape).all.map((role) => ({
+        ...(shape.roles?.[role]?.length === 1
+          ? { situation: `${role}-pod-deleted`, fault: "delete-pod" }
+          : { situation: `rollout-of-${role}`, fault: "rollout" }),
+        ...{ nodes: { role }, ...briefly, shuffle: "pods" },
+      })),
+      { situation: "pod-evicted", fault: "evict-pod", nodes: "random", ...briefly },
+      allLoseApi,
+    ],
   },
   {
     entries: (shape) => {

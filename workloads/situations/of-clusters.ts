@@ -1,7 +1,7 @@
 import type { Shape } from "../../cluster/interfaces/shape.ts";
-import { spareCount } from "../../cluster/interfaces/topology.ts";
+import { nodesBehind, spareCount } from "../../cluster/interfaces/topology.ts";
 import { formatDuration } from "../yaml/units.ts";
-import type { Situation, Written } from "./situation.ts";
+import { allLoseApi, isOnKubernetes, type Situation, type Written } from "./situation.ts";
 
 const noService = { outage: "allowed" };
 const isolate = { fault: "partition", shape: "isolate" };
@@ -41,8 +41,9 @@ function mayLoseTwo({ allowsRestartAll, groups, shards }: Shape): boolean {
 }
 
 /** The nodes that clients do not talk to: the stores behind a router, or a coordination service. */
-function innerNodes({ nodes, entry = nodes }: Shape): string[] {
-  return nodes.filter((node) => !entry.includes(node));
+function innerNodes(shape: Shape): string[] {
+  const entry = nodesBehind(shape.entry ?? shape.nodes, shape);
+  return shape.nodes.filter((node) => !entry.includes(node));
 }
 
 /** The roles that may coordinate another one. Clients talk to none of them, and some other role is behind the entry or is it. */
@@ -55,6 +56,33 @@ function innerRoles(shape: Shape): string[] {
 function mayHaveRouters(shape: Shape): boolean {
   return innerNodes(shape).length > 0 && shape.entryLeads !== "yes";
 }
+
+/** Whether something other than its peers may keep a leader in office: routers, or a lease in the API server. */
+function mayLeadAlone(shape: Shape): boolean {
+  return mayHaveRouters(shape) || shape.kubernetes !== undefined;
+}
+
+/** An isolated pod still reaches the API server, so no failover is owed. */
+function isolateLeader(shape: Shape) {
+  return { fault: "partition", shape: "isolate-leader", ...(shape.kubernetes && noService) };
+}
+
+/** A new pod may be ready before a failover is due, so none is awaited. These come late, because a pod may lose its data. */
+const replacePods: Situation = {
+  applies: isOnKubernetes,
+  entries: ({ nodes, roles = {} }) =>
+    [
+      {
+        situation: "leader-pod-deleted",
+        fault: "delete-pod",
+        nodes: nodes.length === 1 ? "all" : "leader",
+      },
+      { situation: "pod-evicted", fault: "evict-pod", nodes: "random" },
+      ...Object.entries(roles).flatMap(([role, { length }]) =>
+        length > 1 ? { situation: `rollout-of-${role}`, fault: "rollout", nodes: { role } } : [],
+      ),
+    ].map((one) => ({ ...one, for: "500ms" })),
+};
 
 function killPeersOf(peers: string) {
   return { fault: "kill", nodes: { peers }, ...noService };
@@ -85,6 +113,8 @@ export const ofOneNode: readonly Situation[] = [
     },
   },
   { entries: blackouts },
+  { applies: isOnKubernetes, entries: () => [allLoseApi] },
+  replacePods,
   { entries: () => [{ ...lastFault, fault: "kill", nodes: "all" }] },
 ];
 
@@ -102,7 +132,7 @@ export const ofClusters: readonly Situation[] = [
   },
   // Routers keep sending writes to the leader. If they also decide the failover, only the kill causes one.
   {
-    applies: mayHaveRouters,
+    applies: mayLeadAlone,
     entries: (shape) => {
       const from = [[{ peers: "leader" }, ...innerNodes(shape)]];
       const kill = { after: "1s..2s", fault: "kill", nodes: "leader", ...noService };
@@ -120,9 +150,20 @@ export const ofClusters: readonly Situation[] = [
     applies: (shape) => !isIsolationOptional(shape),
     entries: (shape) => [
       {
-        ...(!mayHaveRouters(shape) && { situation: "leader-cut-off-from-peers" }),
-        ...{ fault: "partition", shape: "isolate-leader", shuffle: "network" },
+        ...(!mayLeadAlone(shape) && { situation: "leader-cut-off-from-peers" }),
+        ...{ ...isolateLeader(shape), shuffle: "network" },
         ...untilFailover(shape),
+      },
+    ],
+  },
+  // The cut outlasts the failover, because a Service may then point to both leaders. A system that ignores it needs no failover.
+  {
+    applies: isOnKubernetes,
+    entries: (shape) => [
+      {
+        ...{ situation: "leader-loses-api-server", shuffle: "network" },
+        ...{ fault: "cut-api", nodes: "leader", ...noService, ...untilFailover(shape) },
+        script: [{ after: "3s..4s" }],
       },
     ],
   },
@@ -156,7 +197,7 @@ export const ofClusters: readonly Situation[] = [
     entries: (shape) => [
       {
         ...optional("leader-isolated", shape),
-        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+        ...{ ...isolateLeader(shape), ...untilFailover(shape) },
       },
     ],
   },
@@ -191,7 +232,7 @@ export const ofClusters: readonly Situation[] = [
     entries: (shape) => [
       {
         ...optional("new-leader-fails", shape),
-        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+        ...{ ...isolateLeader(shape), ...untilFailover(shape) },
         script: [
           { heal: "partition" },
           { after: "0ms..500ms", fault: "kill", nodes: "new-leader", ...noService },
@@ -238,7 +279,7 @@ export const ofClusters: readonly Situation[] = [
     entries: (shape) => [
       {
         ...optional("old-leader-is-left", shape),
-        ...{ fault: "partition", shape: "isolate-leader", ...untilFailover(shape) },
+        ...{ ...isolateLeader(shape), ...untilFailover(shape) },
         script: [
           { fault: "kill", nodes: "leader", id: "old" },
           { heal: "old" },
@@ -285,6 +326,7 @@ export const ofClusters: readonly Situation[] = [
     applies: ({ allowsRestartAll }) => !allowsRestartAll,
     entries: (shape) => [{ ...powerLoss, nodes: "leader", ...untilFailover(shape) }],
   },
+  replacePods,
   {
     entries: (shape) => [
       {
@@ -295,10 +337,11 @@ export const ofClusters: readonly Situation[] = [
   },
 ];
 
-/** Behind routers, the leader is cut off from its peers instead. A kill still shows a failover that the system owes. */
+/** Behind routers or labels, the leader is cut off from its peers instead. A kill still shows a failover that the system owes. */
 function isIsolationOptional(shape: Shape): boolean {
   const hasRouters = mayHaveRouters(shape) && shape.entryLeads === "no";
-  return hasRouters && shape.allowsRestartAll && shape.isPromised("kill");
+  const leadsAlone = hasRouters || shape.kubernetes?.hasLeaderLabels === true;
+  return leadsAlone && shape.allowsRestartAll && shape.isPromised("kill");
 }
 
 /** One node of each other role starts while this role is down. */

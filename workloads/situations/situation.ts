@@ -20,3 +20,15 @@ export function entriesFor(table: readonly Situation[], shape: Shape): Written[]
     .flatMap(({ entries }) => entries(shape))
     .filter((entry) => [entry, ...(entry.script ?? [])].every(isPromised));
 }
+
+export function isOnKubernetes({ kubernetes }: Shape): boolean {
+  return kubernetes !== undefined;
+}
+
+/** For systems without a leader to aim at. */
+export const allLoseApi: Written = {
+  situation: "pods-lose-api-server",
+  fault: "cut-api",
+  nodes: "all",
+  for: "3s",
+};

@@ -197,10 +197,9 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     onProgress,
     signal: request.drainSignal,
   });
-  const { requester, addresses, clientLauncher, programEnv, probeProcess } = cluster;
   const logFolder = join(request.runDir, "logs");
   const clock = createHostClock(originNs);
-  const env = { clock, requester, addresses, clientLauncher, programEnv, probeProcess, logFolder };
+  const env = { ...accessOf(cluster), clock, logFolder };
   try {
     onProgress(`waiting for all nodes to respond${subject.leaderFrom ? " and for a leader" : ""}`);
     const signal = request.drainSignal;
@@ -258,6 +257,12 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     if (downErrors.length === 0) throw error;
     throw new AggregateError([error, ...downErrors], String(error));
   }
+}
+
+function accessOf(cluster: Cluster): Omit<ClientEnv, "clock"> {
+  const { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels } =
+    cluster;
+  return { requester, addresses, clientLauncher, programEnv, probeProcess, hasLeaderLabels };
 }
 
 async function collect(request: RunRequest, cluster: Cluster, env: ClientEnv): Promise<void> {

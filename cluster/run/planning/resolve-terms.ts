@@ -2,6 +2,7 @@ import { faultKinds, schedulesOf } from "../../../nemesis/plan/fault-kinds.ts";
 import { checkOption } from "../../../workloads/check-option.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { hostedOf } from "../../interfaces/deployment.ts";
+import { whyNoDiskFaults } from "../../interfaces/pods.ts";
 import type { RunRequest } from "../run-request.ts";
 import type { PlanTerms } from "../verdict/run-terms.ts";
 import { topologyOf } from "./node-names.ts";
@@ -21,6 +22,7 @@ export function subjectTermsOf(plan: Omit<Plan, "driver">): PlanTerms {
     topology,
     customOperations: subject.customOperations,
     hasOwnChecks,
+    ...(subject.deployment.kind === "kubernetes" && { hasPods: true }),
     hasInvariants: (commandChecks?.invariants.length ?? 0) + effectRoutes.length > 0,
     hasSuite: subject.openSuite !== undefined,
     failoverMs: subject.timeouts?.failoverMs,
@@ -44,6 +46,7 @@ export function termsOf(plan: Plan): PlanTerms {
 
 function whyNoPowerLoss(plan: Plan): string {
   const { subject, driver, workload } = plan;
+  if (subject.deployment.kind === "kubernetes") return whyNoDiskFaults;
   const schedule = "`--nemesis durability`";
   if (!driver.hasContainers) {
     return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;

@@ -10,6 +10,7 @@ import { currentName } from "../../interfaces/aliases.ts";
 import { type Capability, isCapability } from "../../interfaces/control.ts";
 import { containersOf, hostedOf } from "../../interfaces/deployment.ts";
 import { hasMemberCommands } from "../../interfaces/members.ts";
+import { podNeeds, whyNoDiskFaults } from "../../interfaces/pods.ts";
 import { nodeNames } from "../../interfaces/topology.ts";
 import type { RunRequest } from "../run-request.ts";
 import { topologyOf } from "./node-names.ts";
@@ -49,7 +50,7 @@ export function whyNot(
     const problem = driver.missing?.get("foreign-clock");
     return problem === undefined ? null : `not supported on this machine (${problem})`;
   }
-  if (need === "upgrade" && deployment.kind !== "external") {
+  if (need === "upgrade" && (deployment.kind === "program" || deployment.kind === "containers")) {
     if (deployment.kind === "program")
       return `${subject.name} is built in, and only a system file can define \`versions\``;
     if (containersOf(subject)?.versions === undefined)
@@ -60,6 +61,8 @@ export function whyNot(
     !subject.topology(nodeNames(subject.nodesDefault, subject), {}).application
   )
     return `${subject.name} is not an application, whose system file has \`entry: SERVICE:PORT\``;
+  if (deployment.kind === "kubernetes") return whyNotOnPods(need, driver);
+  if (podNeeds.includes(need ?? "")) return `${subject.name} does not run on Kubernetes`;
   if (need === "exec" && !driver.capabilities.has(need))
     return "a custom fault needs nodes that Whitewater starts in Docker";
   if (deployment.kind === "external" && !driver.capabilities.has(need ?? "kill")) {
@@ -69,6 +72,16 @@ export function whyNot(
   if (missing !== undefined) return `not supported on this machine (${missing})`;
   const isPossible = isCapability(need) && driver.capabilities.has(need);
   return isPossible ? null : `not supported by the ${driver.name} driver`;
+}
+
+/** What is missing depends on the cluster and on the user's consent, and not on this machine. */
+function whyNotOnPods(
+  need: string | undefined,
+  { capabilities, missing }: Run["driver"],
+): string | null {
+  if (isCapability(need) && capabilities.has(need)) return null;
+  if (need === "disk" || need === "power-loss" || need === "wipe") return whyNoDiskFaults;
+  return missing?.get(need ?? "") ?? "not supported on Kubernetes";
 }
 
 /** The driver capabilities that a schedule needs. Only the simulator has no real disks. */
@@ -143,7 +156,7 @@ export function whyUnsupported(
   const instead = new Set<string>();
   for (const [name, { reason, need }] of unsupported) {
     namesByReason.set(reason, [...(namesByReason.get(reason) ?? []), currentName("faults", name)]);
-    if (["orders", "written-orders", "crash-step", "calls"].includes(need))
+    if (["orders", "written-orders", "crash-step", "calls", ...podNeeds].includes(need))
       instead.add("another system");
     else if (need !== "limits" && subject.source === null)
       instead.add(need === "upgrade" ? "another system" : "another driver");

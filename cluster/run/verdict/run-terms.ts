@@ -22,6 +22,8 @@ export type RunTerms = {
   readonly hasSuite?: boolean;
   /** Whether the checks alone decide the verdict, as for a user's program. Other claims are then optional. */
   readonly hasOwnChecks?: boolean;
+  /** Whether the nodes are pods, which Kubernetes also stops and starts by itself. */
+  readonly hasPods?: boolean;
   /** False or absent in the simulator. */
   readonly isRealCluster?: boolean;
   /** Why durability was not tested and how to test it, in case no power loss takes effect. Absent in the simulator. */

@@ -266,7 +266,9 @@ export class Pacer {
     const target = typeof own === "string" ? own : ((yield* episode.prepare(own)) ?? own);
     // An optional entry that does not apply is no gap in the schedule.
     if (typeof target === "string")
-      return entry.optional ? undefined : scope.skip(entry.fault, target, id);
+      return entry.optional && !scope.admission.exclusions.has(target)
+        ? undefined
+        : scope.skip(entry.fault, target, id, entry.situation);
     if (isEpisode(scope.options.spec, entry)) {
       this.#load.onEpisode?.(entry.load);
       yield* sleep(drawMs(freshKeysMs, this.#rng));

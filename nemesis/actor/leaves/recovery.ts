@@ -137,9 +137,11 @@ export class Recovery {
   /** A node that was isolated or paused may need as long to rejoin as a restarted one. */
   *#untilReady(endMs: number): Routine {
     const scope = this.#scope;
-    // The limit starts now, because the wait for service may have left no time for a probe.
-    const untilMs = Math.min(scope.nowMs() + this.#load.recoveryMs, endMs);
     const { control } = scope.options;
+    // A liveness probe that failed during the fault may stop its container only after the heal.
+    const limitMs = this.#load.recoveryMs + (control.pods?.delayMaxMs ?? 0);
+    // The limit starts now, because the wait for service may have left no time for a probe.
+    const untilMs = Math.min(scope.nowMs() + limitMs, endMs);
     const awaited = control.nodes.filter((node) => control.isReady && !this.#absent.has(node));
     const probeAtMs = new Map(awaited.map((node) => [node, 0]));
     const probe = (node: NodeName): void => {

@@ -6,7 +6,7 @@ import type { Fault, Observation, Observations } from "../../fault.ts";
 type Part = "resources" | "versions";
 
 /** A schedule that needs a missing part is rejected before anything boots. */
-export function partOf<Name extends Part | "calls">(
+export function partOf<Name extends Part | "calls" | "pods">(
   control: Control,
   name: Name,
 ): NonNullable<Control[Name]> {

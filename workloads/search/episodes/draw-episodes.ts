@@ -1,5 +1,6 @@
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
+import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { episodeLoads } from "../../../nemesis/plan/nemesis-spec.ts";
 import { Composer } from "./compose.ts";
 import { type Moves, movesOf } from "./moves.ts";
@@ -16,9 +17,10 @@ type Strategy = (shape: Shape, moves: Moves, rng: Rng) => Plot | undefined;
 /** The episodes of one boot, with more than fit into `loadMs`. A longer boot starts with the same episodes. */
 export function drawEpisodes(shape: Shape, loadMs: number, rng: Rng): Plot[] {
   const moves = movesOf(shape);
+  const strategies = [fromTable, composed, attack, ...(shape.kubernetes ? [ofPods] : [])];
   return Array.from({ length: Math.ceil(loadMs / episodeMsMin) }, (_, at) => {
     const own = rng.fork(`episode-${at}`);
-    const draw = () => own.pick([fromTable, composed, attack])(shape, moves, own);
+    const draw = () => own.pick(strategies)(shape, moves, own);
     const plot = draw() ?? draw() ?? composed(shape, moves, own);
     const load = own.pick([...episodeLoads, "reads", "own", "own"] as const);
     return plot === undefined ? [] : { ...plot, load: load === "own" ? undefined : load };
@@ -33,6 +35,12 @@ const fromTable: Strategy = (shape, moves, rng) => {
   const composer = new Composer(shape, moves, rng);
   if (rng.chance(1, 2)) composer.addCondition();
   return composer.faultCount > 0 && composer.addAll(plot.steps) ? { steps: composer.steps } : plot;
+};
+
+/** These have their own share, because no other episode is left if the cluster admits no agent. */
+const ofPods: Strategy = (shape, moves, rng) => {
+  const table = moves.table.filter(({ fault }) => traitsOf(fault).replacesPods);
+  return fromTable(shape, { ...moves, table }, rng);
 };
 
 /** A system with few attacks gets other episodes instead of repeats. */

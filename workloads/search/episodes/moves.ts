@@ -94,7 +94,7 @@ function inCluster(shape: Shape): Moves {
   };
 }
 
-function ofReplicas({ allowsRestartAll }: Shape): Move[] {
+function ofReplicas({ allowsRestartAll, kubernetes }: Shape): Move[] {
   const shapes = ["isolate-leader", "deafen-leader", "leader-in-minority", "bridge"];
   const several = allowsRestartAll ? ["all", { peers: "leader" }, { peers: "follower" }] : [];
   return [
@@ -111,6 +111,7 @@ function ofReplicas({ allowsRestartAll }: Shape): Move[] {
     ),
     ...on([{ fault: "partition", shape: "one-way" }], "follower"),
     ...on([{ fault: "clog" }], "leader", "leader", "follower"),
+    ...(kubernetes ? on([{ fault: "cut-api" }], "leader", "leader", "new-leader") : []),
     ...shapes.map((name) => ({ step: { fault: "partition", shape: name } })),
   ];
 }
@@ -136,7 +137,7 @@ function inApplication(shape: Shape): Moves {
     return on(faults, { role }, ...(roles[role].length > 1 ? [{ role, pick: "random" }] : []));
   };
   const calls = table
-    .filter(({ fault, until }) => fault !== "kill" && until === undefined)
+    .filter(({ fault, situation }) => fault !== "kill" && situation === undefined)
     .map((entry) => ({ step: injectionOf(entry), lasts: String(entry["for"]) }));
   const onEdges = calls.filter(({ step }) => traitsOf(step.fault).onEdge);
   const services = Object.keys(roles).flatMap(ofService);

@@ -53,6 +53,21 @@ export function startsAgain(exits: readonly ProcessExit[]): Readonly<Record<stri
   return { "ended by themselves, started again": parts.join(", ") };
 }
 
+/** The exits in this time after which Kubernetes started the container again, such as those that a liveness probe caused. */
+export function kubeletRestarts(
+  {
+    hasPods,
+    load,
+  }: Pick<PlanTerms, "hasPods"> & { readonly load: { readonly exits: readonly ProcessExit[] } },
+  fromNs: number,
+  toNs: number,
+): ProcessExit[] {
+  if (!hasPods) return [];
+  return load.exits.filter(
+    ({ isStartedAgain, atNs }) => isStartedAgain && fromNs <= atNs && atNs <= toNs,
+  );
+}
+
 function firstLine(text: string): string {
   return text.split("\n", 1)[0] ?? "";
 }

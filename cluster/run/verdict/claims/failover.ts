@@ -1,4 +1,5 @@
 import { electorateName } from "porcupine-ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { schedulesOf } from "../../../../nemesis/plan/fault-kinds.ts";
 import { failoverLimitMs } from "../../../../nemesis/plan/sequence.ts";
 import { isSubset } from "../../../../nemesis/targets/subsets.ts";
@@ -11,6 +12,7 @@ import { describeFailovers, tooShortNote } from "../../../../reports/wording/exe
 import type { Workload } from "../../../../workloads/workload.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import type { Load } from "../../run-request.ts";
+import { kubeletRestarts } from "../checks/node-exits.ts";
 import { declareShards, entriesOnEachLeader, tooShortForFailover } from "../evidence/exercised.ts";
 import {
   type ClaimRun,
@@ -23,12 +25,13 @@ import {
 
 /** That another node took over from a leader: one claim for the system, and one for each shard or role with its own leader. */
 export const failoverClaims: Family = {
-  list({ workload, topology, leadership, hasFailover, mayExceedLimits }) {
+  list({ workload, topology, leadership, hasFailover, mayExceedLimits, hasPods }) {
     if (workload.nodes === 1 || topology.application || leadership.source === "several") return [];
-    if (failoverLimitMs(workload.nemesis) === null)
-      return hasFailover === false
-        ? [{ ...whole, need: "excluded", source: "`failover: false`" }]
-        : [];
+    if (failoverLimitMs(workload.nemesis) === null) {
+      if (hasFailover === false)
+        return [{ ...whole, need: "excluded", source: "`failover: false`" }];
+      return hasPods ? [whole] : [];
+    }
     const isPossible = leadership.isDivided
       ? leadership.targets().some(({ canFailOver }) => canFailOver)
       : leadership.knowsLeader && workload.nodes - (topology.spares?.length ?? 0) > 1;
@@ -89,7 +92,22 @@ function ofSystem(run: ClaimRun): Evidence {
         ? idle
         : describeFailovers(exercised),
     gaps: text === null ? [] : [noFailover(text)],
+    excluded: run.hasPods ? whyNotDue(held, run) : undefined,
   };
+}
+
+/** Kubernetes may bring a leader back before any other node has to take over. */
+function whyNotDue(held: readonly FaultRecord[], run: ClaimRun): string | undefined {
+  if (failoverLimitMs(run.workload.nemesis) === null)
+    return "no fault keeps the leader away until another node must take over";
+  const wasEnded = ({ fault, effect: { paused = [] }, injectedAt, healBeganAt }: FaultRecord) =>
+    traitsOf(fault).replacesPods ||
+    kubeletRestarts(run, injectedAt ?? 0, healBeganAt ?? 0).some(({ node }) =>
+      paused.includes(node),
+    );
+  return held.length > 0 && held.every(wasEnded)
+    ? "Kubernetes restarted the leader during each fault on it"
+    : undefined;
 }
 
 /** The faults decide which seats are due, because a shard can appear, disappear or fall idle. */

@@ -46,6 +46,8 @@ export type Evidence = {
   readonly lacking: string;
   /** Set if the system file lacks a declaration, so that the advice holds however the run ends. */
   readonly isUndeclared?: boolean;
+  /** Why the deployment ruled the claim out, if only the run could show that. It counts only without a witness. */
+  readonly excluded?: string | undefined;
   /** A gap makes an optional claim required, because chance did give the run its opportunity. */
   readonly gaps?: readonly Gap[];
 };

@@ -2,7 +2,7 @@ import { hitsOnlyClients } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { isRelative, isSubset, subsetName } from "../../../../nemesis/targets/subsets.ts";
-import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { placeClaims } from "../../../../reports/claims/application-claims.ts";
 import { groupBy } from "../../../../reports/group-by.ts";
 import { plural, printable } from "../../../../reports/wording/describe.ts";
@@ -54,6 +54,7 @@ function hitEntry(
   claim: Omit<Entry, "source">,
   hits: (record: FaultRecord) => boolean,
   gap: Gap,
+  kind?: string,
 ): Entry {
   const settle = ({ records, isWhole }: ClaimRun) => {
     const witnesses = records.filter((record) => record.effective && hits(record)).length;
@@ -64,6 +65,9 @@ function hitEntry(
       shown,
       lacking: claim.need === "required" ? gap.text : "no such fault took effect",
       gaps,
+      excluded: whyExcluded(
+        records.filter((one) => one.fault === kind && (one.excluded || hits(one))),
+      ),
     };
   };
   return { ...claim, source: "`nemesis`", settle };
@@ -103,6 +107,7 @@ function subsetEntries({ fault, unless, parameters }: FaultSpec, plan: ClaimPlan
         text: `no ${kind} fault targeted the ${name}${advice}`,
         speed: "too-little",
       },
+      fault,
     ),
   ];
 }
@@ -149,7 +154,8 @@ function scheduleEntry({ workload, topology }: ClaimPlan): Entry {
     text: "the whole schedule",
     need: "optional",
     source: "`nemesis`",
-    settle({ records, isWhole: isChecked }) {
+    settle({ records: planned, isWhole: isChecked }) {
+      const records = planned.filter(({ excluded }) => !excluded);
       const left = records.filter(({ skipped, missed }) => (missed ?? skipped) !== null);
       const lacking = groupBy(left, ({ skipped, missed }) => missed ?? skipped).map((all) => {
         const kinds = new Set(all.map(({ fault }) => currentName("faults", fault)));

@@ -3,9 +3,11 @@ import { linksIn } from "../../../../nemesis/effect.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import { entriesOf, kindsRequested } from "../../../../nemesis/plan/fault-kinds.ts";
 import { hasSequence, isEpisode } from "../../../../nemesis/plan/sequence.ts";
-import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
+import { type FaultRecord, whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { formatMoment, plural } from "../../../../reports/wording/describe.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
+import { whyNoDiskFaults } from "../../../interfaces/pods.ts";
+import { kubeletRestarts } from "../checks/node-exits.ts";
 import type { FaultWindow } from "../evidence/timeline.ts";
 import {
   atSpeed,
@@ -21,7 +23,7 @@ import { noOperations, tooFewUnder } from "./fault-traffic.ts";
 
 /** One claim for each kind of fault: it took effect, and clients used the system meanwhile. */
 export const faultClaims: Family = {
-  list({ workload: { nemesis }, unpromisedFaults = [], hasOwnChecks, mayExceedLimits }) {
+  list({ workload: { nemesis }, unpromisedFaults = [], hasOwnChecks, mayExceedLimits, hasPods }) {
     // An optional entry is listed by its situation, or by its faults if they happen.
     const planned = entriesOf(nemesis).filter(({ optional }) => !optional);
     const scheduled = [...new Set(planned.map(({ fault }) => fault))];
@@ -37,6 +39,9 @@ export const faultClaims: Family = {
       ...unpromisedFaults.map(
         (kind): Entry => ({ ...entryOf(kind, false), need: "excluded", source }),
       ),
+      ...(hasPods
+        ? [{ ...entryOf("disk", false), need: "excluded", source: whyNoDiskFaults } as const]
+        : []),
     ];
   },
   // A step that only waits leaves a record too.
@@ -70,6 +75,7 @@ function evidenceOf(kind: string, run: ClaimRun): Evidence {
     witnesses,
     shown: [count, ...shortened].join("; "),
     lacking: absence[0]?.text ?? "",
+    excluded: whyExcluded(own),
   };
   if (run.hasOwnChecks) return evidence;
   // An episode with a fault that had no effect does not count, and the other episodes make up for it.
@@ -133,7 +139,17 @@ function whyAbsent(kind: string, own: readonly FaultRecord[], run: ClaimRun): Ga
 }
 
 function gapsIn(window: FaultWindow, run: ClaimRun): Gap[] {
-  return [...notSeen(window, run.timeline), ...noOperations(window, run)];
+  const unseen = wasPreempted(window, run) ? [] : notSeen(window, run.timeline);
+  return [...unseen, ...noOperations(window, run)];
+}
+
+/** Whether the kubelet stopped a target during this fault, or during one that was still active. The probes then prove nothing. */
+function wasPreempted({ record, from, to }: FaultWindow, run: ClaimRun): boolean {
+  if (record.effective !== false) return false;
+  const sinceNs = Math.min(
+    ...run.timeline.windows.flatMap((one) => (one.to >= from ? one.from : [])),
+  );
+  return kubeletRestarts(run, sinceNs, to).some(({ node }) => record.targets.includes(node));
 }
 
 /** In an extended run, a fault that a stall spoiled is made up for by another round in which every fault of the same entry worked. */

@@ -97,6 +97,8 @@ function settle({ settle: count, ...claim }: Entry, run: ClaimRun, end: Gap | nu
   const { witnesses, shown, lacking, gaps = [] } = evidence;
   if (witnesses > 0 && gaps.length === 0)
     return { claim: { ...claim, status: "held", witnesses, evidence: shown }, gaps };
+  if (witnesses === 0 && evidence.excluded)
+    return settle({ ...claim, need: "excluded", source: evidence.excluded }, run, end);
   if (evidence.isUndeclared)
     return untested(claim, [{ code: "undeclared", text: lacking, isEcho: true }]);
   if (end !== null) return untested(claim, [end]);

@@ -6,6 +6,7 @@ import type { FaultSpec } from "../../../../nemesis/plan/nemesis-spec.ts";
 import { isEpisode } from "../../../../nemesis/plan/sequence.ts";
 import { callersOf } from "../../../../nemesis/targets/edges.ts";
 import { mappingsIn } from "../../../../nemesis/targets/roles.ts";
+import { whyExcluded } from "../../../../nemesis/verdict/fault-records.ts";
 import { plural } from "../../../../reports/wording/describe.ts";
 import { observedEdges } from "../evidence/coverage.ts";
 import type { FaultWindow } from "../evidence/timeline.ts";
@@ -54,7 +55,8 @@ const episodes: Entry = {
     const whyNone = isLimited
       ? "each would take more nodes than `needs` allows. Declare `needs` for all roles and shards, or set `restartAll: true`"
       : "none found its targets";
-    const text = `no episode of the search began, because ${hasRecovered ? whyNone : "the load ended first"}`;
+    const excluded = run.records.find((record) => record.excluded)?.excluded;
+    const text = `no episode of the search began, because ${hasRecovered ? (excluded ?? whyNone) : "the load ended first"}`;
     return {
       witnesses,
       shown: `${witnesses} of ${plural(begun.length, "episode")} took full effect during writes`,
@@ -70,7 +72,7 @@ const episodes: Entry = {
 /** The episodes whose first fault was injected, and whether each held as a situation would. */
 export function begunEpisodes(run: ClaimRun): { situation: string; isTested: boolean }[] {
   const { nemesis } = run.workload;
-  const begun = new Set(run.records.map(({ situation }) => situation));
+  const begun = new Set(run.records.map(({ situation, excluded }) => !excluded && situation));
   return nemesis.faults
     .filter((entry) => isEpisode(nemesis, entry) && begun.has(entry.situation))
     .map((entry) => ({
@@ -125,6 +127,7 @@ function evidenceOf(entry: FaultSpec, run: ClaimRun): Evidence {
   const why = stages.find(([count]) => count === 0)?.[1] ?? "";
   return {
     witnesses: writeCounts.length,
+    excluded: whyExcluded(run.records.filter((record) => record.situation === situation)),
     shown: `happened ${plural(writeCounts.length, "time")}, during ${plural(writes, "write")}`,
     lacking: isArranged(entry, run) ? `the situation ${situation} was not tested: ${why}` : why,
   };

@@ -1,4 +1,5 @@
 import { hitsOnlyClients, linksIn } from "../../../../nemesis/effect.ts";
+import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type {
   ApplicationResult,
@@ -9,15 +10,17 @@ import { groupBy } from "../../../../reports/group-by.ts";
 import { clients, edgeOf, placeName } from "../../../../reports/wording/node-list.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import type { ObservedEdge } from "../../../interfaces/calls.ts";
-import { labelOf, type Topology } from "../../../interfaces/topology.ts";
+import { labelOf, nodesBehind, type Topology } from "../../../interfaces/topology.ts";
 import type { Load } from "../../run-request.ts";
 
 export function observedEdges({ ops }: Pick<Load, "ops">): readonly ObservedEdge[] {
   return runLines.named(ops, "calls").at(-1)?.value.edges ?? [];
 }
 
-function servicesOf(nodes: readonly string[], { roles }: Topology): string[] {
-  return [...new Set(nodes.flatMap((node) => labelOf(roles, node) ?? []))];
+function servicesOf(nodes: readonly string[], topology: Topology): string[] {
+  return [
+    ...new Set(nodesBehind(nodes, topology).flatMap((node) => labelOf(topology.roles, node) ?? [])),
+  ];
 }
 
 /** The edges or services that a fault acts on. */
@@ -56,7 +59,10 @@ export function applicationCoverage(topology: Topology, load: Load): Application
   const services = Object.entries(topology.roles ?? {}).map(([service, nodes]) => {
     const place = { service };
     const own = faultsOn(place);
-    const wasKilled = own.some((record) => record.effect.down && kindOf(record) !== "restart");
+    const wasKilled = own.some(
+      (record) =>
+        record.effect.down && kindOf(record) !== "restart" && !traitsOf(record.fault).replacesPods,
+    );
     if (excluded.includes(service)) notTested.push({ place, reason: "excluded" });
     else if (own.length === 0 && !standIns.includes(service))
       notTested.push({ place, reason: "no-fault" });

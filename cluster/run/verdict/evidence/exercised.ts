@@ -38,7 +38,8 @@ export function exercisedIn(run: Run, leadership: Leadership): Omit<Exercised, "
     const { down, stalled, upgraded = [] } = effect;
     if (effective !== true || healed !== true) return [];
     const own = traitsOf(fault).restarted?.(targets, looks);
-    if (own !== undefined) return [own];
+    // Without `down`, the nodes were restarted one at a time.
+    if (own !== undefined) return down ? [own] : own.map((node) => [node]);
     // Under a stall, `down` means only that the node may stop.
     if (down === undefined || stalled !== undefined) return upgraded.map((node) => [node]);
     const silent = effect.damaged === undefined ? [] : silentIn(looks.after);

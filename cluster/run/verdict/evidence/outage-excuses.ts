@@ -6,7 +6,9 @@ import { lastingOf } from "../../../../nemesis/verdict/survivable.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { followsRole, groupsOf } from "../../../../workloads/groups-and-phases.ts";
+import { nodesBehind } from "../../../interfaces/topology.ts";
 import { owesService } from "../checks/availability.ts";
+import { kubeletRestarts } from "../checks/node-exits.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import type { RunTerms } from "../run-terms.ts";
 
@@ -58,18 +60,25 @@ function excusesOfFaults(run: Excusable): Stretch[] {
     leadership.push(op);
   }
   const faults = faultsIn(run);
+  // The time for a failover starts after the pod's grace period.
+  const injected = run.hasPods ? runLines.named(load.ops, "injected") : [];
   return faults.flatMap(
-    ({ fromNs, toNs, ended, targets, healBeganAt, groups = topology.groups }) => {
+    ({ id, fromNs, toNs, ended, targets, healBeganAt, groups = topology.groups }) => {
       const effects = faults.flatMap((one) =>
         one.fromNs < toNs && one.toNs > fromNs ? one.effect : [],
       );
       const strike = { groups, targets, effects, leaders: leadersAt.get(fromNs) ?? [] };
       if (ended === Infinity || homesOf(run).some((nodes) => hitsAll(strike, nodes)))
         return { fromNs, toNs };
-      if (!hitsLeader(strike)) return [];
-      const isInTime = (healBeganAt ?? Infinity) - fromNs <= (failoverMs + slackMs) * 1e6;
-      const dueNs = fromNs + Math.max(0, failoverMs - limitMs) * 1e6;
-      return { fromNs, toNs: isInTime ? ended : dueNs };
+      // The kubelet may take away more nodes than the fault did.
+      const restarts = kubeletRestarts(run, fromNs, ended)
+        .filter(({ node }) => !targets.includes(node))
+        .map(({ atNs }) => ({ fromNs: atNs, toNs: ended }));
+      if (!hitsLeader(strike)) return restarts;
+      const sinceNs = injected.find(({ value }) => value.id === id)?.time ?? fromNs;
+      const isInTime = (healBeganAt ?? Infinity) - sinceNs <= (failoverMs + slackMs) * 1e6;
+      const dueNs = sinceNs + Math.max(0, failoverMs - limitMs) * 1e6;
+      return [{ fromNs, toNs: isInTime ? ended : dueNs }, ...restarts];
     },
   );
 }
@@ -88,9 +97,10 @@ function faultsIn({ load }: Excusable) {
 function homesOf({ workload, topology, load }: Excusable): (readonly string[])[] {
   const { entry = load.nodes } = topology;
   let thread = 0;
-  return groupsOf(workload).map((group) => {
+  const homes = groupsOf(workload).map((group) => {
     const own = Array.from({ length: group.clients }, () => entry[thread++ % entry.length] ?? "");
     if (group.node !== undefined) return followsRole(group) ? [] : [group.node];
     return group.route === "pinned" ? [...new Set(own)] : entry;
   });
+  return topology.services ? [...homes, ...homes.map((one) => nodesBehind(one, topology))] : homes;
 }

@@ -2,6 +2,7 @@ import type { FailedCall } from "../../../../reports/application-result.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { hideSecrets } from "../../../interfaces/secrets.ts";
+import { nodesBehind } from "../../../interfaces/topology.ts";
 import type { RunEvidence } from "../run-evidence.ts";
 import { type Call, uniqueValue } from "./failed-calls.ts";
 
@@ -25,7 +26,7 @@ export function logSearch({ topology, load: { ops }, logs }: ApplicationRun): Lo
         if (text === null) return [];
         count += 1;
         // After the last call, an entry node gets only lookups, but a worker may still be at a job.
-        const isLate = time > endNs && topology.entry?.includes(node);
+        const isLate = time > endNs && nodesBehind(topology.entry ?? [], topology).includes(node);
         return isLate || own.some(({ request }) => line.includes(request)) ? [] : { node, text };
       });
       return found.slice(0, linesPerNodeMax);
