@@ -1,4 +1,5 @@
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import { withServices } from "../../cluster/interfaces/topology.ts";
 import { marks } from "../../nemesis/effect.ts";
 import type { Fault } from "../../nemesis/fault.ts";
 import { faultNamed } from "../../nemesis/known-faults.ts";
@@ -18,12 +19,12 @@ export type ScriptContext = NemesisContext & { readonly nodes: readonly string[]
  */
 export function* checkScript(
   script: readonly unknown[],
-  { faults, nodes, durationMs }: ScriptContext,
+  { faults, nodes, durationMs, topology }: ScriptContext,
 ): Generator<Diagnostic> {
   const steps = script.filter(isMapping);
   const kinds = new Set(steps.map(({ fault }) => fault));
   const used = [...kinds].flatMap((name) => faultNamed(name, faults) ?? []);
-  yield* findSchemaProblems({ script }, scriptSchema(used, nodes));
+  yield* findSchemaProblems({ script }, scriptSchema(used, nodes, withServices(nodes, topology)));
   yield* checkIds(script);
   const injected = steps.filter(({ action }) => action === "inject");
   const isLate = injected.every((step) => momentOf(step) >= (durationMs ?? Number.NaN));
@@ -63,22 +64,27 @@ function momentOf({ at }: Mapping): number {
  * The schema of script steps for each fault type, in a cluster of these nodes. It applies to a `nemesis:` mapping in addition
  * to `nemesisSchema`, which does not know the nodes.
  */
-function scriptSchema(faults: readonly Fault[], nodes: readonly string[]): Schema {
-  const effect = effectSchema(nodes);
+function scriptSchema(
+  faults: readonly Fault[],
+  nodes: readonly string[],
+  entries: readonly string[],
+): Schema {
   const instances = faults.map((fault) =>
-    whenTagIs("fault", fault.name, { instance: instanceSchema(fault, nodes, effect) }),
+    whenTagIs("fault", fault.name, {
+      instance: instanceSchema(fault, fault.onClientTraffic ? entries : nodes),
+    }),
   );
   return { properties: { script: { items: { allOf: instances } } } };
 }
 
-function instanceSchema(fault: Fault, nodes: readonly string[], effect: Schema): Schema {
+function instanceSchema(fault: Fault, nodes: readonly string[]): Schema {
   const detail = fault.detail?.(nodes);
   const names = Object.keys(detail ?? {}).join(", ");
   const title = names === "" ? "an empty mapping" : `a mapping with ${names}`;
   const keys = {
     targets: { ...listOf("nodes", oneOf(nodes)), minItems: 1 },
     detail: detail ? mapping(title, detail as KeySchemas) : { title: "a mapping", type: "object" },
-    effect,
+    effect: effectSchema(nodes),
   };
   return mapping("a mapping with targets, detail and effect", keys, "targets");
 }

@@ -12,7 +12,9 @@ export type NemesisContext = {
   readonly faults: ReadonlyMap<string, Fault>;
   /** The names of the nodes that faults may target. */
   readonly nodes: readonly string[] | undefined;
-  readonly topology?: Pick<Topology, "roles" | "zones" | "entry" | "application"> | undefined;
+  readonly topology?:
+    | Pick<Topology, "roles" | "zones" | "entry" | "services" | "application">
+    | undefined;
   readonly durationMs: number | undefined;
   /** Whether the schedule is that of a phase. */
   readonly isPhase?: boolean;

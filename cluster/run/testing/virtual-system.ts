@@ -6,7 +6,7 @@ import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import type { CommandOutcome, RunCheck } from "../../interfaces/command-checks.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
-import type { Control } from "../../interfaces/control.ts";
+import type { Control, Driver } from "../../interfaces/control.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation, Subject } from "../../interfaces/subject.ts";
 import { oneGroup } from "../../interfaces/topology.ts";
@@ -22,6 +22,7 @@ import { runStages } from "../lifecycle/run-stages.ts";
 import type { StagesOptions } from "../lifecycle/stages-options.ts";
 import { watchRoles } from "../lifecycle/watch-roles.ts";
 import { subjectTermsOf } from "../planning/resolve-terms.ts";
+import { splitFaults } from "../planning/supported-faults.ts";
 import { type Load, loadOf } from "../run-request.ts";
 import { checkAvailability } from "../verdict/checks/availability.ts";
 import { checkPhases } from "../verdict/checks/check-phases.ts";
@@ -73,6 +74,8 @@ export type Behavior = {
   readonly bypassesProxy?: boolean;
   /** How long it takes to inject a partition. */
   readonly cutMs?: number;
+  /** Replaces parts of the driver. With other `capabilities`, the schedule keeps only the faults that they allow. */
+  readonly driver?: (control: Control, clock: ClientEnv["clock"]) => Partial<Control>;
   readonly isStarved?: boolean;
   readonly stalledPercent?: number;
   readonly isDurationFixed?: boolean;
@@ -94,9 +97,10 @@ export function runVirtualSystem(
   file: Partial<System> = {},
   keys: object = {},
 ): VirtualRun {
-  const { clock, control, subject, system } = createStore(behavior, file);
+  const { clock, control: usual, subject, system } = createStore(behavior, file);
+  const control = { ...usual, ...behavior.driver?.(usual, clock) };
   const ownLoad = ["rate", "groups", "phases"].some((key) => key in keys) && { fitRate: undefined };
-  const workload = loadWorkload({
+  const loaded = loadWorkload({
     file: "own.yaml",
     text: stringify(
       "search" in keys
@@ -109,6 +113,10 @@ export function runVirtualSystem(
   const ops: Op[] = [];
   const env = { clock } as Partial<ClientEnv> as ClientEnv;
   const { faults } = registries;
+  const driver = { capabilities: control.capabilities } as Driver;
+  const workload = behavior.driver
+    ? { ...loaded, nemesis: splitFaults(loaded, { driver, subject, faults }).nemesis }
+    : loaded;
   const fitsRate = workload.fitRate === true;
   const terms = { ...subjectTermsOf({ subject, workload }), isRealCluster: true, fitsRate };
   const actors = createClientsAndNemesis({
@@ -303,7 +311,7 @@ function createStore(behavior: Behavior, file: Partial<System>) {
         const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills, home) !== true;
         const ok: Completion = {
           type: "ok",
-          ...(reveals !== "nothing" && { node }),
+          ...(reveals !== "nothing" && { node: home && !fiveNodes.includes(home) ? home : node }),
           ...(behavior.names?.includes("shard") && { shard }),
         };
         const { afterMs = 200, ...result } =

@@ -1,0 +1,209 @@
+import t from "tap";
+import { parse } from "yaml";
+import { fiveNodes } from "../../../nemesis/testing/fake-cluster.ts";
+import type { Control, Driver } from "../../interfaces/control.ts";
+import type { ProcessExit } from "../../interfaces/exits.ts";
+import type { PodControl, PodState } from "../../interfaces/pods.ts";
+import type { Subject } from "../../interfaces/subject.ts";
+import type { Topology } from "../../interfaces/topology.ts";
+import { defaultFaults } from "../../system-files/default-workload.ts";
+import type { System } from "../../system-files/system.ts";
+import { type Behavior, runVirtualSystem, type VirtualRun } from "../testing/virtual-system.ts";
+import { evaluateRunNow } from "../verdict/evaluate-run.ts";
+import { whyNot } from "./supported-faults.ts";
+
+const deployment = { kind: "kubernetes", roles: [] } as unknown as System["deployment"];
+const topology: Topology = {
+  groups: [{ name: "db", nodes: fiveNodes, quorum: "majority" }],
+  roles: { db: fiveNodes },
+  entry: ["primary"],
+  services: { primary: fiveNodes },
+};
+const replacements = ["leader-pod-deleted", "pod-evicted", "rollout-of-db"];
+const withoutAgent = () => ({ capabilities: new Set(["replace-pod", "lose-messages"] as const) });
+
+/** Runs a store behind a Service, whose proxy always has traffic. */
+function run(behavior: Behavior, file: Partial<System> = {}, keys: object = {}): VirtualRun {
+  const driver: Behavior["driver"] = (control, clock) => ({
+    loseMessages: (_name, _loss, done) => clock.setTimer(20, () => done(null)),
+    clientTraffic: (_name, done) => done(null, { requests: clock.now(), lost: clock.now() }),
+    ...behavior.driver?.(control, clock),
+  });
+  const system = { deployment, topology: () => topology, ...file };
+  return runVirtualSystem({ ...behavior, driver }, system, { rate: "10/s", ...keys });
+}
+
+function withPods(change: (pods: PodControl) => Partial<PodControl>): Behavior {
+  return {
+    driver: ({ pods }) => ({
+      ...withoutAgent(),
+      ...(pods && { pods: { ...pods, ...change(pods) } }),
+    }),
+  };
+}
+
+function withState(state: Partial<PodState>): Behavior {
+  return withPods(({ describe }) => ({
+    describe: (node) => ({ ...(describe(node) as PodState), ...state }),
+  }));
+}
+
+const claim = ({ claims }: VirtualRun, id: string) => claims?.find((one) => one.id === id);
+const injected = ({ records }: VirtualRun, kind: string) =>
+  records.filter(({ fault, injectedAt }) => fault === kind && injectedAt !== null);
+const only = (...faults: object[]) => ({ nemesis: { sequential: true, faults } });
+
+t.test("the default run attacks the leaders behind a Service, and can be replayed", async (t) => {
+  const result = run({});
+
+  t.equal(result.verdict, "valid", result.sentence);
+  for (const name of [...replacements, "leader-loses-api-server", "leader-cut-off-from-peers"])
+    t.match(claim(result, `situation/${name}`), { need: "required", status: "held" }, name);
+  t.match(claim(result, "failover"), { need: "required", status: "held" });
+  t.match(claim(result, "fault/disk"), { need: "excluded" });
+  t.notOk(claim(result, "situation/leader-loses-db"), "the role behind it coordinates nothing");
+  for (const { targets, leader } of injected(result, "cut-api")) t.same(targets, [leader]);
+  const replay = run({}, {}, { nemesis: parse(result.schedule) });
+  t.match(injected(replay, "lose-messages"), [{ targets: ["primary"], effective: true }]);
+});
+
+t.test("a Service is never taken for the leader", async (t) => {
+  const entry = ["a", "b", "c", "d", "e"];
+  const services = Object.fromEntries(entry.map((name) => [name, fiveNodes]));
+  const file = { topology: () => ({ ...topology, entry, services }) };
+  const result = run({ reveals: "node", driver: withoutAgent }, file);
+
+  t.match(result, { verdict: "valid", exercised: { leader: "unknown" } });
+  t.same(
+    injected(result, "delete-pod")
+      .slice(0, 5)
+      .flatMap(({ targets }) => targets),
+    fiveNodes,
+  );
+});
+
+t.test("without the agent, the default run and the search use the other faults", async (t) => {
+  const result = run({ driver: withoutAgent });
+  const search = run({ driver: withoutAgent }, {}, { search: true, duration: "40s" });
+
+  t.equal(result.verdict, "valid", result.sentence);
+  t.match(claim(result, "failover"), { need: "excluded" });
+  t.equal(search.verdict, "valid", search.sentence);
+  const driver = {
+    ...withoutAgent(),
+    missing: new Map([["clock", "no agent"]]),
+  } as unknown as Driver;
+  const plan = { driver, subject: { deployment } as Subject };
+  t.equal(whyNot({ needs: "clock" }, plan), "no agent");
+  t.match(whyNot({ needs: "power-loss" }, plan), /volumes of a pod/);
+});
+
+t.test("an application's pods are replaced, also without a call graph", async (t) => {
+  const roles = { api: ["n1", "n2", "n3"], db: ["n4"], ui: ["n5"] };
+  const application = { excluded: ["ui"], unkillable: ["db"] };
+  const driver = () => ({ ...withoutAgent(), calls: undefined }) as unknown as Control;
+  const own = { ...topology, roles, application, services: { primary: roles.api } };
+  const result = run({ driver, reveals: "nothing" }, { topology: () => own });
+
+  t.equal(result.verdict, "valid", result.sentence);
+  for (const name of ["rollout-of-api", "db-pod-deleted", "pod-evicted"])
+    t.match(claim(result, `situation/${name}`), { status: "held" }, name);
+  t.notOk(result.records.some(({ targets }) => targets.includes("n5")));
+  t.match(result.exercised?.application?.edges, [
+    { callee: "api", faults: { "lose-messages": Number } },
+  ]);
+  t.ok(result.exercised?.application?.notTested.some(({ reason }) => reason === "not-killed"));
+});
+
+t.test("a pod that would lose its data, or not return, is left alone", async (t) => {
+  for (const [state, reason] of [
+    [
+      { volatileData: "the emptyDir at /data" },
+      /emptyDir at \/data, and `survives` lacks `data-loss`/,
+    ],
+    [{ isManaged: false }, /no controller/],
+  ] as const) {
+    const result = run(withState(state));
+
+    t.equal(result.verdict, "valid", result.sentence);
+    for (const id of ["fault/delete-pod", ...replacements.map((name) => `situation/${name}`)])
+      t.match(claim(result, id), { need: "excluded", reason }, id);
+  }
+});
+
+t.test("with `data-loss`, only a minority of pods loses its data", async (t) => {
+  const file = { survives: [...defaultFaults, "data-loss"] };
+  const each = { fault: "delete-pod", nodes: "each", for: "1s" };
+  const result = run(
+    withState({ volatileData: "its files" }),
+    file,
+    only(each, { fault: "rollout", for: "1s" }),
+  );
+
+  t.equal(result.verdict, "valid", result.sentence);
+  t.equal(new Set(result.records.flatMap(({ effect }) => effect.forgets ?? [])).size, 2);
+  t.match(claim(result, "fault/rollout"), { need: "excluded", reason: /no more than 2 of 5/ });
+});
+
+t.test("a refused eviction is excluded, but one that does nothing is missing", async (t) => {
+  const evict = (refusal: string | null) =>
+    run(
+      withPods(({ remove }) => ({
+        remove: (node, how, done) =>
+          how === "evict" ? done(null, refusal) : remove(node, how, done),
+      })),
+    );
+  const result = evict("the budget db");
+
+  t.equal(result.verdict, "valid", result.sentence);
+  t.same(injected(result, "evict-pod"), []);
+  t.match(claim(result, "situation/pod-evicted"), { need: "excluded", reason: /the budget db/ });
+  t.equal(evict(null).verdict, "vacuous");
+});
+
+t.test("a rollout stops at a pod that is not ready", async (t) => {
+  const result = run(withState({ isReady: false }), {}, only({ fault: "rollout", for: "1s" }));
+
+  t.match(result, { verdict: "vacuous", sentence: /new pod of n5 was not ready/ });
+  t.match(result.records[0]?.looks.after, { pods: { n4: { uid: "n4-0" }, n5: { uid: "n5-1" } } });
+});
+
+t.test("no service is owed while a pod is cut off from the API server", async (t) => {
+  const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 3000 && nowMs < 60_000;
+  const verdictOf = (fault: string) =>
+    run({ hangs }, {}, only({ fault, nodes: "n5", for: "60s" })).verdict;
+
+  t.equal(verdictOf("cut-api"), "valid");
+  t.not(verdictOf("pause"), "valid");
+});
+
+t.test("the kubelet's back-off counts toward no limit", async (t) => {
+  const verdictOf = (delayMaxMs: number) => {
+    let starts = 0;
+    // The first start fails, so the back-off falls into the verification of the heal.
+    const driver: Behavior["driver"] = ({ pods, start }, clock) => ({
+      ...(pods && { pods: { ...pods, delayMaxMs } }),
+      start: (node, done) =>
+        ++starts === 1
+          ? done(null)
+          : clock.setTimer(starts === 2 ? 80_000 : 1, () => start(node, done)),
+    });
+    const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 6000 && nowMs < 85_000;
+    return run({ driver, hangs }, {}, only({ fault: "kill", nodes: "n5", for: "4s" })).verdict;
+  };
+
+  t.equal(verdictOf(100_000), "valid");
+  t.equal(verdictOf(0), "invalid");
+});
+
+t.test("no failover is missing if a liveness probe ended the pause", async (t) => {
+  const pause = { fault: "pause", nodes: "leader", until: "failover", for: "30s" };
+  const { evidence, verdict } = run({ failoverMs: Infinity }, {}, only(pause));
+  const exit = { node: "n1", atNs: 10e9, reason: "killed", isStartedAgain: true } as ProcessExit;
+
+  t.equal(verdict, "vacuous");
+  t.equal(
+    evaluateRunNow({ ...evidence, load: { ...evidence.load, exits: [exit] } }).verdict,
+    "valid",
+  );
+});
