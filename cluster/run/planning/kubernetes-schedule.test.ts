@@ -51,7 +51,9 @@ function withState(state: Partial<PodState>): Behavior {
 const claim = ({ claims }: VirtualRun, id: string) => claims?.find((one) => one.id === id);
 const injected = ({ records }: VirtualRun, kind: string) =>
   records.filter(({ fault, injectedAt }) => fault === kind && injectedAt !== null);
-const only = (...faults: object[]) => ({ nemesis: { sequential: true, faults } });
+const only = (...faults: object[]) => ({
+  nemesis: { sequential: true, faults, quiet: { last: "30s" } },
+});
 
 t.test("the default run attacks the leaders behind a Service, and can be replayed", async (t) => {
   const result = run({});
@@ -133,11 +135,11 @@ t.test("a pod that would lose its data, or not return, is left alone", async (t)
 
 t.test("with `data-loss`, only a minority of pods loses its data", async (t) => {
   const file = { survives: [...defaultFaults, "data-loss"] };
-  const each = { fault: "delete-pod", nodes: "each", for: "1s" };
+  const each = fiveNodes.map((nodes) => ({ fault: "delete-pod", nodes, for: "1s" }));
   const result = run(
     withState({ volatileData: "its files" }),
     file,
-    only(each, { fault: "rollout", for: "1s" }),
+    only(...each, { fault: "rollout", for: "1s" }),
   );
 
   t.equal(result.verdict, "valid", result.sentence);
