@@ -82,8 +82,9 @@ function sourcesIn(folder) {
   });
 }
 
+const files = ["checker", "cluster", "nemesis", "reports", "workloads"].flatMap(sourcesIn);
+
 t.test("each layer imports only what its row allows", async (t) => {
-  const files = ["checker", "cluster", "nemesis", "reports", "workloads"].flatMap(sourcesIn);
   t.ok(files.includes("cluster/cli/main.ts"));
   t.same(
     files.flatMap((file) => forbiddenImports(file, readFileSync(file, "utf8"))),
@@ -108,4 +109,43 @@ t.test("finds a forbidden import in every form", async (t) => {
   for (const [file, source] of Object.entries(cases)) {
     t.equal(forbiddenImports(file, source).length, 1, file);
   }
+});
+
+/** Each rule has examples, so that a pattern which matches nothing cannot pass. */
+function forbid(title, { outside, patterns, examples }) {
+  const matches = (source) => patterns.flatMap((pattern) => source.match(pattern)?.[0] ?? []);
+  t.test(title, async (t) => {
+    t.same(
+      examples.filter((source) => matches(source).length === 0),
+      [],
+    );
+    const found = files
+      .filter((file) => !outside.test(file))
+      .flatMap((file) => matches(readFileSync(file, "utf8")).map((text) => `${file}: ${text}`));
+    t.same(found, []);
+  });
+}
+
+forbid("no code outside a driver compares driver names, instead of asking reports/drivers.ts", {
+  outside: /^cluster\/drivers\/(docker|process|external|kubernetes)\//,
+  patterns: [
+    /([!=]==|case)\s+"(docker|sim)"/,
+    // The other names are also ordinary words, and kinds of deployments.
+    /driver\w*("\])?(\??\.name)?\s+[!=]==\s+"(?!auto"|string")\w+"/i,
+    /(switch \(|"\]\.includes\(|\}\[)[\w.]*driver(\.name)?[)\]]/,
+  ],
+  examples: [
+    'choice === "sim"',
+    'run.driver !== "running"',
+    'driver?.name === "kubernetes"',
+    "switch (plan.driver.name) {",
+    '["process"].includes(driver)',
+    "{ sim: 1 }[driver]",
+  ],
+});
+
+forbid("only the Kubernetes driver calls kubectl", {
+  outside: /^cluster\/drivers\/kubernetes\//,
+  patterns: [/"kubectl"|(exec\w*|spawn\w*|\$)\(?\s*["`]kubectl /, /\/kubernetes\/api\//],
+  examples: ['execa("kubectl", args)', "$`kubectl get`", 'from "../kubernetes/api/kubectl.ts"'],
 });

@@ -199,6 +199,13 @@ export type Exercised = {
   readonly stoppedEarly?: { readonly atNs: Count; readonly notTested: readonly string[] };
 };
 
+/** The values of `--context`, `--allow` and `--agent-image`. */
+export type ClusterAccess = {
+  readonly context: string;
+  readonly allow: readonly string[];
+  readonly agentImage?: string | undefined;
+};
+
 /** The contents of `result.json`. The file is written last and atomically, so a folder that has it holds a finished run. */
 export type RunResult = {
   /** The version of this format. */
@@ -211,6 +218,8 @@ export type RunResult = {
   readonly workload: string;
   readonly subject: string;
   readonly driver: "docker" | "process" | "sim" | "running" | "kubernetes";
+  /** Present on Kubernetes, for the commands that reports print. It grants nothing to a later run. */
+  readonly access?: ClusterAccess;
   readonly nodes: readonly string[];
   /** The nodes of each role and of each zone, if the system declares them. */
   readonly roles?: Readonly<Record<string, readonly string[]>>;

@@ -17,7 +17,7 @@ import { cellNameOf } from "./campaign-records.ts";
 /** The settings that all runs of a campaign share. */
 export type CampaignRunOptions = {
   readonly driver: AnyDriver;
-  /** The drivers of existing clusters, by subject. They replace `driver` for those subjects. */
+  /** The drivers of existing clusters and of Kubernetes, by subject. They replace `driver` for those subjects. */
   readonly existing?: ReadonlyMap<string, AnyDriver>;
   readonly registries: Registries;
   /** Command-line flags, which apply to all runs. */
@@ -162,7 +162,8 @@ export function planCell(
   const registries = registriesOf(cell, means.registries);
   const driver = driverOf(cell, means);
   const subject = findByName("subject", workload.subject, registries.subjects);
-  if (containersOf(subject) && means.flags.image !== undefined) {
+  const hasOwnImage = containersOf(subject) || subject.deployment.kind === "kubernetes";
+  if (hasOwnImage && means.flags.image !== undefined) {
     throw new InputError(
       `--image does not apply to ${subject.name}, whose system file sets its image. To test other images, list them under \`images\` in the campaign file`,
     );

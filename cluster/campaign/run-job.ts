@@ -110,7 +110,7 @@ async function attempt(request: JobRequest, cell: Cell): Promise<JobResult> {
     const planned = planCell(cell, { ...request, flags });
     // The campaign chooses the length of a boot, so its seed alone does not repeat it.
     const repeat = cell.workload.search?.bootLoadMs
-      ? folderCommand(request.runDir)
+      ? folderCommand(request.runDir, driver.access)
       : planned.repeat;
     const plan = { ...planned, repeat, ...(planned.shouldStop && { shouldStop }) };
     return { run: await ("simulate" in driver ? runSimulated : runWithFiles)(request, cell, plan) };

@@ -1,17 +1,22 @@
+import { driverTraits } from "../../reports/drivers.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
-import type { CampaignRunOptions } from "../campaign/plan-campaign.ts";
-import type { Driver } from "../interfaces/control.ts";
+import { type CampaignRunOptions, driverOf } from "../campaign/plan-campaign.ts";
+import type { BootOptions, Driver } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { InputError } from "../interfaces/errors.ts";
 import {
   chooseDriver,
+  type DriverFlags,
   driverOfHosted,
+  driverOfKubernetes,
   driverOfRunning,
   isSimulatedSearch,
+  onThisMachine,
 } from "./choose-driver.ts";
+import { refuseAccess } from "./kubernetes-access.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
-type DriverFlags = Parameters<typeof driverOfRunning>[2] & {
+type CampaignFlags = DriverFlags & {
   readonly jobs?: string;
   readonly shard?: string;
 };
@@ -19,30 +24,36 @@ type DriverFlags = Parameters<typeof driverOfRunning>[2] & {
 /** Parses `--jobs` for runs on this machine. */
 export function parseJobs(text: string | undefined, driver: string): number | undefined {
   const jobs = text === undefined ? undefined : parseInteger("--jobs", text, 1, 256);
-  if ((jobs ?? 1) === 1 || driver !== "process") return jobs;
+  if ((jobs ?? 1) === 1 || !driverTraits(driver).sharesPorts) return jobs;
   throw new InputError(
     `--jobs must be 1 with the process driver, got ${text}: a run could take the port of another run's stopped node`,
   );
 }
 
 /**
- * The driver that starts a campaign's clusters, and one for each existing cluster that it targets. An explicit
+ * The driver that starts a campaign's clusters, and one for each existing or Kubernetes cluster. An explicit
  * `--driver` never reaches an existing cluster: `--driver sim` must not inject faults into someone's staging system.
  */
 export async function campaignDrivers(
-  { runs, canaries }: Campaign,
+  campaign: Campaign,
   { subjects }: CampaignRunOptions["registries"],
-  flags: DriverFlags,
+  flags: CampaignFlags,
   onNote: (line: string) => void,
 ): Promise<Pick<CampaignRunOptions, "driver" | "existing">> {
-  const all = [...runs, ...canaries.flatMap((canary) => canary.runs)];
+  const all = cellsOf(campaign);
   const names = new Set(all.map(({ workload }) => workload.subject));
   const clusters = [...names].flatMap((name) => {
     const deployment = subjects.get(name)?.deployment;
     return deployment?.kind === "external" ? [{ name, deployment }] : [];
   });
-  const startsNone = clusters.length === names.size;
+  const deployed = systemsOnKubernetes(campaign, subjects);
+  const startsNone = clusters.length + deployed.length === names.size;
   const existing = new Map<string, Driver>();
+  if (deployed[0] === undefined) refuseAccess(campaign.name, flags);
+  else if (startsNone || flags.driver === "auto") {
+    const driver = await driverOfKubernetes(deployed[0], flags, onNote);
+    for (const name of deployed) existing.set(name, driver);
+  }
   for (const cluster of startsNone || flags.driver === "auto" ? clusters : []) {
     if (flags.shard !== undefined || Number(flags.jobs ?? 1) > 1) {
       throw new InputError(
@@ -63,7 +74,7 @@ export async function campaignDrivers(
     );
   const other = used.find((one) => !hostedOf(one) && one.deployment.kind === "program");
   // This driver would simulate a built-in system, and call that a run with processes.
-  if (hosted?.name === "process" && other !== undefined) {
+  if (hosted && !driverTraits(hosted.name).isDeterministic && other !== undefined) {
     throw new InputError(
       `${other.name} cannot share a campaign with a program that runs as real processes. Write a campaign for each`,
     );
@@ -74,4 +85,32 @@ export async function campaignDrivers(
   const name = flags.driver === "auto" && isSearch ? "sim" : flags.driver;
   const driver = startsNone && first ? first : await chooseDriver(name, flags, onNote);
   return { driver, existing };
+}
+
+function cellsOf({ runs, canaries }: Campaign): Campaign["runs"] {
+  return [...runs, ...canaries.flatMap((canary) => canary.runs)];
+}
+
+export function systemsOnKubernetes(
+  campaign: Campaign,
+  subjects: CampaignRunOptions["registries"]["subjects"],
+): string[] {
+  const names = new Set(cellsOf(campaign).map(({ workload }) => workload.subject));
+  return [...names].filter((name) => subjects.get(name)?.deployment.kind === "kubernetes");
+}
+
+/** Removes from each driver the faults of its runs that do not work here. */
+export async function checkDrivers(
+  { runs }: Campaign,
+  means: CampaignRunOptions,
+  progress: Pick<BootOptions, "signal" | "onProgress">,
+): Promise<Pick<CampaignRunOptions, "driver" | "existing">> {
+  const checked = { driver: means.driver, existing: new Map(means.existing) };
+  for (const one of new Set([means.driver, ...checked.existing.values()])) {
+    const workloads = runs.filter((run) => driverOf(run, means) === one).map((run) => run.workload);
+    const here = await onThisMachine(one, workloads, { ...means.registries, ...progress });
+    if (one === means.driver) checked.driver = here;
+    for (const [name, own] of checked.existing) if (own === one) checked.existing.set(name, here);
+  }
+  return checked;
 }

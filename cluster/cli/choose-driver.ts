@@ -1,8 +1,10 @@
+import { driverTraits, selectableDrivers } from "../../reports/drivers.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { ImageChoice } from "../drivers/docker/engine/node-image.ts";
 import type { Driver, DriverName, MachineNeed } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { ClusterError, InputError } from "../interfaces/errors.ts";
+import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunningCluster } from "../interfaces/running.ts";
 import type { Subject } from "../interfaces/subject.ts";
 import { nodeNames } from "../interfaces/topology.ts";
@@ -12,8 +14,12 @@ import { capabilitiesOf } from "../run/planning/supported-faults.ts";
 import type { RunWatcher, Testbed } from "../run/prepare/prepare-run.ts";
 import type { AnyDriver } from "../run/run-request.ts";
 import { realTimeDriver, simDriver } from "../simulator/driver/driver.ts";
+import { type AccessFlags, agentAdvice, refuseAccess, requireAccess } from "./kubernetes-access.ts";
 
-export const driverNames = ["auto", "docker", "process", "sim"] as const;
+export const driverNames: readonly string[] = ["auto", ...selectableDrivers];
+export const workerDriverDefault = "docker";
+
+export type DriverFlags = ImageChoice & AccessFlags & { readonly driver: string };
 
 export const driverFlag = [
   "--driver <name>",
@@ -30,15 +36,16 @@ export async function chooseDriver(
   note: (line: string) => void,
 ): Promise<AnyDriver> {
   checkDriverName(choice, options);
-  if (choice === "sim") return simDriver();
-  if (choice === "process") return requireProcessDriver();
+  const { isDeterministic, usesDocker } = driverTraits(choice);
+  if (isDeterministic) return simDriver();
+  if (choice !== "auto" && !usesDocker) return requireProcessDriver();
   const docker = await loadDockerDriver(options);
   const reason = await docker.unavailable();
   if (reason === null) {
     if (choice === "auto") note("using the docker driver, because Docker is available");
     return docker;
   }
-  if (choice === "docker") {
+  if (usesDocker) {
     const message = `--driver docker needs Docker: ${reason}. Start Docker, or use --driver process.`;
     throw new ClusterError("E_DOCKER_UNAVAILABLE", message);
   }
@@ -51,12 +58,24 @@ export async function chooseDriver(
 }
 
 /** What `cluster/run` needs to prepare runs on this machine. */
-export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
+export async function openTestbed(
+  watcher: RunWatcher,
+  granted: AccessFlags = {},
+): Promise<Testbed> {
   const { drainSignal: signal, onProgress, onNote } = watcher;
+  const { context, allow, agentImage } = granted;
+  let onKubernetes: Driver | undefined;
   const driverFor: Testbed["driverFor"] = async (workload, registries, settings) => {
     const subject = registries.subjects.get(workload.subject);
-    if (subject && hostedOf(subject)) return driverOfHosted(subject, settings, onProgress);
     const deployment = subject?.deployment;
+    const check = { ...registries, signal, onProgress };
+    if (deployment?.kind === "kubernetes") {
+      const flags = { ...settings, context, allow, agentImage };
+      onKubernetes ??= await driverOfKubernetes(workload.subject, flags, onNote);
+      return onThisMachine(onKubernetes, [workload], check);
+    }
+    refuseAccess(workload.subject, granted);
+    if (subject && hostedOf(subject)) return driverOfHosted(subject, settings, onProgress);
     if (deployment?.kind === "external")
       return driverOfRunning(workload.subject, deployment, settings);
     const name =
@@ -65,7 +84,7 @@ export async function openTestbed(watcher: RunWatcher): Promise<Testbed> {
     const { image: _, ...others } = settings;
     const images = deployment?.kind === "containers" ? others : settings;
     const driver = await chooseDriver(name, images, onNote);
-    return onThisMachine(driver, [workload], { ...registries, signal, onProgress });
+    return onThisMachine(driver, [workload], check);
   };
   return { ...watcher, registries: await loadRegistries(), driverFor };
 }
@@ -78,7 +97,7 @@ export function isSimulatedSearch({ search, episodeCount }: Workload): boolean {
 /** Builds a user's program, because that decides between virtual and real time. Throws an `InputError`. */
 export async function driverOfHosted(
   subject: Subject,
-  flags: ImageChoice & { readonly driver: string },
+  flags: DriverFlags,
   onProgress: (line: string) => void,
 ): Promise<AnyDriver> {
   onProgress(`preparing ${subject.name}`);
@@ -111,10 +130,10 @@ async function requireProcessDriver(noDocker?: string): Promise<Driver> {
 
 /** Throws an `InputError` for driver options that are invalid on any machine. */
 export function checkDriverName(choice: string, options: ImageChoice): void {
-  if (!driverNames.some((name) => name === choice)) {
+  if (!driverNames.includes(choice)) {
     throw new InputError(`--driver takes ${driverNames.join(", ")}, got ${choice}`);
   }
-  if (hasImage(options) && (choice === "process" || choice === "sim")) {
+  if (hasImage(options) && choice !== "auto" && !driverTraits(choice).hasImages) {
     throw new InputError("--image and --base are for --driver docker only");
   }
 }
@@ -123,7 +142,7 @@ export function checkDriverName(choice: string, options: ImageChoice): void {
 export async function driverOfRunning(
   name: string,
   running: RunningCluster,
-  flags: ImageChoice & { readonly driver: string },
+  flags: DriverFlags,
 ): Promise<Driver> {
   if (flags.driver !== "auto" || hasImage(flags)) {
     throw new InputError(`${name} is an existing cluster. Remove --driver, --image and --base.`);
@@ -131,15 +150,34 @@ export async function driverOfRunning(
   return (await import("../drivers/external/external-driver.ts")).runningDriver(running);
 }
 
+/** Throws an `InputError` without a context, and a `ClusterError` if the cluster cannot be reached. */
+export async function driverOfKubernetes(
+  name: string,
+  flags: DriverFlags,
+  note: (line: string) => void,
+): Promise<Driver> {
+  if (flags.driver !== "auto" || flags.base !== undefined)
+    throw new InputError(`${name} runs on Kubernetes. Remove --driver and --base.`);
+  const access = requireAccess(name, flags);
+  const driver = await loadKubernetesDriver(access);
+  const reason = await driver.unavailable();
+  if (reason !== null)
+    throw new ClusterError("E_KUBERNETES", `cannot use the context ${access.context}: ${reason}`);
+  if (!access.allow.includes("agent"))
+    note(
+      `without the agent, a run uses only the faults of the Kubernetes API and lost client messages. ${agentAdvice}`,
+    );
+  return driver;
+}
+
 /** A driver for planning runs that other machines execute, whether or not it works on this machine. */
 export async function remoteDriver(name: DriverName): Promise<Driver> {
-  const load = name === "process" ? loadProcessDriver : loadDockerDriver;
   const {
     capabilities,
     supports,
     isSimulated = false,
     hasContainers = false,
-  } = name === "sim" ? simDriver() : await load();
+  } = await loadDriver(name);
   return {
     name,
     capabilities,
@@ -152,6 +190,18 @@ export async function remoteDriver(name: DriverName): Promise<Driver> {
 }
 
 // Drivers are loaded lazily, because with their dependencies they are a third of the code that a run loads.
+
+/** One of the drivers that `--driver` selects, whether or not it works on this machine. */
+async function loadDriver(name: DriverName): Promise<AnyDriver> {
+  const { isDeterministic, usesDocker } = driverTraits(name);
+  if (isDeterministic) return simDriver();
+  return usesDocker ? loadDockerDriver() : loadProcessDriver();
+}
+
+export async function loadKubernetesDriver(access: KubernetesAccess): Promise<Driver> {
+  const { kubernetesDriver } = await import("../drivers/kubernetes/kubernetes-driver.ts");
+  return { ...kubernetesDriver(access), access };
+}
 
 async function loadProcessDriver(): Promise<Driver> {
   return (await import("../drivers/process/process-driver.ts")).processDriver();
@@ -188,8 +238,10 @@ export async function onThisMachine(
     // The workload of a built-in system's search is an example for the simulator.
     if (search && system?.search) for (const need of ofBuiltInSearch) own.add(need);
     if (system?.topology(nodeNames(system.nodesDefault), {}).zoneLatencyMs) own.add("shape-links");
+    // Planning adds needs for searches and applications, so the agent's admission is always checked.
+    if (system?.deployment.kind === "kubernetes") own.add("kill");
     const isForeign = system?.deployment.kind === "containers";
     return [...own, ...(isForeign && own.has("clock") ? (["foreign-clock"] as const) : [])];
   });
-  return driver.onThisMachine(new Set(needs), options);
+  return { ...(await driver.onThisMachine(new Set(needs), options)), access: driver.access };
 }

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { selectableDrivers } from "../../reports/drivers.ts";
 import type { Campaign } from "../../workloads/reader/load-campaign.ts";
 import { findPeers, rejectOtherVersions } from "../campaign/queue/find-peers.ts";
 import { openRedis, type Redis } from "../campaign/queue/open-redis.ts";
@@ -12,7 +13,7 @@ import type { Driver, DriverName } from "../interfaces/control.ts";
 import { projectVersion } from "../interfaces/project.ts";
 import { typedCommand } from "../run/planning/repeat-command.ts";
 import type { WithSystems } from "../run/prepare/with-system.ts";
-import { checkDriverName, remoteDriver } from "./choose-driver.ts";
+import { checkDriverName, remoteDriver, workerDriverDefault } from "./choose-driver.ts";
 import { sendSystems } from "./send-system.ts";
 
 /** The workers of a queue, for one campaign. */
@@ -76,13 +77,11 @@ async function driverOfWorkers(
   for (let isWarned = false; ; await sleep(1000)) {
     const peers = await findPeers(redis.client);
     rejectOtherVersions(redis, peers, "workers");
-    if (driver !== null || peers === null) return driver ?? "docker";
+    if (driver !== null || peers === null) return driver ?? workerDriverDefault;
     const own = peers.workers.filter(({ version }) => version === projectVersion);
-    const found = (["docker", "process", "sim"] as const).find((name) =>
-      own.some((worker) => worker.driver === name),
-    );
+    const found = selectableDrivers.find((name) => own.some((worker) => worker.driver === name));
     if (found !== undefined) return found;
-    const command = workerCommand(redis, "docker");
+    const command = workerCommand(redis, workerDriverDefault);
     if (!isWarned) onNote(whyNoWorker(peers, { driver, command }) ?? "");
     isWarned = true;
   }
@@ -92,7 +91,7 @@ async function driverOfWorkers(
 function workerCommand({ address }: Redis, driver: DriverName): string {
   const { shown, hasPassword } = address;
   const url = hasPassword ? shown.replace("//", "//:PASSWORD@") : shown;
-  const flags = driver === "docker" ? [] : ["--driver", driver];
+  const flags = driver === workerDriverDefault ? [] : ["--driver", driver];
   return typedCommand("worker", "--queue", url, ...flags);
 }
 

@@ -38,10 +38,16 @@ export type RunOptions = {
   readonly bug?: string;
   /** The folder of the run, which must be new or empty; default: a new folder in `whitewater-runs/`. */
   readonly out?: string;
-  /** Docker: runs nodes in this image. */
+  /** Docker and Kubernetes: runs nodes in this image. */
   readonly image?: string;
   /** Docker: builds the nodes' image on this one. */
   readonly base?: string;
+  /** Kubernetes: the kubeconfig context of a test cluster. It has no default. */
+  readonly context?: string;
+  /** Kubernetes: the permissions of `--allow`, e.g. `["agent"]`. The agent is root on the cluster's nodes. */
+  readonly allow?: readonly string[];
+  /** Kubernetes: the image of Whitewater's own pods. */
+  readonly agentImage?: string;
   /** Leaves the cluster running at the end, or only when something was found. */
   readonly keep?: boolean | "failed";
   /** Skips faults that the driver does not support. */

@@ -2,6 +2,7 @@ import { cp } from "node:fs/promises";
 import { basename, relative } from "node:path";
 import type { Command } from "commander";
 import type { Verdict } from "porcupine-ts";
+import { driverTraits } from "../../reports/drivers.ts";
 import {
   createRunDir,
   readResult,
@@ -19,16 +20,18 @@ import { projectVersion } from "../interfaces/project.ts";
 import { folderCommand } from "../run/planning/repeat-command.ts";
 import { trustRun } from "../system-files/archive/trusted-runs.ts";
 import { openTestbed } from "./choose-driver.ts";
+import { type AccessFlags, addAccessFlags, checkAccessOfRepeat } from "./kubernetes-access.ts";
 import { reviewOnTerminal, trustFlag } from "./review-run.ts";
 import { type Interrupt, type InterruptWords, watchInterrupts } from "./terminal/interrupt.ts";
 import { verbatimRow } from "./terminal/layout.ts";
 import { addOutputFlags, createOutput, type Output, type OutputFlags } from "./terminal/output.ts";
 
-export type SessionFlags = OutputFlags & {
-  readonly trust?: boolean;
-  readonly replay?: boolean;
-  readonly confidence: string;
-};
+export type SessionFlags = OutputFlags &
+  AccessFlags & {
+    readonly trust?: boolean;
+    readonly replay?: boolean;
+    readonly confidence: string;
+  };
 
 export const confidenceDefault = "99";
 
@@ -37,6 +40,7 @@ export function addSessionFlags(command: Command): void {
   const replay =
     "inject the recorded faults, on the same nodes at the same times (default: generate them from the seed)";
   command.option("--confidence <percent>", confidence, confidenceDefault);
+  addAccessFlags(command);
   addOutputFlags(command.option("--replay", replay).option(...trustFlag));
 }
 
@@ -69,6 +73,7 @@ export async function withFailure(
   flags: Omit<SessionFlags, "confidence"> & { readonly words?: InterruptWords },
   use: (output: Output, interrupt: Interrupt) => Promise<number>,
 ): Promise<number> {
+  checkAccessOfRepeat(failure.result, flags);
   const output = createOutput(flags);
   const interrupt = watchInterrupts(output.warn, flags.words);
   try {
@@ -100,21 +105,23 @@ export async function withSession(
     // Without a terminal, each step of each run would be a line of its own.
     const onProgress = process.stderr.isTTY || flags.verbose ? output.progress : () => undefined;
     const kept: Session["kept"] = [];
-    const testbed = await openTestbed({ ...interrupt, onProgress, onNote: output.note });
+    const testbed = await openTestbed({ ...interrupt, onProgress, onNote: output.note }, flags);
     const trial = storedTrial(failure, testbed);
+    const { isDeterministic } = driverTraits(failure.driver);
     const counts = new Map<string, number>();
     const run: Session["run"] = async (version, change) => {
       let difference: string | null = null;
       const onFinished: Candidate["onFinished"] = async (folder, { outcome }) => {
-        if (failure.driver === "sim") difference = await historyDifference(failure.runDir, folder);
-        const isStored = failure.driver === "sim" && difference === null;
+        if (isDeterministic) difference = await historyDifference(failure.runDir, folder);
+        const isStored = isDeterministic && difference === null;
         const isKept = kept.some((one) => one.version === version && one.outcome === outcome);
         if (isStored || isKept || outcome === "clean" || signal.aborted) return;
         const runDir = await createRunDir({ run: `${basename(failure.runDir)}-repro` });
         await cp(folder, runDir, { recursive: true });
         await trustRun(runDir);
         // The copy's commands still name the temporary folder.
-        await writeResult(runDir, { ...(await readResult(runDir)), repeat: folderCommand(runDir) });
+        const copy = await readResult(runDir);
+        await writeResult(runDir, { ...copy, repeat: folderCommand(runDir, copy.access) });
         await writeReport(runDir);
         kept.push({ version, outcome, runDir: relative(".", runDir) });
       };

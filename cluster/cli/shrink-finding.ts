@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
 import type { ShrunkTest } from "../../reports/campaign/campaign.ts";
+import { driverTraits } from "../../reports/drivers.ts";
 import {
   readRate,
   readShrunk,
@@ -16,6 +17,7 @@ import { openFailure } from "../diagnose/failure.ts";
 import { decidedRuns, describeRate, noRuns } from "../diagnose/rate.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { loadRegistries } from "../registry/registry.ts";
+import { type AccessFlags, checkAccessOfRepeat, parseAccess } from "./kubernetes-access.ts";
 import { reviewRun } from "./review-run.ts";
 import { shrinkRun } from "./shrink-run.ts";
 
@@ -24,14 +26,20 @@ const timeoutMaxMs = 2 ** 31 - 1;
 const ignore = (): void => undefined;
 
 /** Shrinks a campaign's finding as `whitewater shrink` would, except for what needs the user's consent. */
-export const shrinkFinding: ShrinkRun = async (runDir, options) => {
+export async function shrinkFinding(
+  runDir: string,
+  options: Parameters<ShrinkRun>[1],
+  flags: AccessFlags = {},
+): Promise<ShrunkTest> {
   const { budgetMs, drainSignal, abortSignal, onProgress } = options;
   const failure = await openFailure(runDir);
   // The user may have shrunk an earlier campaign's run already.
   const stored = await readShrunk(runDir);
   if (stored?.stopped === "done") return describeShrunk(runDir, stored);
-  if (failure.driver === "running") throw new InputError("it ran on an existing cluster");
-  if (failure.driver !== options.driver.name) {
+  const { borrowsNodes, needsContext } = driverTraits(failure.driver);
+  if (borrowsNodes) throw new InputError("it ran on an existing cluster");
+  if (needsContext) checkAccessOfRepeat(failure.result, flags);
+  else if (failure.driver !== options.driver.name) {
     throw new InputError(`it ran on the ${failure.driver} driver, unlike this campaign`);
   }
   if (options.isEarlier) {
@@ -44,6 +52,7 @@ export const shrinkFinding: ShrinkRun = async (runDir, options) => {
   const watcher = { ...signals, onProgress: ignore, onNote: ignore };
   const record = await shrinkRun(failure, watcher, {
     budgetMs,
+    access: needsContext ? parseAccess(flags) : undefined,
     onProgress: ({ runs, best }) => onProgress(`run ${runs}, ${plural(best.faults, "fault")}`),
   }).catch((error: unknown) => {
     throw late.aborted ? new InputError(`the time ran out; ${messageOf(error)}`) : error;
@@ -51,7 +60,7 @@ export const shrinkFinding: ShrinkRun = async (runDir, options) => {
   if (record.verified) return describeShrunk(runDir, record);
   if (late.aborted && decidedRuns(record.rate) === 0) throw new InputError("the time ran out");
   throw new InputError(`the shrunk test did not fail again: ${describeRate(record.rate)}`);
-};
+}
 
 async function describeShrunk(runDir: string, search: ShrinkSummary): Promise<ShrunkTest> {
   const files = await readRun(join(runDir, "shrunk"));
@@ -59,15 +68,14 @@ async function describeShrunk(runDir: string, search: ShrinkSummary): Promise<Sh
   const rate = (await readRate(join(runDir, "shrunk"))) ?? noRuns;
   const omitted =
     rate.undecided > 0 ? `, not counting ${plural(rate.undecided, "undecided run")}` : "";
-  const fails =
-    driver === "sim"
-      ? `It always fails with seed ${seed}`
-      : `Repeated after shrinking, it failed in ${describeRate(rate)}${omitted}`;
+  const fails = driverTraits(driver).isDeterministic
+    ? `It always fails with seed ${seed}`
+    : `Repeated after shrinking, it failed in ${describeRate(rate)}${omitted}`;
   return {
     summary: `${shrunkSentence(search)} ${fails}.`,
     steps: faultSteps(files, viewModel(files), (await loadRegistries()).faults),
     isMinimal: search.stopped === "done",
     faults: { before: search.before.faults, after: search.after.faults },
-    ...(driver !== "sim" && { rate }),
+    ...(!driverTraits(driver).isDeterministic && { rate }),
   };
 }

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { driverTraits } from "../../reports/drivers.ts";
 import { readRate, readShrunk } from "../../reports/store/diagnosis.ts";
 import { writeReport } from "../../reports/store/run-folder.ts";
 import { type Failure, openFailure } from "../diagnose/failure.ts";
@@ -11,6 +12,7 @@ import { budgetsMs, simulatorPolicy } from "../diagnose/shrink/policy.ts";
 import type { ShrinkOptions } from "../diagnose/shrink/shrink.ts";
 import { type ShrinkRecord, shrinkAndStore } from "../diagnose/shrink/store-shrunk.ts";
 import { onlyCompleteRuns } from "../diagnose/trial.ts";
+import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
 import { readStoredRun } from "../run/prepare/read-stored-run.ts";
 import { openTestbed } from "./choose-driver.ts";
@@ -20,7 +22,9 @@ import { visiblePath } from "./terminal/output.ts";
 export async function shrinkRun(
   failure: Failure,
   watcher: RunWatcher,
-  options: Partial<Pick<ShrinkOptions, "budgetMs" | "now" | "onProgress" | "onBest">> = {},
+  options: Partial<Pick<ShrinkOptions, "budgetMs" | "now" | "onProgress" | "onBest">> & {
+    readonly access?: KubernetesAccess | undefined;
+  } = {},
 ): Promise<ShrinkRecord> {
   const { drainSignal: signal, abortSignal } = watcher;
   const folder = join(failure.runDir, "shrunk");
@@ -32,10 +36,10 @@ export async function shrinkRun(
   const summary = await readShrunk(failure.runDir);
   const earlier = summary && { ...summary, run: await openFailure(folder) };
   if (earlier) watcher.onNote(`continuing from ${visiblePath(folder)}. To start again, delete it`);
-  const testbed = await openTestbed(watcher);
+  const testbed = await openTestbed(watcher, options.access);
   // The search takes an input error for an impossible candidate, but an error in the run's folder would stop every candidate.
   await readStoredRun(failure.runDir, testbed.registries, () => undefined);
-  const isSimulated = failure.driver === "sim";
+  const isSimulated = driverTraits(failure.driver).isDeterministic;
   // Only a second Ctrl-C stops the last simulated run, which writes the report of the best result.
   const stored = storedTrial(failure, {
     ...testbed,

@@ -11,19 +11,21 @@ import { folderCommand, type PlanFlags, typedCommand } from "../run/planning/rep
 import { prepareRun, type RunSettings, type RunWatcher } from "../run/prepare/prepare-run.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { openTestbed } from "./choose-driver.ts";
+import type { AccessFlags } from "./kubernetes-access.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
 // What the `run` command and the library's `run` share.
 
 /** The numbers are not validated yet. */
-export type RunFlags = Omit<PlanFlags, "nodes"> & {
-  readonly driver: string;
-  readonly nodes?: string | number;
-  readonly seed?: string | number;
-  readonly out?: string;
-  readonly inline?: RunSettings["inline"];
-};
+export type RunFlags = Omit<PlanFlags, "nodes"> &
+  AccessFlags & {
+    readonly driver: string;
+    readonly nodes?: string | number;
+    readonly seed?: string | number;
+    readonly out?: string;
+    readonly inline?: RunSettings["inline"];
+  };
 
 /** Plans a run and creates its folder. Throws an `InputError` or a `ClusterError`. */
 export async function prepareSingleRun(
@@ -36,12 +38,12 @@ export async function prepareSingleRun(
     ...(nodes !== undefined && { nodes: parseInteger("--nodes", `${nodes}`, 1, 99) }),
     ...(seed !== undefined && { seed: parseInteger("--seed", `${seed}`, 0, seedMax) }),
   };
-  const plan = await prepareRun(name, settings, await openTestbed(watcher));
+  const plan = await prepareRun(name, settings, await openTestbed(watcher, flags));
   const live = !plan.driver.isSimulated && { onViolation: warnOnce(plan, watcher) };
   const request = await withFolder(plan, { ...watcher, ...live }, out);
   if (flags.inline === undefined) return request;
   // Only the run's folder has this workload as a file.
-  return { ...request, repeat: folderCommand(request.runDir) };
+  return { ...request, repeat: folderCommand(request.runDir, plan.driver.access) };
 }
 
 /** The summary explains the anomaly. Until then, the user only needs to know that waiting is optional. */
@@ -80,15 +82,12 @@ export async function executeSingleRun(
 }
 
 /** The command that removes a cluster that was left running. */
-export function removalOf(run: string): string {
-  return typedCommand("clean", run);
+export function removalOf({ run, driver: { access } }: RunRequest): string {
+  return typedCommand("clean", run, ...(access ? ["--context", access.context] : []));
 }
 
-function outcomeOf(
-  { run, runDir, subject }: RunRequest,
-  result: RunResult,
-  kept: readonly KeptNode[],
-): RunOutcome {
+function outcomeOf(request: RunRequest, result: RunResult, kept: readonly KeptNode[]): RunOutcome {
+  const { runDir, subject } = request;
   const page = writtenPage(runDir);
   return {
     verdict: result.verdict,
@@ -110,6 +109,6 @@ function outcomeOf(
     })),
     faults: result.faults,
     ...(result.exercised === undefined ? {} : { exercised: result.exercised }),
-    ...(kept.length === 0 ? {} : { kept: { nodes: kept, remove: removalOf(run) } }),
+    ...(kept.length === 0 ? {} : { kept: { nodes: kept, remove: removalOf(request) } }),
   };
 }

@@ -30,7 +30,11 @@ export function storedTrial(failure: Failure, testbed: Testbed): Trial {
       const settings = { driver: "auto", ...candidate };
       const plan = await prepareRun(pathOf(failure), settings, { ...testbed, onNote });
       // An added round would inject faults that the candidate does not list.
-      const fixed = { ...plan, isDurationFixed: true, repeat: folderCommand(out) };
+      const fixed = {
+        ...plan,
+        isDurationFixed: true,
+        repeat: folderCommand(out, plan.driver.access),
+      };
       const result = await executeRun(await withFolder(fixed, testbed, out));
       const trial = classifyTrial(failure, result);
       await onFinished?.(out, trial);

@@ -27,8 +27,8 @@ t.test("only the Docker driver asks the engine, and it tolerates a failure", asy
   t.teardown(() => void engine.close());
   process.env["DOCKER_HOST"] = `tcp://127.0.0.1:${(engine.address() as AddressInfo).port}`;
 
-  t.match(await machineCapacity("docker"), { source: "engine", freeBytes: 8 * gib });
-  t.not((await machineCapacity("process")).source, "engine");
+  t.match(await machineCapacity({ usesDocker: true }), { source: "engine", freeBytes: 8 * gib });
+  t.not((await machineCapacity({})).source, "engine");
   status = 500;
-  t.not((await machineCapacity("docker")).source, "engine");
+  t.not((await machineCapacity({ usesDocker: true })).source, "engine");
 });

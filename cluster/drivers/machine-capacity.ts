@@ -24,7 +24,9 @@ type EngineInfo = {
 };
 
 /** The capacity of the machine on which this driver runs its nodes. Never throws. */
-export async function machineCapacity(driverName: string): Promise<Capacity> {
+export async function machineCapacity(driver: {
+  readonly usesDocker?: boolean;
+}): Promise<Capacity> {
   const host = {
     platform: process.platform,
     kernel: release(),
@@ -32,7 +34,7 @@ export async function machineCapacity(driverName: string): Promise<Capacity> {
     freeBytes: freemem(),
     totalBytes: totalmem(),
   };
-  return capacityOf(host, driverName === "docker" ? await readEngineInfo() : {});
+  return capacityOf(host, driver.usesDocker ? await readEngineInfo() : {});
 }
 
 export function capacityOf(host: Host, { KernelVersion, NCPU, MemTotal }: EngineInfo): Capacity {

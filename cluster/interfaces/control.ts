@@ -5,6 +5,7 @@ import type { Counters } from "./counters.ts";
 import type { Deployment, RealDeployment } from "./deployment.ts";
 import type { DiskShape, DiskState, FileDamage, Unsynced } from "./disks.ts";
 import type { ProcessExit } from "./exits.ts";
+import type { KubernetesAccess } from "./kubernetes.ts";
 import type { LinkShape } from "./link-shape.ts";
 import type { MemberControl } from "./members.ts";
 import type { Address, ClientLauncher, NodeName, ProbeProcess, Requester } from "./node-env.ts";
@@ -331,11 +332,13 @@ export type BootOptions = {
   readonly signal: AbortSignal;
 };
 
-/** `running` is for an existing cluster. The system file selects it, and it cannot be selected by name. */
+/** `running` is for an existing cluster. `reports/drivers.ts` has the traits of each, so that no code compares names. */
 export type DriverName = "docker" | "process" | "sim" | "running" | "kubernetes";
 
 export type Driver = {
   readonly name: DriverName;
+  /** What the user granted, which a command that repeats a run must grant again. */
+  readonly access?: KubernetesAccess | undefined;
   readonly supports: (deployment: Deployment) => boolean;
   /** Whether time and disks are virtual, so that a seed determines the whole run. */
   readonly isSimulated?: boolean;

@@ -1,5 +1,7 @@
 import type { Verdict } from "porcupine-ts";
+import { driverTraits } from "../drivers.ts";
 import { groupBy } from "../group-by.ts";
+import type { ClusterAccess } from "../result.ts";
 import {
   type CampaignResult,
   type CampaignRun,
@@ -62,6 +64,7 @@ export type Occurrence = {
   readonly version?: string | null;
   /** A system file ran in Docker, so `bisect` can try other images. */
   readonly hasImage?: true;
+  readonly access?: ClusterAccess;
 };
 
 const sentenceCharactersMax = 300;
@@ -99,9 +102,15 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const { seed, runDir } = run;
     const sentence = run.sentence.slice(0, sentenceCharactersMax);
     const key = JSON.stringify([cell, symptoms]);
-    const hasImage = run.digest?.provenance["system"] !== undefined;
+    const access = run.digest?.access;
+    const hasImage = (run.digest?.provenance["system"] ?? access) !== undefined;
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };
-    const before = alike.get(key) ?? { ...first, ...(hasImage && { hasImage }), count: 0 };
+    const before = alike.get(key) ?? {
+      ...first,
+      ...(hasImage && { hasImage }),
+      ...(access && { access }),
+      count: 0,
+    };
     alike.set(key, { ...before, count: before.count + 1 });
   }
   return [...alike.values()];
@@ -115,7 +124,7 @@ function testedVersion({ digest, driver }: CampaignRun): string | null {
   if (tested !== "") return tested.replaceAll(/(sha256:\w{12})\w+/g, "$1");
   // Whitewater's version identifies a built-in system, but says nothing about an existing cluster.
   const own = commit === "not a git checkout" ? whitewater : commit;
-  return own === undefined || driver === "running" ? null : `Whitewater ${own}`;
+  return own === undefined || driverTraits(driver).borrowsNodes ? null : `Whitewater ${own}`;
 }
 
 /** The system's image or program, or failing that the Whitewater commit. */

@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { driverTraits } from "../drivers.ts";
 import type { RunResult } from "../result.ts";
 import { plural } from "../wording/describe.ts";
 import type { Diagnosis } from "../wording/next-steps.ts";
@@ -40,7 +41,8 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
   return {
     launcher: launcher(),
     runDir: relative(".", runDir),
-    hasImage: "image of the nodes" in result.provenance,
+    hasImage: "image of the nodes" in result.provenance || result.access !== undefined,
+    ...(result.access && { access: result.access }),
     rate: rate && rateSentence(rate, result),
     shrunk: shrunk && shrunkSentence(shrunk),
     done: { repro: search !== null || Boolean(rate?.same), shrink: search?.stopped === "done" },
@@ -74,7 +76,8 @@ export async function readRate(runDir: string): Promise<Tally | null> {
 }
 
 function rateSentence(rate: Tally, { driver }: RunResult): string {
-  const isAlways = driver === "sim" && rate.same > 0 && rate.same === decidedRuns(rate);
+  const isAlways =
+    driverTraits(driver).isDeterministic && rate.same > 0 && rate.same === decidedRuns(rate);
   if (isAlways) return "The simulator repeats this failure exactly.";
   return `The same failure recurred in ${describeRate(rate)}.`;
 }

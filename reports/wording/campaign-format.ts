@@ -1,3 +1,5 @@
+import { driverTraits } from "../drivers.ts";
+
 /** `2026-11-22 01:00`, UTC. */
 export function formatDay(iso: string): string {
   return iso.slice(0, 16).replace("T", " ");
@@ -18,7 +20,7 @@ export function formatRunDuration(run: {
   readonly driver?: string;
 }): string {
   if (run.durationMs === 0) return "–";
-  return `${formatDuration(run.durationMs)}${run.driver === "sim" ? " simulated" : ""}`;
+  return `${formatDuration(run.durationMs)}${driverTraits(run.driver).isDeterministic ? " simulated" : ""}`;
 }
 
 /** `12%`. */

@@ -1,3 +1,5 @@
+import type { ClusterAccess } from "../result.ts";
+import { accessWords } from "./access.ts";
 import { shellCommand } from "./pasteable.ts";
 
 /** What the commands that diagnose a failure need to know about its run. */
@@ -5,7 +7,8 @@ export type NextTarget = {
   /** The words that start Whitewater, such as `npx whitewater`. */
   readonly launcher: readonly string[];
   readonly runDir: string;
-  /** A system file ran in Docker, so other images can take the place of its own. */
+  readonly access?: ClusterAccess | undefined;
+  /** A system file ran in containers, so other images can take the place of its own. */
   readonly hasImage: boolean;
   /** The commands that need not be run again. */
   readonly done: { readonly repro?: boolean; readonly shrink?: boolean; readonly bundle?: boolean };
@@ -26,12 +29,27 @@ export function nextSteps(target: NextTarget & Partial<Diagnosis>): NextStep[] {
   const { launcher, runDir, hasImage, shrunk, done } = target;
   const folder = runDir.startsWith("-") ? `./${runDir}` : runDir || ".";
   const fastest = shrunk ? `${folder}/shrunk` : folder;
+  const flags = accessWords(target.access);
   const step = (isSkipped: boolean | undefined, label: string, ...words: string[]): NextStep[] =>
     isSkipped ? [] : [{ label, command: shellCommand([...launcher, ...words]) }];
   return [
-    ...step(done.repro, "Check that it recurs", "repro", folder),
-    ...step(done.shrink, shrunk ? "Continue to minimize" : "Minimize the test", "shrink", folder),
-    ...step(!hasImage, "Find the first bad image", "bisect", fastest, "--images", "OLD,...,NEW"),
+    ...step(done.repro, "Check that it recurs", "repro", folder, ...flags),
+    ...step(
+      done.shrink,
+      shrunk ? "Continue to minimize" : "Minimize the test",
+      "shrink",
+      folder,
+      ...flags,
+    ),
+    ...step(
+      !hasImage,
+      "Find the first bad image",
+      "bisect",
+      fastest,
+      "--images",
+      "OLD,...,NEW",
+      ...flags,
+    ),
     ...step(done.bundle, "Write a bug report", "bundle", folder),
   ];
 }

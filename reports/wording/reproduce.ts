@@ -1,13 +1,14 @@
+import { accessWords } from "./access.ts";
 import type { NextTarget } from "./next-steps.ts";
 import { shellCommand } from "./pasteable.ts";
 
-type Place = Pick<NextTarget, "launcher" | "runDir">;
+type Place = Pick<NextTarget, "launcher" | "runDir" | "access">;
 
 /** The command that repeats a run from its folder alone. */
-export function storedRunCommand({ launcher, runDir }: Place): string {
+export function storedRunCommand({ launcher, runDir, access }: Place): string {
   // A bare name could be that of a built-in workload.
   const folder = /^[^-].*[\\/]|^\//.test(runDir) ? runDir : `./${runDir}`;
-  return shellCommand([...launcher, "run", folder]);
+  return shellCommand([...launcher, "run", folder, ...accessWords(access)]);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { type Bisection, bisect } from "../../diagnose/bisect.ts";
 import { decidedRuns, describeRate, noRuns, readRate } from "../../diagnose/rate.ts";
@@ -15,8 +16,11 @@ import { exitCodes } from "../terminal/exit-code.ts";
 
 export function declareBisect(command: Command): void {
   command
-    .argument("<run-dir>", "the folder of an invalid run of a system file in Docker")
-    .requiredOption("--images <names>", "the Docker images, oldest first, separated by commas")
+    .argument(
+      "<run-dir>",
+      "the folder of an invalid run of a system file in Docker or on Kubernetes",
+    )
+    .requiredOption("--images <names>", "the images, oldest first, separated by commas")
     .addHelpText(
       "after",
       `
@@ -45,9 +49,9 @@ function parseImages(text: string): string[] {
 
 async function search(session: Session, images: readonly string[]): Promise<number> {
   const { failure, output, signal, confidence, kept } = session;
-  if (failure.driver !== "docker" || failure.workload["system"] === undefined) {
+  if (!driverTraits(failure.driver).hasImages || failure.workload["system"] === undefined) {
     throw new InputError(
-      `bisect needs a run of a system file in Docker, but this run tested ${failure.result.subject} with the ${failure.driver} driver. ` +
+      `bisect needs a run of a system file in Docker or on Kubernetes, but this run tested ${failure.result.subject} with the ${failure.driver} driver. ` +
         "To search commits, use `git bisect run` with `whitewater repro`",
     );
   }

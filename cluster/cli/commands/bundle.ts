@@ -2,8 +2,10 @@ import { statSync } from "node:fs";
 import { relative } from "node:path";
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { accessWords } from "../../../reports/wording/access.ts";
 import { formatCount } from "../../../reports/wording/describe.ts";
 import { type Bundle, writeBundle } from "../../diagnose/bundle/write-bundle.ts";
+import { openFailure } from "../../diagnose/failure.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shareRun } from "../../system-files/archive/share-run.ts";
@@ -56,7 +58,7 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
     const { out, allowUnknownSecrets } = flags;
     const options = { out, allowUnknownSecrets, signal, faults, mebibytesMax, share: shareRun };
     const bundle = await writeBundle(run, options);
-    announce(output, run, bundle);
+    announce(output, [run, ...accessWords((await openFailure(run)).result.access)], bundle);
     const [archive, bugReport] = [relative(".", bundle.archive), relative(".", bundle.bugReport)];
     output.json({ ...bundle, archive, bugReport });
   } catch (error) {
@@ -67,7 +69,7 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
   }
 }
 
-function announce(output: Output, run: string, bundle: Bundle): void {
+function announce(output: Output, target: readonly string[], bundle: Bundle): void {
   const { archive, bugReport, contexts, masked, variables, omitted, changed } = bundle;
   const lists = {
     "Build contexts": contexts,
@@ -89,7 +91,8 @@ function announce(output: Output, run: string, bundle: Bundle): void {
     output.warn(
       `warning: the local image ${tag} is missing from the bundle. Send the output of \`docker save\` too, or build the image in a new run: replace the tag with \`{ build: FOLDER }\` in a system file, or give its service \`build: FOLDER\` in a Compose file`,
     );
-  const again = (command: string) => `run \`${typedCommand(command, run)}\` and bundle again.`;
+  const again = (command: string) =>
+    `run \`${typedCommand(command, ...target)}\` and bundle again.`;
   const advice = [
     ...(bundle.isShrunk ? [] : [`The steps are not minimal. To reduce them, ${again("shrink")}`]),
     ...(bundle.hasRate ? [] : [`The rate is not measured. To measure it, ${again("repro")}`]),

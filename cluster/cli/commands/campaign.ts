@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
 import { subjectName } from "../../../reports/campaign/cells.ts";
 import { readEarlierCampaigns } from "../../../reports/campaign/files/read-campaign.ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { hasCampaignReports } from "../../../reports/store/campaign-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
@@ -31,9 +32,15 @@ import { hideSecrets } from "../../interfaces/secrets.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { readNamed } from "../../run/prepare/named-file.ts";
 import type { WithSystems } from "../../run/prepare/with-system.ts";
-import { campaignDrivers, parseJobs } from "../campaign-drivers.ts";
-import { driverFlag, onThisMachine } from "../choose-driver.ts";
+import {
+  campaignDrivers,
+  checkDrivers,
+  parseJobs,
+  systemsOnKubernetes,
+} from "../campaign-drivers.ts";
+import { driverFlag } from "../choose-driver.ts";
 import type { CampaignQueue } from "../join-queue.ts";
+import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
 import { readCampaign } from "../read-campaign.ts";
 import { notesFile, readNotes } from "../read-notes.ts";
 import { announceCampaign, troubleOf } from "../terminal/announce-campaign.ts";
@@ -45,22 +52,23 @@ import { watchInterrupts, wordsOfQueue, wordsOfRun } from "../terminal/interrupt
 import type { OutputFlags } from "../terminal/output.ts";
 import { createOutput, type Output, quietFlag } from "../terminal/output.ts";
 
-type CampaignFlags = OutputFlags & {
-  readonly driver: string;
-  readonly seeds?: string;
-  readonly shard?: string;
-  readonly jobs?: string;
-  readonly budget?: string;
-  readonly dryRun?: boolean;
-  readonly out?: string;
-  readonly resume?: boolean;
-  readonly queue?: string;
-  readonly baseline?: string;
-  readonly image?: string;
-  readonly base?: string;
-  readonly skipUnsupported?: boolean;
-  readonly keepGoing?: boolean;
-};
+type CampaignFlags = OutputFlags &
+  AccessFlags & {
+    readonly driver: string;
+    readonly seeds?: string;
+    readonly shard?: string;
+    readonly jobs?: string;
+    readonly budget?: string;
+    readonly dryRun?: boolean;
+    readonly out?: string;
+    readonly resume?: boolean;
+    readonly queue?: string;
+    readonly baseline?: string;
+    readonly image?: string;
+    readonly base?: string;
+    readonly skipUnsupported?: boolean;
+    readonly keepGoing?: boolean;
+  };
 
 type CampaignSetup = Pick<CampaignRunOptions, "budgetMs" | "driver" | "existing" | "jobs"> & {
   readonly campaign: FolderCampaign;
@@ -87,7 +95,7 @@ export function declareCampaign(command: Command): void {
     )
     .option(
       "--jobs <count>",
-      "the number of parallel runs (default: based on cores and memory; 1 for local processes or an existing cluster; 200 with a queue)",
+      "the number of parallel runs (default: based on cores and memory; 1 for local processes, Kubernetes or an existing cluster; 200 with a queue)",
     )
     .option(
       "--queue <url>",
@@ -131,6 +139,7 @@ Example:
     .action(async (file: string, flags: CampaignFlags) => {
       process.exitCode = await campaignCommand(createOutput(flags), file, flags);
     });
+  addAccessFlags(command);
 }
 
 /** Returns the exit code. */
@@ -157,6 +166,13 @@ async function campaignCommand(
       parseJobs(flags.jobs, drivers.driver.name) ?? (await defaultJobs(drivers, campaign));
     return executeCampaign(output, flags, { ...setup, ...drivers, jobs, queue: null });
   }
+  const [deployed] = systemsOnKubernetes(campaign, registries.subjects);
+  if (deployed !== undefined) {
+    throw new InputError(
+      `${deployed} runs on Kubernetes, which workers do not support. Remove --queue, and use --jobs for parallel runs in separate namespaces`,
+    );
+  }
+  refuseAccess(campaign.name, flags);
   const { joinQueue } = await import("../join-queue.ts");
   const queue = await joinQueue(flags.queue, flags, { ...setup, onNote: output.warn });
   try {
@@ -173,7 +189,7 @@ async function executeCampaign(
   flags: CampaignFlags,
   { campaign, addresses, queue, ...setup }: CampaignSetup,
 ): Promise<number> {
-  const { registries, budgetMs } = setup;
+  const { budgetMs } = setup;
   const means = { ...setup, flags };
   if (flags.dryRun === true) {
     const plan = planCampaign(campaign, means);
@@ -199,7 +215,6 @@ async function executeCampaign(
   const elsewhere = await queue?.open(folder);
   const interrupt = watchInterrupts(output.warn, queue === null ? wordsOfRun : wordsOfQueue);
   const { drainSignal, abortSignal } = interrupt;
-  const workloads = campaign.runs.map(({ workload }) => workload);
   const onError = (error: unknown): void => output.warn(formatError(error));
   const progress = campaignProgress(output, {
     ...opened,
@@ -217,12 +232,11 @@ async function executeCampaign(
       onError,
       ...(elsewhere !== undefined && { elsewhere }),
       // With a queue, this machine must not start a cluster.
-      ...((queue === null || means.driver.isSimulated) && { shrinkRun }),
-      driver: await onThisMachine(means.driver, workloads, {
-        ...registries,
+      ...((queue === null || means.driver.isSimulated) && { shrinkRun: shrinker(flags) }),
+      ...(await checkDrivers(campaign, means, {
         signal: drainSignal,
         onProgress: output.progress,
-      }),
+      })),
       onNote: output.note,
     }).finally(progress.close);
     const { result, ranNow } = played;
@@ -247,8 +261,9 @@ async function executeCampaign(
 }
 
 /** Most campaigns find nothing, and need not load the shrinker. */
-const shrinkRun: ShrinkRun = async (...args) =>
-  (await import("../shrink-finding.ts")).shrinkFinding(...args);
+function shrinker(flags: AccessFlags): ShrinkRun {
+  return async (...args) => (await import("../shrink-finding.ts")).shrinkFinding(...args, flags);
+}
 
 /** `nightly · 60 runs · sim driver · 2 jobs · seeds 4..23`. */
 function heading(campaign: FolderCampaign, means: CampaignRunOptions): string {
@@ -283,7 +298,7 @@ async function defaultJobs(
   { runs }: Campaign,
 ): Promise<number> {
   if (existing?.size) return 1;
-  const machine = await machineCapacity(driver.name);
+  const machine = await machineCapacity(driverTraits(driver.name));
   if (driver.isSimulated) return machine.cores;
   const nodes = Math.max(...new Set(runs.map(({ workload }) => workload.nodes)));
   return driver.hasContainers ? jobsByMachine(nodes, machine) : 1;

@@ -1,25 +1,22 @@
 import { statfs } from "node:fs/promises";
 import type { Command } from "commander";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { openEngine } from "../../drivers/docker/engine/engine.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
 import type { Driver, MachineNeed } from "../../interfaces/control.ts";
 import { ClusterError } from "../../interfaces/errors.ts";
+import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
 import { siblingModule } from "../../interfaces/project.ts";
 import { timestamp } from "../../run/planning/run-id.ts";
+import { checkKubernetes, type Finding } from "../doctor/check-kubernetes.ts";
 import { type Tried, tryFaults } from "../doctor/try-faults.ts";
+import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
 import { createOutput, type Output } from "../terminal/output.ts";
 
-/** One line of the output. */
-type Finding = {
-  readonly name: string;
-  readonly works: boolean;
-  readonly found: string;
-  /** Null if no action is needed. */
-  readonly advice: string | null;
-};
+type Progress = Parameters<typeof checkKubernetes>[1];
 
 const gib = 2 ** 30;
 /** The memory for five nodes and their clients, and the disk space for images and several runs. */
@@ -68,17 +65,45 @@ export function declareDoctor(command: Command): void {
       "after",
       `
 Checks Docker, memory and disk space. Then injects each fault into a temporary two-node cluster.
+With --context, checks kubectl, Helm and that Kubernetes cluster instead, and injects no fault.
 Exits with code 69 if a check fails.
 
 Example:
   whitewater doctor`,
     )
-    .action(async ({ json = false }: { readonly json?: boolean }) => {
-      process.exitCode = await doctorCommand(createOutput({ json }));
+    .action(async ({ json = false, ...flags }: AccessFlags & { readonly json?: boolean }) => {
+      process.exitCode = await doctorCommand(createOutput({ json }), parseAccess(flags));
     });
+  addAccessFlags(command);
 }
 
-async function doctorCommand(output: Output): Promise<number> {
+async function doctorCommand(
+  output: Output,
+  access: KubernetesAccess | undefined,
+): Promise<number> {
+  const interrupt = watchInterrupts(output.warn, {
+    first: "interrupted: removing the nodes",
+    second: "still removing the nodes",
+    further: "still removing the nodes",
+  });
+  const progress = { onProgress: output.progress, signal: interrupt.drainSignal };
+  const checking = access
+    ? checkKubernetes(access, progress).then((findings) => ({ driver: "kubernetes", findings }))
+    : checkMachine(output, progress);
+  const { driver, findings } = await checking.finally(interrupt.dispose);
+  for (const { name, works, found, advice } of findings) {
+    output.say(`${works ? "ok     " : "missing"}  ${name}: ${found}`);
+    if (advice !== null) output.say(`         ${advice}`);
+  }
+  const works = findings.every((finding) => finding.works || finding.isOptional);
+  output.json({ works, driver, findings });
+  return works ? exitCodes.valid : exitCodes.environment;
+}
+
+async function checkMachine(
+  output: Output,
+  progress: Progress,
+): Promise<{ driver: string; findings: Finding[] }> {
   const docker = dockerDriver();
   const reason = await docker.unavailable();
   const engine = {
@@ -94,15 +119,13 @@ async function doctorCommand(output: Output): Promise<number> {
     reason === null
       ? docker
       : (await import("../../drivers/process/process-driver.ts")).processDriver();
-  const findings = [engine, checkMemory(await machineCapacity(driver.name)), await checkDisk()];
-  findings.push(...(await checkFaults(driver, output)));
-  for (const { name, works, found, advice } of findings) {
-    output.say(`${works ? "ok     " : "missing"}  ${name}: ${found}`);
-    if (advice !== null) output.say(`         ${advice}`);
-  }
-  const works = findings.every((finding) => finding.works);
-  output.json({ works, driver: driver.name, findings });
-  return works ? exitCodes.valid : exitCodes.environment;
+  const findings = [
+    engine,
+    checkMemory(await machineCapacity(driverTraits(driver.name))),
+    await checkDisk(),
+  ];
+  findings.push(...(await checkFaults(driver, output, progress)));
+  return { driver: driver.name, findings };
 }
 
 function checkMemory({ freeBytes, source }: Capacity): Finding {
@@ -124,13 +147,7 @@ function inGib(bytes: number): string {
   return `${(bytes / gib).toFixed(1)} GiB`;
 }
 
-async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
-  const interrupt = watchInterrupts(output.warn, {
-    first: "interrupted: removing the nodes",
-    second: "still removing the nodes",
-    further: "still removing the nodes",
-  });
-  const progress = { onProgress: output.progress, signal: interrupt.drainSignal };
+async function checkFaults(driver: Driver, output: Output, progress: Progress): Promise<Finding[]> {
   try {
     // The cluster below is a built-in system, whose clock faults use another mechanism.
     const retest = "foreign-clock";
@@ -173,8 +190,6 @@ async function checkFaults(driver: Driver, output: Output): Promise<Finding[]> {
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code === "E_INTERRUPTED") throw error;
     return [{ name: "nodes", works: false, found: error.message, advice: null }];
-  } finally {
-    interrupt.dispose();
   }
 }
 

@@ -18,8 +18,9 @@ export function declareReport(command: Command): void {
     .action(async (runDir: string, flags: ReportFlags) => {
       const output = createOutput(flags);
       const page = await writeReport(runDir);
+      const stored = await readResult(runDir);
       // The stored command may be from another working directory or another machine.
-      const result = { ...(await readResult(runDir)), repeat: folderCommand(runDir) };
+      const result = { ...stored, repeat: folderCommand(runDir, stored.access) };
       // The run's exit code is not this command's.
       const verdict = { label: "Verdict", text: result.verdict.toUpperCase() };
       await announceRun(output, runDir, result, verdict);

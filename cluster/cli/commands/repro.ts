@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { messageOf } from "porcupine-ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { writeReport } from "../../../reports/store/run-folder.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import {
@@ -72,7 +73,7 @@ export function declareRepro(command: Command): void {
       "--current",
       "test your system file as it is now, and rebuild an image that has `build` (default during a `git bisect`)",
     )
-    .option("--image <name>", "test this Docker image instead of the run's")
+    .option("--image <name>", "test this image instead of the run's")
     .addHelpText(
       "after",
       `
@@ -106,9 +107,12 @@ Examples:
 
 async function reproduce(repro: Repro): Promise<number> {
   const { failure, flags, output, signal, isInGit, kept } = repro;
+  const { hasImages, isDeterministic } = driverTraits(failure.driver);
   const isSystem = typeof failure.workload["system"] === "string";
-  if (flags.image !== undefined && failure.driver !== "docker")
-    throw new InputError(`--image needs a run in Docker, but this run used ${failure.driver}`);
+  if (flags.image !== undefined && !hasImages)
+    throw new InputError(
+      `--image needs a run in Docker or on Kubernetes, but this run used ${failure.driver}`,
+    );
   const hasOwnFiles = isOutsideRun(String(failure.workload["system"]));
   if (isSystem && !hasOwnFiles && flags.image === undefined && (isInGit || flags.current)) {
     throw new InputError(
@@ -120,11 +124,11 @@ async function reproduce(repro: Repro): Promise<number> {
     output.warn(
       `warning: --current has no system file to read. ${failure.result.subject} is built in, so every run uses this version of Whitewater, with any planted bug of the stored run`,
     );
-  if (flags.confidence !== confidenceDefault && (!isChanged || failure.driver === "sim"))
+  if (flags.confidence !== confidenceDefault && (!isChanged || isDeterministic))
     output.warn("warning: --confidence has no effect, because no other version is tested");
   if (hasOwnFiles && !isChanged)
     output.note("using the run's copy of the system. To test your current files, pass --current");
-  const find = failure.driver === "sim" ? simulate : isChanged ? testVersion : measure;
+  const find = isDeterministic ? simulate : isChanged ? testVersion : measure;
   const { tally, obstacle, verdict, sentence, facts } = await find(repro);
   // During a bisection, a commit that does not build is skipped.
   const error = decidedRuns(tally) === 0 && !isInGit ? obstacle?.error : undefined;
@@ -132,7 +136,7 @@ async function reproduce(repro: Repro): Promise<number> {
   const why = verdict === "undecided" && obstacle !== undefined ? `\n${obstacle.reason}` : "";
   announce(repro, verdicts[verdict], `${sentence}${why}`);
   if (tally.other + tally.undecided > 0) output.say(`  ${describeTally(tally)}`);
-  const interval = failure.driver === "sim" ? null : rateInterval(tally);
+  const interval = isDeterministic ? null : rateInterval(tally);
   output.json({ verdict, sentence, kind: failure.kind, ...tally, interval, ...facts, kept });
   return signal.aborted && verdict !== "bad" ? exitCodes.interrupted : bisectCodes[verdict];
 }

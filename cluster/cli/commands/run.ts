@@ -8,6 +8,7 @@ import type { Driver, KeptNode } from "../../interfaces/control.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { RunRequest } from "../../run/run-request.ts";
 import { driverFlag } from "../choose-driver.ts";
+import { addAccessFlags } from "../kubernetes-access.ts";
 import { reviewOnTerminal, trustFlag } from "../review-run.ts";
 import { executeSingleRun, prepareSingleRun, type RunFlags, removalOf } from "../single-run.ts";
 import { announceRun } from "../terminal/announce-run.ts";
@@ -86,6 +87,7 @@ Example:
       }
       process.exitCode = await runCommand(workload, { ...flags, subject: system, keep: when });
     });
+  addAccessFlags(command);
   addOutputFlags(command);
 }
 
@@ -105,7 +107,7 @@ export async function runCommand(
     const request = withDetails(amend(prepared), output);
     output.note(`running with seed ${request.seed} in ${visiblePath(request.runDir)}`);
     const { result, outcome } = await executeSingleRun(request, flags, (nodes) =>
-      printKept(output, request.run, nodes),
+      printKept(output, request, nodes),
     );
     const exitCode = exitCodes[runOutcome(result)];
     for (const problem of result.environment) output.warn(`error: environment failure: ${problem}`);
@@ -134,7 +136,7 @@ function withDetails(request: RunRequest, { detail: onDetail }: Output): RunRequ
   return { ...request, driver: { ...driver, boot } };
 }
 
-function printKept(output: Output, run: string, nodes: readonly KeptNode[]): void {
+function printKept(output: Output, run: RunRequest, nodes: readonly KeptNode[]): void {
   output.warn(`The cluster is still running. To remove it, run: ${removalOf(run)}`);
   for (const { node, address, look } of nodes) {
     output.warn(`  ${node}  ${address ?? "exited"}  ${look}`);

@@ -1,5 +1,6 @@
 import { availableParallelism } from "node:os";
 import type { Command } from "commander";
+import { driverTraits, selectableDrivers } from "../../../reports/drivers.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -58,8 +59,8 @@ Example:
 
 async function scorecardCommand(flags: ScorecardFlags): Promise<number> {
   const output = createOutput(flags);
-  const isSimulated = flags.driver === "sim";
-  if (!isSimulated && flags.driver !== "docker" && flags.driver !== "process") {
+  const isSimulated = driverTraits(flags.driver).isDeterministic;
+  if (!selectableDrivers.some((name) => name === flags.driver)) {
     throw new InputError(`--driver must be sim, docker or process, got ${flags.driver}`);
   }
   const budgetSeconds = parseBudget(flags.budget);

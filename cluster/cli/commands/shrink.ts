@@ -1,5 +1,6 @@
 import { join, relative } from "node:path";
 import type { Command } from "commander";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { describeClients, readDiagnosis, type Size } from "../../../reports/store/diagnosis.ts";
 import { formatDuration } from "../../../reports/wording/campaign-format.ts";
 import { plural } from "../../../reports/wording/describe.ts";
@@ -10,6 +11,7 @@ import { budgetsMs } from "../../diagnose/shrink/policy.ts";
 import type { ShrinkProgress } from "../../diagnose/shrink/shrink.ts";
 import type { ShrinkRecord } from "../../diagnose/shrink/store-shrunk.ts";
 import { InputError } from "../../interfaces/errors.ts";
+import { type AccessFlags, addAccessFlags, parseAccess } from "../kubernetes-access.ts";
 import { describeOutcome, withFailure } from "../repeat-session.ts";
 import { trustFlag } from "../review-run.ts";
 import { shrinkRun } from "../shrink-run.ts";
@@ -20,7 +22,8 @@ import { verbatimRow } from "../terminal/layout.ts";
 import { printNextSteps } from "../terminal/next-steps.ts";
 import type { Output, OutputFlags } from "../terminal/output.ts";
 
-type ShrinkFlags = OutputFlags & { readonly budget?: string; readonly trust?: boolean };
+type ShrinkFlags = OutputFlags &
+  AccessFlags & { readonly budget?: string; readonly trust?: boolean };
 
 export function declareShrink(command: Command): void {
   const [simulated, real] = [budgetsMs.simulated, budgetsMs.real].map(formatDuration);
@@ -45,6 +48,7 @@ Example:
     .action(async (run: string, flags: ShrinkFlags) => {
       process.exitCode = await shrinkCommand(run, flags);
     });
+  addAccessFlags(command);
 }
 
 async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
@@ -65,14 +69,15 @@ async function shrinkCommand(run: string, flags: ShrinkFlags): Promise<number> {
     const onProgress = (progress: ShrinkProgress): void => {
       const line = `run ${progress.runs}, ${progress.change}: ${describeOutcome(progress)}`;
       // The simulator makes too many runs for a line each.
-      if (failure.driver !== "sim") output.note(line);
+      if (!driverTraits(failure.driver).isDeterministic) output.note(line);
       else if (process.stderr.isTTY) output.progress(line);
     };
     const watcher = { ...interrupt, onProgress: () => undefined, onNote: output.note };
-    const record = await shrinkRun(failure, watcher, { ...budget, onProgress, onBest });
+    const access = parseAccess(flags);
+    const record = await shrinkRun(failure, watcher, { ...budget, access, onProgress, onBest });
     printRecord(record, failure.runDir, output);
     const diagnosis = await readDiagnosis(failure.runDir, failure.result);
-    if (diagnosis !== null) printNextSteps(output, nextSteps(diagnosis));
+    if (diagnosis !== null) printNextSteps(output, nextSteps({ ...diagnosis, access }));
     if (interrupt.drainSignal.aborted) return exitCodes.interrupted;
     return record.verified ? exitCodes.valid : exitCodes.unknown;
   });
@@ -96,7 +101,7 @@ function printRecord(record: ShrinkRecord, runDir: string, output: Output): void
   const unclear = undecided === 0 ? "" : ` (${undecided} undecided)`;
   const { made = 0, skipped = 0 } = record.finalRuns ?? {};
   const effort = `${plural(runs, "run")}${unclear} and ${plural(made, "confirmation run")} in ${formatDuration(record.tookMs)}`;
-  const isExact = verified && record.driver === "sim";
+  const isExact = verified && driverTraits(record.driver).isDeterministic;
   if (record.schedule.length > 0) output.say(["", ...record.schedule].join("\n  - "));
   output.say("");
   output.rows([

@@ -1,9 +1,11 @@
 import { rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { type Command, Option } from "commander";
+import { driverTraits } from "../../../reports/drivers.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
+import { accessWords } from "../../../reports/wording/access.ts";
 import { formatVariant } from "../../../reports/wording/variant.ts";
 import { customModel } from "../../../workloads/workload-model.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
@@ -11,6 +13,7 @@ import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
 import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
+import type { Subject } from "../../interfaces/subject.ts";
 import { nodeNames, type Topology } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { untilHealthy } from "../../run/lifecycle/await-health.ts";
@@ -24,7 +27,8 @@ import { readSystem } from "../../system-files/read-system.ts";
 import type { System } from "../../system-files/system.ts";
 import { checkSystem, systemSubject } from "../../system-files/system-subject.ts";
 import { parseVariant } from "../../system-files/variants.ts";
-import { driverOfRunning } from "../choose-driver.ts";
+import { driverOfKubernetes, driverOfRunning } from "../choose-driver.ts";
+import { type AccessFlags, addAccessFlags, refuseAccess } from "../kubernetes-access.ts";
 import { formatError, logsLine } from "../terminal/errors.ts";
 import { exitCodes, worstExitCode } from "../terminal/exit-code.ts";
 import { variantFlag } from "../terminal/inputs.ts";
@@ -35,7 +39,7 @@ import { RequestLog } from "../terminal/request-log.ts";
 import { createTrialChecks } from "./try-checks.ts";
 import { trySuite } from "./try-suite.ts";
 
-type TryFlags = {
+type TryFlags = AccessFlags & {
   readonly driver?: string;
   readonly out?: string;
   readonly verbose?: boolean;
@@ -74,6 +78,7 @@ Example:
     .action(async (file: string, flags: TryFlags) => {
       process.exitCode = await tryCommand(file, flags);
     });
+  addAccessFlags(command);
 }
 
 async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<number> {
@@ -82,7 +87,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
   const system = readSystem(file, models, output.note, undefined, parseVariant(flags.variant));
   const variant = formatVariant(system.variants?.chosen);
   if (variant !== "") output.note(`trying variant ${variant}`);
-  const driver = await driverOf(system, flags);
+  const driver = await driverOf(system, flags, output);
   const run = `try-${timestamp(new Date())}`;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
   const interrupt = watchInterrupts(output.warn, {
@@ -115,6 +120,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
       return code;
     }
     const chosen = flags.variant === undefined ? [] : ["--variant", variant];
+    chosen.push(...accessWords(driver.access));
     output.say(`${describeTrial(system, sent)} Next: ${typedCommand("run", file, ...chosen)}`);
     return exitCodes.valid;
   } catch (error) {
@@ -152,11 +158,15 @@ function describeTrial(
 }
 
 async function driverOf(
-  { name, deployment }: System,
-  { driver = "auto" }: TryFlags,
+  { name, deployment }: Pick<Subject, "name" | "deployment">,
+  given: TryFlags,
+  output: Output,
 ): Promise<Driver> {
-  if (deployment.kind === "external") return driverOfRunning(name, deployment, { driver });
-  return driver === "process" ? processDriver() : dockerDriver();
+  const flags = { driver: "auto", ...given };
+  if (deployment.kind === "kubernetes") return driverOfKubernetes(name, flags, output.note);
+  refuseAccess(name, flags);
+  if (deployment.kind === "external") return driverOfRunning(name, deployment, flags);
+  return driverTraits(given.driver ?? "docker").usesDocker ? dockerDriver() : processDriver();
 }
 
 /** Returns the names of the operations that were sent, and the results of the checks. */
@@ -181,10 +191,18 @@ async function trySystem(system: System, driver: Driver, trial: Trial) {
     seed: 0,
     onProgress: output.progress,
   });
-  const { requester, addresses, clientLauncher, probeProcess, control } = cluster;
+  const { requester, addresses, clientLauncher, probeProcess, hasLeaderLabels, control } = cluster;
   const logFolder = join(runDir, "logs");
   const clock = createHostClock(originNs);
-  const env = { clock, requester, addresses, clientLauncher, probeProcess, logFolder };
+  const env = {
+    clock,
+    requester,
+    addresses,
+    clientLauncher,
+    probeProcess,
+    hasLeaderLabels,
+    logFolder,
+  };
   const requests = new RequestLog(output.say);
   const sent = new Set<string>();
   const checks: CheckerResult[] = [];

@@ -8,7 +8,7 @@ import { takeRuns } from "../../campaign/queue/queue-worker.ts";
 import type { QueuedRun } from "../../campaign/queue/queued-run.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { parseJobs } from "../campaign-drivers.ts";
-import { chooseDriver, driverFlag, onThisMachine } from "../choose-driver.ts";
+import { chooseDriver, driverFlag, onThisMachine, workerDriverDefault } from "../choose-driver.ts";
 import { withSentSystem } from "../send-system.ts";
 import { runLine } from "../terminal/campaign-progress.ts";
 import { formatError } from "../terminal/errors.ts";
@@ -34,7 +34,7 @@ const words: InterruptWords = {
 export function declareWorker(command: Command): void {
   command
     .requiredOption("--queue <url>", "the Redis server that holds the queue, as redis://HOST:PORT")
-    .option(...driverFlag, "docker")
+    .option(...driverFlag, workerDriverDefault)
     .option(
       "--jobs <count>",
       "the number of parallel runs (default: 1, or one per core in the simulator)",

@@ -8,7 +8,7 @@ import type { Subject } from "../../interfaces/subject.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { findByName } from "../../run/planning/find-by-name.ts";
 import { whyNot } from "../../run/planning/plan-run.ts";
-import { remoteDriver } from "../choose-driver.ts";
+import { loadKubernetesDriver, remoteDriver } from "../choose-driver.ts";
 import { wrap } from "../terminal/layout.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
@@ -70,6 +70,10 @@ async function driverSupport(
   const withCommands = worksOnExisting("kill", "start", "pause", "resume", "promote")
     ? "with `commands`"
     : "no";
+  // Nothing here contacts a cluster.
+  const kubernetes = await loadKubernetesDriver({ context: "none", allow: ["agent"] });
+  const pods = { kind: "kubernetes", roles: [] };
+  const inPods = works(kubernetes, pods, ["promote"]) ? "with `admin`" : asApplication;
   return {
     Simulator: onBuiltIn(sim),
     "Process, built-in system": onBuiltIn(local),
@@ -78,6 +82,7 @@ async function driverSupport(
     "Docker, system file": works(docker, containers)
       ? supportOfVariants(fault, docker)
       : withOrders,
+    Kubernetes: works(kubernetes, pods) ? supportOfVariants(fault, kubernetes) : inPods,
     "Existing cluster": worksOnExisting() ? "yes" : withCommands,
   };
 }

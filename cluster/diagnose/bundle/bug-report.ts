@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import { checkers } from "porcupine-ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { lostWritesClause } from "../../../reports/explanation/totals.ts";
 import { anomalyBlocks } from "../../../reports/exports/anomaly-blocks.ts";
 import {
@@ -18,6 +19,7 @@ import {
 } from "../../../reports/exports/markdown.ts";
 import type { RunFiles } from "../../../reports/run-files.ts";
 import type { ViewModel } from "../../../reports/view-model.ts";
+import { accessWords, agentWarning } from "../../../reports/wording/access.ts";
 import { asSentence } from "../../../reports/wording/describe.ts";
 import { describeNodes, nameIn } from "../../../reports/wording/node-list.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
@@ -149,7 +151,8 @@ function versions({ result: { provenance, seed } }: ViewModel): Block {
 }
 
 function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[] {
-  const { driver, provenance } = result;
+  const { driver, provenance, access } = result;
+  const { requirement, isDeterministic } = driverTraits(driver);
   const version = provenance["whitewater"];
   const variable = (name: string) =>
     `The environment variable \`${name}\`. For a password, choose any value of at least 8 characters.`;
@@ -160,8 +163,11 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
   const image = ({ tag, isLocal }: ImageNeed) =>
     `The image \`${tag}\`. ${isLocal ? "It is a local tag, and" : "If no registry has it, it"} is missing from the archive. Ask the reporter for its Dockerfile, or for the output of \`docker save\`.`;
   const needs = [
-    `Node.js 20.12 or later${driver === "docker" ? ", Docker," : ""} and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
-    ...(driver === "running" ? ["A running cluster, with its addresses in the system file."] : []),
+    `Node.js 20.12 or later and Whitewater ${version}, which is not on npm. Run \`npm pack\` in its repository, then \`npm install --global whitewater-${version}.tgz\`.`,
+    ...(requirement === "" ? [] : [requirement]),
+    ...(access?.allow.includes("agent")
+      ? [`Your consent to \`--allow agent\`. ${agentWarning}`]
+      : []),
     ...images.map(image),
     ...shared.variables.map(variable),
     ...(masked === "" ? [] : [`${maskAdvice} ${masked}.`]),
@@ -170,10 +176,17 @@ function howToRun({ name, view: { result }, shared, images }: BugFacts): Block[]
       ? []
       : [`The libraries that the test's programs use: ${quoted(shared.dependencies)}.`]),
   ];
-  const timing =
-    " The failure may depend on timing. `whitewater repro ./run --runs 10` repeats the test and counts the failures.";
+  const repro = shellCommand([
+    "whitewater",
+    "repro",
+    "./run",
+    "--runs",
+    "10",
+    ...accessWords(access),
+  ]);
+  const timing = ` The failure may depend on timing. \`${repro}\` repeats the test and counts the failures.`;
   const intro = `The attached \`${name}.tar.gz\` holds the test, the full logs, and every request and response. Open \`run/report.html\` in it for an interactive timeline. To run the test, you need:`;
-  const exit = `The command exits with code 1 if it finds an anomaly.${driver === "sim" ? "" : timing}`;
+  const exit = `The command exits with code 1 if it finds an anomaly.${isDeterministic ? "" : timing}`;
   const changed = `These files changed after the run, so the command may now pass: ${quoted(shared.changed.map((path) => `run/${path}`))}. The archive has their new contents. Ask the reporter for the versions that failed.`;
   const script = [
     `tar -xzf ${name}.tar.gz`,

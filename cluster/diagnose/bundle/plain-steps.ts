@@ -1,5 +1,6 @@
 import { electorateName } from "porcupine-ts";
 import { stringify } from "yaml";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { groupBy } from "../../../reports/group-by.ts";
 import { clauseWith } from "../../../reports/nodes/effect-words.ts";
 import { type FaultBand, faultBands } from "../../../reports/nodes/fault-bands.ts";
@@ -24,16 +25,10 @@ export function plainSteps(
 ): string[] {
   const { nodes, subject, driver, provenance } = result;
   const system = withVariantName(subject, result.variant);
-  const where = {
-    docker: " in Docker",
-    kubernetes: " on Kubernetes",
-    process: " on this machine",
-    sim: " in Whitewater's simulator",
-    running: "",
-  }[driver];
+  const { where, borrowsNodes } = driverTraits(driver);
   const { readEveryKey } = mappingIn(workload["after"]);
   return [
-    `${driver === "running" ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`,
+    `${borrowsNodes ? "Connect to" : "Start"} ${plural(nodes.length, "node")} of ${system}${where} (${provenance["nodes"] ?? nodes.join(", ")}), with the configuration below.`,
     loadStep(workload),
     ...faults,
     `Stop the clients${readEveryKey === false ? "" : ", wait for the cluster to recover, and read every key"}.`,

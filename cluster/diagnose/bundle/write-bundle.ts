@@ -8,12 +8,14 @@ import { pack } from "tar-fs";
 import { parse, stringify } from "yaml";
 import { namesIn } from "../../../reports/campaign/cells.ts";
 import { symptomsOf } from "../../../reports/campaign/files/digest.ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { worstClass } from "../../../reports/explanation/classify.ts";
 import { worstCheck } from "../../../reports/explanation/ranking.ts";
 import { readDiagnosis } from "../../../reports/store/diagnosis.ts";
 import { readRun, writeReport, writeResult } from "../../../reports/store/run-folder.ts";
 import { shownHistory } from "../../../reports/store/shown-history.ts";
 import { viewModel } from "../../../reports/view-model.ts";
+import { sharedAccess } from "../../../reports/wording/access.ts";
 import { storedRunCommand } from "../../../reports/wording/reproduce.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
@@ -67,8 +69,13 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
     const { result, workload } = await openFailure(copy);
     const unknown = Object.fromEntries(shared.variables.map((one) => [one, null]));
     const variables = assignments(unknown, "");
-    const place = { launcher: ["whitewater"], runDir: "./run" };
-    await writeResult(copy, { ...result, repeat: variables + storedRunCommand(place) });
+    const access = sharedAccess(result.access);
+    const place = { launcher: ["whitewater"], runDir: "./run", access };
+    await writeResult(copy, {
+      ...result,
+      ...(access && { access }),
+      repeat: variables + storedRunCommand(place),
+    });
     const done = { shrink: shrunk !== null, bundle: true };
     await writeReport(copy, undefined, { ...place, done });
     const files = await readRun(copy);
@@ -77,7 +84,9 @@ export async function writeBundle(run: string, options: BundleOptions): Promise<
     const unmeasured = "The failure occurred in one run; how often it recurs was not measured.";
     const rate =
       (await readDiagnosis(copy, result))?.rate ??
-      (driver === "sim" ? "The failure occurred in a deterministic simulation." : unmeasured);
+      (driverTraits(driver).isDeterministic
+        ? "The failure occurred in a deterministic simulation."
+        : unmeasured);
     const minimal =
       shrunk === null
         ? "These steps are not minimal, so some of them may be unnecessary."

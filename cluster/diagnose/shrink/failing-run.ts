@@ -1,3 +1,4 @@
+import { driverTraits } from "../../../reports/drivers.ts";
 import type { FaultResult, RunResult } from "../../../reports/result.ts";
 import type { Size } from "../../../reports/store/diagnosis.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
@@ -71,7 +72,8 @@ export function sizeOf(run: FailingRun, variation?: Variation): Size {
     nodes: Number(nodes),
     ...clientsIn(workload),
     keys: Number(mappingIn(keys)["count"]),
-    background: run.result.driver === "sim" && mappingIn(nemesis)["swarm"] === true,
+    background:
+      driverTraits(run.result.driver).isDeterministic && mappingIn(nemesis)["swarm"] === true,
   };
 }
 

@@ -1,3 +1,4 @@
+import { driverTraits } from "../../../reports/drivers.ts";
 import { durationIn, formatDuration } from "../../../workloads/yaml/units.ts";
 import { isMapping, listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import type { Rng } from "../../interfaces/rng.ts";
@@ -18,7 +19,7 @@ import {
 
 /** The load before the first fault, and after the last. */
 export function marginMs({ result }: FailingRun): number {
-  return result.driver === "sim" ? 500 : 2000;
+  return driverTraits(result.driver).isDeterministic ? 500 : 2000;
 }
 
 function anomalyMs({ result, anomalyNs, loadMs }: FailingRun): number {
@@ -98,7 +99,7 @@ export function randomFaults(run: FailingRun, most: number, rng: Rng): Variation
 function listing(run: FailingRun, chosen: readonly Injection[], rng?: Rng): Variation {
   const kept = chosen.toSorted((one, other) => one.fromMs - other.fromMs);
   const [margin, seenMs] = [marginMs(run), anomalyMs(run)];
-  const isSimulated = run.result.driver === "sim";
+  const isSimulated = driverTraits(run.result.driver).isDeterministic;
   const hasPhases = run.workload["phases"] !== undefined;
   // A fault that lasts for the whole load does not mark a moment.
   const brief = kept.filter(({ fromMs, toMs }) => toMs - fromMs < 0.8 * run.loadMs);

@@ -1,3 +1,4 @@
+import { driverTraits } from "../../../reports/drivers.ts";
 import type { ShrinkSummary, Size } from "../../../reports/store/diagnosis.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
 import { type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
@@ -90,7 +91,7 @@ class Search {
   async run(): Promise<Shrunk["stopped"]> {
     const { failure, policy, unconfirmed } = this.#options;
     // A replay is cheap in the simulator, and shows which node was the leader at each fault.
-    if (failure.driver === "sim") {
+    if (driverTraits(failure.driver).isDeterministic) {
       const unchanged = { ...this.best, change: "the unchanged test" };
       const replay = await this.#runOnce(unchanged, failure.seed);
       if (replay.error !== undefined) throw replay.error;

@@ -2,7 +2,10 @@ import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { dirname, join, relative, resolve } from "node:path";
 import { parse } from "yaml";
+import { driverTraits } from "../../../reports/drivers.ts";
+import type { ClusterAccess } from "../../../reports/result.ts";
 import { type ShrinkSummary, shrinkFile } from "../../../reports/store/diagnosis.ts";
+import { sharedAccess } from "../../../reports/wording/access.ts";
 import { plural } from "../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../reports/wording/variant.ts";
 import { writeWhole } from "../../../reports/write-whole.ts";
@@ -49,6 +52,7 @@ export type ShrinkRecord = ShrinkSummary & {
 
 type StoreOptions = ShrinkOptions & {
   readonly storedTrial: Trial;
+  readonly access?: ClusterAccess | undefined;
   /** The confirmed result in `shrunk/`, from which the search continues. */
   readonly earlier?: (ShrinkSummary & { readonly run: Failure }) | null;
 };
@@ -82,7 +86,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   const meanMs = () => (now() - searchedMs) / Math.max(1, allRuns(rate));
   const budget = { limitMs: options.budgetMs, spentMs: () => now() - startedMs + meanMs() };
   // A simulated run is short enough to finish after Ctrl-C or the budget.
-  const limits = driver === "sim" ? {} : { signal, budget };
+  const limits = driverTraits(driver).isDeterministic ? {} : { signal, budget };
   await runMany(range(1, policy.finalRuns), limits, async (run) => {
     const isStored = rate.same > 0 || (earlier && !isSmaller);
     const trial = await (isStored
@@ -102,7 +106,7 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
     throw last?.error ?? new InputError(skipped > 0 ? `${message}. Raise --budget` : message);
   }
   const file = verified ? "shrunk/workload.yaml" : "shrunk.yaml";
-  const command = await writeTest(failure, join(runDir, file), { workload, seed, verified });
+  const command = await writeTest(options, join(runDir, file), { workload, seed, verified });
   if (verified) rate = await addToRate(folder, rate);
   if (verified && isSmaller) await rm(unconfirmedFile, { force: true });
   const record: ShrinkRecord = {
@@ -121,9 +125,9 @@ export async function shrinkAndStore(options: StoreOptions): Promise<ShrinkRecor
   return record;
 }
 
-/** The file may be committed, so it names neither this machine's launcher nor an absolute path. Returns the command that runs it. */
+/** The file may be committed, so it names no launcher, context or absolute path of this machine. Returns the command that runs it. */
 async function writeTest(
-  failure: Failure,
+  { failure, access }: StoreOptions,
   file: string,
   { workload, seed, verified }: { workload: Mapping; seed: number; verified: boolean },
 ): Promise<string> {
@@ -141,16 +145,22 @@ async function writeTest(
     ...(otherImage !== null && { image: otherImage }),
     ...(result.variant && { variant: formatVariant(result.variant) }),
   };
-  const run = { flags, driver: { name: driver }, seed, environment: environmentOfRun(runDir) };
+  const run = {
+    flags,
+    driver: { name: driver, access },
+    seed,
+    environment: environmentOfRun(runDir),
+  };
+  const shared = { ...run, driver: { name: driver, access: sharedAccess(access) } };
   const header = [
     `Shrunk from the run ${result.run}. Finding: ${kind}.`,
     verified ? "This command reproduces it:" : "No run of this file has confirmed the failure:",
-    `  ${repeatCommand({ ...run, source: "THIS_FILE", launcher: ["npx", "whitewater"] })}`,
+    `  ${repeatCommand({ ...shared, source: "THIS_FILE", launcher: ["npx", "whitewater"] })}`,
     ...(system === undefined ? [] : ["If you move this file, update its relative paths."]),
   ];
   await writeWhole(file, formatShrunk({ ...workload, system }, header));
   // A run from another machine has the only copy of its system.
-  if (!isRunnable) return folderCommand(dirname(file));
+  if (!isRunnable) return folderCommand(dirname(file), access);
   return repeatCommand({ ...run, source: relative(".", file) });
 }
 

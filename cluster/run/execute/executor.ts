@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { CellName } from "../../../reports/campaign/campaign.ts";
 import type { StatusFileWriter } from "../../../reports/campaign/files/status-file.ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { resultOf } from "../lifecycle/result-of.ts";
@@ -23,7 +24,9 @@ export async function withFolder(
   const ignore = (): void => undefined;
   const { drainSignal, abortSignal, onProgress = ignore, onViolation = ignore } = watcher;
   // A simulated run has the same id each time, but still needs a new folder. Other ids already give the time.
-  const run = plan.driver.name === "sim" ? `${plan.run}-${timestamp(new Date())}` : plan.run;
+  const run = driverTraits(plan.driver.name).isDeterministic
+    ? `${plan.run}-${timestamp(new Date())}`
+    : plan.run;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
   return { ...plan, runDir, drainSignal, abortSignal, onProgress, onViolation };
 }

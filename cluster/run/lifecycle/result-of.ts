@@ -55,6 +55,7 @@ export async function resultOf(
     subject: subject.name,
     ...(variant && { variant: effectiveVariant(variant, workload.nodes) }),
     driver: plan.driver.name,
+    ...(plan.driver.access && { access: plan.driver.access }),
     nodes: of.nodes,
     ...(roles && { roles }),
     ...(zones && { zones }),

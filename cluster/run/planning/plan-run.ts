@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import type { Fault } from "../../../nemesis/fault.ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { workloadOfSeed } from "../../../workloads/reader/load-workload.ts";
 import type { Registries as ReaderRegistries } from "../../../workloads/reader/registries.ts";
 import type { Workload } from "../../../workloads/workload.ts";
@@ -115,7 +116,7 @@ export function planRun(options: {
 
 /** The latency is part of the system, so `--skip-unsupported` does not remove it. */
 function checkZoneLatency({ name }: Subject, driver: AnyDriver): void {
-  const problem = driver.hasContainers
+  const problem = driverTraits(driver.name).usesDocker
     ? driver.missing?.get("shape-links")
     : "it needs nodes that Whitewater starts in Docker";
   if (problem === undefined) return;

@@ -1,5 +1,8 @@
 import { relative } from "node:path";
+import { driverTraits } from "../../../reports/drivers.ts";
+import type { ClusterAccess } from "../../../reports/result.ts";
 import { launcher } from "../../../reports/store/runs-folder.ts";
+import { accessWords } from "../../../reports/wording/access.ts";
 import { shellCommand } from "../../../reports/wording/pasteable.ts";
 import { storedRunCommand } from "../../../reports/wording/reproduce.ts";
 import type { UsedEnvironment } from "../../interfaces/subject.ts";
@@ -26,16 +29,16 @@ export function repeatCommand(options: {
   /** The workload argument of `whitewater run`: a file path or the name of a built-in workload. */
   readonly source: string;
   readonly flags: PlanFlags;
-  readonly driver: { readonly name: string };
+  readonly driver: { readonly name: string; readonly access?: ClusterAccess | undefined };
   readonly seed: number;
   readonly environment?: UsedEnvironment | undefined;
   /** Default: the words that start Whitewater in the user's current folder. */
   readonly launcher?: readonly string[];
 }): string {
-  const { flags, launcher: start = launcher() } = options;
+  const { flags, driver, launcher: start = launcher() } = options;
   const words = ["run", options.source.replace(/^-/, "./-")];
-  // For an existing cluster, the system file gives the location.
-  if (options.driver.name !== "running") words.push("--driver", options.driver.name);
+  if (!driverTraits(driver.name).isChosenBySystem) words.push("--driver", driver.name);
+  words.push(...accessWords(driver.access));
   if (flags.subject !== undefined) words.push("--system", flags.subject);
   for (const flag of valueFlags) {
     const value = flags[flag];
@@ -48,8 +51,8 @@ export function repeatCommand(options: {
 }
 
 /** The command that repeats a run from its folder alone. It suits a run whose workload no other file has. */
-export function folderCommand(runDir: string): string {
-  return storedRunCommand({ launcher: launcher(), runDir: relative(".", runDir) });
+export function folderCommand(runDir: string, access: ClusterAccess | undefined): string {
+  return storedRunCommand({ launcher: launcher(), runDir: relative(".", runDir), access });
 }
 
 /**

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { withoutFolders } from "../../../workloads/fault-files.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { DriverName } from "../../interfaces/control.ts";
@@ -14,7 +15,8 @@ export function runId(
 ): string {
   const { bug, seed } = of;
   const workload = withoutFolders(of.workload);
-  if (driver !== "sim") return `${workload.name}-${seed}-${timestamp(new Date())}`;
+  if (!driverTraits(driver).isDeterministic)
+    return `${workload.name}-${seed}-${timestamp(new Date())}`;
   const executed = { workload, subject: workload.subject, bug, seed, version: projectVersion };
   const digest = createHash("sha256").update(JSON.stringify(executed)).digest("hex");
   return `${workload.name}-${seed}-${digest.slice(0, 12)}`;

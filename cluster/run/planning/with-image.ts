@@ -4,6 +4,8 @@ import { findSchemaProblems } from "../../../workloads/yaml/schema-problems.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { Subject } from "../../interfaces/subject.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
+import { withPodImage } from "./pod-image.ts";
 
 /**
  * Overrides the image of a subject's containers. `text` is an image name, or another form that a system file accepts: `{ packages:
@@ -11,6 +13,15 @@ import type { Subject } from "../../interfaces/subject.ts";
  */
 export function withImage(subject: Subject, text: string | undefined): Subject {
   const { deployment, source: file } = subject;
+  if (text !== undefined && deployment.kind === "kubernetes") {
+    if (!/^\w\S*$/.test(text))
+      throw new InputError(
+        `--image takes the name of an image that the cluster can pull, got ${text}`,
+      );
+    const topology = subject.topology(nodeNames(subject.nodesDefault, subject), {});
+    const source = file && { ...file, otherImage: text };
+    return { ...subject, source, deployment: withPodImage(deployment, topology, text) };
+  }
   if (text === undefined || deployment.kind !== "containers") return subject;
   const image = readImage(text);
   const source = imageSource(image, ".");

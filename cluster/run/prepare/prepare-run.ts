@@ -1,6 +1,7 @@
 import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { entriesOf } from "../../../nemesis/plan/fault-kinds.ts";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { tooShortNote } from "../../../reports/wording/exercised.ts";
 import { loadWorkload } from "../../../workloads/reader/load-workload.ts";
 import { isSystemPath } from "../../../workloads/reader/named-system.ts";
@@ -62,7 +63,7 @@ export async function prepareRun(
     value: settings.workload ?? settings.inline,
     registries,
     overrides: { subject, nemesis, duration, nodes },
-    isSimulated: flags.driver === "sim",
+    isSimulated: driverTraits(flags.driver).isDeterministic,
     onWarning: isWritten ? onNote : () => undefined,
     seed,
   });

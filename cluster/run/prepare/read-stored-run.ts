@@ -1,5 +1,6 @@
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute, join, resolve, sep } from "node:path";
+import { driverTraits } from "../../../reports/drivers.ts";
 import { readResult } from "../../../reports/store/run-folder.ts";
 import { mappingIn, parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { containersOf } from "../../interfaces/deployment.ts";
@@ -58,7 +59,7 @@ export async function readStoredRun(
     subject: name,
   } = await readResult(runDir);
   const flags = {
-    driver: driver === "running" ? "auto" : driver,
+    driver: driverTraits(driver).isChosenBySystem ? "auto" : driver,
     seed,
     ...(bug === null ? {} : { bug }),
   };

@@ -6,7 +6,7 @@ import { classOf, leadingAnomaly, worstClass } from "../../explanation/classify.
 import { loggedErrorOf } from "../../explanation/nodes/logged-error.ts";
 import { invariantOf } from "../../explanation/raft/broken-invariant.ts";
 import { namingCheck, worstAnomaly, worstCheck } from "../../explanation/ranking.ts";
-import type { AssertionResult, RunResult } from "../../result.ts";
+import type { AssertionResult, ClusterAccess, RunResult } from "../../result.ts";
 import { checkName, phaseOf } from "../../wording/check-name.ts";
 import { type CoverageCount, coverageOf, type RoleTurns } from "../coverage.ts";
 import type { EventCoverage } from "../event-coverage.ts";
@@ -40,6 +40,7 @@ export type RunDigest = HistoryFigures & {
   readonly options: RunResult["options"];
   readonly provenance: RunResult["provenance"];
   readonly repeat: string;
+  readonly access?: ClusterAccess;
 };
 
 /** A run's assertions. A campaign stores this for every run, so the tested ones are reduced to their ids. */
@@ -87,6 +88,7 @@ export function digestOf(of: {
     options: result.options,
     provenance: result.provenance,
     repeat: result.repeat,
+    ...(result.access && { access: result.access }),
   };
 }
 

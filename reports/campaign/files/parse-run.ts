@@ -1,5 +1,7 @@
 import { verdictsWorstFirst } from "porcupine-ts";
+import { driverTraits } from "../../drivers.ts";
 import { classOfKind, isAnomalyClass } from "../../explanation/anomaly-classes.ts";
+import type { ClusterAccess } from "../../result.ts";
 import { fieldsOf, isNumber, isRecord, isText } from "../../schema/shapes.ts";
 import type { CampaignRun } from "../campaign.ts";
 import { isEventCoverage } from "../event-coverage.ts";
@@ -63,7 +65,7 @@ function olderClaims(run: CampaignRun): ClaimDigest | undefined {
   const add = (standing: ClaimEntry["standing"], id: string, text: string, reason = "") =>
     all.push({ standing, id, text, reason });
   if (shortfall) add("required", "complete/whole", "the whole workload", shortfall);
-  if (reason || (driver === "docker" && digest?.faults["power-loss"]?.effective))
+  if (reason || (driverTraits(driver).usesDocker && digest?.faults["power-loss"]?.effective))
     add(reason ? "excluded" : "held", "durability", "durability", reason);
   // Only the hash of a tested assertion is known.
   for (const id of tested) add("held", `check/assertions/${id}`, "");
@@ -74,7 +76,7 @@ function olderClaims(run: CampaignRun): ClaimDigest | undefined {
 
 function parseDigest(value: unknown): RunDigest | null {
   if (!isRecord(value)) return null;
-  const { signatures, symptoms = signatures, assertions, events, ...digest } = value;
+  const { signatures, symptoms = signatures, assertions, events, access, ...digest } = value;
   const { nodes, coverage, checks, faults, options, provenance } = digest;
   const isDigest =
     [symptoms, nodes, coverage, checks].every(Array.isArray) &&
@@ -91,7 +93,13 @@ function parseDigest(value: unknown): RunDigest | null {
     symptoms: parsed.length > 0 ? parsed : failed,
     ...(isAssertionDigest(assertions) && { assertions }),
     ...(isEventCoverage(events) && { events }),
+    ...(isAccess(access) && { access }),
   };
+}
+
+function isAccess(value: unknown): value is ClusterAccess {
+  const { context, allow, agentImage = "" } = fieldsOf(value);
+  return Array.isArray(allow) && [context, agentImage, ...allow].every(isText);
 }
 
 function isAssertionDigest(value: unknown): value is AssertionDigest {

@@ -22,7 +22,7 @@ export function findingSteps(
   const isMinimal = finding.shrink?.shrunk?.isMinimal === true;
   const done = shrunk === null ? {} : { repro: true, shrink: isMinimal };
   const hasImage = run.hasImage === true;
-  return runDir === null ? [] : nextSteps({ launcher, runDir, hasImage, done });
+  return runDir === null ? [] : nextSteps({ launcher, runDir, hasImage, done, access: run.access });
 }
 
 /** The page runs this too, so it cannot use `node:path`. */

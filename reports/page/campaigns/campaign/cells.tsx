@@ -2,6 +2,7 @@ import type { VNode } from "preact";
 import type { OverCampaigns } from "../../../campaign/campaign-summary.ts";
 import { type Cell, cellInWords } from "../../../campaign/cells.ts";
 import { type Flakiness, flakinessOf } from "../../../campaign/flakiness.ts";
+import { driverTraits } from "../../../drivers.ts";
 import { formatDuration, formatShare } from "../../../wording/campaign-format.ts";
 import { plural } from "../../../wording/describe.ts";
 import { numeric, Section, Table } from "../../shared/table.tsx";
@@ -83,7 +84,7 @@ export function SlowSection(props: {
   readonly onChoose: (key: string) => void;
 }): VNode {
   const timed = props.cells.filter(({ medianMs }) => medianMs !== null);
-  const isSimulated = timed.some(({ runs }) => runs[0]?.driver === "sim");
+  const isSimulated = timed.some(({ runs }) => driverTraits(runs[0]?.driver).isDeterministic);
   const shown = timed
     .sort((a, b) => (b.medianMs ?? 0) - (a.medianMs ?? 0) || (b.maxMs ?? 0) - (a.maxMs ?? 0))
     .slice(0, rowsMax);

@@ -1,0 +1,74 @@
+import { InputError } from "../../interfaces/errors.ts";
+import {
+  hasLabels,
+  type KubernetesObject,
+  type KubernetesPlan,
+  type Labels,
+} from "../../interfaces/kubernetes.ts";
+import type { Topology } from "../../interfaces/topology.ts";
+
+type Container = { readonly name: string; image: string };
+type PodTemplate = {
+  readonly metadata?: KubernetesObject["metadata"];
+  readonly spec?: { containers?: Container[]; initContainers?: Container[] };
+};
+type Spec = { readonly template?: PodTemplate; readonly selector?: Labels } | undefined;
+
+/**
+ * Replaces the image of the roles, or of an application's entry. Every container with that image gets the new one, because
+ * a migration or a worker must match its server.
+ */
+export function withPodImage(
+  plan: KubernetesPlan,
+  topology: Topology,
+  image: string,
+): KubernetesPlan {
+  const render: KubernetesPlan["render"] = async (namespace) => {
+    const manifests = structuredClone(await plan.render(namespace));
+    const objects = manifests.map(({ object }) => object);
+    const tested = [...new Set(testedImages(plan, topology, objects))];
+    if (tested.length !== 1) {
+      const problem =
+        tested.length === 0
+          ? "no pod template in the manifests belongs to them"
+          : `they use ${tested.join(" and ")}`;
+      throw new InputError(
+        `--image replaces the one image of the tested pods, but ${problem}. Set the image in the manifests or in the chart's values`,
+      );
+    }
+    for (const { spec } of objects.flatMap(podsOf)) {
+      for (const container of [...(spec?.containers ?? []), ...(spec?.initContainers ?? [])])
+        if (container.image === tested[0]) container.image = image;
+    }
+    return manifests;
+  };
+  return { ...plan, render };
+}
+
+function podsOf(object: KubernetesObject): PodTemplate[] {
+  const template = object.kind === "Pod" ? object : (object["spec"] as Spec)?.template;
+  return template ? [template] : [];
+}
+
+function testedImages(
+  { roles, services }: KubernetesPlan,
+  { application, entry = [] }: Topology,
+  objects: readonly KubernetesObject[],
+): string[] {
+  const selectors = objects
+    .filter(
+      ({ kind, metadata }) =>
+        kind === "Service" && entry.some((one) => services[one]?.name === metadata.name),
+    )
+    .map((service) => (service["spec"] as Spec)?.selector);
+  return objects.flatMap(podsOf).flatMap(({ metadata, spec }) => {
+    const role = roles.find(({ pods }) => hasLabels(metadata?.labels, pods));
+    const isEntry =
+      role?.nodes.some((node) => entry.includes(node)) ||
+      selectors.some((selector) => selector && hasLabels(metadata?.labels, selector));
+    if (role === undefined || (application && !isEntry)) return [];
+    const name =
+      role.container ?? metadata?.annotations?.["kubectl.kubernetes.io/default-container"];
+    return spec?.containers?.find((one) => name === undefined || one.name === name)?.image ?? [];
+  });
+}
