@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { BootOptions, Capability, KeptNode } from "../../interfaces/control.ts";
 import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
+import { learnSecretObject } from "../../interfaces/secret-objects.ts";
 import { allSettled } from "../all-settled.ts";
 import { removeAbandoned } from "../leftover.ts";
 import type { Creation, RealCluster } from "../real-cluster.ts";
@@ -36,6 +37,7 @@ import {
   openNamespace,
   removeNamespace,
 } from "./run-namespace.ts";
+import { standInObjects } from "./stand-in-objects.ts";
 
 type Settings = KubernetesAccess & {
   readonly image: string;
@@ -117,7 +119,7 @@ async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUp
     findLeftovers(context),
   ]);
   const admitted = admitObjects(manifests, { namespace, allow, scopes });
-  const objects = [...relayObjects(image), ...admitted];
+  const objects = [...relayObjects(image), ...(await standInObjects(plan, image)), ...admitted];
   await removeAbandoned(leftovers, onProgress);
   signal.throwIfAborted();
   onProgress(`creating the namespace ${namespace} in the context ${context}`);
@@ -137,14 +139,13 @@ function watchRun(
 ): Run {
   const { boot, plan, kubectl } = given;
   const now = (): number => Number(process.hrtime.bigint()) - boot.originNs;
-  let isOver = false;
-  const onLost = ({ message }: Error): void => {
-    if (isOver) return;
-    isOver = true;
+  const onLost = (error: Error): void => {
+    if (view.closed.aborted) return;
+    view.close(error);
     const exit = { node: boot.nodes[0] ?? "", atNs: now(), isFatal: false, lastLines: [] };
     onExit({
       ...exit,
-      reason: `Whitewater lost track of the pods: ${message}`,
+      reason: `Whitewater lost track of the pods: ${error.message}`,
       isEnvironment: true,
       isOutOfReach: true,
     });
@@ -152,6 +153,9 @@ function watchRun(
   const view = viewNamespace(kubectl, onLost);
   detachers.push(view.close);
   cleanUps.push(view.close);
+  view.on("secrets", (secret) =>
+    learnSecretObject({ ...secret, apiVersion: "v1", kind: "Secret" }),
+  );
   return { ...given, view, pods: new NodePods(plan.roles, view), now, onLost };
 }
 
@@ -170,7 +174,12 @@ async function openFaults(run: Run, { kubectl }: OwnNamespace, image: string, cr
     ...(needs.has("calls") && { calls: createPodCalls(networks, pods.nodes) }),
   };
   const api = needs.has("cut-api") ? await createApiCuts(run.kubectl, networks) : undefined;
-  return { agents, links, api, check: () => checkNetwork(run, networks, links) };
+  async function check(): Promise<void> {
+    // This waits for the agents, whose image may still be on its way.
+    await Promise.all(pods.nodes.map((node) => agents.state(node)));
+    await checkNetwork(run, networks, links);
+  }
+  return { agents, links, api, check };
 }
 
 async function describeCluster({ kubectl, pods }: Run): Promise<Record<string, string>> {

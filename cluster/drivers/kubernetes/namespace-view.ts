@@ -22,9 +22,9 @@ export type NamespaceView = {
   ): void;
   /** Whether the condition held in time. Rejects once the view or `signal` is closed. */
   until(isMet: () => boolean, withinMs: number, signal?: AbortSignal): Promise<boolean>;
-  /** Aborted by `close`, and when a watch is lost. */
+  /** Aborted by `close`. */
   readonly closed: AbortSignal;
-  close(): void;
+  close(reason?: Error): void;
 };
 
 const groups: Readonly<Record<keyof Items, string>> = {
@@ -49,10 +49,7 @@ export function viewNamespace(kubectl: Kubectl, onLost: (error: Error) => void):
       changes.emit("any");
     };
     const path = `${group}/namespaces/${kubectl.namespace}/${kind}`;
-    watch(kubectl, path, { signal, all, onChange }).catch((error: Error) => {
-      over.abort(error);
-      onLost(error);
-    });
+    watch(kubectl, path, { signal, all, onChange }).catch(onLost);
   }
   signal.addEventListener("abort", () => changes.emit("any"));
   return {
@@ -76,6 +73,6 @@ export function viewNamespace(kubectl: Kubectl, onLost: (error: Error) => void):
       }
     },
     closed: signal,
-    close: () => over.abort(),
+    close: (reason) => over.abort(reason),
   };
 }

@@ -18,6 +18,7 @@ export async function checkNetwork(
 ): Promise<void> {
   for (const endMs = performance.now() + settleWithinMs; ; await sleep(250)) {
     run.boot.signal.throwIfAborted();
+    run.view.closed.throwIfAborted();
     const problem = (await whyNoBeacons(run, links)) ?? (await whyServicesEscape(run, networks));
     if (problem === null) return;
     if (performance.now() > endMs)

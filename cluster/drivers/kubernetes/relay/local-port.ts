@@ -1,17 +1,9 @@
 import { once } from "node:events";
-import type { ClientHttp2Session, ClientHttp2Stream } from "node:http2";
-import {
-  type AddressInfo,
-  connect,
-  createServer,
-  isIPv6,
-  type Server,
-  type Socket,
-} from "node:net";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../../interfaces/node-env.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
-import { joinTunnel, reset } from "./tunnel.ts";
+import { type Dialed, reset, type Tunnel } from "./tunnel.ts";
 
 const host = "127.0.0.1";
 const retryEveryMs = 100;
@@ -24,15 +16,15 @@ const connectWithinMs = scaled(10_000);
  * any client knows that it has sent nothing. Only a connection that reveals the refusal has an unknown outcome.
  */
 export class LocalPort {
-  readonly #session: ClientHttp2Session;
+  readonly #tunnel: Tunnel;
   readonly #target: () => Address | null;
   readonly #server: Server = createServer({ noDelay: true, allowHalfOpen: true });
   readonly #sockets = new Set<Socket>();
   #port = 0;
   #state: "open" | "refusing" | "closed" = "open";
 
-  constructor(session: ClientHttp2Session, target: () => Address | null) {
-    this.#session = session;
+  constructor(tunnel: Tunnel, target: () => Address | null) {
+    this.#tunnel = tunnel;
     this.#target = target;
   }
 
@@ -51,7 +43,8 @@ export class LocalPort {
 
   /** Tries the target, so that no client has to reveal that it refuses connections. */
   async check(): Promise<void> {
-    if (this.#state === "open" && (await this.#try()) === "refused") void this.#refuse();
+    if (this.#state === "open" && (await this.#dial(checkWithinMs)) === "refused")
+      void this.#refuse();
   }
 
   close(): void {
@@ -66,12 +59,11 @@ export class LocalPort {
   }
 
   async #forward(socket: Socket): Promise<void> {
-    const stream = await this.#dial(connectWithinMs);
-    if (typeof stream === "object")
-      return socket.destroyed ? abandon(stream) : joinTunnel(socket, stream);
-    if (stream === "refused") void this.#refuse();
+    const outcome = await this.#dial(connectWithinMs, socket);
+    if (outcome === "accepted") return;
+    if (outcome === "refused") void this.#refuse();
     // After the client's own close, an orderly close would look like the response of a live server.
-    if (stream === "refused" && !socket.readableEnded) socket.resume().end();
+    if (outcome === "refused" && !socket.readableEnded) socket.resume().end();
     else reset(socket);
   }
 
@@ -79,38 +71,15 @@ export class LocalPort {
     if (this.#state !== "open") return;
     this.#state = "refusing";
     this.#server.close();
-    while (this.#state === "refusing" && (await this.#try()) !== "accepted")
+    while (this.#state === "refusing" && (await this.#dial(checkWithinMs)) !== "accepted")
       await sleep(retryEveryMs);
     if (this.#state !== "refusing") return;
     this.#state = "open";
     this.#server.listen(this.#port, host);
   }
 
-  async #try(): Promise<"accepted" | "refused" | "silent"> {
-    const stream = await this.#dial(checkWithinMs);
-    if (typeof stream === "string") return stream;
-    stream.resume().end();
-    return "accepted";
+  async #dial(withinMs: number, socket?: Socket): Promise<Dialed> {
+    const target = this.#target();
+    return target === null ? "refused" : this.#tunnel.dial({ ...target, withinMs }, socket);
   }
-
-  #dial(withinMs: number): Promise<ClientHttp2Stream | "refused" | "silent"> {
-    return new Promise((resolve) => {
-      const target = this.#target();
-      if (target === null || this.#session.destroyed || this.#session.closed)
-        return resolve("refused");
-      const authority = `${isIPv6(target.host) ? `[${target.host}]` : target.host}:${target.port}`;
-      const stream = this.#session.request({ ":method": "CONNECT", ":authority": authority });
-      const timer = setTimeout(abandon, withinMs, stream).unref();
-      stream.on("error", () => {}).once("close", () => resolve("silent"));
-      stream.once("response", ({ ":status": status }) => {
-        clearTimeout(timer);
-        if (status !== 200) stream.resume().end();
-        resolve(status === 200 ? stream : "refused");
-      });
-    });
-  }
-}
-
-function abandon(stream: ClientHttp2Stream): void {
-  stream.destroy(new Error("abandoned"));
 }

@@ -1,18 +1,16 @@
-import { once } from "node:events";
-import { type ClientHttp2Session, connect } from "node:http2";
-import { Duplex } from "node:stream";
 import { InputError } from "../../../interfaces/errors.ts";
 import type { KubernetesPlan } from "../../../interfaces/kubernetes.ts";
 import type { Address } from "../../../interfaces/node-env.ts";
 import { probeOf } from "../../../interfaces/ready.ts";
+import { commandWithinMs } from "../../command-end.ts";
 import type { Creation } from "../../real-cluster.ts";
 import { awaitPod } from "../api/await-pod.ts";
 import { kubernetesError } from "../api/kubectl.ts";
 import { runProgram } from "../api/run-program.ts";
 import type { Run } from "../run.ts";
 import { LocalPort } from "./local-port.ts";
-import { relayName } from "./relay-objects.ts";
-import { sessionLimits } from "./tunnel.ts";
+import { mirrorPort, relayName } from "./relay-objects.ts";
+import { Tunnel } from "./tunnel.ts";
 
 export type Relay = {
   /** By node or Service. They stay the same when a pod is replaced. */
@@ -22,17 +20,13 @@ export type Relay = {
   checkPorts(): Promise<unknown>;
 };
 
-/** All connections share the window of one session. */
-const windowBytes = 16 * 2 ** 20;
-
 /** Waits for the relay's pod, and opens a port on this machine for each node and entry Service. */
 export async function openRelay(run: Run, { detachers }: Creation): Promise<Relay> {
   const { pods, plan, boot } = run;
-  const session = await openSession(run, detachers);
-  const forwarderMs = await new Promise<number>((resolve) => session.ping((_, ms) => resolve(ms)));
+  const { tunnel, forwarderMs } = await openTunnel(run, detachers);
   const ports: LocalPort[] = [];
   const open = async (target: () => Address | null): Promise<Address> => {
-    const port = new LocalPort(session, target);
+    const port = new LocalPort(tunnel, target);
     ports.push(port);
     detachers.push(() => port.close());
     return { ...(await port.open()), forwarderMs };
@@ -81,30 +75,28 @@ function serviceAddress(
   return `set \`port\` to a port of the Service ${name}: ${offered.join(", ")}`;
 }
 
-async function openSession(
+async function openTunnel(
   { kubectl, boot: { signal }, onLost }: Run,
   detachers: Creation["detachers"],
-): Promise<ClientHttp2Session> {
+) {
   await awaitPod(kubectl, relayName, signal);
   const { stdin, stdout, ended, close } = await runProgram(
     kubectl,
     relayName,
     "./kubernetes/relay/relay-main",
   );
-  const channel = Duplex.from({ readable: stdout, writable: stdin }).on("error", close);
-  const session = connect("http://relay", { ...sessionLimits, createConnection: () => channel });
-  session.on("error", close).on("close", close);
-  detachers.push(close, () => session.destroy());
+  detachers.push(close);
   const lost = ended.then((said) =>
     kubernetesError(`the connection to the clients' relay has ended${said && `: ${said}`}`),
   );
   void lost.then(onLost);
-  const first = await Promise.race([
-    once(session, "remoteSettings", { signal }).catch(() => (signal.aborted ? null : lost)),
-    lost,
-  ]);
-  signal.throwIfAborted();
-  if (first instanceof Error) throw first;
-  session.setLocalWindowSize(windowBytes);
-  return session;
+  const tunnel = new Tunnel(stdout, stdin, "host");
+  const ping = () =>
+    tunnel.dial({ host: "127.0.0.1", port: mirrorPort, withinMs: commandWithinMs });
+  const overdue = setTimeout(close, commandWithinMs);
+  const first = await ping().finally(() => clearTimeout(overdue));
+  if (first === "silent") throw await lost;
+  const sentMs = performance.now();
+  await ping();
+  return { tunnel, forwarderMs: performance.now() - sentMs };
 }

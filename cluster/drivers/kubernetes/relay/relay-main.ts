@@ -1,11 +1,10 @@
 import { createServer } from "node:net";
-import { Duplex } from "node:stream";
 import { mirrorPort } from "./relay-objects.ts";
-import { serveRelay } from "./serve-relay.ts";
+import { Tunnel } from "./tunnel.ts";
 
 // Runs in the relay's pod. The clients' connections arrive on standard input, so only the caller of `kubectl exec` can use it.
 
-serveRelay(Duplex.from({ readable: process.stdin, writable: process.stdout }));
+new Tunnel(process.stdin, process.stdout, "relay");
 process.stdin.on("close", () => process.exit(0));
 
 createServer((socket) => {

@@ -1,0 +1,61 @@
+import { promisify } from "node:util";
+import t from "tap";
+import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
+import { createPodCalls } from "./pod-calls.ts";
+import { createPodLinks } from "./pod-links.ts";
+import { PodNetworks } from "./pod-networks.ts";
+
+/** Three pods with the addresses a, b and c. The Service `all` has them all, and `one` has only a. */
+function setUp(replies = {}) {
+  const [run, asked] = [fakeRun(), []];
+  const listeners = [];
+  const networks = new PodNetworks(run, { onPodNetwork: (listener) => listeners.push(listener) });
+  function addPod(index, ip) {
+    run.put(podOf(`db-${index}`, { uid: ip, ip, metadata: { labels: { app: "db", ip } } }));
+    async function ask(kind, { sources, to = sources, isSet }) {
+      if (to) asked.push(`${ip}: ${isSet === false ? "un" : ""}${kind} ${to}`);
+      return replies[`${ip} ${kind}`];
+    }
+    listeners[0](`n${index + 1}`, { uid: ip, ip, agent: { ask } });
+  }
+  for (const [index, ip] of ["a", "b", "c"].entries()) addPod(index, ip);
+  for (const [clusterIP, selector] of Object.entries({ all: { app: "db" }, one: { ip: "a" } }))
+    run.put({ metadata: { uid: clusterIP }, spec: { clusterIP, selector } }, "services");
+  const changes = () => networks.apply().then(() => asked.splice(0).sort());
+  return { run, networks, addPod, changes };
+}
+
+t.test("a cut has a rule at both ends, and follows a replaced pod", async (t) => {
+  const { run, networks, addPod, changes } = setUp();
+  const [links, link] = [createPodLinks(networks), { from: "n1", to: "n2" }];
+
+  await links.cut([link]);
+  t.same(await changes(), ["a: mute b", "b: block a"]);
+  run.drop("a");
+  t.same(await links.probe([link]), ["unknown"]);
+  addPod(0, "d");
+  t.same(await changes(), ["b: block d", "b: unblock a", "d: mute b"]);
+  await links.join([link]);
+  t.same(await changes(), ["b: unblock d", "d: unmute b"]);
+});
+
+t.test("a delay includes a Service only if all its pods are delayed", async (t) => {
+  const { networks, changes } = setUp();
+  await createPodLinks(networks).shaping.shape([{ from: "n1", to: "n2" }], { delayMs: 5 });
+
+  t.same(await changes(), ["b: shape a,one"]);
+});
+
+t.test(
+  "calls through a Service count for its pods, also after the caller is replaced",
+  async (t) => {
+    const { run, networks, addPod } = setUp({ "b calls": { one: 7, c: 1 }, "d calls": { one: 2 } });
+    const count = promisify(createPodCalls(networks, run.pods.nodes).count);
+
+    t.match(await count(), { "n2>n1": 7, "n2>n3": 1, "n1>n2": 0 });
+    run.drop("b");
+    addPod(1, "d");
+    await count();
+    t.match(await count(), { "n2>n1": 9, "n2>n3": 1 });
+  },
+);
