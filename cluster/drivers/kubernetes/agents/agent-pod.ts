@@ -21,6 +21,8 @@ export function agentPod(
     imagePullPolicy: "IfNotPresent",
     command: ["sh", "-c", guard],
     env: [{ name: timeoutScaleVariable, value: String(timeoutScale()) }],
+    // Without a request, the agent gets almost no processor time on a busy node.
+    resources: { requests: { cpu: "100m" } },
     securityContext: {
       runAsUser: 0,
       // The legacy iptables needs NET_RAW, which CRI-O does not grant by default.

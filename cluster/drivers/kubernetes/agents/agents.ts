@@ -29,8 +29,14 @@ export type Agents = {
   /**
    * Calls the listener once for each present and future pod of a node, as soon as its network has an address. That is
    * usually before its program starts. The listener sends `hello`. The agent's calls reject once the pod is gone.
+   *
+   * The program may start before the listener has added its rules. If `isCut` holds for the node, its new pod therefore
+   * receives no packets until the listener's promise resolves.
    */
-  onPodNetwork(listener: (node: NodeName, pod: PodNetwork) => void): void;
+  onPodNetwork(
+    listener: (node: NodeName, pod: PodNetwork) => unknown,
+    isCut?: (node: NodeName) => boolean,
+  ): void;
   /** Undoes every fault. */
   close(): Promise<void>;
 };

@@ -10,7 +10,13 @@ export type MachineCalls = {
   /** The agent exits unless the next renewal arrives within `leaseMs`. */
   renew(args: { readonly leaseMs: number }): Promise<void>;
   /** Declares a pod to be part of the run. The agent refuses calls for all other pods. */
-  watch(args: { readonly uid: string; readonly ip: string | null }): Promise<void>;
+  watch(args: {
+    readonly uid: string;
+    readonly ip: string | null;
+    readonly isCut: boolean;
+  }): Promise<void>;
+  /** A pod that `isCut` when its network appears receives no packets until this call. */
+  admit(args: { readonly uid: string }): Promise<void>;
   /** Passes a call to the agent in the pod's network namespace. */
   forward(args: {
     readonly uid: string;

@@ -24,17 +24,27 @@ type Options = {
 /** Starts an agent on each machine when the first node is placed there. */
 export async function startAgents(options: Options): Promise<Agents> {
   const { placements } = options;
-  const listeners: Parameters<Agents["onPodNetwork"]>[0][] = [];
+  const listeners: Parameters<Agents["onPodNetwork"]>[] = [];
   const networks = new Map<NodeName, PodNetwork>();
-  const machines = createMachines(options, ({ uid, ip }, agent) => {
+  const machines = createMachines(options, async ({ uid, ip }, agent) => {
     const node = placements.nodes.find((name) => placements.of(name)?.uid === uid);
     if (node === undefined) return;
     networks.set(node, { uid, ip, agent });
-    for (const listener of listeners) listener(node, { uid, ip, agent });
+    await Promise.all(listeners.map(([listener]) => listener(node, { uid, ip, agent })));
   });
+  const watch = (node: NodeName, placement: Placement) =>
+    machines.watch(
+      placement,
+      listeners.some(([, isCut]) => isCut?.(node)),
+    );
   const faults = new Map<NodeName, NodeFaults>();
   const faultsOf = (node: NodeName) => {
-    const known = faults.get(node) ?? createNodeFaults(() => placements.of(node), machines.watch);
+    const known =
+      faults.get(node) ??
+      createNodeFaults(
+        () => placements.of(node),
+        (placement) => watch(node, placement),
+      );
     faults.set(node, known);
     return known;
   };
@@ -42,7 +52,7 @@ export async function startAgents(options: Options): Promise<Agents> {
     const placement = placements.of(node);
     if (placement?.uid !== networks.get(node)?.uid) networks.delete(node);
     // The search for the pod's network must not wait for the node's turn.
-    if (placement !== null) machines.watch(placement).catch(machines.lose);
+    if (placement !== null) watch(node, placement).catch(machines.lose);
     faultsOf(node).follow().catch(machines.lose);
   };
   placements.onChange(onChange);
@@ -54,8 +64,8 @@ export async function startAgents(options: Options): Promise<Agents> {
     setClock: (node, setting) => faultsOf(node).setClock(setting),
     readClock: (node) => faultsOf(node).readClock(),
     state: (node) => faultsOf(node).state(),
-    onPodNetwork(listener) {
-      listeners.push(listener);
+    onPodNetwork(listener, isCut = () => false) {
+      listeners.push([listener, isCut]);
       for (const [node, network] of networks) listener(node, network);
     },
     close: machines.close,
@@ -64,7 +74,7 @@ export async function startAgents(options: Options): Promise<Agents> {
 
 function createMachines(
   { kubectl, image, signal, onLost }: Options,
-  onNetwork: (found: NetworkFound, agent: PodAgent) => void,
+  onNetwork: (found: NetworkFound, agent: PodAgent) => Promise<void>,
 ) {
   const machines = new Map<string, Promise<Machine>>();
   const closing = new AbortController();
@@ -84,7 +94,10 @@ function createMachines(
       machine,
       name: `agent-${machines.size + 1}`,
       signal: AbortSignal.any([signal, closing.signal]),
-      onNetwork: (found) => onNetwork(found, podAgentOf(opened, found.uid)),
+      onNetwork: (found) =>
+        onNetwork(found, podAgentOf(opened, found.uid))
+          .then(async () => (await opened).ask("admit", found, unhurriedMs))
+          .catch(lose),
       onLost: lose,
     });
     machines.set(machine, opened);
@@ -94,10 +107,10 @@ function createMachines(
   return {
     lose,
     /** Declares a pod to the agent of its machine. */
-    async watch({ machine, uid, ip }: Placement): Promise<Machine> {
+    async watch({ machine, uid, ip }: Placement, isCut: boolean): Promise<Machine> {
       closing.signal.throwIfAborted();
       const agent = await (machines.get(machine) ?? open(machine));
-      await agent.ask("watch", { uid, ip }, unhurriedMs);
+      await agent.ask("watch", { uid, ip, isCut }, unhurriedMs);
       return agent;
     },
     async close(): Promise<void> {

@@ -1,9 +1,9 @@
-import { execFile } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { promisify } from "node:util";
 import { machineFiles } from "../machine-protocol.ts";
-import { openNetwork } from "./network-namespace.ts";
+import { type NetworkNamespace, openNetwork } from "./network-namespace.ts";
 import { readText } from "./processes.ts";
 
 // Restoring a snapshot would not do, because a service mesh adds its rules after the pod's agent has started.
@@ -47,6 +47,17 @@ export function markingEnvironment(pod: string): NodeJS.ProcessEnv {
     PATH: `${wrappers}:${process.env["PATH"]}`,
     WHITEWATER_CHAINS: chainsFile(pod),
   };
+}
+
+/** Drops all incoming packets until the returned function is called. This is much faster than starting the pod's agent. */
+export function closeGate(pod: string, { option }: NetworkNamespace): () => void {
+  const rule = ["INPUT", "!", "-i", "lo", "-j", "DROP"];
+  const change = (how: "-I" | "-D") =>
+    execFileSync("nsenter", [option, "iptables", "-w", how, ...rule], {
+      env: markingEnvironment(pod),
+    });
+  change("-I");
+  return () => change("-D");
 }
 
 /** False if the pod exists, but has no process that leads to its network. CRI-O runs no sandbox process. */

@@ -69,12 +69,14 @@ const calls: MachineCalls = {
     await installTools();
   },
   renew: async ({ leaseMs }) => expireIn(leaseMs, leaseMs),
-  async watch({ uid, ip }) {
+  async watch({ uid, ip, isCut }) {
     const onNetwork = (found: string) =>
       process.stdout.write(`${JSON.stringify({ uid, ip: found } satisfies NetworkFound)}\n`);
     if (!pods.has(uid)) pods.set(uid, watchPod(uid, { hierarchy, onNetwork, onLost: quit }));
     podOf(uid).ip = ip;
+    podOf(uid).isCut = isCut;
   },
+  admit: async ({ uid }) => podOf(uid).admit(),
   forward: ({ uid, command, withinMs }) => podOf(uid).ask(command, withinMs),
   hold: async (args) => containerOf(args)?.hold(args.graceMs),
   release: async (id) => containerOf(id)?.release(),

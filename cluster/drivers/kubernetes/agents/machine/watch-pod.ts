@@ -5,7 +5,7 @@ import type { AgentCommand } from "../../../agent/agent-protocol.ts";
 import { createRpcClient } from "../../../rpc.ts";
 import { machineFiles } from "../machine-protocol.ts";
 import { findPod } from "./cgroups.ts";
-import { markingEnvironment } from "./firewall.ts";
+import { closeGate, markingEnvironment } from "./firewall.ts";
 import { record } from "./journal.ts";
 import { type NetworkNamespace, openNetwork } from "./network-namespace.ts";
 import { sendSignal, startTimeOf } from "./processes.ts";
@@ -13,6 +13,8 @@ import { sendSignal, startTimeOf } from "./processes.ts";
 export type WatchedPod = {
   /** The address that the API reports. It decides if the pod has several. */
   ip: string | null;
+  isCut: boolean;
+  admit(): void;
   ask(command: AgentCommand, withinMs?: number): Promise<unknown>;
   close(): void;
 };
@@ -33,6 +35,7 @@ export function watchPod(uid: string, { hierarchy, onNetwork, onLost }: Options)
   const hurryUntilMs = performance.now() + hurryForMs;
   let cgroup: string | null = null;
   let agent: ReturnType<typeof startPodAgent> | null = null;
+  let openGate: (() => void) | null = null;
   let timer = setTimeout(poll);
   const isGone = (): boolean => cgroup !== null && !existsSync(cgroup);
 
@@ -47,6 +50,8 @@ export function watchPod(uid: string, { hierarchy, onNetwork, onLost }: Options)
     }
     // The kubelet replaces a sandbox that has died, and the pod gets a new network.
     agent?.close();
+    record({ kind: "rules", cgroup: pod });
+    openGate = watched.isCut ? closeGate(pod, network) : null;
     agent = startPodAgent(pod, network, onLost);
     onNetwork(ip);
   }
@@ -62,6 +67,11 @@ export function watchPod(uid: string, { hierarchy, onNetwork, onLost }: Options)
 
   const watched: WatchedPod = {
     ip: null,
+    isCut: false,
+    admit() {
+      if (agent !== null) openGate?.();
+      openGate = null;
+    },
     async ask(command, withinMs) {
       if (agent === null || isGone()) throw new Error("the pod is gone");
       if (command.kind === "turn" || (command.args as { turnsClocks?: boolean }).turnsClocks)
@@ -78,7 +88,6 @@ export function watchPod(uid: string, { hierarchy, onNetwork, onLost }: Options)
 }
 
 function startPodAgent(cgroup: string, network: NetworkNamespace, onLost: Options["onLost"]) {
-  record({ kind: "rules", cgroup });
   // It reads packets from the network, so it keeps only the capabilities for that.
   const limited = ["setpriv", "--inh-caps=-all", "--bounding-set=-all,+net_admin,+net_raw"];
   const child = spawn(
