@@ -1,0 +1,3 @@
+extends: ../system.yaml
+system: tickets-kubernetes
+kubernetes: { manifests: [./manifests] }
