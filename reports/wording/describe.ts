@@ -125,10 +125,11 @@ export function describeCall(operation: PairedOperation): string {
   return `${name} = ${formatValue(versioned.value)} ${condition}`;
 }
 
-/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. */
-export function describeResult(operation: PairedOperation): string {
+/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. A call that the system never served has `failed` instead. */
+export function describeResult(operation: PairedOperation, isServed = true): string {
   if (operation.error === ignoredNil) return ignoredNil;
-  if (operation.outcome === "fail") return `rejected: ${operation.error ?? "no reason given"}`;
+  if (operation.outcome === "fail")
+    return `${isServed ? "rejected" : "failed"}: ${operation.error ?? "no reason given"}`;
   if (operation.outcome === "info") {
     return `outcome unknown: ${operation.error ?? "no response recorded"}`;
   }

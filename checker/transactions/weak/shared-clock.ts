@@ -36,7 +36,7 @@ export class Clocks {
     return parts;
   }
 
-  /** The maximum in each lane. Of two equal parts it keeps that of `other`, so that sessions come to share one copy. */
+  /** The maximum in each lane. If two parts are equal, it keeps the part of `other`, so that sessions come to share one copy. */
   merge(own: Clock, other: Clock): Clock {
     if (own === other || own === 0) return other;
     if (other === 0) return own;

@@ -1,5 +1,6 @@
 import t from "tap";
 import { runVirtualSystem } from "../testing/virtual-system.ts";
+import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 
 const invariant = { name: "paid", place: "s.yaml:1:1", nodes: ["n1"], run: "q", expect: "" };
 const faults = ["pause", "kill"].map((fault) => ({ fault, nodes: ["n3"], for: "1500ms" }));
@@ -56,6 +57,14 @@ t.test("a suite may fail or hang under faults, and the pass lists its limits", a
   const sent = evidence.load.ops.filter(({ type }) => type === "invoke");
   for (const { injectedAt, healedAt } of records)
     t.ok(sent.some(({ time }) => time >= injectedAt && time <= healedAt));
+});
+
+t.test("a suite with too few writes is not advised to add clients", async (t) => {
+  const checks = [{ checker: "stats", verdict: "vacuous", summary: "few", anomalies: [] }];
+
+  const { gaps } = evaluateRunNow({ ...run().evidence, checks });
+
+  t.match(gaps.find(({ code }) => code === "check:stats").text, "few. Make the suite send more");
 });
 
 t.test("a suite that cannot be the load is named before the first fault", async (t) => {

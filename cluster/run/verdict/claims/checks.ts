@@ -5,7 +5,14 @@ import { checkName } from "../../../../reports/wording/check-name.ts";
 import { formatCount } from "../../../../reports/wording/describe.ts";
 import { customCheckOf } from "../../../../workloads/custom-check.ts";
 import type { CheckSpec } from "../../../../workloads/workload.ts";
-import { type ClaimPlan, type ClaimRun, type Entry, type Family, requiredIf } from "./family.ts";
+import {
+  type ClaimPlan,
+  type ClaimRun,
+  type Entry,
+  type Family,
+  moreLoad,
+  requiredIf,
+} from "./family.ts";
 import { uncheckedClaims } from "./unchecked.ts";
 
 /** One claim for each check, and for each part of one. */
@@ -70,7 +77,8 @@ function checkEntry(check: string, isCertain: boolean): Entry {
       const own = result.summary.slice(0, result.summary.length - caveatsOf(result).length);
       if (result.verdict !== "vacuous") return claimOfCheck({ ...result, summary: own });
       const { checker, summary, assertions } = result;
-      const advice = checkers[checker]?.advice ?? "Set a longer `duration`, or add `clients`";
+      const advice =
+        checkers[checker]?.advice ?? moreLoad(run, "Set a longer `duration`, or add `clients`");
       // The summary of the assertions already says what to change.
       const text = `${check}: ${assertions ? summary : `${summary}. ${advice}`}`;
       const gap = { code: `check:${checker}`, text, speed: "too-little", isEcho: true } as const;

@@ -43,10 +43,11 @@ function serviceEntry(isOwed: boolean): Entry {
   };
 }
 
-function whyNoService({ isWhole, safeUntilNs, liveness, load }: ClaimRun): string {
-  const advice = load.records.some(({ effect }) => lastingOf(effect) !== null)
-    ? ". Every client may have used a node that lost its data, so add `clients`"
-    : "";
+function whyNoService({ isWhole, safeUntilNs, liveness, load, hasSuite }: ClaimRun): string {
+  const advice =
+    !hasSuite && load.records.some(({ effect }) => lastingOf(effect) !== null)
+      ? ". Every client may have used a node that lost its data, so add `clients`"
+      : "";
   if (isWhole && liveness)
     return `the run did not check whether the system served requests at the end${advice}`;
   if (isWhole) return "the faults exceeded what the system survives, so only safety was checked";

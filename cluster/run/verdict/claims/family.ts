@@ -65,6 +65,11 @@ export function requiredIf(isArranged: boolean): Need {
   return isArranged ? "required" : "optional";
 }
 
+/** Advice on how to get more requests. The settings of the clients do not apply to a suite. */
+export function moreLoad({ hasSuite }: Pick<RunTerms, "hasSuite">, withClients: string): string {
+  return hasSuite ? "Make the suite send more requests, or set a longer `duration`" : withClients;
+}
+
 export function atSpeed(speed: Gap["speed"], gaps: readonly Gap[]): Gap[] {
   return gaps.map((gap) => ({ speed, ...gap }));
 }

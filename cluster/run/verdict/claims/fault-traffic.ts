@@ -7,7 +7,7 @@ import { formatMoment } from "../../../../reports/wording/describe.ts";
 import { formatDuration } from "../../../../workloads/yaml/units.ts";
 import { currentName } from "../../../interfaces/aliases.ts";
 import { type FaultWindow, isOk, isWithin, type Span } from "../evidence/timeline.ts";
-import type { ClaimRun, Gap } from "./family.ts";
+import { type ClaimRun, type Gap, moreLoad } from "./family.ts";
 
 /** A shorter window may pass without an operation, or without one that could succeed. */
 const windowMinNs = 1e9;
@@ -30,7 +30,10 @@ export function noOperations(window: FaultWindow, run: ClaimRun): Gap[] {
     return [];
   const text =
     `no operation was invoked during ${record.id}, which lasted ${formatMoment(to - from, 1)}. ` +
-    "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s";
+    moreLoad(
+      run,
+      "Add `clients` or set a shorter `timeout`, so that a client is free to send requests. In a phase with `rate: 0/s`, keep faults under 1 s",
+    );
   return [{ code: `no-operations:${record.fault}`, text }];
 }
 
@@ -65,7 +68,7 @@ export function tooFewUnder(kind: string, own: readonly FaultWindow[], run: Clai
   const hasEnoughCalls = count(() => true) >= okPerKindMin;
   const text =
     `too few operations succeeded during ${currentName("faults", kind)} faults that left enough nodes connected: ` +
-    `${okCount} (minimum ${okPerKindMin}). ${hasEnoughCalls ? longerFault(own) : "Add `clients` to send more requests"}`;
+    `${okCount} (minimum ${okPerKindMin}). ${hasEnoughCalls ? longerFault(own) : moreLoad(run, "Add `clients` to send more requests")}`;
   return [{ code: `too-few-ok:${kind}`, text }];
 }
 

@@ -16,6 +16,7 @@ import {
   type Entry,
   type Evidence,
   type Family,
+  moreLoad,
   requiredIf,
 } from "./family.ts";
 
@@ -121,7 +122,10 @@ function evidenceOf(entry: FaultSpec, run: ClaimRun): Evidence {
     [episodes.length, whyLeftOut(entry, run)],
     [verified.length, "not all of its faults took effect. See their evidence in the report"],
     [aimed.length, "they hit a random node, because the leader is not known"],
-    [writeCounts.length, "no client sent a write meanwhile. Add `clients`, or raise `rate`"],
+    [
+      writeCounts.length,
+      `no client sent a write meanwhile. ${moreLoad(run, "Add `clients`, or raise `rate`")}`,
+    ],
   ];
   const writes = writeCounts.reduce((sum, count) => sum + count, 0);
   const why = stages.find(([count]) => count === 0)?.[1] ?? "";

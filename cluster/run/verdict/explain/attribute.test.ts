@@ -74,6 +74,19 @@ t.test("the suspect has the faults that coincide best with all failed calls", as
   );
 });
 
+t.test("a call that the system never served is not called rejected", async (t) => {
+  for (const [end, text] of [
+    [{ error: "ECONNREFUSED" }, "failed: ECONNREFUSED"],
+    [{ error: "sold-out", rejected: true }, "rejected: sold-out"],
+  ] as const) {
+    const ops = plain.load.ops.map((op) =>
+      op.type === "ok" ? { ...op, ...end, type: "fail" as const } : op,
+    );
+    const { calls } = attribute(plain.failed([55]), { ...plain, load: { ...plain.load, ops } });
+    t.match(calls[0]?.text, text);
+  }
+});
+
 t.test("an outage points to the fault at its start, and a crash to no later fault", async (t) => {
   const down = applicationRun(faults, { downFrom: 10.5 });
   const outage = attribute({ kind: "stuck", since: 26e9, related: [] }, down);

@@ -205,9 +205,9 @@ function example(
 ): FailedCall {
   const { journey } = call.op;
   const steps = journey ? calls.filter(({ op }) => op.journey?.id === journey.id) : [call];
-  const texts = steps.map(({ op }) => {
+  const texts = steps.map(({ op, isServed }) => {
     const operation = table.find(op.index);
-    return operation ? `${describeCall(operation)} → ${describeResult(operation)}` : op.f;
+    return operation ? `${describeCall(operation)} → ${describeResult(operation, isServed)}` : op.f;
   });
   return {
     index: call.op.index,
