@@ -100,6 +100,7 @@ const withoutResult = "without-a-result";
 const inLostSession = "in-a-lost-session";
 const unproven = "inferred-and-unproven";
 const alwaysTrue = "true-without-the-call";
+const rejectedUnchecked = "rejected-and-unchecked";
 const notes: Readonly<Record<string, string>> = {
   [withoutControl]: "no lookup for a call that was never made met `eventually.absent`",
   [inLostSession]: "their state lived only in a session that was lost",
@@ -135,6 +136,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
       if (isDropped) dropped.add(f);
       reasons.set(call, isDropped ? unproven : reason);
     }
+    for (const call of callsAt(lookup.unapplied)) reasons.set(call, "failed");
     for (const call of rejected) reasons.set(call, null);
   }
   const held = lookups.flatMap(({ holds }) => callsAt(holds));
@@ -157,7 +159,8 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
 function whyNoLookup(call: RecordedCall, rules: LookupsLine["rules"], endIndex: number): string {
   const { f, index } = call.invocation;
   if (!Object.hasOwn(rules, f)) return "without-eventually";
-  if (call.completion?.type === "fail") return "failed";
+  if (call.completion?.type === "fail")
+    return call.completion.rejected && index < endIndex ? rejectedUnchecked : "failed";
   if (index > endIndex) return "after-the-lookups";
   return rules[f]?.needsResult === "request" && !isAcknowledged(call) ? withoutResult : notLookedUp;
 }
@@ -179,8 +182,14 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
   const { stage, outcome, limitMs, excuse, drained = [] } = line.value;
   const accounting = account(reasons);
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
+  const unchecked = new Set(
+    [...reasons].flatMap(([call, reason]) =>
+      reason === rejectedUnchecked ? call.invocation.f : [],
+    ),
+  );
   const because: typeof notes = {
     ...notes,
+    [rejectedUnchecked]: `the run cannot tell whether a rejected ${[...unchecked].join(" or ")} took effect. Give it a \`unique\` argument, and make its \`eventually\` look for that value without \`result\``,
     [unproven]: `the inferred \`eventually\` of ${[...dropped].join(", ")} never held without faults, and was dropped`,
   };
   const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>

@@ -20,11 +20,14 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly value?: unknown;
   /** Sends the `eventually` request of this call instead. The result is a `LookupResponse`. */
   readonly lookup?: Call;
-  /** For a lookup: uses a second login of its user, which no operation has used, or a session that the system does not know. */
-  readonly within?: "new" | "expired" | undefined;
-  /** Sends the call in `lookup` itself. It is `ok` if the response looks like one that acknowledged its operation earlier. */
+  /** For a lookup: uses a second login of its user, a session with forged tokens, or the session of its call, even if that has ended. */
+  readonly within?: "new" | "expired" | "own" | undefined;
+  /** Sends the call in `lookup` itself. The result is a `ProbeResponse`. */
   readonly isProbe?: boolean | undefined;
 };
+
+/** How a response compares with those that acknowledged its operation. `needless`: nothing was sent, because lost sessions show. */
+export type ProbeResponse = "acknowledged" | "different" | "logged-out" | "needless";
 
 /** The result of an operation. `checker/history/history.ts` defines what each type guarantees. */
 export type Completion = CustomFields & {

@@ -1,3 +1,4 @@
+import type { ServerResponse } from "node:http";
 import t from "tap";
 import { checkSystem } from "./system-subject.ts";
 import { listen } from "./testing/etag-store.ts";
@@ -6,6 +7,20 @@ import { openRun, readKeys, users, WebApplication } from "./testing/web-applicat
 const eventually = { http: "GET /notes/${value.text}", expect: "${body.saved === true}" };
 const note = { args: { text: "unique" }, http: "PUT /notes/${value.text}", eventually };
 const operations = { note: { ...note, eventually: { ...eventually, scope: "shared" } } };
+
+/** Without a login page, which would give a forged session a well-formed cookie. */
+const direct = {
+  ...users,
+  login: {
+    http: "POST /door",
+    form: { name: "${user.name}", password: "${user.password}", _csrf: "+&" },
+  },
+};
+
+/** An application's test for a malformed token. */
+function isForged({ req }: ServerResponse): boolean {
+  return !/sid=[\w-]{36}/.test(req.headers.cookie ?? "");
+}
 
 /** What a write without a session gets, what is lost, and the result. */
 const cases = [
@@ -16,8 +31,13 @@ const cases = [
   ["its effect", "sessions and data", /^invalid/],
 ] as const;
 
-for (const [gets, lost, expected] of cases) {
-  t.test(`public lookups after lost ${lost}, if an anonymous write gets ${gets}`, async (t) => {
+/** What a malformed token gets. */
+const forgeries = ["the same", "status 401", "no response"] as const;
+
+for (const [forged, gets, lost, expected] of forgeries.flatMap((forged) =>
+  cases.map((one) => [forged, ...one] as const),
+)) {
+  t.test(`lost ${lost}, if a lost session gets ${gets} and a forged one ${forged}`, async (t) => {
     const saved = new Set<unknown>();
     const application = new WebApplication(({ request }) => saved.add(request.url));
     const serve = application.serve.bind(application);
@@ -26,12 +46,14 @@ for (const [gets, lost, expected] of cases) {
         ? response.end(JSON.stringify({ saved: saved.has(request.url) }))
         : serve(request, response, body);
     application.turnAway = (response) => {
+      if (forged !== "the same" && isForged(response))
+        return forged === "no response" ? response.destroy() : response.writeHead(401).end();
       if (gets === "its effect") saved.add(response.req.url);
-      response
+      return response
         .writeHead(gets === "status 401" ? 401 : 200)
         .end(gets === "a page" ? "<html>Welcome" : "{}");
     };
-    const { load, check } = await openRun(t, application, { operations });
+    const { load, check } = await openRun(t, application, { operations, users: direct });
 
     await load(3);
     if (lost.includes("sessions")) application.sessions.clear();
@@ -44,15 +66,87 @@ for (const [gets, lost, expected] of cases) {
 }
 
 t.test("a stale cache of one session is not taken for a lost session", async (t) => {
-  const stale = new Set<string>();
-  const application = new WebApplication(({ request, sid }) =>
-    request.method === "PUT" ? stale.add(sid) : { saved: !stale.has(sid) },
+  const stale = new Map<string, unknown>();
+  const application = new WebApplication(({ request: { method, url }, sid }) =>
+    method === "PUT" ? stale.set(sid, url) : { saved: stale.get(sid) !== url },
   );
   const { load, check } = await openRun(t, application, { operations });
 
-  await load(3);
+  await load(6);
 
   t.equal((await check()).verdict, "invalid");
+});
+
+for (const clearsCookie of [false, true])
+  t.test(
+    `only a lost session gets a page, ${clearsCookie ? "once" : "also for lookups"}`,
+    async (t) => {
+      const saved = new Set<unknown>();
+      const application = new WebApplication(({ request: { method, url } }) =>
+        method === "PUT" ? saved.add(url) : { saved: saved.has(url) },
+      );
+      const headers = clearsCookie ? { "set-cookie": "sid=; Path=/" } : {};
+      application.turnAway = (response) =>
+        response.writeHead(isForged(response) ? 401 : 200, headers).end("{}");
+      const { load, check } = await openRun(t, application, { operations, users: direct });
+
+      await load(3);
+      application.sessions.clear();
+      if (clearsCookie) await load(3);
+
+      t.match(await check(), { verdict: "unknown", summary: "users.loggedOut" });
+    },
+  );
+
+for (const [lost, verdict] of [
+  ["session", "unknown"],
+  ["job", "invalid"],
+])
+  t.test(`a checkout that no repeat completes is ${verdict} after a lost ${lost}`, async (t) => {
+    const done = new Set<unknown>();
+    const application = new WebApplication(({ request: { url } }) => done.add(url));
+    const serve = application.serve.bind(application);
+    const isPaid = (url = "") => lost !== "job" && done.has(`${url}/add`) && done.has(`${url}/pay`);
+    application.serve = (request, response, body) =>
+      /v\d+$/.test(String(request.url))
+        ? response.end(JSON.stringify({ saved: isPaid(request.url) }))
+        : serve(request, response, body);
+    application.turnAway = (response) =>
+      response.writeHead(isForged(response) ? 401 : 200).end("{}");
+    const buy = [
+      { name: "cart", args: { id: "unique" }, http: "POST /carts", eventually: false },
+      { name: "add", http: "POST /${cart.id}/add", eventually: false },
+      {
+        name: "pay",
+        http: "POST /${cart.id}/pay",
+        eventually: { ...eventually, http: "GET /${cart.id}" },
+      },
+    ];
+    const { load, check } = await openRun(t, application, { journeys: { buy }, users: direct });
+
+    await load(3);
+    if (lost === "session") application.sessions.clear();
+    await load(6);
+
+    t.match(await check(), { verdict });
+  });
+
+t.test("a forged session keeps the ids in its paths", async (t) => {
+  const paths: unknown[] = [];
+  const application = new WebApplication(() => ({ id: "account-7", saved: false }));
+  application.turnAway = (response) => paths.push(response.req.url) && response.end("{}");
+  const { load, check } = await openRun(t, application, {
+    users: {
+      ...users,
+      login: [direct.login, { name: "me", http: "GET /me", value: "${body.id}" }],
+    },
+    operations: { note: { ...note, http: "PUT /${me}/notes" } },
+  });
+
+  await load(3);
+  await check();
+
+  t.same(paths, ["/account-7/notes"]);
 });
 
 t.test("an object that only a new login sees does not pass", async (t) => {

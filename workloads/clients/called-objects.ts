@@ -13,8 +13,8 @@ export type MadeCall = RecordedCall &
     readonly eventually: Eventually;
     /** The same call with other `unique` arguments. Absent if it has none. */
     readonly decoy: Call | undefined;
-    /** A later step without random arguments, such as a checkout. */
-    readonly isAction: boolean;
+    /** For a later step, such as a checkout: the same call with other random arguments, if it has any. */
+    readonly variant: Call | undefined;
   };
 
 /** The calls whose `eventually` sends the same request, in call order. */
@@ -60,15 +60,15 @@ export class CalledObjects {
     if (isReadOnly(invocation)) return;
     if (eventually === undefined && !hasFailed) this.#addOther(sent, invocation);
     if (!eventually || (completion.type !== "ok" && eventually.needsResult === "request")) return;
-    const unique = Object.keys(args).filter((name) => args[name]?.kind === "unique");
-    const unused = Object.fromEntries(unique.map((name) => [name, unusedValue]));
-    const decoy =
-      unique.length > 0 ? { ...sent, value: { ...Object(value), ...unused } } : undefined;
-    const isAction =
-      isLaterStep(f, this.#operations) &&
-      Object.values(args).every(({ kind }) => kind === "unique" || kind === "earlier");
+    const namesOf = (...kinds: string[]) =>
+      Object.keys(args).filter((name) => kinds.includes(args[name]?.kind ?? ""));
+    const unique = namesOf("unique");
+    const decoy = unique.length > 0 ? withUnused(sent, unique) : undefined;
+    const variant = isLaterStep(f, this.#operations)
+      ? withUnused(sent, namesOf("range", "choice", "process"))
+      : undefined;
     // Any other rejected call may expect a state that the object has by chance.
-    if (hasFailed && !(completion.rejected && (decoy || isAction) && !eventually.needsResult))
+    if (hasFailed && !(completion.rejected && (decoy || variant) && !eventually.needsResult))
       return;
     // If the template throws, it throws again in the lookup, which then reports the error.
     const request = requestOf(eventually, sent) ?? `for ${f}`;
@@ -83,7 +83,7 @@ export class CalledObjects {
       object.alike = this.alike(eventually, sent);
     const calls = hasFailed ? object.rejected : object.calls;
     const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
-    calls.splice(previous + 1, 0, { ...sent, invocation, completion, eventually, decoy, isAction });
+    calls.splice(previous + 1, 0, { ...sent, invocation, completion, eventually, decoy, variant });
   }
 
   /** The objects of all users that have the same request as this call. */
@@ -116,6 +116,13 @@ export class CalledObjects {
     const names = new Set([request, ...values.filter((one) => request.includes(String(one)))]);
     return [...new Set([...names].flatMap((name) => this.#others.get(name) ?? []))];
   }
+}
+
+/** The same call, with a value that no run uses in these arguments. */
+function withUnused(call: Call, names: readonly string[]): Call {
+  if (names.length === 0) return call;
+  const unused = Object.fromEntries(names.map((name) => [name, unusedValue]));
+  return { ...call, value: { ...Object(call.value), ...unused } };
 }
 
 function leavesOf(value: unknown): unknown[] {

@@ -2,17 +2,15 @@ import { messageOf, type Op } from "porcupine-ts";
 import type { CallControl } from "../../cluster/interfaces/control.ts";
 import { plainText } from "../../cluster/interfaces/plain-text.ts";
 import { type EffectRoute, effectName, type Ledger } from "../../cluster/interfaces/stand-ins.ts";
-import type { Client, Completion } from "../../cluster/interfaces/subject.ts";
-import { type Routine, resultOf, sleep } from "../../nemesis/actor/interpreter.ts";
+import { type Routine, resultOf } from "../../nemesis/actor/interpreter.ts";
+import type { WriteEvidence } from "./lost-sessions.ts";
 import type { EffectsRecord } from "./run-lines.ts";
 
 /** The calls that declare one value. The copies of an idempotent call count as one `acknowledged` call. */
 type Declared = { readonly calls: number[]; readonly acknowledged: Map<number | Op, Op> };
 type Followed = EffectRoute & { readonly declared: Map<string, Declared>; problem?: string };
 type ReadLedger = NonNullable<CallControl["readLedger"]>;
-type OpenClient = (thread: number, node?: string) => Client;
 
-const probeMs = 3000;
 /** They keep a line of the history short. */
 const [examplesMax, callsMax, charsMax] = [500, 10, 200];
 
@@ -20,11 +18,11 @@ const [examplesMax, callsMax, charsMax] = [500, 10, 200];
 export class Effects {
   readonly #routes: readonly Followed[];
   readonly #readLedger: ReadLedger;
-  readonly #openClient: OpenClient | undefined;
+  /** By stand-in, as of the last `read`. */
+  readonly #ledgers = new Map<string, Ledger>();
   readonly #pending = new Map<Op["process"], Op>();
 
-  constructor(routes: readonly EffectRoute[], readLedger: ReadLedger, openClient?: OpenClient) {
-    this.#openClient = openClient;
+  constructor(routes: readonly EffectRoute[], readLedger: ReadLedger) {
     this.#routes = routes.map((route) => ({ ...route, declared: new Map() }));
     this.#readLedger = readLedger;
   }
@@ -41,35 +39,49 @@ export class Effects {
   *read(): Routine<EffectsRecord[]> {
     const records: EffectsRecord[] = [];
     for (const standIn of new Set(this.#routes.map((route) => route.standIn))) {
-      const ledger = yield* resultOf<Ledger>((done) =>
-        this.#readLedger(standIn, (error, read) =>
-          done(error ? { effects: {}, problem: `it did not respond: ${error.message}` } : read),
-        ),
-      );
+      const ledger = yield* this.#ledgerOf(standIn);
+      this.#ledgers.set(standIn, ledger);
       const own = this.#routes.filter((route) => route.standIn === standIn);
       records.push(...own.map((route) => compare(route, ledger)));
     }
     return records;
   }
 
-  /** Finds out whether a lost session explains the missing effects, by repeating one call in such a session. It comes after the last `read`. */
-  *withLostSessions(record: EffectsRecord): Routine<EffectsRecord> {
-    const { declared } = this.#routes.find(({ name }) => name === record.name) ?? {};
-    const call = [...(declared?.values() ?? [])]
-      .flatMap(({ acknowledged }) => [...acknowledged.values()])
-      .find(({ index }) => index === record.missing.examples[0]?.calls[0]);
-    if (call?.user === undefined || this.#openClient === undefined) return record;
-    const client = this.#openClient(0, call.node);
-    const { type } = yield* resultOf<Completion>((done) =>
-      client.invoke({ f: call.f, lookup: call, within: "expired", isProbe: true }, done),
+  #ledgerOf(standIn: string): Routine<Ledger> {
+    return resultOf<Ledger>((done) =>
+      this.#readLedger(standIn, (error, read) =>
+        done(error ? { effects: {}, problem: `it did not respond: ${error.message}` } : read),
+      ),
     );
-    client.close();
-    if (type !== "ok") return record;
-    // A route that needs no session, such as a guest's checkout, does cause the effect.
-    yield* sleep(probeMs);
-    const after = (yield* this.read()).find(({ name }) => name === record.name);
-    const isMissing = after?.missing.examples.some(({ calls }) => calls.includes(call.index));
-    return isMissing ? { ...record, acceptsLostSession: true } : record;
+  }
+
+  /** For each route, as of the last `read`. */
+  evidence(): WriteEvidence[] {
+    return this.#routes.map(({ name, standIn, declared }) => {
+      const counts = new Map(this.#ledgers.get(standIn)?.effects[name]);
+      const all = [...declared];
+      const read = () => this.#ledgerOf(standIn);
+      return {
+        missing: all.flatMap(([value, { calls }]) => (counts.has(value) ? [] : calls)),
+        applied: all.flatMap(([value, { calls }]) =>
+          counts.has(value) && calls.length === 1 ? calls : [],
+        ),
+        *shows(index) {
+          const { effects, problem } = yield* read();
+          if (problem !== undefined) return null;
+          return (effects[name] ?? []).some(([value]) =>
+            declared.get(value)?.calls.includes(index),
+          );
+        },
+      };
+    });
+  }
+
+  /** The records of the last `read`, given the calls that a lost session may explain. */
+  withUndecided(calls: ReadonlySet<number>): EffectsRecord[] {
+    return this.#routes.map((route) =>
+      compare(route, this.#ledgers.get(route.standIn) as Ledger, calls),
+    );
   }
 }
 
@@ -82,14 +94,11 @@ export function countMissing(records: readonly EffectsRecord[] = []): number {
 export function followEffects(
   routes: readonly EffectRoute[] = [],
   calls?: CallControl,
-  openClient?: OpenClient,
 ): Effects | undefined {
-  return routes.length > 0 && calls?.readLedger
-    ? new Effects(routes, calls.readLedger, openClient)
-    : undefined;
+  return routes.length > 0 && calls?.readLedger ? new Effects(routes, calls.readLedger) : undefined;
 }
 
-function note(route: Followed, invocation: Op, { type, node, value: result }: Op): void {
+function note(route: Followed, invocation: Op, { type, value: result }: Op): void {
   const template = route.declaredBy.get(invocation.f);
   if (template === undefined) return;
   try {
@@ -99,11 +108,7 @@ function note(route: Followed, invocation: Op, { type, node, value: result }: Op
     route.declared.set(value, declared);
     // A finding shows the first call, which should be an acknowledged one.
     declared.calls[type === "ok" ? "unshift" : "push"](invocation.index);
-    if (type === "ok")
-      declared.acknowledged.set(invocation.callId ?? invocation, {
-        ...invocation,
-        ...(node && { node }),
-      });
+    if (type === "ok") declared.acknowledged.set(invocation.callId ?? invocation, invocation);
   } catch (error) {
     // Any other call has no result for the template.
     if (type === "ok")
@@ -111,7 +116,7 @@ function note(route: Followed, invocation: Op, { type, node, value: result }: Op
   }
 }
 
-function compare(route: Followed, ledger: Ledger): EffectsRecord {
+function compare(route: Followed, ledger: Ledger, undecided?: ReadonlySet<number>): EffectsRecord {
   const { name, standIn, isAtMostOnce, declared, problem = ledger.problem } = route;
   const counts = new Map(ledger.effects[name]);
   const countOf = (value: string): number => counts.get(value) ?? 0;
@@ -127,11 +132,17 @@ function compare(route: Followed, ledger: Ledger): EffectsRecord {
   });
   const owed = [...declared.keys()].filter((value) => owedOf(value) > 0);
   const shared = owed.find((value) => owedOf(value) > 1);
+  const missing = owed.filter((value) => countOf(value) === 0);
+  const lost = missing.filter(
+    (value) => !declared.get(value)?.calls.some((call) => undecided?.has(call)),
+  );
+  const isUndecided = lost.length === 0 && missing.length > 0;
   return {
     ...{ name, standIn, isAtMostOnce, values: counts.size, owed: owed.length },
     isDeclared: route.declaredBy.size > 0,
     repeated: listed([...counts.keys()].filter((value) => isAtMostOnce && countOf(value) > 1)),
-    missing: listed(owed.filter((value) => countOf(value) === 0)),
+    missing: listed(isUndecided ? missing : lost),
+    ...(isUndecided && { acceptsLostSession: true }),
     ...(shared !== undefined && { shared: shown(shared) }),
     ...(problem !== undefined && { problem: shown(problem) }),
   };

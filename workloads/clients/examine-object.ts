@@ -39,7 +39,8 @@ export function examine(
   const partial = calls
     .filter((call) => indexOf(call) in parts && !held.includes(call) && hasOwnItem(call, seen))
     .map(indexOf);
-  const details = Object.entries({ problems, parts, cumulative, partial, rejected });
+  const unapplied = unappliedRejections(object, seen).map(indexOf);
+  const details = Object.entries({ problems, parts, cumulative, partial, rejected, unapplied });
   const showsValue =
     rules[calls[0]?.f ?? ""]?.unproven && held.some((call) => showsOwnValue(call, seen));
   const examined: Lookup = {
@@ -59,7 +60,7 @@ export function examine(
     : { ...lookup, error: seen.summary };
 }
 
-function indexOf({ invocation }: MadeCall): number {
+export function indexOf({ invocation }: MadeCall): number {
   return invocation.index;
 }
 
@@ -102,16 +103,53 @@ function cumulativeOperations(held: readonly MadeCall[], seen: LookupResponse): 
   return [...new Set(joined.map(({ f }) => f))];
 }
 
-/** The rejected steps whose `expect` holds, although only earlier steps of their own pass wrote to the object. */
+/** The calls that hold, and neither by chance nor because of another call of their operation. */
+export function appliedCalls(
+  { calls }: CalledObject,
+  { holds, isAbsent }: Lookup,
+  rules: LookupsLine["rules"],
+): number[] {
+  const held = isAbsent ? [] : calls.filter((call) => holds.includes(indexOf(call)));
+  return held
+    .filter(
+      ({ f, decoy, variant, value }) =>
+        (decoy || (variant && variant.value === value)) && !rules[f]?.control?.holds,
+    )
+    .filter((call) => held.every((one) => one === call || one.f !== call.f))
+    .map(indexOf);
+}
+
+/**
+ * The rejected steps whose `expect` holds, although only earlier steps of their own pass wrote to the object. A random argument
+ * may equal the initial state, so `expect` must also hold without it.
+ */
 function appliedActions(object: CalledObject, seen: LookupResponse): MadeCall[] {
   const calls = [...(object.alike ?? [object])].flatMap((one) => one.calls);
   return object.rejected.filter(
     (call) =>
-      call.isAction &&
+      call.variant &&
+      requestOf(call.eventually, call.variant) === object.request &&
       calls.every(({ f, journey }) => f !== call.f && journey?.id === call.journey?.id) &&
       !isAbsent(call, seen) &&
-      evaluate(() => call.eventually.holds(call, seen)) === true,
+      [call, call.variant].every(
+        (one) => evaluate(() => call.eventually.holds(one, seen)) === true,
+      ),
   );
+}
+
+/** The rejected calls that left no trace. Without a unique value, the effect of a later call could hide one. */
+function unappliedRejections(object: CalledObject, seen: LookupResponse): MadeCall[] {
+  if (object.rejected.length === 0) return [];
+  const calls = [...(object.alike ?? [object])].flatMap((one) => one.calls);
+  return object.rejected.filter((call) => {
+    if (calls.some((one) => areCopies(one, call))) return true;
+    const isLast = calls.every(
+      ({ completion }) => completion?.type === "ok" && completion.index < indexOf(call),
+    );
+    const isUnseen =
+      isAbsent(call, seen) || evaluate(() => call.eventually.holds(call, seen)) === false;
+    return isUnseen && (isLast || call.decoy !== undefined);
+  });
 }
 
 function appliedRejections(

@@ -8,11 +8,13 @@ import type {
 } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Client, Invocation } from "../../cluster/interfaces/subject.ts";
+import { resultOf } from "../../nemesis/actor/interpreter.ts";
 import { type CalledObject, CalledObjects, type MadeCall, requestOf } from "./called-objects.ts";
-import { evaluate, examine } from "./examine-object.ts";
+import { appliedCalls, evaluate, examine, indexOf } from "./examine-object.ts";
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
 import { isLaterStep } from "./generators/journeys.ts";
 import { Inferences } from "./inferences.ts";
+import type { WriteEvidence } from "./lost-sessions.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
 
@@ -31,7 +33,7 @@ type Round = { readonly unsettled: number; readonly failed: number };
 type Seen = LookupResponse | string;
 
 /** One request. `onSeen` may return a request to send next. */
-type Job = Pick<Invocation, "within" | "isProbe"> & {
+type Job = Pick<Invocation, "within"> & {
   readonly call: Call;
   readonly onSeen: (seen: Seen) => Job | undefined;
 };
@@ -142,32 +144,37 @@ export class Lookups {
     } while (changes.length > 0);
   }
 
-  /**
-   * Finds out whether a lost session explains the missing writes, by repeating one of each operation in such a session. That may
-   * repair its object, so this comes after the last round.
-   */
-  probeMissingWrites(done: () => void): void {
-    const missing = [...this.#recorded].flatMap(([object, { holds, error }]) =>
-      error === undefined && this.#isDue(object)
-        ? object.calls.filter(
-            (call) => call.completion?.type === "ok" && !holds.includes(call.invocation.index),
-          )
-        : [],
-    );
-    const latest = new Map(
-      missing.filter((call) => call.eventually.scope).map((call) => [call.f, call]),
-    );
-    const queues = [...latest.values()].map((call): Job[] => {
-      const onSeen: Job["onSeen"] = (seen) => {
-        if (holdsIn(seen, call)) return;
-        this.#scopes.learn(call.f, { acceptsLostSession: true });
-        this.#record([]);
-      };
-      const lookUp = (end: Seen) => (typeof end === "string" ? undefined : { call, onSeen });
-      return [{ call, within: "expired", isProbe: true, onSeen: lookUp }];
-    });
-    if (queues.length === 0) done();
-    else this.#send(queues, done);
+  /** As of the last round. */
+  evidence(): WriteEvidence {
+    const missing = new Map(this.#missingCalls().map((call) => [indexOf(call), call]));
+    return {
+      missing: [...missing.keys()],
+      applied: [...this.#recorded].flatMap((entry) => appliedCalls(...entry, this.#rules)),
+      shows: (index, sentIn) =>
+        resultOf((done) => {
+          const call = missing.get(index) as MadeCall;
+          const within = call.eventually.scope === "session" && sentIn !== "new" ? "own" : "new";
+          const onSeen = (seen: Seen) =>
+            void done(typeof seen === "string" ? null : holdsIn(seen, call));
+          this.#send([[{ call, within, onSeen }]], () => undefined);
+        }),
+    };
+  }
+
+  /** Records the calls that a lost session may explain. */
+  recordUndecided(calls: ReadonlySet<number>): void {
+    const missing = this.#missingCalls();
+    for (const f of new Set(missing.flatMap((one) => (calls.has(indexOf(one)) ? one.f : [])))) {
+      const lost = missing.filter((one) => one.f === f && !calls.has(indexOf(one)));
+      this.#scopes.learn(f, { acceptsLostSession: true, sessionRuledOut: lost.map(indexOf) });
+      this.#record([]);
+    }
+  }
+
+  #missingCalls(): MadeCall[] {
+    return [...this.#recorded]
+      .filter(([object, { error }]) => error === undefined && this.#isDue(object))
+      .flatMap(([{ calls }, { holds }]) => calls.filter((call) => !holds.includes(indexOf(call))));
   }
 
   /** Returns a check whether an object that is first called from now on reaches its final state. It records nothing. */
@@ -246,10 +253,11 @@ export class Lookups {
     const isSame = ({ holds, isAbsent }: Lookup) =>
       isAbsent === old.isAbsent && String(holds) === String(old.holds);
     let hasAppeared = false;
-    // If a lost session gets another response, the old session has a stale cache instead.
+    // If a lost session gets another response, the old session may have a stale cache instead.
     const compare: Job["onSeen"] = (lost) => {
       const looksLost = typeof lost === "string" ? lost !== sessionLost : isSame(read(lost));
       if (looksLost && mayBeAnonymous) this.#scopes.learn(call.f, { hidesLostSession: true });
+      else if (mayBeAnonymous) this.#scopes.dispute(call.f, first);
       if (hasAppeared && (!looksLost || typeof lost === "string"))
         update(
           `only a new login sees the object. The user's session may have a stale cache: ${first.summary}`,
@@ -357,16 +365,13 @@ export class Lookups {
         const node = this.#servers[job.call.f];
         const client = clients.get(node) ?? this.#options.openClient(thread, node);
         clients.set(node, client);
-        const { call: lookup, within, isProbe } = job;
-        client.invoke(
-          { f: lookup.f, lookup, within, isProbe },
-          ({ type, value, error = type, session }) => {
-            const failure = session === "lost" ? sessionLost : error;
-            const second = job.onSeen(type === "ok" ? (value as LookupResponse) : failure);
-            if (second !== undefined) jobs.splice(at + 1, 0, second);
-            next(at + 1, type === "ok" || session === "lost" ? 0 : failures + 1);
-          },
-        );
+        const { call: lookup, within } = job;
+        client.invoke({ f: lookup.f, lookup, within }, ({ type, value, error = type, session }) => {
+          const failure = session === "lost" ? sessionLost : error;
+          const second = job.onSeen(type === "ok" ? (value as LookupResponse) : failure);
+          if (second !== undefined) jobs.splice(at + 1, 0, second);
+          next(at + 1, type === "ok" || session === "lost" ? 0 : failures + 1);
+        });
       };
       next(0, 0);
     }

@@ -91,7 +91,7 @@ export type EffectsRecord = Omit<EffectRoute, "declaredBy"> & {
   readonly missing: WrongEffects;
   /** A value that several acknowledged calls declare. */
   readonly shared?: string;
-  /** A call whose effect is missing was also acknowledged in a session that the system did not know. */
+  /** A lost session may explain every missing effect. */
   readonly acceptsLostSession?: true;
   /** Why the comparison is incomplete. */
   readonly problem?: string;

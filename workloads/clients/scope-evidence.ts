@@ -11,7 +11,11 @@ import { examine } from "./examine-object.ts";
 type Rules = LookupsLine["rules"];
 type Facts = Pick<
   LookupRule,
-  "isScopeConfirmed" | "outlivesSession" | "hidesLostSession" | "acceptsLostSession"
+  | "isScopeConfirmed"
+  | "outlivesSession"
+  | "hidesLostSession"
+  | "acceptsLostSession"
+  | "sessionRuledOut"
 >;
 
 /** One call may hold in a new session by chance. */
@@ -28,6 +32,9 @@ export class ScopeEvidence {
   /** In this round: the acknowledged calls that hold, and the operations that may have been lost with a session. */
   #witnesses: MadeCall[] = [];
   readonly #doubted = new Set<string>();
+  /** In this round, by session and operation: where a lookup saw a write, and where a new login saw something else. */
+  readonly #seeing = new Set<string>();
+  readonly #disputed = new Map<string, string>();
 
   constructor(objects: CalledObjects) {
     this.#objects = objects;
@@ -42,6 +49,8 @@ export class ScopeEvidence {
   ): Pick<Lookup, "fitsScope" | "isOtherSession" | "sharedRequest"> {
     const { calls } = object;
     const { scope, isScopeGuessed } = calls[0]?.eventually ?? {};
+    if (lookup.holds.length > 0 && !lookup.isAbsent)
+      this.#seeing.add(`${seen.session} ${calls[0]?.f}`);
     // Without a login, nothing shows that the system has replaced a session.
     if (!isScopeGuessed)
       return scope === "session" && seen.session === undefined ? { isOtherSession: true } : {};
@@ -67,6 +76,11 @@ export class ScopeEvidence {
     };
   }
 
+  /** A new login contradicted this response. That is a stale cache only if the old session still sees other writes. */
+  dispute(f: string, { session }: LookupResponse): void {
+    this.#disputed.set(`${session} ${f}`, f);
+  }
+
   /** Ends a round. For each operation in doubt, returns calls that hold now. If they also hold in a new session, its effects outlive sessions. */
   takeWitnesses(): MadeCall[][] {
     const open = [...this.#doubted].filter((f) => !this.facts.get(f)?.outlivesSession);
@@ -74,7 +88,9 @@ export class ScopeEvidence {
       this.#witnesses.filter((call) => call.f === f).slice(-witnessCount),
     );
     this.#witnesses = [];
-    this.#doubted.clear();
+    for (const [place, f] of this.#disputed)
+      if (!this.#seeing.has(place)) this.learn(f, { hidesLostSession: true });
+    for (const ofRound of [this.#doubted, this.#seeing, this.#disputed]) ofRound.clear();
     return all;
   }
 

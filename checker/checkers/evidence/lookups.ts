@@ -20,8 +20,10 @@ export type LookupRule = {
   readonly outlivesSession?: true;
   /** An old session kept getting a successful response without the object, and a new session got another. */
   readonly hidesLostSession?: true;
-  /** The system acknowledged a call in a session that it did not know, and the call had no effect. */
+  /** The system may have acknowledged and ignored its missing calls, because it had lost their sessions. */
   readonly acceptsLostSession?: true;
+  /** The exceptions: missing calls that no lost session explains. */
+  readonly sessionRuledOut?: readonly number[];
   /** It was inferred, and has not held without faults. With `content`, the lookups did find the objects of its calls. */
   readonly unproven?: "content" | "existence" | undefined;
   /** The lookup for a call that was never made. Absent if there is no such call, or if its lookup failed. */
@@ -46,6 +48,8 @@ export type Lookup = {
   readonly rejected?: readonly number[];
   /** They have no unique value in the response, so something else may have caused that state. */
   readonly mayBeChance?: true;
+  /** The rejected calls that left no trace. A rejected call that is in neither list may have taken effect. */
+  readonly unapplied?: readonly number[];
   /** Present if other users have the same request, and their objects are only assumed to be separate: that request. */
   readonly sharedRequest?: string;
   readonly isAbsent?: true;

@@ -34,11 +34,14 @@ export function findDoubt(object: LookedUp, working: ReadonlySet<string>): strin
   if (rejected[0] && lookup.mayBeChance)
     return `${describe(rejected[0])} ${outcomeOf(rejected[0])}, but ${quote(lookup)}, as if it had taken effect. Either that is a bug, or the response means that it was already done, and belongs in \`ok\``;
   if (rejected.length > 0) return null;
-  const ignored = failedCalls(object).find(
-    (call) => isAcknowledged(call) && object.rules[call.invocation.f]?.acceptsLostSession,
-  );
+  const ignored = failedCalls(object)
+    .filter(isAcknowledged)
+    .find(
+      ({ invocation: { f, index } }) =>
+        object.rules[f]?.acceptsLostSession && !object.rules[f].sessionRuledOut?.includes(index),
+    );
   if (ignored !== undefined)
-    return `${quote(lookup)}, but the system also acknowledged ${ignored.invocation.f} without a session, and showed no effect. Describe the response to a lost session in \`users.loggedOut\``;
+    return `${quote(lookup)}, but the run cannot tell whether the system acknowledged ${ignored.invocation.f} without a session, and ignored it. Describe the response to a lost session in \`users.loggedOut\``;
   const ofScope = doubtOfScope(object);
   if (ofScope !== null) return ofScope;
   const ignoring = isAbsent && adviceIfIgnored(object);

@@ -18,6 +18,7 @@ import {
   type InterruptedWrites,
 } from "../../../workloads/clients/interrupted-writes.ts";
 import type { Lookups } from "../../../workloads/clients/lookups.ts";
+import type { LostSessions } from "../../../workloads/clients/lost-sessions.ts";
 import { awaitedBy } from "../../../workloads/clients/read-rounds.ts";
 import {
   createRecorder,
@@ -67,13 +68,16 @@ export type ClientsAndNemesis = {
   readonly suite?: SuiteLoad | undefined;
   /** Present if an operation of the workload has `eventually`. */
   readonly lookups?:
-    | Pick<Lookups, "poll" | "stop" | "watchNewCalls" | "isUnproven" | "probeMissingWrites">
+    | Pick<
+        Lookups,
+        "poll" | "stop" | "watchNewCalls" | "isUnproven" | "evidence" | "recordUndecided"
+      >
     | undefined;
   /** Present if a stand-in has a route to check. */
   readonly effects?: Effects | undefined;
   /** Present if a check lets the replicas lag. */
   readonly replicas?: Replicas | undefined;
-  readonly recordProbes: () => void;
+  readonly lostSessions?: LostSessions;
   readonly meter: BurstMeter;
   /** Present if the run ends with a last write. */
   readonly interrupted?: InterruptedWrites | undefined;
@@ -211,7 +215,7 @@ function followHistory(
   const writesLast = workload.after.lastWrite && whyNoLastWrite({ ...terms, workload }) === null;
   const interrupted = writesLast ? followInterruptedWrites(generator) : undefined;
   const base = interrupted ? alsoTo(interrupted, journal) : journal;
-  const effects = followEffects(subject.effectRoutes, control.calls, custom.openClient);
+  const effects = followEffects(subject.effectRoutes, control.calls);
   const real = alsoTo(
     meter,
     alsoTo(outages, alsoTo(custom, effects ? alsoTo(effects, base) : base)),
@@ -220,7 +224,7 @@ function followHistory(
     terms.isRealCluster && workload.nemesis.episodes ? new LogTemplates() : undefined;
   const followed = terms.isRealCluster ? real : base;
   return {
-    recordProbes: custom.recordProbes,
+    lostSessions: custom.lostSessions,
     outages,
     meter,
     interrupted,

@@ -1,13 +1,13 @@
 import type { Op } from "porcupine-ts";
 import { createGenerator, type Generator } from "../../../workloads/clients/generator.ts";
 import { Lookups } from "../../../workloads/clients/lookups.ts";
-import { newLine, type Recorder } from "../../../workloads/clients/recorder.ts";
+import { LostSessions } from "../../../workloads/clients/lost-sessions.ts";
+import type { Recorder } from "../../../workloads/clients/recorder.ts";
 import { withRetries } from "../../../workloads/clients/repeated-calls.ts";
 import { retireDuringFaults } from "../../../workloads/clients/retire-keys.ts";
 import { runLines } from "../../../workloads/clients/run-lines.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { hasLookups } from "../../../workloads/workload-model.ts";
-import type { Call } from "../../interfaces/custom-operations.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
@@ -16,8 +16,6 @@ import type { RunTerms } from "../verdict/run-terms.ts";
 
 /** A healthy system may respond more slowly than a workload with a short timeout allows. */
 const lookupTimeoutMinMs = 2000;
-/** No process of the load counts this far. */
-const firstProber = 10_000_000;
 
 /**
  * A run's generator, with the retries, retired keys and lookups of custom calls. `push` takes each line of the history. It ends
@@ -31,9 +29,7 @@ export function createCustomCalls(
 ): {
   generator: Generator;
   lookups: Lookups | undefined;
-  openClient(thread: number, node?: string): Client;
-  /** Records the writes that tested for a lost session as unknown, because later reads may see them. */
-  recordProbes(): void;
+  lostSessions: LostSessions;
   push(op: Op): void;
 } {
   const { workload, subject, model, seed } = context;
@@ -44,16 +40,14 @@ export function createCustomCalls(
   const retiring = application && retireDuringFaults(generator, rng.fork("retire"));
   const timeoutMs = Math.max(workload.timeoutMs, lookupTimeoutMinMs);
   const place = { env, timeoutMs, process: 0, route: "pinned", seed: "" } as const;
-  const probes: Call[] = [];
   const openClient = (thread: number, node = ""): Client => {
     const replicas = application && Object.values(roles).find((all) => all.includes(node));
-    const client = subject.openClient(model, { ...place, thread, nodes: replicas ?? nodes });
-    const invoke: Client["invoke"] = (sent, done) => {
-      if (sent.isProbe && sent.lookup) probes.push(sent.lookup);
-      client.invoke(sent, done);
-    };
-    return { ...client, invoke };
+    return subject.openClient(model, { ...place, thread, nodes: replicas ?? nodes });
   };
+  // The other replicas may never have known the session.
+  const lostSessions = new LostSessions((node) =>
+    subject.openClient(model, { ...place, thread: 0, nodes, ...(node && { home: node }) }),
+  );
   const lookups = hasLookups(workload.operations, operations)
     ? new Lookups({ operations, rng: rng.fork("lookups"), openClient, record })
     : undefined;
@@ -61,17 +55,13 @@ export function createCustomCalls(
   return {
     generator: operations.size === 0 ? generator : withRetries(generator, env.clock),
     lookups,
-    openClient,
-    recordProbes() {
-      for (const [at, { f, key, value, user }] of probes.entries())
-        for (const type of ["invoke", "info"] as const)
-          record(newLine(firstProber + at, type, f, key, { value, user, custom: "write" }));
-    },
+    lostSessions,
     push(op) {
       hasFaults ||= runLines.read(op)?.f === "inject";
       if (op.session === "refused" && !hasFaults) throw new InputError(String(op.error));
       retiring?.push(op);
       lookups?.push(op);
+      lostSessions.push(op);
     },
   };
 }

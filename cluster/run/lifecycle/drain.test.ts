@@ -42,7 +42,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
     },
     actors: {
       recorder,
-      lookups: { poll, probeMissingWrites: (done) => done() } as Lookups,
+      lookups: { poll } as Lookups,
       recoveryMs: 30_000,
     },
     onProgress: null,

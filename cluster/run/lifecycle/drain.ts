@@ -22,7 +22,10 @@ export type DrainOptions = Pick<
   "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs"
 > & {
   readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
-  readonly actors: Pick<StagesOptions["actors"], "lookups" | "effects" | "recorder" | "recoveryMs">;
+  readonly actors: Pick<
+    StagesOptions["actors"],
+    "lookups" | "effects" | "lostSessions" | "recorder" | "recoveryMs"
+  >;
 };
 
 const pollMs = 500;
@@ -72,15 +75,15 @@ export function* drainAndCheck(
 }
 
 /** An application may acknowledge and ignore the calls of a session that it has lost. */
-function* probeLostSessions(
-  { actors: { lookups, effects } }: DrainOptions,
-  drain: Pick<DrainLine, "effects">,
+export function* probeLostSessions(
+  { actors: { lookups, effects, lostSessions }, isOver }: Pick<DrainOptions, "actors" | "isOver">,
+  { limitMs }: Pick<DrainLine, "limitMs">,
 ): Routine<Pick<DrainLine, "effects">> {
-  if (lookups) yield* resultOf<void>((done) => lookups.probeMissingWrites(done));
-  if (effects === undefined) return {};
-  const records = [];
-  for (const record of drain.effects ?? []) records.push(yield* effects.withLostSessions(record));
-  return { effects: records };
+  if (lostSessions === undefined) return {};
+  const evidence = [lookups?.evidence() ?? [], effects?.evidence() ?? []].flat();
+  const undecided = yield* lostSessions.findUndecided({ evidence, limitMs, isOver });
+  lookups?.recordUndecided(undecided);
+  return effects ? { effects: effects.withUndecided(undecided) } : {};
 }
 
 /** Waits for one more limit each time the backlog is still shrinking. A job that is stuck shows once the others are done. */

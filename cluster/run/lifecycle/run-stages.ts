@@ -107,7 +107,7 @@ function runFromLoad(
     let reads: FinalReadsOutcome | null = null;
     if (!isOver() && workload.after.readEveryKey) {
       onProgress?.("running the final reads");
-      actors.recordProbes();
+      for (const line of actors.lostSessions?.lines() ?? []) recorder.record(line);
       // A system that has already missed the limit gets one more try, not the whole limit again.
       const withinMs = isDown ? Math.min(workload.timeoutMs, recoveryMs) : recoveryMs;
       const context = {

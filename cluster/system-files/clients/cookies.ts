@@ -1,4 +1,5 @@
 import { unescape as decode } from "node:querystring";
+import type { CookieJar as Jar } from "tough-cookie";
 import { addSecret, secretLengthMin } from "../../interfaces/secrets.ts";
 import type { TextRequest } from "./exchange-text.ts";
 import type { Answer } from "./http-messages.ts";
@@ -10,16 +11,18 @@ export type Cookies = {
   takeFrom(answer: Answer, path: string): void;
   /** The `cookies` object of templates. */
   byName(): Record<string, string>;
+  copy(): Promise<Cookies>;
 };
 
 /** Clients reach the nodes at other addresses than browsers do, so the jar takes the whole system for one secure site. */
 const site = "https://system.invalid";
 
-export async function createCookies(): Promise<Cookies> {
+export async function createCookies(original?: Jar): Promise<Cookies> {
   // Its list of public suffixes would slow the start of every command.
   const { Cookie, CookieJar } = await import("tough-cookie");
-  const jar = new CookieJar();
+  const jar = original?.cloneSync() ?? new CookieJar();
   return {
+    copy: () => createCookies(jar),
     addTo(request) {
       const all = [request.headers["cookie"], jar.getCookieStringSync(site + request.path)];
       const cookie = all.filter(Boolean).join("; ");

@@ -3,7 +3,13 @@ import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
-import type { Client, Completion, Invocation, Route } from "../../interfaces/subject.ts";
+import type {
+  Client,
+  Completion,
+  Invocation,
+  ProbeResponse,
+  Route,
+} from "../../interfaces/subject.ts";
 import { requestValues } from "../place-values.ts";
 import type { RequestOperation, System, SystemClient } from "../system.ts";
 import { hideTokens, isCredentialHeader } from "../system-secrets.ts";
@@ -165,17 +171,19 @@ async function probe(
   sender: Sender,
 ): Promise<Completion> {
   const [{ system }, operation] = [sender.channel, spec.operations[f]];
-  if (operation === undefined || !mustGuessLoss(system.logIn)) return { type: "fail" };
-  const { outcome, session } = await sendInSession(operation, { ...sender, within });
-  const { type } = readOutcome(
-    system,
-    operation,
-    { ...sender.values, ...sessionValues(session) },
-    outcome,
-  );
+  const ends = (value: ProbeResponse): Completion => ({ type: "ok", value });
+  if (operation === undefined || !mustGuessLoss(system.logIn)) return ends("needless");
+  const { outcome, session, problem, endsLoggedOut } = await sendInSession(operation, {
+    ...sender,
+    within: within === "own" ? await sender.sessions?.originalOf(sender.within) : within,
+  });
+  if (problem === "lost" || endsLoggedOut) return ends("logged-out");
+  if (outcome.kind !== "answer" || isTransient(outcome)) return { type: "info" };
+  const values = { ...sender.values, ...sessionValues(session) };
   const isKnown =
-    outcome.kind === "answer" && sender.sessions?.acknowledgements.has(kindOf(f, outcome));
-  return type === "ok" && isKnown ? { type } : { type: "fail" };
+    readOutcome(system, operation, values, outcome).type === "ok" &&
+    sender.sessions?.acknowledgements.has(kindOf(f, outcome));
+  return ends(isKnown ? "acknowledged" : "different");
 }
 
 /** A lookup without a session says nothing about its object, so it logs in again, unless the object ended with the session. */
@@ -189,7 +197,7 @@ async function lookUp(
   const { customOperations, logIn } = given.channel.system;
   const { scope } = customOperations.get(f)?.eventually || {};
   const own = scope === "session" ? given.within : undefined;
-  const sender: Sender = { ...given, within: within ?? own };
+  const sender: Sender = { ...given, within: within === "own" ? given.within : (within ?? own) };
   let sent = await sendInSession(request, sender);
   if (within === "expired" && sent.problem === "lost") return { type: "fail", session: "lost" };
   if (sent.problem === "lost" || (scope && sent.session?.isUsed && mayBeLoggedOut(sent))) {

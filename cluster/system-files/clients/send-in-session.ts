@@ -13,13 +13,15 @@ export type Sender = LoginPlace & {
   readonly headers: Readonly<Record<string, Template>>;
   readonly user: number;
   /** The session that the request must use. Default: the user's current one. */
-  readonly within: Op["session"] | "new" | "expired";
+  readonly within: Op["session"] | "new" | "expired" | Session;
 };
 
 export type Sent = Pick<Visit, "outcome" | "node"> & {
   readonly session?: Session | undefined;
   /** Why the request had no session. */
   readonly problem?: "lost" | "refused";
+  /** The write was redirected, and the next page asked for a login. */
+  readonly endsLoggedOut?: boolean;
 };
 
 /** Sends a request as a user, after a login if necessary. A user's request that was turned away had no effect, and counts as not sent. */
@@ -30,9 +32,9 @@ export async function sendInSession(
   const { channel, node, sessions, user, within } = sender;
   let session: Session | undefined;
   try {
-    session = await (within === "new"
-      ? sessions?.spareOf(user, sender)
-      : sessions?.of(user, sender));
+    if (typeof within === "object") session = within;
+    else if (within === "new") session = await sessions?.spareOf(user, sender);
+    else session = await sessions?.of(user, sender);
     if (session && within === "expired") session = await sessions?.expiredCopy(session, sender);
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
@@ -69,6 +71,7 @@ export async function sendInSession(
     return {
       ...end,
       session,
+      endsLoggedOut: isLoggedOut,
       outcome: { kind: "lost", error: `after a redirect: ${isLoggedOut ? "logged out" : why}` },
     };
   }

@@ -31,6 +31,8 @@ export class Sessions {
   readonly #accounts = new Map<number, Promise<Account>>();
   readonly #current = new Map<number, Promise<Session>>();
   readonly #spare = new Map<number, Promise<Session>>();
+  /** By number: each session as it was after its login. */
+  readonly #originals = new Map<unknown, Session>();
   readonly pages: LoginPages;
   /** The kinds of response that have acknowledged each operation. */
   readonly acknowledgements: Set<string> = new Set();
@@ -50,6 +52,13 @@ export class Sessions {
   /** A second session of the user, which is newer than every operation and so has met no fault. */
   spareOf(user: number, place: LoginPlace): Promise<Session> {
     return once(this.#spare, user, (forget) => this.#open(user, place, forget));
+  }
+
+  /** A session with the cookies of its login, which the system may have cleared or replaced when it lost the session. */
+  async originalOf(number: unknown): Promise<Session> {
+    const session = this.#originals.get(number);
+    if (session === undefined) throw new RangeError(`no session ${number}`);
+    return { ...session, cookies: await session.cookies.copy(), end: () => undefined };
   }
 
   /** Imitates a lost session: the same cookies and tokens, with unknown values. The login page gives it a valid CSRF token. */
@@ -89,7 +98,7 @@ export class Sessions {
       if (!error.isRefused || account.refusal === undefined) throw error;
       throw new LoginError(`${account.refusal.message}\n${error.message}`, true);
     });
-    return {
+    const session: Session = {
       number: ++this.#count,
       cookies,
       values: { ...account.values, ...named },
@@ -97,6 +106,9 @@ export class Sessions {
       misses: new Map(),
       end,
     };
+    if (mustGuessLoss(this.#login))
+      this.#originals.set(session.number, { ...session, cookies: await cookies.copy() });
+    return session;
   }
 
   /** Whether the system turned a request away because it does not know the session. */

@@ -4,10 +4,12 @@ import t, { type Test } from "tap";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
 import { Effects } from "../../../workloads/clients/effects.ts";
+import { LostSessions } from "../../../workloads/clients/lost-sessions.ts";
 import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts";
 import { drawEpisodes } from "../../../workloads/search/episodes/draw-episodes.ts";
 import type { ContainerPlan } from "../../interfaces/container.ts";
 import { createRng } from "../../interfaces/rng.ts";
+import type { Invocation, ProbeResponse } from "../../interfaces/subject.ts";
 import { drainAndCheck } from "../../run/lifecycle/drain.ts";
 import { resumesWork } from "../../run/lifecycle/resumed-work.ts";
 import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
@@ -53,25 +55,40 @@ function openProvider() {
   return { provider, send, charge };
 }
 
+/** Null stands for no response. */
+type Probe = (sent: Invocation, node?: string) => ProbeResponse | null;
+
 /** A shop whose calls and requests the test makes itself. `check` drains it, and returns the results of both routes. */
-function openShop(t: Test, declared?: object, loggedOut: "ok" | "fail" = "fail") {
+function openShop(t: Test, declared?: object, probe: Probe = () => "needless") {
   const [{ clock }, { provider, send, charge }] = [createFakeCluster(), openProvider()];
-  const effects = new Effects(
-    read(t, declared).effectRoutes ?? [],
-    (_, done) => done(null, provider.ledger()),
-    () => ({ invoke: (_, done) => done({ type: loggedOut }), close: () => undefined }),
+  const effects = new Effects(read(t, declared).effectRoutes ?? [], (_, done) =>
+    done(null, provider.ledger()),
   );
+  const lostSessions = new LostSessions((node) => ({
+    invoke(sent, done) {
+      const value = probe(sent, node);
+      done({ type: value ? "ok" : "info", value });
+    },
+    close: () => undefined,
+  }));
   const ops: Op[] = [];
-  const journal = { append: (op: Op) => ops.push(op) && effects.push(op) };
+  const journal = { append: (op: Op) => [ops, effects, lostSessions].map((one) => one.push(op)) };
   const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: t.error });
   const buy = (ref: string, type: Op["type"] = "ok") => {
     const process = ops.length;
     for (const one of ["invoke", type] as const)
-      recorder.record(newLine(process, one, "buy", undefined, { value: { ref }, user: 0 }));
+      recorder.record(
+        newLine(process, one, "buy", undefined, {
+          value: { ref },
+          user: 0,
+          session: 1,
+          node: "api2",
+        }),
+      );
   };
   const serve = (ref: string) => [charge(ref, ref), send(`/mail/${ref}`)];
   const check = () => {
-    const actors = { recorder, effects, recoveryMs: 0 };
+    const actors = { recorder, effects, lostSessions, recoveryMs: 0 };
     new Interpreter(clock).spawn(
       drainAndCheck({ clock, actors, subject: {}, onProgress: null, isOver: () => false }, "end"),
     );
@@ -240,13 +257,38 @@ for (const [effects, standIns, message] of mistakes)
     async (t) => void t.throws(() => read(t, effects, standIns), message),
   );
 
-t.test(
-  "a missing effect is undecided if a lost session also gets an acknowledgement",
-  async (t) => {
-    const { buy, check } = openShop(t, undefined, "ok");
+for (const response of ["acknowledged", null] as const)
+  t.test(`a missing effect is undecided if the probes get ${response}`, async (t) => {
+    const nodes = new Set();
+    const { buy, check } = openShop(t, undefined, (_, node) => nodes.add(node) && response);
 
     buy("a");
 
-    t.match(check()[0], { verdict: "unknown", summary: "users.loggedOut" });
-  },
-);
+    t.match(check()[0], { verdict: "unknown", summary: /cannot tell.*users.loggedOut/ });
+    t.same([...nodes], ["api2"], "they go to the node of the call");
+  });
+
+t.test("a later effect of the same session proves a loss without any probe", async (t) => {
+  const { buy, serve, check } = openShop(t, undefined, () => null);
+
+  for (const ref of ["lost", "served", "undecided"]) buy(ref);
+  serve("served");
+
+  t.match(check()[0], { verdict: "invalid", anomalies: [{ operation: 0, count: 1 }] });
+});
+
+for (const [working, delayMs, verdict] of [
+  ["own", 1000, "invalid"],
+  ["new", 20_000, "unknown"],
+  ["no", 0, "invalid"],
+] as const)
+  t.test(`a missing effect that a repeat causes in ${working} session is ${verdict}`, async (t) => {
+    const shop = openShop(t, undefined, ({ within }) => {
+      if (within === working) shop.clock.setTimer(delayMs, () => shop.serve("a"));
+      return within === "expired" ? "logged-out" : "acknowledged";
+    });
+
+    shop.buy("a");
+
+    t.match(shop.check(), [{ verdict }, { verdict }]);
+  });

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { type CheckResult, checkers, type Op } from "porcupine-ts";
 import type { Test } from "tap";
 import { stringify } from "yaml";
+import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { Collisions } from "../../../workloads/clients/collisions.ts";
 import { type JournalLine, nemesisLine } from "../../../workloads/clients/recorder.ts";
 import { withTwins } from "../../../workloads/clients/repeated-calls.ts";
@@ -15,6 +16,7 @@ import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
 import { createCustomCalls } from "../../run/lifecycle/custom-calls.ts";
+import { probeLostSessions } from "../../run/lifecycle/drain.ts";
 import { readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
 import { systemSubject } from "../system-subject.ts";
@@ -106,6 +108,13 @@ export type WebRun = {
 
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
+/** These applications have no background work, so the probes need not wait for it. */
+function probeQuickly(actors: object, clock: ClientEnv["clock"]): Promise<unknown> {
+  const hasty = new Interpreter({ ...clock, setTimer: (_, call) => clock.setTimer(0, call) });
+  const probes = probeLostSessions({ actors, isOver: () => false } as never, { limitMs: 1 });
+  return new Promise((done) => hasty.spawn(probes, done));
+}
+
 /** The clients, generator and lookups of a run, against the application on a loopback port. */
 export async function openRun(t: Test, application: WebApplication, keys: object): Promise<WebRun> {
   const port = await listen(t, (...exchange) => void application.serve(...exchange));
@@ -120,7 +129,12 @@ export async function openRun(t: Test, application: WebApplication, keys: object
     push(ops.at(-1) as Op);
   };
   const context = { workload, subject, model: "custom", seed: 1, terms: { topology: {} } };
-  const { generator, lookups, push } = createCustomCalls(context as never, env, nodes, record);
+  const { generator, lookups, lostSessions, push } = createCustomCalls(
+    context as never,
+    env,
+    nodes,
+    record,
+  );
   const openClient = (process: number, thread: number) =>
     subject.openClient("custom", {
       env,
@@ -158,7 +172,7 @@ export async function openRun(t: Test, application: WebApplication, keys: object
     },
     async check() {
       await new Promise((done) => lookups?.poll({ all: true }, done));
-      await new Promise<void>((done) => lookups?.probeMissingWrites(done));
+      await probeQuickly({ lookups, lostSessions }, clock);
       record(
         nemesisLine("drain", {
           stage: "end",

@@ -89,7 +89,7 @@ function withoutAnomaly(
     return unknown(`${standIn}: ${problem}. Check \`standIns\` and \`effects\``);
   if (acceptsLostSession)
     return unknown(
-      `${standIn} lacked ${plural(missing.total, "effect")}, but the system also acknowledges such a call without a session. Describe the response to a lost session in \`users.loggedOut\``,
+      `${standIn} lacked ${plural(missing.total, "effect")}, but the run cannot tell whether the system acknowledged those calls without a session, and ignored them. Describe the response to a lost session in \`users.loggedOut\``,
     );
   if (missing.total > 0)
     return unknown(`${standIn} still lacked ${plural(missing.total, "effect")}, but ${excuse}`);
