@@ -4,6 +4,7 @@ import { accusedSeeds } from "../../../checker/testing/transactions/accused-seed
 import { compareWithSearch } from "../../../checker/testing/transactions/compare-with-search.ts";
 import type { RunResult } from "../../../reports/result.ts";
 import { applicationChecks } from "./applications.ts";
+import { kubernetesChecks } from "./kubernetes.ts";
 import { labChecks } from "./labs.ts";
 import { logChecks } from "./logs.ts";
 import { type Checks, check, runAndPrint } from "./requirements.ts";
@@ -21,6 +22,7 @@ export const checks: Checks = [
   ...logChecks,
   ...applicationChecks,
   ...labChecks,
+  ...kubernetesChecks,
   ["planted/M20", (folder) => checkPlantedBug(folder, "M20")],
   ["planted/M28", (folder) => checkPlantedBug(folder, "M28")],
   ...correctSeeds.map(

@@ -1,0 +1,69 @@
+import { mkdir, writeFile } from "node:fs/promises";
+import { join, resolve } from "node:path";
+import type { RunResult } from "../../../reports/result.ts";
+import { type TestAccess, withTestCluster } from "../../testing/kubernetes/test-cluster.ts";
+import { checkIsolation, checkKilledRun } from "./kubernetes-safety.ts";
+import { type Checks, check, runAndPrint } from "./requirements.ts";
+
+type Example = {
+  readonly file: string;
+  /** Replaces parts of the file's `kubernetes`. */
+  readonly kubernetes?: object;
+  readonly verdict: RunResult["verdict"];
+  readonly runs: number;
+};
+
+const exampleOf = (path: string): string => resolve("workloads/systems", path);
+const etcd = {
+  kubernetes: { helm: { values: [resolve("cluster/testing/kubernetes/etcd-values.yaml")] } },
+  runs: 5,
+};
+const shop = { file: "tickets/kubernetes/system", runs: 1 };
+
+function shopWith(bug: string): Example {
+  const manifests = ["manifests", `bugs/${bug}.yaml`].map((path) =>
+    exampleOf(`tickets/kubernetes/${path}`),
+  );
+  return { ...shop, kubernetes: { manifests }, verdict: "invalid" };
+}
+
+const examples: Readonly<Record<string, Example>> = {
+  etcd: { ...etcd, file: "etcd-helm/system", verdict: "valid" },
+  "etcd-serializable": { ...etcd, file: "etcd-helm/serializable", verdict: "invalid" },
+  patroni: { file: "patroni-kubernetes/system", verdict: "valid", runs: 1 },
+  "patroni-asynchronous": { file: "patroni-kubernetes/asynchronous", verdict: "invalid", runs: 5 },
+  shop: { ...shop, verdict: "valid" },
+  "shop-early-ack": shopWith("early-ack"),
+  "shop-unsafe-retry": shopWith("unsafe-retry"),
+};
+
+/** `npm run test:kubernetes`. */
+export const kubernetesChecks: Checks = [
+  ["kubernetes/isolation", () => withTestCluster(checkIsolation)],
+  ["kubernetes/killed-run", () => withTestCluster(checkKilledRun)],
+  ...Object.entries(examples).map(([name, example]): Checks[number] => [
+    `kubernetes/${name}`,
+    (folder) => withTestCluster((access) => checkExample(example, folder, access)),
+  ]),
+];
+
+async function checkExample(
+  { file, kubernetes, verdict, runs }: Example,
+  folder: string,
+  { context, agentImage }: TestAccess,
+): Promise<void> {
+  const system = join(folder, "system.yaml");
+  await mkdir(folder, { recursive: true });
+  await writeFile(system, JSON.stringify({ extends: exampleOf(`${file}.yaml`), kubernetes }));
+  const flags = ["--context", context, "--allow", "agent", "--agent-image", agentImage];
+  let count = 0;
+  for (let seed = 1; seed <= runs; seed += 1) {
+    const own = ["--seed", String(seed), "--out", join(folder, String(seed))];
+    if ((await runAndPrint(`seed ${seed}`, ["run", system, ...flags, ...own])).verdict === verdict)
+      count += 1;
+  }
+  check(
+    `${count} of ${runs} runs are ${verdict}`,
+    count >= (verdict === "valid" ? runs : 0.8 * runs),
+  );
+}
