@@ -1,3 +1,4 @@
+import type { KubernetesRecords } from "./kubernetes/records.ts";
 import type { TimeWindow } from "./nodes/anomaly-windows.ts";
 import type { NodeLog } from "./nodes/log-lines.ts";
 import type { Messages } from "./nodes/messages.ts";
@@ -32,6 +33,8 @@ export type RunFiles = {
   readonly copies?: Attempts;
   /** What the nodes logged and sent around the anomalies. */
   readonly around: TraceExcerpts;
+  /** Present for a run on Kubernetes. */
+  readonly kubernetes?: KubernetesRecords;
   /** The messages and output of a user's program. Read only for the page. */
   readonly traffic?: Traffic | undefined;
 };

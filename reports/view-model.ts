@@ -6,6 +6,7 @@ import { type Focus, focuses } from "./explanation/anomaly-view.ts";
 import { type Evidence, evidenceOf, missingTraces } from "./explanation/missing-evidence.ts";
 import type { RunFacts } from "./explanation/run-facts.ts";
 import type { HistorySource } from "./history/history-source.ts";
+import { type KubernetesView, kubernetesView } from "./kubernetes/kubernetes-view.ts";
 import { type ElectorateLane, electorateLanes } from "./nodes/electorate-lanes.ts";
 import { type FaultBand, faultBands } from "./nodes/fault-bands.ts";
 import { asFelt, livesOf } from "./nodes/fault-holds.ts";
@@ -33,6 +34,7 @@ export type ViewModel = LoadStructure & {
   readonly electorates: readonly ElectorateLane[];
   /** How many shards are missing from `electorates`. */
   readonly hiddenShards: number;
+  readonly kubernetes?: KubernetesView;
   readonly laneCount: number;
   readonly series: Series;
   readonly evidence: Evidence;
@@ -56,6 +58,8 @@ export function viewModel(files: RunFiles): ViewModel {
   const lanes = nodeLanes(result.nodes, trace, bands, endNs, result.checks, lives, reportedRoles);
   const found = focuses(result.checks, facts);
   const shards = found.flatMap((focus) => focus.shards);
+  const nodes = groupNodes(lanes, result, reportedRoles);
+  const run = { nodes: nodes.map(({ node }) => node), endNs, firstFaultNs: bands[0]?.from };
   return {
     ...(files.load ?? plainLoad),
     result,
@@ -66,7 +70,8 @@ export function viewModel(files: RunFiles): ViewModel {
     operationsDuring: Object.fromEntries(
       bands.map(({ id, from, to }) => [id, invokedBetween(table, from, to)]),
     ),
-    nodes: groupNodes(lanes, result, reportedRoles),
+    nodes,
+    ...(files.kubernetes && { kubernetes: kubernetesView(files.kubernetes, run) }),
     ...electorateLanes(lanes, endNs, shards, reportedRoles),
     laneCount: table.laneCount,
     series: seriesOf(table, endNs),
@@ -78,7 +83,7 @@ export function viewModel(files: RunFiles): ViewModel {
 /** The facts that the explanations of a stored run are built from. */
 export function factsOf(files: RunFiles, endNs: number = endOf(files)): RunFacts {
   const { result, table, trace, around } = files;
-  const locate = locator(result.roles, files.reportedRoles, files.keyShards);
+  const locate = locator(result, files.reportedRoles, files.keyShards);
   return {
     lookup: { ...lookupOf(table, locate), hasInitial: files.hasInitial === true },
     bands: asFelt(faultBands(result.faults, endNs, result), {

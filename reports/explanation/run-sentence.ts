@@ -66,7 +66,7 @@ export function sentenceFor(pieces: SentencePieces): string {
     const table = pieces.table ?? tableOf(ops);
     const endNs = ops.at(-1)?.time ?? 0;
     return {
-      lookup: lookupOf(table, locatorFor(ops, pieces.roles)),
+      lookup: lookupOf(table, locatorFor(ops, pieces)),
       bands: asFelt(faultBands(faults, endNs, pieces), { table, lives, endNs }),
       traces,
       groups: structureOf(ops).groups,

@@ -65,7 +65,7 @@ export function formatRunMarkdown(result: RunResult, view: ViewModel): string {
 
 export function runBlocks(
   result: RunResult,
-  { focuses, evidence, bands, phases, diagnosis, claims }: ViewModel,
+  { focuses, evidence, bands, phases, diagnosis, claims, kubernetes }: ViewModel,
 ): RunBlocks {
   const groups = alike(focuses);
   const left = groups.slice(anomaliesMax).flat().length;
@@ -76,6 +76,9 @@ export function runBlocks(
     limits: [
       ...troubles(result),
       ...gaps(evidence),
+      ...(kubernetes?.overlaps ?? [])
+        .slice(0, reasonsMax)
+        .map(({ sentence }) => paragraph(strong("Observation:"), text(` ${short(sentence, 600)}`))),
       ...(groups.length === 0 ? claimList(claims) : []),
     ],
     repeat: [

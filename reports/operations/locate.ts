@@ -1,6 +1,6 @@
 import { electorateName, type Op, ShardMap } from "porcupine-ts";
 import { type ReportedRoles, reportAt, reportedRoles } from "../nodes/reported-roles.ts";
-import type { RunResult } from "../result.ts";
+import type { ClusterShape } from "../wording/node-list.ts";
 import type { PairedOperation } from "./operation.ts";
 
 /** Remembers what `ShardMap` said about each key over time, because keys move. */
@@ -28,10 +28,10 @@ export type Locate = (operation: PairedOperation) => PairedOperation;
 
 /**
  * Adds an operation's shard, and replaces `node` with `gateway` if that node only passed the request on. Such a node is outside
- * the shard, or takes part in no election of a system with roles.
+ * the shard, or takes part in no election of a system with roles. A Kubernetes Service, which is no node, is a gateway too.
  */
 export function locator(
-  roles: RunResult["roles"],
+  { roles, nodes = [] }: ClusterShape,
   reports: ReportedRoles = new Map(),
   shards?: KeyShards,
 ): Locate {
@@ -40,19 +40,22 @@ export function locator(
     const { key, node, call } = operation;
     const shard = shards?.shardAt(key, operation.return ?? call);
     const located = shard === undefined ? operation : { ...operation, shard };
-    if (node === null || reports.size === 0) return located;
+    if (node === null) return located;
+    const passedOn = (): PairedOperation => ({ ...located, node: null, gateway: node });
+    if (nodes.length > 0 && !nodes.includes(node)) return passedOn();
+    if (reports.size === 0) return located;
     const name = electorateName(located);
     // Roles are sampled, so a new member may serve before its first report.
     const isGateway = known.has(name)
       ? reportAt(reports, { node, electorate: name }, Infinity) === undefined
       : roles !== undefined && !reports.has(node);
-    return isGateway ? { ...located, node: null, gateway: node } : located;
+    return isGateway ? passedOn() : located;
   };
 }
 
 /** The locator for a history in memory. */
-export function locatorFor(ops: readonly Op[], roles: RunResult["roles"]): Locate {
+export function locatorFor(ops: readonly Op[], cluster: ClusterShape): Locate {
   const shards = new KeyShards();
   for (const op of ops) shards.push(op);
-  return locator(roles, reportedRoles(ops), shards);
+  return locator(cluster, reportedRoles(ops), shards);
 }

@@ -5,9 +5,11 @@ import { FilterBar } from "./operations/filter-bar.tsx";
 import { OperationDetails } from "./operations/operation-details.tsx";
 import { OperationsTable } from "./operations/operations-table.tsx";
 import { StretchBar } from "./operations/stretch-bar.tsx";
+import { KubernetesNotes, KubernetesTable } from "./sections/kubernetes.tsx";
 import { useObserved } from "./shared/observable.ts";
 import type { Timeline as Model } from "./timeline/model/timeline-model.ts";
 import type { Moves } from "./timeline/model/timeline-moves.ts";
+import { frame } from "./timeline/model/viewport.ts";
 import { Overview } from "./timeline/overview/overview.tsx";
 import { TimelineBar } from "./timeline/timeline-bar.tsx";
 import { TimelineCanvas } from "./timeline/timeline-canvas.tsx";
@@ -20,7 +22,7 @@ export function Timeline({ timeline, moves }: Props): VNode {
   const search = useRef<HTMLInputElement>(null);
   const selected = useObserved(timeline.state, (state) => state.selected);
   const operation = selected === null ? undefined : timeline.data.table.find(selected);
-  const { hiddenShards } = timeline.data.view;
+  const { hiddenShards, kubernetes, endNs } = timeline.data.view;
   return (
     <section id="timeline" aria-labelledby="timeline-title">
       <TimelineBar timeline={timeline} moves={moves} />
@@ -30,6 +32,12 @@ export function Timeline({ timeline, moves }: Props): VNode {
           The leader lanes show the shards with anomalies or the most leader changes, and hide{" "}
           {plural(hiddenShards, "other shard")}.
         </p>
+      )}
+      {kubernetes && (
+        <KubernetesNotes
+          {...kubernetes}
+          onShow={({ from, to }) => moves.show(frame(from, to, endNs))}
+        />
       )}
       <Overview timeline={timeline} moves={moves} />
       <TimelineCanvas timeline={timeline} moves={moves} onSearch={() => search.current?.focus()} />
@@ -42,6 +50,7 @@ export function Timeline({ timeline, moves }: Props): VNode {
         <Help />
       </OperationDetails>
       <OperationsTable timeline={timeline} moves={moves} />
+      {kubernetes && <KubernetesTable {...kubernetes} />}
     </section>
   );
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { formatHeader, formatOp } from "porcupine-ts";
 import t from "tap";
 import type { CheckerResult } from "../result.ts";
+import { failoverLines, kubernetesRun } from "../testing/kubernetes-run.ts";
 import { rowsOf } from "../testing/rows-of.ts";
 import { type SyntheticRun, syntheticRun } from "../testing/synthetic-run.ts";
 import { createRunDir, readRun, writeReport, writeResult, writtenPage } from "./run-folder.ts";
@@ -37,6 +38,14 @@ t.test("a run reads back as it was written, and its page is made from that", asy
   t.same(rowsOf(table), rowsOf(written));
   const page = await writeReport(folder);
   t.match(await readFile(page, "utf8"), /^<!doctype html>/);
+});
+
+t.test("a report includes the folder's Kubernetes records", async (t) => {
+  const files = kubernetesRun();
+  const folder = t.testdir({ "kubernetes.jsonl": failoverLines });
+  await writeRun(folder, files);
+  await writeReport(folder, files.result);
+  t.match(await readFile(join(folder, "report.md"), "utf8"), "two pods for 2.50 s");
 });
 
 t.test(

@@ -9,6 +9,7 @@ import { classified } from "../explanation/classify.ts";
 import { historyGap, missingTraces } from "../explanation/missing-evidence.ts";
 import { sentenceOf } from "../explanation/run-sentence.ts";
 import { renderReport } from "../html/render-run.ts";
+import { readKubernetes } from "../kubernetes/read-records.ts";
 import { readLogs } from "../nodes/read-logs.ts";
 import { readInside, readNemesisLines } from "../nodes/read-recordings.ts";
 import { KeyShards } from "../operations/locate.ts";
@@ -169,6 +170,7 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
   const inside = await readInside(folder, result, table);
   const keyShards = result.verdict === "invalid" ? new KeyShards() : undefined;
   const { roles, load } = await readNemesisLines(history, keyShards);
+  const kubernetes = await readKubernetes(folder);
   const hasTraces = Object.values(inside.trace).some((lines) => lines.length > 0);
   return {
     result,
@@ -176,6 +178,7 @@ export async function readRun(runDir: string, written?: RunResult): Promise<RunF
     ...(copies.size === 0 ? {} : { copies }),
     ...(await readLogs(folder)),
     ...inside,
+    ...(kubernetes && { kubernetes }),
     ...(hasTraces ? {} : { reportedRoles: roles, keyShards }),
     ...(load.phases.length + Object.keys(load.groups).length > 0 && { load }),
   };

@@ -1,17 +1,20 @@
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { hasCode } from "../../../reports/errors.ts";
 
-type Folder = "trace" | "messages" | "assertions" | "logs";
+/** A folder or a file in the folder of a run. */
+type Entry = "trace" | "messages" | "assertions" | "logs" | "kubernetes.jsonl";
 
 /**
- * Patterns for the timestamp of a line, and the text before it, in each collected folder. Logs use seconds, and the others
+ * Patterns for the timestamp of a line, and the text before it, in each collected entry. Logs use seconds, and the others
  * nanoseconds.
  */
-const stamps: Readonly<Record<Folder, { readonly pattern: RegExp; readonly unitNs: number }>> = {
+const stamps: Readonly<Record<Entry, { readonly pattern: RegExp; readonly unitNs: number }>> = {
   trace: { pattern: /(\{"mono":)(\d+)(?=,"wall":)/g, unitNs: 1 },
   messages: { pattern: /^(\{"mono":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
   assertions: { pattern: /^(\{"mono":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
   logs: { pattern: /^()(\d{1,9}\.\d{3,9})(?= )/gm, unitNs: 1e9 },
+  "kubernetes.jsonl": { pattern: /^(\{"time":)(\d+)(?=,"kind":)/gm, unitNs: 1 },
 };
 
 /**
@@ -21,13 +24,16 @@ const stamps: Readonly<Record<Folder, { readonly pattern: RegExp; readonly unitN
 export async function countFromLoad(
   runDir: string,
   loadNs: number,
-  ...folders: readonly Folder[]
+  ...entries: readonly Entry[]
 ): Promise<void> {
-  for (const folder of folders) {
-    const { pattern, unitNs } = stamps[folder];
-    const names = await readdir(join(runDir, folder)).catch(() => []);
-    for (const name of names.filter((one) => /\.(jsonl|log)$/.test(one))) {
-      const file = join(runDir, folder, name);
+  for (const entry of entries) {
+    const { pattern, unitNs } = stamps[entry];
+    const path = join(runDir, entry);
+    const files = await readdir(path).then(
+      (names) => names.map((name) => join(path, name)),
+      (error: unknown) => (hasCode(error, "ENOTDIR") ? [path] : []),
+    );
+    for (const file of files.filter((one) => /\.(jsonl|log)$/.test(one))) {
       const count = (_: string, before: string, stamp: string): string => {
         const decimals = stamp.split(".")[1]?.length ?? 0;
         return before + (Number(stamp) - loadNs / unitNs).toFixed(decimals);

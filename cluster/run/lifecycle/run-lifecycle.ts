@@ -236,7 +236,7 @@ async function withCluster(request: RunRequest, driver: Driver): Promise<DriverR
     const load = { ...executed, exits: ended };
     const collectedNs = clock.now();
     await collect(request, cluster, env);
-    await countFromLoad(request.runDir, loadNs, "trace", "logs", "assertions");
+    await countFromLoad(request.runDir, loadNs, "trace", "logs", "assertions", "kubernetes.jsonl");
     const clockErrorNs = cluster.clockErrorNs();
     const provenance = { ...cluster.provenance, ...startsAgain(load.exits) };
     const driverResult = { load, provenance, collectedNs, clockErrorNs, loadNs, ...began };

@@ -137,10 +137,7 @@ t.test("a gateway is not blamed for the state that it passes on", async (t) => {
 
 t.test("the name of a finding does not depend on the shard", async (t) => {
   for (const lines of [ops, responses(a), responses(b)]) {
-    const checks = classified(
-      pieces.checks,
-      lookupOf(tableOf(lines), locatorFor(lines, undefined)),
-    );
+    const checks = classified(pieces.checks, lookupOf(tableOf(lines), locatorFor(lines, {})));
     t.same(nameFinding("store", symptomsOf({ checks })), ["store, stale read"]);
   }
 });

@@ -13,6 +13,7 @@ const names = [
   "leader",
   "follower",
   "candidate",
+  "overlap",
 ] as const;
 
 /** The style sheet's colours, for drawing on a canvas. */
@@ -37,6 +38,10 @@ const faultHues = new Map([
   ["throttle-cpu", 8],
   ["limit-memory", 8],
   ["upgrade", 9],
+  ["delete-pod", 7],
+  ["evict-pod", 8],
+  ["rollout", 9],
+  ["cut-api", 6],
   ["drop-requests", 1],
   ["delay-responses", 3],
   ["refuse-requests", 4],

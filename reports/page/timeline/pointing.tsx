@@ -1,4 +1,5 @@
 import type { VNode } from "preact";
+import type { KubernetesLane } from "../../kubernetes/kubernetes-view.ts";
 import { nodeTitle } from "../../nodes/group-nodes.ts";
 import { type NodeLane, roleName } from "../../nodes/node-lanes.ts";
 import { type Inside, insideLines } from "../../nodes/recordings.ts";
@@ -27,6 +28,8 @@ export type Pointed = {
 };
 
 const reachPx = 3;
+const markReachPx = 5;
+const marksMax = 5;
 
 export type Where = Pick<
   Scene,
@@ -80,10 +83,25 @@ export function pointAt(
     );
     return lines([electorate.name, ...members, formatMoment(at, 3)]);
   }
+  const row = layout.kubernetesRows.find(isIn);
+  const said = row && kubernetesLines(row, at, toTime(point.x + markReachPx, viewport, width) - at);
+  if (said !== undefined) return said.length === 0 ? null : lines(said);
   const message = messageAt(point, where);
   if (message !== null) return lines(message);
   const lane = view.nodes[layout.nodeRows.findIndex(isIn)];
   return lane === undefined ? null : lines(nodeLines(lane, where.inside, at));
+}
+
+/** Tooltip lines for the state of a Service or pod at a time, and for the marks within reach. */
+function kubernetesLines({ spans, marks }: KubernetesLane, at: number, reachNs: number): string[] {
+  const span = spans.findLast(({ from, to }) => from <= at && at <= to);
+  const near = marks.filter((mark) => Math.abs(mark.at - at) <= reachNs);
+  const shown = near.slice(0, marksMax).sort((a, b) => a.at - b.at);
+  return [
+    ...(span ? [span.text, `${formatMoment(span.from)} to ${formatMoment(span.to)}`] : []),
+    ...shown.map((mark) => `${formatMoment(mark.at)} · ${mark.text}`),
+    ...(near.length > marksMax ? [`and ${near.length - marksMax} more`] : []),
+  ];
 }
 
 /** The row at `x` of a lane, or -1; narrow ones can be hit within a few pixels. */

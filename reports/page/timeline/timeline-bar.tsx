@@ -7,15 +7,17 @@ import { keyZoom } from "./timeline-keys.ts";
 
 /** Title, legend and tools above the timeline. */
 export function TimelineBar({ timeline, moves }: { timeline: Timeline; moves: Moves }): VNode {
-  const { focuses, nodes, history } = timeline.data.view;
+  const { focuses, nodes, history, kubernetes } = timeline.data.view;
   const anomaly = useObserved(timeline.state, (state) => state.anomaly);
   const hasAnomaly = marksOf(focuses[anomaly]).length > 0 || focuses[anomaly]?.at != null;
+  const drawn = kubernetes?.lanes.flatMap(({ spans, marks }) => [...spans, ...marks]);
   return (
     <div class="bar">
       <h2 id="timeline-title">Timeline</h2>
       <Legend
         hasAnomaly={hasAnomaly}
         hasLeaders={timeline.leaders.length > 0}
+        looks={new Set(drawn?.map(({ look }) => look))}
         states={new Set(nodes.flatMap((lane) => lane.states.map(({ state }) => state)))}
       />
       <span class="tools">
@@ -45,13 +47,22 @@ const stateWords = [
   ["exited", "exited: crashed without a fault"],
 ] as const;
 
+const kubernetesWords = [
+  ["overlap", "more than the usual one pod"],
+  ["unready", "no ready pod"],
+  ["replacement", "pod replaced"],
+  ["event", "Kubernetes event"],
+  ["warning", "Kubernetes warning"],
+] as const;
+
 type LegendProps = {
+  readonly looks: ReadonlySet<string>;
   readonly hasAnomaly: boolean;
   readonly hasLeaders: boolean;
   readonly states: ReadonlySet<StateSpan["state"]>;
 };
 
-function Legend({ hasAnomaly, hasLeaders, states }: LegendProps) {
+function Legend({ hasAnomaly, hasLeaders, looks, states }: LegendProps) {
   return (
     <ul class="legend" aria-label="Legend">
       <li>
@@ -73,6 +84,13 @@ function Legend({ hasAnomaly, hasLeaders, states }: LegendProps) {
           <i class="swatch flag" /> new leader
         </li>
       )}
+      {kubernetesWords
+        .filter(([look]) => looks.has(look))
+        .map(([look, words]) => (
+          <li key={look}>
+            <i class={`swatch ${look}`} /> {words}
+          </li>
+        ))}
       {stateWords.map(([state, words]) => states.has(state) && <li key={state}>{words}</li>)}
     </ul>
   );

@@ -70,7 +70,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
         ? checks
         : classified(
             attributed(checks, run, known.table),
-            lookupOf(known.table, locatorFor(ops, roles)),
+            lookupOf(known.table, locatorFor(ops, { roles, nodes: load.nodes })),
             options.traces,
             known.copies,
             {

@@ -49,10 +49,12 @@ export function drawGutter(context: CanvasRenderingContext2D, scene: Scene): voi
     context.fillText(fit(context, text, room), right, row.top + row.height / 2);
   if (phaseRow !== null) label(phaseRow, "phase");
   for (const row of layout.faultRows) label(row, row.kind);
-  for (const [position, row] of layout.electorateRows.entries()) {
-    const { name = "" } = view.electorates[position] ?? {};
-    // Long names of shards tend to differ at the end.
+  // Long names of shards and Services tend to differ at the end.
+  const labelEnd = (row: Row, name = "") =>
     label(row, measure(context, name) <= room ? name : `…${name.slice(-11)}`);
+  for (const row of layout.kubernetesRows) labelEnd(row, row.name);
+  for (const [position, row] of layout.electorateRows.entries()) {
+    labelEnd(row, view.electorates[position]?.name);
   }
   for (const [position, row] of layout.nodeRows.entries()) {
     const { node, zone } = view.nodes[position] ?? {};

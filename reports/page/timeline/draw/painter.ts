@@ -9,6 +9,7 @@ import type { OperationPainter } from "./draw-client-lanes.ts";
 import { operationPainter } from "./draw-client-lanes.ts";
 import { drawFaults } from "./draw-faults.ts";
 import { drawHighlights } from "./draw-highlights.ts";
+import { drawKubernetes } from "./draw-kubernetes.ts";
 import { drawLeaderLabels, drawLeaderLines } from "./draw-leaders.ts";
 import { drawMessages } from "./draw-messages.ts";
 import { drawNodes, drawNodeWords } from "./draw-node-lanes.ts";
@@ -121,6 +122,7 @@ function drawScene(
   drawPhases(context, scene);
   drawFaults(context, scene);
   drawNodes(context, scene);
+  drawKubernetes(context, scene);
   drawCommits(context, scene);
   drawMessages(context, scene);
   drawNodeWords(context, scene);

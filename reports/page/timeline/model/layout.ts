@@ -1,3 +1,4 @@
+import type { KubernetesLane } from "../../../kubernetes/kubernetes-view.ts";
 import type { FaultBand } from "../../../nodes/fault-bands.ts";
 import type { ViewModel } from "../../../view-model.ts";
 import type { Viewport } from "./viewport.ts";
@@ -10,6 +11,7 @@ const leaderRowHeight = 16;
 const faultRowHeight = 18;
 const nodeRowHeight = 30;
 const slimRowHeight = 18;
+const markedRowHeight = 26;
 const headingHeight = 16;
 /** With more nodes, the rows are slim unless they have to show commit indexes. */
 const tallRowsMax = 7;
@@ -29,6 +31,7 @@ export type Layout = {
   readonly electorateRows: readonly Row[];
   readonly headings: readonly (Row & { readonly text: string })[];
   readonly nodeRows: readonly Row[];
+  readonly kubernetesRows: readonly (Row & KubernetesLane)[];
   readonly lanes: Row;
   readonly laneHeight: number;
 };
@@ -50,6 +53,11 @@ export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
     return { ...nextRow(faultRowHeight), kind, bands };
   });
   top += faultRows.length > 0 ? groupGap : 0;
+  const kubernetesRows = (view.kubernetes?.lanes ?? []).map((lane) => {
+    if (lane.heading !== headings.at(-1)?.text) addHeading(lane.heading);
+    const isTall = lane.spans.length > 0 && lane.marks.length > 0;
+    return { ...nextRow(isTall ? markedRowHeight : slimRowHeight), ...lane };
+  });
   if (view.electorates.length > 0) addHeading("leaders");
   const electorateRows = view.electorates.map(() => nextRow(slimRowHeight));
   const isSlim = view.nodes.length > tallRowsMax && !view.evidence.hasTraces;
@@ -72,6 +80,7 @@ export function layOut(view: ViewModel, hasLeaders: boolean): Layout {
     electorateRows,
     headings,
     nodeRows,
+    kubernetesRows,
     lanes,
     laneHeight,
   };
