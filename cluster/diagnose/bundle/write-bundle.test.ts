@@ -290,8 +290,13 @@ t.test("a trace is streamed, and a file or line over the limit is refused", asyn
   const trace = (word: string) => `{"é":"${"é".repeat(50_000)}","password":"${word}"}\n`.repeat(3);
   mkdirSync(join(run, "trace"));
   writeFileSync(join(run, "trace/n1.jsonl"), trace("LEAK"));
+  writeFileSync(join(run, "kubernetes.jsonl"), '{"message":"password=LEAK failed"}\n');
   const { top } = await bundle(run);
   t.ok(readFileSync(join(top, "run/trace/n1.jsonl"), "utf8") === trace("***"));
+  t.equal(
+    readFileSync(join(top, "run/kubernetes.jsonl"), "utf8"),
+    '{"message":"password=*** failed"}\n',
+  );
 
   for (const name of ["system/data", "logs/n2.log", "../alice/project/store/a", "trace/n2.jsonl"]) {
     writeFileSync(join(run, name), "");

@@ -23,7 +23,9 @@ import { lostReason, restoreFiles } from "./stored-files.ts";
 
 /** The reports are not copied: they embed compressed data, so the caller writes them again from the copy. */
 const recordings =
-  "result.json repro.json nodes.json history.jsonl kubernetes.jsonl logs trace messages assertions".split(" ");
+  "result.json repro.json nodes.json history.jsonl kubernetes.jsonl logs trace messages assertions".split(
+    " ",
+  );
 const inputs = ["workload.yaml", "schedule.yaml", checksFolder];
 /** The limit for what is searched for secrets in one piece: a file, or one line of a history or trace. */
 const pieceMebibytesMax = 64;

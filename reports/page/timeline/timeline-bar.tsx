@@ -48,7 +48,7 @@ const stateWords = [
 ] as const;
 
 const kubernetesWords = [
-  ["overlap", "more than the usual one pod"],
+  ["overlap", "Service with extra pods"],
   ["unready", "no ready pod"],
   ["replacement", "pod replaced"],
   ["event", "Kubernetes event"],

@@ -15,13 +15,15 @@ export function drawKubernetes(context: CanvasRenderingContext2D, scene: Scene):
     const top = row.top + 2;
     for (const { from, to, look, labels } of row.spans) {
       if (to < viewport.from || from > viewport.to) continue;
-      // A gap separates one span from the next. A short span grows to the left, so that the next one does not cover it.
-      const end = toX(to, viewport, width) - 1;
+      // A short span grows to the left, so that the next one does not cover it.
+      const end = toX(to, viewport, width);
       const x = Math.min(toX(from, viewport, width), end - 2);
       context.fillStyle = look === "unready" ? palette.muted : fills[look];
       context.fillRect(x, top, end - x, barHeight);
       context.fillStyle = fills[look];
       context.fillRect(x + 1, top + 1, end - x - 2, barHeight - 2);
+      context.fillStyle = look === "overlap" ? palette.overlap : palette.muted;
+      context.fillRect(x, top, 1, barHeight);
       // The edges reach down to the operations that the overlap may have affected.
       if (look === "overlap")
         for (const edge of [x, end - 1]) context.fillRect(edge, top, 1, layout.height);
