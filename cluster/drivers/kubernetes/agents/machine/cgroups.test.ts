@@ -1,7 +1,15 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
-import { containersOf, findContainer, findHierarchy, findPod, isFrozen, processesOf, requestFrozen } from "./cgroups.ts";
+import {
+  containersOf,
+  findContainer,
+  findHierarchy,
+  findPod,
+  isFrozen,
+  processesOf,
+  requestFrozen,
+} from "./cgroups.ts";
 
 const uid = "0a1b2c3d-1111-2222-3333-444455556666";
 const otherUid = "0a1b2c3d-1111-2222-3333-444455556660";
@@ -11,7 +19,8 @@ const otherId = "b".repeat(64);
 const layouts = {
   "cgroupfs with containerd": "kubepods/besteffort/podUID/ID",
   "cgroupfs with CRI-O": "kubepods/podUID/crio-ID",
-  "systemd with containerd": "kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podUID.slice/cri-containerd-ID.scope",
+  "systemd with containerd":
+    "kubepods.slice/kubepods-burstable.slice/kubepods-burstable-podUID.slice/cri-containerd-ID.scope",
   "systemd with CRI-O": "kubepods.slice/kubepods-podUID.slice/crio-ID.scope",
   kind: `system.slice/docker-${otherId}.scope/kubelet.slice/kubelet-kubepods.slice/kubelet-kubepods-podUID.slice/cri-containerd-ID.scope`,
 };
