@@ -74,7 +74,7 @@ try {
   }
   assert.equal(await bystander.hoursAhead(), 0);
   for (const only of ["--pid", "--net"]) await assert.rejects(start([only]), /the pod shares/);
-  console.log("clock skew, freeze and hold work");
+  process.stdout.write("clock skew, freeze and hold work\n");
 } finally {
   for (const folder of folders) requestFrozen(folder, false);
   for (const pid of processesOf(root)) sendSignal(pid, "SIGKILL");
