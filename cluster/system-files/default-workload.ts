@@ -10,7 +10,6 @@ import { ofClusters, ofOneNode } from "../../workloads/situations/of-clusters.ts
 import { entriesFor } from "../../workloads/situations/situation.ts";
 import { customModel } from "../../workloads/workload-model.ts";
 import { formatDuration, parseRate } from "../../workloads/yaml/units.ts";
-import type { Deployment } from "../interfaces/deployment.ts";
 import type { Shape } from "../interfaces/shape.ts";
 import { recoveryDefaultMs } from "../interfaces/timeouts.ts";
 import { nodeNames, nodesBehind, type Topology } from "../interfaces/topology.ts";
@@ -65,8 +64,7 @@ export function promises(
 export function shapeOf(system: System): Shape {
   const all = nodeNames(system.nodesDefault, system);
   const topology = system.topology(all);
-  const { timeouts, hasFailover, allowsRestartAll } = system;
-  const deployment = system.deployment as Deployment;
+  const { timeouts, hasFailover, allowsRestartAll, deployment } = system;
   const unpromised = unpromisedFaults(system);
   const isPromised = (fault: string): boolean =>
     optionalFaults.includes(fault)
@@ -118,7 +116,7 @@ export function defaultSchedules(
     Partial<Pick<System, "allowsRestartAll" | "leaders" | "deployment">>,
 ): readonly string[] {
   // Pods get no power loss, and only the default faults adapt to a cluster that admits no agent.
-  if ((system.deployment as Deployment | undefined)?.kind === "kubernetes") return [];
+  if (system.deployment?.kind === "kubernetes") return [];
   const unpromised = unpromisedFaults(system);
   const isOwed = !unpromised.includes("pause") && !unpromised.includes("slow-links");
   const hasLeader = Object.values(system.leaders ?? [system.leader]).some(Boolean);
