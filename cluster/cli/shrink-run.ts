@@ -15,7 +15,7 @@ import { onlyCompleteRuns } from "../diagnose/trial.ts";
 import type { KubernetesAccess } from "../interfaces/kubernetes.ts";
 import type { RunWatcher } from "../run/prepare/prepare-run.ts";
 import { readStoredRun } from "../run/prepare/read-stored-run.ts";
-import { openTestbed } from "./choose-driver.ts";
+import { driverOfKubernetes, openTestbed } from "./choose-driver.ts";
 import { visiblePath } from "./terminal/output.ts";
 
 /** Shrinks a stored failure, or continues from its earlier result. Prints nothing, and installs no signal handler. */
@@ -39,6 +39,13 @@ export async function shrinkRun(
   const testbed = await openTestbed(watcher, options.access);
   // The search takes an input error for an impossible candidate, but an error in the run's folder would stop every candidate.
   await readStoredRun(failure.runDir, testbed.registries, () => undefined);
+  // So would a cluster that cannot be reached.
+  if (options.access)
+    await driverOfKubernetes(
+      failure.result.subject,
+      { driver: "auto", ...options.access },
+      () => undefined,
+    );
   const isSimulated = driverTraits(failure.driver).isDeterministic;
   // Only a second Ctrl-C stops the last simulated run, which writes the report of the best result.
   const stored = storedTrial(failure, {

@@ -103,7 +103,7 @@ function occurrencesOf(runs: readonly CampaignRun[]): Occurrence[] {
     const sentence = run.sentence.slice(0, sentenceCharactersMax);
     const key = JSON.stringify([cell, symptoms]);
     const access = run.digest?.access;
-    const hasImage = (run.digest?.provenance["system"] ?? access) !== undefined;
+    const hasImage = run.digest?.provenance["system"] !== undefined;
     const first = { cell, symptoms, seed, runDir, sentence, version: testedVersion(run) };
     const before = alike.get(key) ?? {
       ...first,

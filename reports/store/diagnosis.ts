@@ -41,7 +41,7 @@ export async function readDiagnosis(runDir: string, result: RunResult): Promise<
   return {
     launcher: launcher(),
     runDir: relative(".", runDir),
-    hasImage: "image of the nodes" in result.provenance || result.access !== undefined,
+    hasImage: "image of the nodes" in result.provenance || driverTraits(result.driver).needsContext,
     ...(result.access && { access: result.access }),
     rate: rate && rateSentence(rate, result),
     shrunk: shrunk && shrunkSentence(shrunk),

@@ -48,8 +48,6 @@ function whyNoPowerLoss(plan: Plan): string {
   const { subject, driver, workload } = plan;
   if (subject.deployment.kind === "kubernetes") return whyNoDiskFaults;
   const schedule = "`--nemesis durability`";
-  if (subject.deployment.kind === "kubernetes")
-    return "disk faults are not supported on Kubernetes";
   if (!driver.hasContainers) {
     return `power loss needs nodes that Whitewater starts in Docker. Run there with ${schedule}`;
   }
