@@ -9,6 +9,7 @@ import { serveLines } from "../rpc.ts";
 import { type AgentCalls, type AgentCommand, agentPort, podFiles } from "./agent-protocol.ts";
 import { askStandIn } from "./ask-stand-in.ts";
 import { listenForBeacons, reach, receiveBeacons, sendBeacons } from "./beacons.ts";
+import { distrustTracking } from "./call-direction.ts";
 import { formatClockFile } from "./clock-file.ts";
 import { countCalls, watchCalls } from "./count-calls.ts";
 import { requireFirewall, setDropped, setMuted, setSevered } from "./drop-packets.ts";
@@ -32,7 +33,8 @@ const inTurn = createTurns();
 let endsWithInput = true;
 
 const calls: AgentCalls = {
-  async hello({ wantsFirewall, wantsShaping, turnsClocks }) {
+  async hello({ wantsFirewall, wantsShaping, turnsClocks, mayBeLate }) {
+    if (mayBeLate) distrustTracking();
     await listenForBeacons();
     const server = createServer((socket) => {
       socket.on("error", () => socket.destroy()); // the client is gone

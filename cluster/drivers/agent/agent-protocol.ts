@@ -12,6 +12,8 @@ export type AgentCalls = {
     readonly wantsShaping: boolean;
     /** Whether the agent shares the node's process namespace in order to skew its clocks. */
     readonly turnsClocks: boolean;
+    /** Whether the node may already have open connections. */
+    readonly mayBeLate?: boolean;
   }): Promise<void>;
   /** Rejects all packets to addresses outside the subnet, except responses. It lasts as long as the pod. */
   isolate(args: { readonly subnet: string }): Promise<void>;

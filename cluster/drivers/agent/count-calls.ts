@@ -1,6 +1,7 @@
+import { matchesOf } from "./call-direction.ts";
 import { iptables } from "./drop-packets.ts";
 
-// The kernel counts, so no packet leaves its usual path. Connection tracking knows which end opened a connection.
+// The kernel counts, so no packet leaves its usual path.
 
 const chain = "CALLS";
 const ways = [
@@ -24,7 +25,8 @@ async function createChain(): Promise<void> {
   await iptables(["-N", chain]);
   const messages = ["-p", "tcp", "--tcp-flags", "PSH", "PSH"];
   for (const [hook, direction] of ways)
-    await iptables(["-A", hook, ...messages, "-m", "conntrack", "--ctdir", direction, "-j", chain]);
+    for (const match of matchesOf(direction))
+      await iptables(["-A", hook, ...messages, ...match, "-j", chain]);
 }
 
 /** By the callee's address. */

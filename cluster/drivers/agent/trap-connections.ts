@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { sumOfTraps, type Trap, type TrapState } from "../../interfaces/calls.ts";
+import { type Direction, matchesOf } from "./call-direction.ts";
 import { ConnectionTrap } from "./connection-trap.ts";
 import { iptables } from "./drop-packets.ts";
 import { openPacketQueue, type Packet, type PacketQueue, queueTarget } from "./packet-queue.ts";
@@ -16,8 +17,7 @@ type Placed = {
 
 type Side = {
   readonly number: number;
-  /** As the kernel's connection tracking names it. */
-  readonly direction: string;
+  readonly direction: Direction;
   /** The latest trap for each source address. */
   readonly traps: Map<string, Placed>;
   queue?: PacketQueue;
@@ -81,8 +81,8 @@ async function changeRules(change: "-A" | "-D", sources: readonly string[], trap
   if (sources.length === 0) return;
   const { number, direction } = sides[trap.side];
   const from = ["-s", sources.join(","), "-p", "tcp"];
-  const match = [...from, "-m", "conntrack", "--ctdir", direction];
-  await iptables(["-t", "mangle", change, "PREROUTING", ...match, ...queueTarget(number)]);
+  for (const match of matchesOf(direction).map((own) => [...from, ...own]))
+    await iptables(["-t", "mangle", change, "PREROUTING", ...match, ...queueTarget(number)]);
   if (trap.side === "requests" && trap.action === "reset")
     await iptables([
       change,

@@ -177,6 +177,9 @@ async function openFaults(run: Run, { kubectl }: OwnNamespace, image: string, cr
   async function check(): Promise<void> {
     // This waits for the agents, whose image may still be on its way.
     await Promise.all(pods.nodes.map((node) => agents.state(node)));
+    // A frozen program cannot be patched, so this comes before any pause.
+    for (const node of needs.has("clock") ? pods.nodes : [])
+      await agents.setClock(node, { offsetMs: 0, rate: 1 });
     await checkNetwork(run, networks, links);
   }
   return { agents, links, api, check };

@@ -31,9 +31,12 @@ const notAllowed =
 export function kubernetesDriver(
   access: KubernetesAccess,
   whyNoAgent: string | null = access.allow.includes("agent") ? null : notAllowed,
+  hasClocks = true,
 ): Driver {
   const image = access.agentImage ?? defaultImage;
-  const capabilities = new Set([...ofApi, ...(whyNoAgent === null ? ofAgents : [])]);
+  const missing = new Map(whyNoAgent === null ? [] : ofAgents.map((one) => [one, whyNoAgent]));
+  if (!hasClocks) missing.set("clock", "it needs a cluster whose nodes are all x86-64");
+  const capabilities = new Set([...ofApi, ...ofAgents].filter((one) => !missing.has(one)));
   const usesAgents = (needs: ReadonlySet<string>): boolean =>
     whyNoAgent === null && ofAgents.some((one) => needs.has(one));
   return {
@@ -41,7 +44,7 @@ export function kubernetesDriver(
     hasContainers: true,
     supports: ({ kind }) => kind === "kubernetes",
     capabilities,
-    missing: new Map(whyNoAgent === null ? [] : ofAgents.map((one) => [one, whyNoAgent])),
+    missing,
     async unavailable() {
       const kubectl = openKubectl(access.context, "default");
       const { code, stderr } = await kubectl.attempt(["get", "--raw=/api"], {
@@ -56,6 +59,7 @@ export function kubernetesDriver(
         kubernetesDriver(
           access,
           usesAgents(needs) ? await whyNotAdmitted(access.context, image) : whyNoAgent,
+          !needs.has("clock") || !(await hasOtherArchitecture(access.context)),
         ),
       ),
     boot: (boot) =>
@@ -70,6 +74,11 @@ export function kubernetesDriver(
         (error) => error,
       ),
   };
+}
+
+async function hasOtherArchitecture(context: string): Promise<boolean> {
+  const others = ["get", "nodes", "--selector=kubernetes.io/arch!=amd64", "--output=name"];
+  return (await openKubectl(context, "default").attempt(others)).stdout !== "";
 }
 
 /** Admission depends on the namespace, so even a dry run needs one. */

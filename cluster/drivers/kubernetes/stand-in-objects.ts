@@ -35,6 +35,7 @@ async function objectsOf(
     name,
     image,
     command: entrypoint,
+    resources: { requests: { cpu: "100m" } },
     volumeMounts: files.map(([path]) => ({
       name: "files",
       mountPath: path,

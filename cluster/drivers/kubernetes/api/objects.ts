@@ -35,6 +35,13 @@ export type ContainerStatus = {
 export type Container = {
   readonly name: string;
   readonly image: string;
+  readonly ports?: readonly { name?: string; containerPort: number }[];
+  readonly lifecycle?: {
+    readonly preStop?: {
+      readonly exec?: { command: readonly string[] };
+      readonly httpGet?: { path?: string; port: number | string; scheme?: string };
+    };
+  };
   readonly volumeMounts?: readonly { name: string; mountPath: string; readOnly?: boolean }[];
 };
 

@@ -17,6 +17,7 @@ export async function createApiCuts(
   const servers = await findApiServers(kubectl);
   const cut = new Set<NodeName>();
   networks.add<Address>({
+    cuts: true,
     wanted: (node) =>
       new Map(cut.has(node) ? servers.map((one) => [`${one.host}:${one.port}`, one]) : []),
     change: (ask, _, server, isSet) => ask("sever", { ...server, isSet }),

@@ -5,10 +5,15 @@ import { bySetting, type PodNetworks, type RuleKind } from "./pod-networks.ts";
 /** Notes the setting of some links, for the next `PodNetworks.apply`. Null removes it. */
 export type SetLinks<Setting> = (links: readonly Link[], setting: Setting | null) => void;
 
+type RulePlace = Pick<RuleKind<unknown>, "cuts"> & {
+  readonly at: keyof Link;
+  readonly names: "podAddresses" | "sourcesOf";
+};
+
 /** Adds a kind of rule that sits at one end of a link, and names the addresses of the other end. */
 export function addLinkRules<Setting>(
   networks: PodNetworks,
-  { at, names }: { readonly at: keyof Link; readonly names: "podAddresses" | "sourcesOf" },
+  { at, names, cuts = false }: RulePlace,
   change: RuleKind<Setting>["change"],
 ): SetLinks<Setting> {
   const settings = new Map<NodeName, Map<NodeName, Setting>>();
@@ -18,7 +23,7 @@ export function addLinkRules<Setting>(
         networks[names](others).map((address) => [address, setting] as const),
       ),
     );
-  networks.add({ wanted, change });
+  networks.add({ wanted, change, cuts });
   return (links, setting) => {
     for (const link of links) {
       const own = settings.get(link[at]) ?? new Map<NodeName, Setting>();

@@ -10,11 +10,13 @@ import type { PodNetworks } from "./pod-networks.ts";
 export function createPodLinks(networks: PodNetworks): RealLinks {
   const block = addLinkRules(
     networks,
-    { at: "to", names: "podAddresses" },
+    { at: "to", names: "podAddresses", cuts: true },
     (ask, sources, _, isSet) => ask(isSet ? "block" : "unblock", { sources }),
   );
-  const mute = addLinkRules(networks, { at: "from", names: "podAddresses" }, (ask, to, _, isSet) =>
-    ask("mute", { to, isSet }),
+  const mute = addLinkRules(
+    networks,
+    { at: "from", names: "podAddresses", cuts: true },
+    (ask, to, _, isSet) => ask("mute", { to, isSet }),
   );
   const setShape = addLinkRules<LinkShape>(
     networks,

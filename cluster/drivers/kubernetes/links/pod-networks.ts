@@ -1,15 +1,18 @@
 import { isDeepStrictEqual } from "node:util";
 import { hasLabels } from "../../../interfaces/kubernetes.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
+import { scaled } from "../../../interfaces/timeout-scale.ts";
 import type { AskAgent } from "../../agent/agent-protocol.ts";
 import type { LinkEnd } from "../../agent-links.ts";
 import { createTurns } from "../../in-turn.ts";
-import type { Agents } from "../agents/agents.ts";
+import type { Agents, PodNetwork } from "../agents/agents.ts";
 import { isLeaving } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
 
 /** One kind of rule that a pod's agent keeps for each of some addresses. */
 export type RuleKind<Setting> = {
+  /** Whether a new pod must stay offline until it has these rules. */
+  readonly cuts?: boolean;
   /** What should be in force in the pod of this node now, by address. */
   wanted(node: NodeName): ReadonlyMap<string, Setting>;
   /** A new setting replaces the previous one of an address. */
@@ -29,7 +32,8 @@ type Network = PodEnd & {
 };
 
 /** How long the watch may take to report that a pod has gone. */
-const noticeWithinMs = 3000;
+const noticeWithinMs = scaled(5000);
+const greetWithinMs = scaled(60_000);
 
 /** Faults name nodes, but rules name addresses. This keeps the rules of all pods current while pods and Services change. */
 export class PodNetworks {
@@ -40,34 +44,37 @@ export class PodNetworks {
 
   constructor(run: Run, agents: Pick<Agents, "onPodNetwork">) {
     this.#run = run;
-    const { needs } = run.boot;
-    const wantsShaping = needs.has("shape-links") || needs.has("reset-links");
     const follow = (): void => void this.apply().catch(run.onLost);
-    agents.onPodNetwork((node, { uid, ip: address, agent }) => {
-      const greeted = agent.ask("hello", { wantsFirewall: true, wantsShaping, turnsClocks: false });
-      const ask = (async (kind, args, withinMs) => {
-        await greeted;
-        return agent.ask(kind, args, withinMs);
-      }) as AskAgent;
-      const network = {
-        node,
-        uid,
-        address,
-        agent: { ask },
-        applied: new Map(),
-        inTurn: createTurns(),
-      };
-      for (const old of this.#networks.values())
-        if (old.address === address) this.#networks.delete(old.uid);
-      this.#networks.set(uid, network);
-      this.unlessGone(network, greeted).catch(run.onLost);
-      follow();
-    });
+    agents.onPodNetwork(
+      (node, pod) => this.#adopt(node, pod),
+      (node) => this.#kinds.some(({ cuts, wanted }) => cuts && wanted(node).size > 0),
+    );
     run.view.on("pods", ({ metadata }, isDeleted) => {
       if (isDeleted) this.#networks.delete(metadata.uid);
       follow();
     });
     run.view.on("services", follow);
+  }
+
+  /** Resolves when the new pod has its rules, and the others know its address. */
+  async #adopt(node: NodeName, { uid, ip: address, agent }: PodNetwork): Promise<void> {
+    const { needs } = this.#run.boot;
+    const wantsShaping = needs.has("shape-links") || needs.has("reset-links");
+    const wants = { wantsFirewall: true, wantsShaping, turnsClocks: false, mayBeLate: true };
+    const greeted = agent.ask("hello", wants, greetWithinMs);
+    const ask = ((...call) => greeted.then((): unknown => agent.ask(...call))) as AskAgent;
+    const network = {
+      node,
+      uid,
+      address,
+      agent: { ask },
+      applied: new Map(),
+      inTurn: createTurns(),
+    };
+    for (const old of this.#networks.values())
+      if (old.address === address) this.#networks.delete(old.uid);
+    this.#networks.set(uid, network);
+    await Promise.all([this.unlessGone(network, greeted), this.apply()]);
   }
 
   add<Setting>(kind: RuleKind<Setting>): void {

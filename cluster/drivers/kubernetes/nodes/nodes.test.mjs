@@ -155,3 +155,20 @@ t.test("a pod that does not start is named with the cluster's reason", async (t)
     "no agent learns of such a pod",
   );
 });
+
+t.test("only a graceful stop runs the preStop hook", async (t) => {
+  const ports = [{ name: "admin", containerPort: 81 }];
+  for (const [preStop, isGraceful, calls] of [
+    [{ exec: { command: ["flush"] } }, false, []],
+    [{ exec: { command: ["flush"] } }, true, ["exec db-0"]],
+    [
+      { httpGet: { port: "admin", path: "/../flush" } },
+      true,
+      ["get --raw=/api/v1/namespaces/ns/pods/http:db-0:81/proxy/flush"],
+    ],
+  ]) {
+    const run = runOf({ spec: { containers: [{ name: "db", ports, lifecycle: { preStop } }] } });
+    await new Restarts(run, agents).stop("n1", { isGraceful });
+    t.same(run.calls, calls);
+  }
+});

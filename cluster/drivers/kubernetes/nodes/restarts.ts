@@ -5,6 +5,7 @@ import { kubernetesError } from "../api/kubectl.ts";
 import type { Pod } from "../api/objects.ts";
 import { isLeaving, isReady, ownerOf, whyNotReady } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
+import { graceMsOf, runPreStop } from "./graceful-stop.ts";
 import { volatileData } from "./volatile-data.ts";
 
 /** The kubelet's longest back-off, and time for a new pod to start. */
@@ -49,6 +50,7 @@ export class Restarts {
     const pod = pods.podOf(node);
     this.#held.add(node);
     this.#stopped.add(pods.statusOf(node)?.containerID);
+    if (isGraceful && pod) await runPreStop(this.#run.kubectl, pod, pods.roleOf(node).container);
     await this.#agents?.hold(node, isGraceful && pod ? graceMsOf(pod) : undefined);
   }
 
@@ -104,6 +106,8 @@ export class Restarts {
     const { uid, name } = pods.podOf(node)?.metadata ?? {};
     const refusal = await this.#requestRemoval(node, how);
     if (refusal !== null) return refusal;
+    // The kubelet must see the exit of a held container.
+    if (this.#held.delete(node)) await this.#agents?.release(node);
     const isGone = (): boolean =>
       boot.signal.aborted || view.all("pods").every(({ metadata }) => metadata.uid !== uid);
     if (await view.until(isGone, this.delayMaxMs)) return null;
@@ -160,8 +164,4 @@ export class Restarts {
       return pod && isReady(pod) && !this.wasStopped(pod, pods.statusOf(other)?.containerID);
     });
   }
-}
-
-function graceMsOf({ spec }: Pod): number {
-  return (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 }

@@ -21,7 +21,10 @@ export function relayObjects(image: string): KubernetesObject[] {
     serviceAccountName: relayName,
     automountServiceAccountToken: false,
     terminationGracePeriodSeconds: 1,
-    containers: [{ ...container, command: ["sleep", "infinity"] }],
+    // Without a request, a busy node would give it almost no CPU.
+    containers: [
+      { ...container, command: ["sleep", "infinity"], resources: { requests: { cpu: "100m" } } },
+    ],
   };
   return [
     { ...common, kind: "ServiceAccount" },

@@ -17,11 +17,14 @@ spec:
     metadata: { labels: { app: patroni, cluster-name: pg } }
     spec:
       serviceAccountName: patroni
+      # As process 1, Patroni 3.0 writes to its log from a signal handler, and it has hung while starting.
+      shareProcessNamespace: true
       # By default, each mount lets the group write to all files, and PostgreSQL then refuses to start.
       securityContext: { fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch }
       containers:
         - name: patroni
           image: whitewater-patroni:example # Built from ../Dockerfile.
+          resources: { requests: { cpu: 100m } }
           # Patroni merges the YAML files of a folder in alphabetical order.
           command: [patroni, /config]
           ports: [{ name: postgres, containerPort: 5432 }, { name: patroni, containerPort: 8008 }]

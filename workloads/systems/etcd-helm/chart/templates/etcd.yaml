@@ -32,6 +32,7 @@ spec:
       containers:
         - name: etcd
           image: {{ .Values.image | quote }}
+          resources: { requests: { cpu: 100m } }
           ports: [{ name: client, containerPort: 2379 }, { name: peer, containerPort: 2380 }]
           env: [{ name: POD, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
           command:
