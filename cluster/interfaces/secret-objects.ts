@@ -1,5 +1,12 @@
 import type { KubernetesObject } from "./kubernetes.ts";
-import { addSecret, addWeakSecret, learnSecret, learnUrlPasswords } from "./secrets.ts";
+import {
+  addSecret,
+  addWeakSecret,
+  isName,
+  isSwitch,
+  learnSecret,
+  learnUrlPasswords,
+} from "./secrets.ts";
 
 /** Secrets also hold the public parts of a connection. */
 const publicKey = /(^|[-_.])(user(name)?|host(name)?|port|db(name)?|database|name(space)?)$/i;
@@ -8,6 +15,20 @@ const passwordInFile =
 /** A shorter line of a configuration file, such as `enabled: true`, also occurs in other files. */
 const lineLengthMin = 24;
 
+/** The whole values, including those that are too common to be masked everywhere. */
+const values = new Set<string>();
+
+export function isSecretValue(text: string): boolean {
+  return values.has(text.trim()) && !isName(text.trim());
+}
+
+/** Masks each value of a Secret that is a whole string or line in a chart's file. The file need not be valid YAML. */
+export function hideSecretValues(text: string): string {
+  return text
+    .replace(/(?<=["'])[^"'\n]+(?=["'])/g, (found) => (isSecretValue(found) ? "***" : found))
+    .replace(/(?<=^|: )\S+(?= *$| +#)/gm, (found) => (isSecretValue(found) ? '"***"' : found));
+}
+
 /** Masks the values of a Secret from now on, and ignores other objects. A word or a name is masked only where it is written as a password. */
 export function learnSecretObject({ kind, data, stringData }: KubernetesObject): void {
   if (kind !== "Secret") return;
@@ -15,6 +36,7 @@ export function learnSecretObject({ kind, data, stringData }: KubernetesObject):
   for (const [key, value] of Object.entries(data ?? {})) {
     const encoded = String(value ?? "");
     addSecret(encoded);
+    if (encoded !== "") values.add(encoded);
     learnValue(key, Buffer.from(encoded, "base64").toString());
   }
 }
@@ -22,12 +44,15 @@ export function learnSecretObject({ kind, data, stringData }: KubernetesObject):
 function learnValue(key: string, whole: string): void {
   // `echo password | base64` adds a newline.
   const value = whole.trim();
+  if (publicKey.test(key) && /^([\d.]+|(?!(.*\d){5})[\w.-]+)$/.test(value)) {
+    addWeakSecret(value);
+    return;
+  }
+  if (value.length > 2 && !isSwitch.test(value)) values.add(value);
   learnUrlPasswords(value);
   for (const [, password = ""] of value.matchAll(passwordInFile)) learnSecret(password);
   if (value.includes("\n")) {
     for (const line of value.split("\n").map((one) => one.trim()))
       if (line.length >= lineLengthMin || /^(?=.*\d)[\w+/:-]{8,}=*$/.test(line)) addSecret(line);
-  } else if (publicKey.test(key) && /^([\d.]+|(?!(.*\d){5})[\w.-]+)$/.test(value))
-    addWeakSecret(value);
-  else learnSecret(value);
+  } else learnSecret(value);
 }

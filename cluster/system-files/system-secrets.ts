@@ -5,6 +5,7 @@ import { isMapping, parseYamlSource } from "../../workloads/yaml/yaml-source.ts"
 import { mapValues } from "../interfaces/callbacks.ts";
 import { environment } from "../interfaces/environment.ts";
 import { addToken } from "../interfaces/mask-data.ts";
+import { isSecretValue } from "../interfaces/secret-objects.ts";
 import { addName, addSecret, hideInField, secretLengthMin } from "../interfaces/secrets.ts";
 import { readEnvFile } from "./compose/read-env-file.ts";
 
@@ -122,12 +123,19 @@ export function textToKeep(written: unknown): string {
 /** Hides secrets that are recognized by name, in `env`, `headers` accounts and the requests of a login. */
 function hideNamed(key: unknown, value: unknown): unknown {
   if (typeof value !== "object" || value === null) return value;
+  if (key === "helm") return JSON.parse(JSON.stringify(value, hideInChart));
   if (key === "accounts" && Array.isArray(value))
     return value.map((one) => (isMapping(one) ? hideTexts(one) : one));
   if (key === "auth" || key === "login" || key === "signUp")
     return Array.isArray(value) ? value.map(hideInRequest) : hideInRequest(value);
   if (key !== "env" && key !== "headers") return value;
   return hideTexts(value);
+}
+
+function hideInChart(key: string, value: unknown): unknown {
+  if (typeof value !== "string" && typeof value !== "number") return value;
+  const isNamed = isSecretName(key) && value !== "" && !String(value).includes("${");
+  return isNamed || isSecretValue(String(value)) ? "***" : value;
 }
 
 function hideInRequest(request: unknown): unknown {

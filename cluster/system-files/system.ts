@@ -117,7 +117,7 @@ export type SystemPart = {
   /** Absolute. */
   readonly path: string;
   /** The file's format, which determines where passwords are. Absent: any content. */
-  readonly holds?: "yaml" | "variables" | "secret";
+  readonly holds?: "yaml" | "variables" | "secret" | "kubernetes";
   /** For a folder, the relative paths of the files to include. Default: all. */
   readonly files?: readonly string[];
 };

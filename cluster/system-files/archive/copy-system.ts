@@ -4,6 +4,7 @@ import { messageOf } from "porcupine-ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import type { System, SystemPart } from "../system.ts";
 import { dependencyFolder, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
+import { publicKubernetesFile } from "./kubernetes-files.ts";
 import { programFiles } from "./program-files.ts";
 import { hideByName, hideInUrls, secretPlaces } from "./redact.ts";
 
@@ -45,7 +46,7 @@ export function copySystem({ parts, programs }: Pick<System, "parts" | "programs
         const content =
           size === null
             ? { bytes: null, isHidden: false }
-            : readPublic(path, name, kinds.get(path));
+            : readPublic(path, name, kinds.get(path) ?? part.holds);
         if (content === null) copy.lacks.set(name, "private");
         else copy.entries.set(name, { mode, ...content });
         room -= size ?? 0;
@@ -95,6 +96,11 @@ function* pathsOf(
 
 /** Null if the whole file is secret. */
 function readPublic(path: string, name: string, holds: SystemPart["holds"]) {
+  if (holds === "kubernetes") {
+    const written = readFileSync(path);
+    const bytes = publicKubernetesFile(name, written);
+    return bytes && { bytes, isHidden: !bytes.equals(written) };
+  }
   const isPrivate = hasPrivateName(name);
   if (holds === "secret" || (holds === undefined && isPrivate)) return null;
   const written = readFileSync(path);

@@ -31,6 +31,11 @@ export function isProgram(name: string, text: string): boolean {
   return program.test(name) || /^#!.*\b(node|python|ruby|perl)/.test(text);
 }
 
+/** Such a file is not YAML until it is rendered. */
+export function isHelmTemplate(text: string): boolean {
+  return /^[ -]*([\w./-]+: +)?\{\{/m.test(text);
+}
+
 export function hasPrivateName(name: string): boolean {
   return !isDependency(name) && (privateName.test(basename(name)) || privatePath.test(name));
 }

@@ -1,6 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
 import { decodeText } from "porcupine-ts";
-import { isAlias, isPair, isScalar, isSeq, parseDocument, type Scalar, visit } from "yaml";
+import {
+  isAlias,
+  isMap,
+  isPair,
+  isScalar,
+  isSeq,
+  parseAllDocuments,
+  parseDocument,
+  type Scalar,
+  visit,
+} from "yaml";
+import { isSecretValue } from "../../interfaces/secret-objects.ts";
 import {
   hideInField,
   hideSecrets,
@@ -19,6 +30,10 @@ import { isDependency, isProgram } from "./file-kinds.ts";
 const withDefault = /\$\{(\w+)(:?-)[^${}]+\}/g;
 /** With every scalar a string, `0755` and large integers are written back as they were. */
 const failsafe = { schema: "failsafe" } as const;
+
+const helmExpression = /^\{\{.*\}\}/;
+/** In a chart's values, these keys have the name of a Secret. */
+const secretReference = /^(existing\w*|\w*[pP]ull|tls)Secret$/;
 
 const names =
   "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|(?<!cluster[_-])token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
@@ -113,7 +128,7 @@ export function hideInUrls(bytes: Buffer): Buffer {
 /** If the value comes from a variable, only its default needs hiding. */
 function hideValue(name: string, value: string): string {
   const isNamed = isSecretName(name) && !isSwitch.test(value);
-  if (isNamed && !/^\$[A-Z_][A-Z\d_]*$|\$\{/.test(value)) return "***";
+  if (isNamed && !/^\$[A-Z_][A-Z\d_]*$|^\$\(\w+\)$|\$\{/.test(value)) return "***";
   return hideInField(name, value).replaceAll(
     withDefault,
     (whole, variable: string, sign: string) =>
@@ -155,7 +170,10 @@ export function redactFile(name: string, text: string, onFound?: (secret: string
       : hideInField(key, inText(part));
 
   const redacted = inText(text);
-  if (/\.ya?ml$/.test(name) && parseDocument(text, failsafe).errors.length === 0)
+  if (
+    /\.ya?ml$/.test(name) &&
+    parseAllDocuments(text, failsafe).every(({ errors }) => errors.length === 0)
+  )
     return mapScalars(text, inValue).replace(/#.*/g, inText);
   if (redacted === text || !/\.jsonl?$/.test(name)) return redacted;
   const revive = (key: string, part: unknown) =>
@@ -183,19 +201,42 @@ function parseJson(...input: Parameters<typeof JSON.parse>): unknown {
   }
 }
 
-/** Changes each scalar of a YAML document, and no other text. `key` is the scalar's key, the flag before it in a list, or empty. */
+/** The key of a scalar, the flag before it in a list, or the `name` next to its `value`. Empty if there is none. */
+function keyOf(value: string, place: unknown, path: readonly unknown[]): string {
+  const [owner, parent] = [path.at(-2), path.at(-1)];
+  if (isPair(parent)) {
+    const key = String(parent.key);
+    if (key === "value" && isMap(owner)) return String(owner.get("name") ?? key);
+    return secretReference.test(key) ? "" : key;
+  }
+  const before = isSeq(parent) ? String(parent.items[Number(place) - 1]) : "";
+  return /^--[\w-]+$/.test(before) && !value.startsWith("-") ? before : "";
+}
+
+/** Whether a scalar with these ancestors is a value of a Kubernetes Secret, or the copy of them that `kubectl apply` adds. */
+function isSecretData(path: readonly unknown[]): boolean {
+  const at = path.findLastIndex((node) => isMap(node) && node.get("kind") === "Secret");
+  const keys = path
+    .slice(at)
+    .filter(isPair)
+    .map(({ key }) => String(key));
+  return at >= 0 && /^(data|stringData) \S+$|last-applied-configuration$/.test(keys.join(" "));
+}
+
+/** Changes each scalar of a YAML file, and no other text. The values of Kubernetes Secrets are always masked. */
 function mapScalars(text: string, change: (key: string, value: string) => string): string {
-  const document = parseDocument(text, failsafe);
   const changes = new Set<Scalar>();
-  visit(document, (place, node, path) => {
-    const [scalar, parent] = [isAlias(node) ? node.resolve(document) : node, path.at(-1)];
-    if (!isScalar(scalar)) return;
-    const before = isSeq(parent) ? String(parent.items[Number(place) - 1]) : "";
-    const flag = /^--[\w-]+$/.test(before) && !String(scalar.value).startsWith("-") ? before : "";
-    const key = place === "value" && isPair(parent) ? String(parent.key) : flag;
-    const changed = change(key, String(scalar.value));
-    if (changed !== String(scalar.value)) changes.add(Object.assign(scalar, { value: changed }));
-  });
+  for (const document of parseAllDocuments(text, failsafe))
+    visit(document, (place, node, path) => {
+      const scalar = isAlias(node) ? node.resolve(document) : node;
+      if (!isScalar(scalar)) return;
+      const value = String(scalar.value);
+      const isLiteral = place !== "key" && !helmExpression.test(value);
+      const isWhole =
+        isLiteral && !isSwitch.test(value) && (isSecretValue(value) || isSecretData(path));
+      const changed = isWhole ? "***" : change(isLiteral ? keyOf(value, place, path) : "", value);
+      if (changed !== value) changes.add(Object.assign(scalar, { value: changed }));
+    });
   const lastFirst = [...changes].sort((a, b) => (b.range?.[0] ?? 0) - (a.range?.[0] ?? 0));
   return lastFirst.reduce((rest, { range, value }) => {
     const [from = 0, to = 0] = range ?? [];

@@ -12,10 +12,11 @@ import { InputError } from "../../interfaces/errors.ts";
 import { notedSecrets } from "../../interfaces/history-secrets.ts";
 import { hideSecretBytes, learnSecret } from "../../interfaces/secrets.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
+import { learnManifestSecrets } from "../kubernetes/read-manifests.ts";
 import { hideDeclaredSecrets, isSecretName, learnNames, secretValue } from "../system-secrets.ts";
 import { sha256 } from "./archived-system.ts";
 import { findDependencies } from "./dependencies.ts";
-import { hasOnlyExamples, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
+import { hasOnlyExamples, hasPrivateKey, hasPrivateName, isHelmTemplate } from "./file-kinds.ts";
 import { hideByName, redactFile, secretPlaces } from "./redact.ts";
 import { entriesIn, listSystemFiles, type SharedFiles } from "./shared-files.ts";
 import { checksFolder } from "./stored-checks.ts";
@@ -136,7 +137,9 @@ async function learnSecrets(shared: SharedFiles): Promise<void> {
     const text = await readFile(path, "utf8");
     if (text.includes("\0")) continue;
     const lines = text.replace(/["'\r]/g, "").split("\n");
-    learnNames(/\.ya?ml$/.test(path) ? parseYamlSource(path, text).value : lines);
+    const isYaml = /\.ya?ml$/.test(path) && !isHelmTemplate(text);
+    learnNames(isYaml ? parseYamlSource(path, text).value : lines);
+    if (originals.includes(path)) learnManifestSecrets(text);
     redactFile(basename(path), text, learnSecret);
     // Compose secrets have one value in each file.
     if (originals.includes(path) && /^[^\s=]+=*\s*$/.test(text)) learnSecret(text.trim());
@@ -191,8 +194,8 @@ function publicInput(
   const encoding = isYaml || isUtf8(written) ? "utf8" : "latin1";
   const decode = (bytes: Buffer) => (isYaml ? decodeText(bytes) : bytes.toString(encoding));
   // The user may have restored the secrets in order to repeat the run.
-  const ofYaml = isYaml && wasMasked(name, shared) ? hideByName(written, "yaml") : written;
-  const text = decode(isYaml ? ofYaml : known);
+  const isRestorable = (isYaml || name.endsWith(".json")) && wasMasked(name, shared);
+  const text = decode(isRestorable ? hideByName(written, "yaml") : isYaml ? written : known);
   // In any other file, a path may be one inside a container. Containers have a /root too.
   const hasHostPaths = isYaml && isStored;
   const redacted = redactFile(own, hasHostPaths ? withLocalPaths(name, text, shared) : text);

@@ -101,7 +101,12 @@ function readObjects(fill: () => KubernetesConfig, source: YamlSource, { folderO
   const all = [...plain, ...(chart ? under(["helm"], () => previewChart(chart)) : [])];
   under([], () => requireDistinct(all));
   const paths = [...read.flatMap(({ files }) => files), ...values, ...(chart ? [folder] : [])];
-  return { plain, chart, all, parts: paths.map((path): SystemPart => ({ path })) };
+  return {
+    plain,
+    chart,
+    all,
+    parts: paths.map((path): SystemPart => ({ path, holds: "kubernetes" })),
+  };
 }
 
 /** An object that is defined twice would count its replicas twice, and could not be created. */

@@ -2,12 +2,14 @@ import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { LineCounter, parseAllDocuments, type ScalarTag } from "yaml";
+import { findDeepValue } from "../../../workloads/yaml/nesting.ts";
 import { mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { KubernetesObject, Manifest } from "../../interfaces/kubernetes.ts";
 import { learnSecretObject } from "../../interfaces/secret-objects.ts";
+import { learnSecret, learnUrlPasswords } from "../../interfaces/secrets.ts";
 import { readText } from "../read-text.ts";
-import { learnNames } from "../system-secrets.ts";
+import { isSecretName, learnNames } from "../system-secrets.ts";
 
 function scalar(name: string, test: RegExp, resolve: (text: string) => unknown): ScalarTag {
   return { tag: `tag:yaml.org,2002:${name}`, default: true, test, resolve };
@@ -76,6 +78,8 @@ export function parseManifests(text: string, placeOf: (line: number) => string):
     const place = placeAt(error?.pos[0] ?? document.contents?.range[0] ?? 0);
     try {
       if (error) throw error;
+      const deep = findDeepValue(document);
+      if (deep) throw new Error(deep.message);
       return objectsIn(document.toJS({ maxAliasCount: 10_000 })).map((object) => ({
         object,
         place,
@@ -87,8 +91,27 @@ export function parseManifests(text: string, placeOf: (line: number) => string):
   for (const { object } of manifests) {
     learnNames(object);
     learnSecretObject(object);
+    learnVariables(object);
   }
   return manifests;
+}
+
+/** Masks the secrets in a text from now on, if it is a manifest. */
+export function learnManifestSecrets(text: string): void {
+  try {
+    if (text.includes("apiVersion")) parseManifests(text, String);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+  }
+}
+
+/** A password may also be written directly in a container's `env`. */
+function learnVariables(part: unknown): void {
+  if (typeof part !== "object" || part === null) return;
+  const { name, value } = mappingIn(part);
+  if (typeof value === "string" && !value.includes("$("))
+    (isSecretName(String(name)) && !value.startsWith("/") ? learnSecret : learnUrlPasswords)(value);
+  Object.values(part).forEach(learnVariables);
 }
 
 function objectsIn(value: unknown): KubernetesObject[] {

@@ -1,0 +1,87 @@
+// Runs in its own process, because it adds secrets to those that the process knows.
+import { cpSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { gzipSync } from "node:zlib";
+import { models } from "porcupine-ts";
+import t from "tap";
+import { hideSecrets } from "../../interfaces/secrets.ts";
+import { systemSubject } from "../system-subject.ts";
+import { fakeHelm, readPods, workload } from "../testing/manifests.ts";
+import { readArchivedSystem, readContents } from "./archived-system.ts";
+import { readOriginalSystem } from "./original-system.ts";
+import { shareRun } from "./share-run.ts";
+import { entriesIn } from "./shared-files.ts";
+
+const secret = (name: string, body: string) =>
+  `---\napiVersion: v1\nkind: Secret\nmetadata: { name: ${name} }\n${body}\n`;
+const template = 'password: {{ .Values.auth.admin }}\ntoken: "{{ .Values.token }}"\n';
+const own = {
+  "system.yaml": `system: s
+kubernetes: { manifests: k8s, helm: { chart: chart, values: test.yaml, set: { auth.root: otter } } }
+roles: { db: { pods: { app: db }, port: 1 } }
+model: kv
+operations: { get: { http: GET / }, put: { http: PUT / } }`,
+  "test.yaml": "auth: { admin: heron, existingSecret: mine }",
+  k8s: {
+    "all.yaml":
+      workload(
+        "StatefulSet",
+        "db",
+        3,
+        "image: postgres, env: [{ name: PGPASSWORD, value: lemur }]",
+      ) +
+      secret(
+        "a",
+        `data: { x: ${btoa("long-walrus-1\n")} }\nstringData: { user: postgres, pin: '42' }`,
+      ),
+    "b.json": JSON.stringify({
+      apiVersion: "v1",
+      kind: "Secret",
+      metadata: { name: "b" },
+      stringData: { x: "zq" },
+    }),
+  },
+  chart: {
+    "Chart.yaml": "name: c",
+    templates: { "secrets.yaml": template, "fixed.yaml": 'a: {{ "tapir" | b64enc }}' },
+    charts: { "plain.tgz": gzipSync("\0a: b"), "sub.tgz": gzipSync("\0a: long-badger-2") },
+  },
+};
+const rendered = secret("c", "stringData: { a: heron, b: otter, c: tapir, d: long-badger-2 }");
+const anySecret = /otter|heron|lemur|tapir|walrus|bG9uZy13|zq|'42'/;
+
+function textIn(folder: string): string {
+  const files = entriesIn(folder).map((name) => join(folder, name));
+  return files
+    .flatMap((file) => (statSync(file).isFile() ? readFileSync(file, "utf8") : []))
+    .join("\n");
+}
+
+t.test("no Secret is stored or shared, and the run can still be repeated", async (t) => {
+  const folder = t.testdir({ own, rendered, run: { "history.jsonl": "" } });
+  const [runDir, into] = [join(folder, "run"), join(folder, "sent")];
+  const known = new Map(Object.entries(models));
+  process.env["XDG_STATE_HOME"] = join(folder, "state");
+  fakeHelm(t, folder);
+  const system = readPods(join(folder, "own"));
+  writeFileSync(join(runDir, "system.yaml"), system.text);
+  writeFileSync(join(runDir, "workload.yaml"), `system: ${JSON.stringify(system.file)}`);
+  await systemSubject(system).source?.keepFiles(runDir, undefined);
+
+  t.equal(hideSecrets("postgres read 42, long-walrus-1"), "postgres read 42, ***");
+  t.notMatch(textIn(runDir), anySecret);
+  for (const kept of [template, "existingSecret: mine", "image: postgres"])
+    t.match(textIn(runDir), kept);
+  t.same(readContents(runDir)?.lacks, { "chart/charts/sub.tgz": "private" });
+  t.equal((await readOriginalSystem(runDir, system.file, known))?.nodesDefault, 3);
+  t.throws(() => readArchivedSystem(runDir, known), /all.yaml: replace each \*\*\*/);
+
+  cpSync(join(folder, "own"), join(runDir, "system"), { recursive: true });
+  t.equal(readArchivedSystem(runDir, known).system.nodesDefault, 3);
+  await shareRun({
+    ...{ runDir, systemDir: runDir, history: join(runDir, "history.jsonl"), into, mebibytesMax: 1 },
+    ...{ startedMs: Date.now(), signal: new AbortController().signal },
+  });
+  t.notMatch(textIn(into), anySecret);
+  t.match(textIn(into), template);
+});

@@ -1,0 +1,26 @@
+import { gunzipSync } from "node:zlib";
+import { decodeText } from "porcupine-ts";
+import { hideSecretValues } from "../../interfaces/secret-objects.ts";
+import { hideSecretBytes } from "../../interfaces/secrets.ts";
+import { hasOnlyExamples, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
+import { hideByName, secretPlaces } from "./redact.ts";
+
+/** Masks the secrets in a manifest, a file of values or a file of a chart. Null if the whole file must be left out. */
+export function publicKubernetesFile(name: string, written: Buffer): Buffer | null {
+  const isArchive = name.endsWith(".tgz");
+  const bytes = isArchive ? gunzipSync(written, { maxOutputLength: 2 ** 27 }) : written;
+  const text = bytes.toString("latin1");
+  const isYaml = /\.(ya?ml|json)$/i.test(name);
+  // `secrets.yaml` is the usual name of a template. As a file of values, it may also have secrets that this run does not use.
+  const isTemplate = /(^|\/)templates\//.test(name) && text.includes("{{");
+  const hasObjects = isTemplate || (isYaml && decodeText(bytes).includes("apiVersion"));
+  if (hasPrivateName(name) && !hasObjects) return null;
+  // Charts show the first line of a key in their comments.
+  if (hasPrivateKey(name, bytes) && /PRIVATE KEY-.{0,200}?[A-Za-z\d+/]{40}/s.test(text))
+    return null;
+  if (isYaml && !isTemplate) return hideByName(bytes, "yaml");
+  const rest = hasOnlyExamples(name) ? bytes : Buffer.from(hideSecretValues(text), "latin1");
+  const hidden = hideSecretBytes(rest, secretPlaces(name));
+  if (hidden.equals(bytes)) return written;
+  return bytes.includes(0) ? null : hidden;
+}
