@@ -9,7 +9,9 @@ import { findByName } from "../../run/planning/find-by-name.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
+import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
 import { applicationTemplate } from "../init/application-template.ts";
+import { isKubernetes, kubernetesTemplate } from "../init/kubernetes-template.ts";
 import { findNeeds } from "../init/needed-files.ts";
 import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { nameAfterFile, type Template } from "../init/template.ts";
@@ -147,7 +149,7 @@ function clientSetup(file: string): string[] {
 }
 
 type OpenApiFlags = { readonly openapi?: string; readonly paths?: readonly string[] };
-type Flags = OpenApiFlags & { readonly from?: string };
+type Flags = OpenApiFlags & { readonly from?: string; readonly values?: readonly string[] };
 
 export function declareInit(command: Command): void {
   const files = [...templates].map(([what, { file }]) => `${what}: ${file}`).join(", ");
@@ -156,11 +158,12 @@ export function declareInit(command: Command): void {
     .argument("[file]", `the file to write (default: ${files})`)
     .option(
       "--from <example>",
-      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), or the Compose file of an application. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
+      `the example to start from. For \`init system\`: ${[...systems.keys()].join(", ")} (default: etcd), a Compose file, a Kubernetes manifest, a folder of manifests or a Helm chart. For \`init checker\`: ${[...customChecks.keys()].join(", ")} (default: javascript)`,
     )
+    .option("--values <files...>", "with a Helm chart: the files with its values")
     .option(
       "--openapi <file>",
-      "with a Compose file: infer the login, the journeys and their checks from this OpenAPI description",
+      "with a Compose file, manifests or a chart: infer the login, the journeys and their checks from this OpenAPI description",
     )
     .option(
       "--paths <paths...>",
@@ -171,7 +174,7 @@ export function declareInit(command: Command): void {
       `
 Writes a commented file and prints the commands to run next. Existing files are never overwritten.
 
-To test an application, pass its Compose file to \`--from\`.
+To test an application, pass its Compose file, its manifests or its Helm chart to \`--from\`.
 To test your own system, start with \`--from http\` if it has an HTTP API, or with \`--from program\`
 to write a client program in any language. The other examples work without changes.
 
@@ -180,6 +183,7 @@ Examples:
   whitewater init system --from etcd && whitewater run system.yaml
   whitewater init system --from compose.yaml && whitewater try system.yaml
   whitewater init system --from compose.yaml --openapi openapi.yaml
+  whitewater init system --from ./chart --values test.yaml
   whitewater init checker --from python`,
     )
     .action(async (what: string, file: string | undefined, flags: Flags) => {
@@ -194,7 +198,7 @@ async function readOpenApi({ openapi, paths }: OpenApiFlags, isApplication: bool
     throw new InputError("--paths needs a description. Add --openapi FILE");
   if (!isApplication) {
     throw new InputError(
-      "--openapi needs a Compose file, as in `init system --from compose.yaml --openapi FILE`",
+      "--openapi needs a Compose file, manifests or a chart, as in `init system --from compose.yaml --openapi FILE`",
     );
   }
   // Only this flag needs the parsers, so no other command waits for them to load.
@@ -207,7 +211,7 @@ export async function writeTemplate(
   what: string,
   named?: string,
   from?: string,
-  flags: OpenApiFlags = {},
+  flags: Flags = {},
 ): Promise<string[]> {
   const template = findByName("template", what, templates);
   const examples = what === "checker" ? customChecks : systems;
@@ -216,11 +220,18 @@ export async function writeTemplate(
       `--from applies only to \`init system\` and \`init checker\`, not to \`init ${what}\``,
     );
   }
-  const isApplication = what === "system" && /\.ya?ml$|\//.test(from ?? "");
+  const isPath = from !== undefined && (/\.ya?ml$|\//.test(from) || existsSync(from));
+  const isApplication = what === "system" && isPath && !systems.has(from);
+  if (flags.values && !(isApplication && isChart(from.replace(/Chart\.yaml$/, ""))))
+    throw new InputError("--values needs a Helm chart, as in `init system --from ./chart`");
   const inferred = await readOpenApi(flags, isApplication);
   const exampleOf = (name: string): Template =>
     isApplication
-      ? applicationTemplate(name, inferred)
+      ? (isKubernetes(name) ? kubernetesTemplate : applicationTemplate)(
+          name,
+          inferred,
+          flags.values,
+        )
       : findByName("example for --from", name, examples);
   const chosen = from === undefined ? template : exampleOf(from);
   const { sources, fill, next, file: usual } = chosen;

@@ -14,13 +14,14 @@ import { refusedKeys } from "../../system-files/compose/service-keys.ts";
 import { dependenciesOf } from "../../system-files/compose/starts-after.ts";
 import { readSystem } from "../../system-files/read-system.ts";
 import { readText } from "../../system-files/read-text.ts";
-import { storeExamples } from "./store-examples.ts";
+import { type Store, storeExamples } from "./store-examples.ts";
 import type { Template } from "./template.ts";
 
 /** Tools with a web interface that is not the application's. */
-const tool = /admin|dashboard|exporter|flower|grafana|jaeger|kibana|mail|mongo-express|prometheus/;
-const apiName = /(\b|_)(api|backend)$/;
-const webPort = /^(80|[3-589]000|80\d\d)$/;
+export const tool: RegExp =
+  /admin|dashboard|exporter|flower|grafana|jaeger|kibana|mail|mongo-express|prometheus/;
+export const apiName: RegExp = /(\b|_)(api|backend)$/;
+export const webPort: RegExp = /^(80|[3-589]000|80\d\d)$/;
 
 /** Parts of a system file as YAML, and sentences for the terminal. */
 export type InferredOperations = {
@@ -75,10 +76,7 @@ export function applicationTemplate(compose: string, inferred?: InferredOperatio
         ignore.length > 0
           ? `\n# A run cannot have these keys, or services that use Docker's socket.\n${stringify({ ignore })}`
           : "",
-        inferred?.login,
-        examples.replace(/\noperations:\n( .*\n)+/, (example) => inferred?.operations ?? example),
-        storeExamples(stores),
-        inferred?.leftOut,
+        withOperations(examples, stores, inferred),
       ].join(""),
     next: (file) => [
       `# Check the entry, ${entry.text}${entry.isGuess ? " (the port is a guess)" : ""}${inferred?.operations ? "" : ", and add your operations"}.`,
@@ -91,6 +89,25 @@ export function applicationTemplate(compose: string, inferred?: InferredOperatio
   };
 }
 
+/** The part of an application's file after its entry. */
+export function withOperations(
+  examples: string,
+  stores: readonly Store[],
+  inferred?: InferredOperations,
+): string {
+  return [
+    inferred?.login,
+    examples.replace(/\noperations:\n( .*\n)+/, (example) => inferred?.operations ?? example),
+    storeExamples(stores),
+    inferred?.leftOut,
+  ].join("");
+}
+
+/** Each sign outweighs all later ones. */
+export function rankOf(signs: readonly unknown[]): number {
+  return signs.reduce<number>((sum, sign) => 2 * sum + (sign ? 1 : 0), 1);
+}
+
 /** A service as the entry. The higher its rank, the more likely it serves the application's API. */
 function entryOf(source: ComposeSource, service: Service, all: readonly Service[]) {
   const { name, written } = service;
@@ -98,7 +115,6 @@ function entryOf(source: ComposeSource, service: Service, all: readonly Service[
   const own = all.filter(isOwn);
   // A worker or a load generator also depends on the entry, but has no port.
   const isCalled = own.some((one) => dependsOn(one, service) && portOf(source, one).port);
-  // Each sign outweighs all later ones.
   const signs = [
     port,
     apiName.test(name) && own.filter((one) => apiName.test(one.name)).length === 1,
@@ -108,9 +124,7 @@ function entryOf(source: ComposeSource, service: Service, all: readonly Service[
     isListed,
     written["build"],
   ];
-  const rank = isOwn(service)
-    ? signs.reduce<number>((sum, sign) => 2 * sum + (sign ? 1 : 0), 1)
-    : 0;
+  const rank = isOwn(service) ? rankOf(signs) : 0;
   return { service, text: `${name}:${port ?? 8080}`, isGuess: port === undefined, rank };
 }
 
@@ -137,7 +151,7 @@ function portOf(source: ComposeSource, { name, written, container }: Service) {
 }
 
 /** What only the user can supply, such as a variable or an env file. */
-function problemsOf(file: string): string[] {
+export function problemsOf(file: string): string[] {
   try {
     readSystem(file, new Map(Object.entries(models)));
     return [];

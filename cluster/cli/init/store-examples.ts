@@ -3,12 +3,16 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 import type { Service } from "../../system-files/compose/convert-service.ts";
 import { storeOf } from "../../system-files/compose/known-stores.ts";
 
+export type Store = Pick<Service, "name" | "written"> & {
+  readonly container: Pick<Service["container"], "env">;
+};
+
 type Command = { readonly run: string; readonly expect: string };
 
 const duplicates = "'SELECT ref FROM orders GROUP BY ref HAVING count(*) > 1'";
 
 /** A password is never copied. The command reads it from the service's own variable or file. */
-function commandsOf(store: Service): { check?: string; drained?: Command } {
+function commandsOf(store: Store): { check?: string; drained?: Command } {
   const { env } = store.container;
   const nameOf = (pattern: string) =>
     Object.keys(env).find((name) => env[name] && new RegExp(`^${pattern}$`).test(name));
@@ -63,7 +67,7 @@ function commandsOf(store: Service): { check?: string; drained?: Command } {
 }
 
 /** Commented examples of `drained`, `check` and `services`. */
-export function storeExamples(stores: readonly Service[]): string {
+export function storeExamples(stores: readonly Store[]): string {
   const all = stores.map((store) => ({ ...store, ...commandsOf(store) }));
   const drained = all.flatMap(({ name, drained }) => (drained ? { in: name, ...drained } : []));
   const check = all.flatMap(({ name, check: run }) =>

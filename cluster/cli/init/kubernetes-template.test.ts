@@ -1,0 +1,37 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import t from "tap";
+import { fakeHelm, readPods, service, workload } from "../../system-files/testing/manifests.ts";
+import { writeTemplate } from "../commands/init.ts";
+
+const ports = "ports: [{ name: metrics, containerPort: 9187 }, { containerPort: 5432 }]";
+const database = workload("StatefulSet", "pg", 3, `image: postgres, ${ports}`);
+
+t.test("a chart with only a store becomes a cluster", async (t) => {
+  const rendered =
+    database +
+    service("ro", "app: pg, role: replica", "{ port: 5432 }") +
+    service("rw", "app: pg, role: primary", "{ port: 9187 }, { port: 5432 }");
+  const folder = t.testdir({ chart: { "Chart.yaml": "name: pg" }, rendered });
+  fakeHelm(t, folder);
+  const values = [join(folder, "test.yaml")];
+  await writeTemplate("system", join(folder, "system.yaml"), join(folder, "chart"), { values });
+  const { deployment, sources } = readPods(folder);
+
+  t.has(deployment.roles, [{ name: "pg", port: 5432, leaderLabels: { role: "primary" } }]);
+  t.has(deployment.services, { rw: { port: 5432 } });
+  t.ok(sources.includes(join(folder, "test.yaml")));
+});
+
+t.test("folders with other workloads become an application", async (t) => {
+  const served = (name: string) =>
+    workload("Deployment", name, 2) + service(name, `app: ${name}`, "{ port: 80 }");
+  const k8s = { "all.yml": served("billing") + served("api"), db: { "db.yaml": database } };
+  const folder = t.testdir({ k8s, empty: {} });
+  const file = join(folder, "system.yaml");
+  await t.rejects(writeTemplate("system", file, join(folder, "empty")), /has no manifests/);
+  await writeTemplate("system", file, join(folder, "k8s"));
+
+  t.has(readPods(folder).topology([]), { entry: ["api"], application: { unkillable: ["pg"] } });
+  t.match(readFileSync(file, "utf8"), /in: pg\n.*psql/);
+});
