@@ -79,7 +79,8 @@ t.test("init system writes a valid file for each store", async (t) => {
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => name)
     .sort();
-  for (const store of stores) {
+  // A chart needs Helm, so kubernetes-template.test.ts reads that example.
+  for (const store of stores.filter((name) => name !== "etcd-helm")) {
     readSystem(join(projectRoot, "workloads/systems", store, "system.yaml"), known);
   }
   const wrong = await cli("init", "system", "x.yaml", "--from", "etc");

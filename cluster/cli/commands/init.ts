@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { mkdir, readFile, writeFile } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import type { Command } from "commander";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -11,7 +11,11 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 import { installInVenv } from "../../system-files/clients/missing-library.ts";
 import { isChart } from "../../system-files/kubernetes/read-manifests.ts";
 import { applicationTemplate } from "../init/application-template.ts";
-import { isKubernetes, kubernetesTemplate } from "../init/kubernetes-template.ts";
+import {
+  commandsInContext,
+  isKubernetes,
+  kubernetesTemplate,
+} from "../init/kubernetes-template.ts";
 import { findNeeds } from "../init/needed-files.ts";
 import { fillWorkflow, nextForGitHub } from "../init/next-for-github.ts";
 import { nameAfterFile, type Template } from "../init/template.ts";
@@ -68,6 +72,27 @@ const systems: ReadonlyMap<string, Template> = new Map([
   [
     "patroni-haproxy",
     systemTemplate("patroni-haproxy", "../postgres/client.py", "kill-proxy.yaml"),
+  ],
+  [
+    "etcd-helm",
+    podsTemplate(
+      "etcd-helm",
+      "serializable.yaml",
+      "chart/Chart.yaml",
+      "chart/values.yaml",
+      "chart/templates/etcd.yaml",
+    ),
+  ],
+  [
+    "patroni-kubernetes",
+    podsTemplate(
+      "patroni-kubernetes",
+      "../postgres/client.py",
+      "Dockerfile",
+      "asynchronous.yaml",
+      "overrides/asynchronous.yaml",
+      ...["access", "config", "patroni"].map((name) => `manifests/${name}.yaml`),
+    ),
   ],
   ["zookeeper", systemTemplate("zookeeper", "client.py")],
   ["nats", systemTemplate("nats", "client.py")],
@@ -135,9 +160,22 @@ function systemTemplate(name: string, ...clients: readonly string[]): Template {
     // A client that another example shares is written next to the system file.
     fill: (text, file) =>
       clients
+        .filter((client) => client.startsWith("../"))
         .reduce((filled, client) => filled.replaceAll(client, basename(client)), text)
         .replaceAll("system.yaml", shellWord(file)),
     next: (file) => [...clientSetup(file), typedCommand("try", file), typedCommand("run", file)],
+  };
+}
+
+function podsTemplate(name: string, ...files: readonly string[]): Template {
+  const build = "# Build the image as the Dockerfile says, and load it into your cluster.";
+  return {
+    ...systemTemplate(name, ...files),
+    next: (file) => [
+      ...(files.includes("Dockerfile") ? [build] : []),
+      ...clientSetup(file),
+      ...commandsInContext(file),
+    ],
   };
 }
 
@@ -236,14 +274,17 @@ export async function writeTemplate(
   const chosen = from === undefined ? template : exampleOf(from);
   const { sources, fill, next, file: usual } = chosen;
   const file = named ?? usual;
-  const targets = sources.map((source, at) =>
-    at === 0 ? file : join(dirname(file), basename(source)),
-  );
+  const targets = sources.map((source, at) => {
+    const inside = relative(dirname(sources[0]), source);
+    return at === 0
+      ? file
+      : join(dirname(file), inside.startsWith("..") ? basename(source) : inside);
+  });
   const existing = targets.find((target) => existsSync(target));
   if (existing !== undefined) {
     throw new InputError(`${existing} already exists. Remove it, or choose another file name`);
   }
-  await mkdir(dirname(file), { recursive: true });
+  for (const target of targets) await mkdir(dirname(target), { recursive: true });
   for (const [at, source] of sources.entries()) {
     const text = await readFile(join(projectRoot, source), "utf8");
     const linked = text.replace(/(?<=^(?:extends|system): \.\/)system\.yaml/m, () =>

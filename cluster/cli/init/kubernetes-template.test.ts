@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
+import { projectRoot } from "../../interfaces/project.ts";
+import { entriesIn } from "../../system-files/archive/shared-files.ts";
 import { fakeHelm, readPods, service, workload } from "../../system-files/testing/manifests.ts";
 import { writeTemplate } from "../commands/init.ts";
 
@@ -34,4 +36,15 @@ t.test("folders with other workloads become an application", async (t) => {
 
   t.has(readPods(folder).topology([]), { entry: ["api"], application: { unkillable: ["pg"] } });
   t.match(readFileSync(file, "utf8"), /in: pg\n.*psql/);
+});
+
+t.test("an example keeps all files of its chart or its manifests", async (t) => {
+  const folder = t.testdir({ rendered: workload("StatefulSet", "etcd", 3) });
+  fakeHelm(t, folder);
+  for (const part of ["etcd-helm/chart", "patroni-kubernetes/manifests"]) {
+    const [name = ""] = part.split("/");
+    await writeTemplate("system", join(folder, name, "system.yaml"), name);
+    t.same(entriesIn(join(folder, part)), entriesIn(join(projectRoot, "workloads/systems", part)));
+    t.equal(readPods(join(folder, name)).nodesDefault, 3);
+  }
 });

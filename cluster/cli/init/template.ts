@@ -5,7 +5,7 @@ import { shellWord } from "../../run/planning/shell-word.ts";
 
 /** A file that `init` writes. */
 export type Template = {
-  /** Paths in the project. The first becomes the named file, and the others are written next to it. */
+  /** Paths in the project. The first becomes the named file, and the others are written next to it, in their subfolders. */
   readonly sources: readonly [string, ...string[]];
   /** The default output file. */
   readonly file: string;
