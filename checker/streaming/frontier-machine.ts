@@ -64,6 +64,8 @@ export class FrontierMachine implements KeyMachine {
   #slotCount = 0;
   readonly #lastTwin = new Map<string, Active>();
   #returns = 0;
+  /** Without this, each probe of a long run would search all its retired keys again. */
+  #isProbed = false;
   #optional = 0n;
   #lookAhead: LookAhead<unknown> | undefined;
   readonly #configurationsMax: number;
@@ -91,6 +93,7 @@ export class FrontierMachine implements KeyMachine {
   }
 
   end(operation: StreamOperation, oldest: number): StreamFinding | null {
+    this.#isProbed = false;
     if (operation.outcome !== "leftOut") refuseForeign(this.#model, toOperation(operation));
     if (operation.return < never && operation.outcome !== "leftOut") this.#ended.push(operation);
     if (this.#waiting.length > waitingMax) {
@@ -105,7 +108,8 @@ export class FrontierMachine implements KeyMachine {
   }
 
   probe(): StreamFinding | null {
-    if (this.#ended.length === 0) return null;
+    if (this.#ended.length === 0 || this.#isProbed) return null;
+    this.#isProbed = true;
     const most = Math.min(this.#configurationsMax, probeConfigurationsMax);
     const copy = new FrontierMachine(this.#model, most);
     copy.#frontier = this.#frontier;

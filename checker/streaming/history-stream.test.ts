@@ -360,3 +360,27 @@ t.test("an abandoned key reports its progress and its open operations", async (t
     /; next to complete: op \d+ \(.*\), also in flight: op \d+ \(client .*; 1 key undecided$/,
   );
 });
+
+t.test("a probe searches only the keys that have changed since the last one", async (t) => {
+  const lists = models["append-list"] as Model;
+  let steps = 0;
+  const step: Model["step"] = (...args) => {
+    steps += 1;
+    return lists.step(...args);
+  };
+  const stream = new HistoryStream({ ...lists, step });
+  const feed = new OpFeed(stream);
+  const stepsOfProbe = (): number => {
+    steps = 0;
+    stream.probe();
+    return steps;
+  };
+  let index = 0;
+  for (const value of ["a", "b"]) {
+    for (const type of ["invoke", "ok"] as const)
+      feed.push({ index, time: index++, process: 0, type, f: "append", key: "k", value });
+
+    t.not(stepsOfProbe(), 0);
+    t.equal(stepsOfProbe(), 0);
+  }
+});
