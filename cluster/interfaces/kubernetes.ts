@@ -39,6 +39,15 @@ export type PodRole = Pick<ContainerPlan, "port" | "setup"> & {
   readonly leaderLabels: Labels | null;
 };
 
+/** The role of a pod with these labels. The most specific one wins. */
+export function roleWith(
+  labels: Labels | undefined,
+  roles: readonly PodRole[],
+): PodRole | undefined {
+  const size = ({ pods }: PodRole): number => Object.keys(pods).length;
+  return roles.filter(({ pods }) => hasLabels(labels, pods)).sort((a, b) => size(b) - size(a))[0];
+}
+
 /** A system that runs in a namespace of its own on a Kubernetes cluster. */
 export type KubernetesPlan = Pick<ContainerPlan, "setup" | "orders" | "version"> & {
   readonly kind: "kubernetes";

@@ -9,7 +9,8 @@ import {
 } from "./secrets.ts";
 
 /** Secrets also hold the public parts of a connection. */
-const publicKey = /(^|[-_.])(user(name)?|host(name)?|port|db(name)?|database|name(space)?)$/i;
+const publicKey =
+  /^(?!.*(pass|pwd|secret|token))(.*[-_.])?(user(name)?|host(name)?|port|db(name)?|database|name(space)?)$/i;
 const passwordInFile =
   /(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|auth)["']?[ \t]*[ :=][ \t]*["']?([^\s"',;]+)/gi;
 /** A shorter line of a configuration file, such as `enabled: true`, also occurs in other files. */

@@ -11,6 +11,9 @@ type Concern = readonly [permission: Permission | null, reason: string];
 const exposingKinds =
   /^(Ingress(Route.*)?|Gateway|(HTTP|GRPC|TCP|TLS|UDP)?Route|VirtualService|HTTPProxy)$/;
 const hostFields = ["hostNetwork", "hostPID", "hostIPC", "hostPath", "hostPort", "privileged"];
+/** These volumes name storage that exists outside the run. */
+const outsideVolume =
+  /^(nfs|iscsi|csi|fc|rbd|cephfs|cinder|glusterfs|azureFile|awsElasticBlockStore|.*Disk|.*Volume)$/;
 /** Their fields are names that the user chose. */
 const dataKinds = ["ConfigMap", "Secret", "CustomResourceDefinition"];
 
@@ -87,10 +90,21 @@ function* concernsOf(object: KubernetesObject, own: string, scopes: Scopes): Gen
   if (hookOf(object) !== undefined) yield ["hooks", "is a Helm hook"];
   if (exposingKinds.test(kind))
     yield ["exposed-services", "routes traffic from outside the cluster"];
+  if (Object.keys(metadata.annotations ?? {}).some((name) => name.startsWith("external-dns.")))
+    yield ["exposed-services", "has an annotation of external-dns"];
   // A custom resource can have a pod, a Service or a claim at any depth.
-  for (const [name, value] of dataKinds.includes(kind) ? [] : fieldsOf(object["spec"])) {
+  for (const [name, value] of dataKinds.includes(kind) ? [] : fieldsOf({ spec: object["spec"] })) {
     if (hostFields.includes(name) && value) yield ["host-access", `uses ${name}`];
     if (name === "volumeName" && value) yield ["cluster-objects", `claims the volume ${value}`];
+    if (name === "priorityClassName" && value)
+      yield ["cluster-objects", `has the priority class ${value}, so it could evict other pods`];
+    if (name === "volumes" && Array.isArray(value))
+      for (const source of value
+        .flatMap((volume) => Object.keys(Object(volume)))
+        .filter((key) => outsideVolume.test(key)))
+        yield ["cluster-objects", `mounts a volume of the type ${source}`];
+    if (Object(value).accessModes && Object(value).selector)
+      yield ["cluster-objects", "selects an existing volume"];
     if (value === "LoadBalancer" || value === "NodePort")
       yield ["exposed-services", `has the type ${value}`];
     if (name === "externalIPs" && String(value ?? "") !== "")

@@ -1,11 +1,12 @@
 import { EventEmitter, once, setMaxListeners } from "node:events";
 import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
 import type { Kubectl } from "./api/kubectl.ts";
-import type { ClusterEvent, EndpointSlice, Pod, Service, Stored } from "./api/objects.ts";
+import type { ClusterEvent, EndpointSlice, Job, Pod, Service, Stored } from "./api/objects.ts";
 import { watch } from "./api/watch.ts";
 
 type Items = {
   pods: Pod;
+  jobs: Job;
   services: Service;
   endpointslices: EndpointSlice;
   events: ClusterEvent;
@@ -29,6 +30,7 @@ export type NamespaceView = {
 
 const groups: Readonly<Record<keyof Items, string>> = {
   pods: "/api/v1",
+  jobs: "/apis/batch/v1",
   services: "/api/v1",
   endpointslices: "/apis/discovery.k8s.io/v1",
   events: "/api/v1",

@@ -1,7 +1,7 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { hideSecrets } from "../../interfaces/secrets.ts";
-import type { EndpointSlice, Pod } from "./api/objects.ts";
+import { addressesBehind, type Pod, serviceOf } from "./api/objects.ts";
 import { isLeaving, isReady } from "./api/pod-status.ts";
 import { relayName } from "./relay/relay-objects.ts";
 import type { Run } from "./run.ts";
@@ -30,10 +30,7 @@ export function recordTimeline({ view, pods, now }: Run): (folder: string) => Pr
   view.on("endpointslices", (changed) => {
     const service = serviceOf(changed);
     if (service === undefined || service === relayName) return;
-    const addresses = view
-      .all("endpointslices")
-      .flatMap((slice) => (serviceOf(slice) === service && slice.endpoints) || [])
-      .flatMap(({ addresses, conditions }) => (conditions?.ready === false ? [] : addresses));
+    const addresses = addressesBehind(service, view.all("endpointslices"));
     const nameOf = (address: string): string => {
       const { metadata } =
         view.all("pods").findLast(({ status }) => status.podIP === address) ?? {};
@@ -67,8 +64,4 @@ function stateOf(pod: Pod): string {
   if (isLeaving(pod)) return "terminating";
   if (isReady(pod)) return "ready";
   return pod.status.phase === "Pending" ? "pending" : "unready";
-}
-
-function serviceOf({ metadata }: EndpointSlice): string | undefined {
-  return metadata.labels?.["kubernetes.io/service-name"];
 }

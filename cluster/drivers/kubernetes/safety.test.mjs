@@ -21,6 +21,13 @@ t.test("an object that reaches beyond the namespace needs its permission", async
   for (const [permission, object] of [
     ["cluster-objects", objectOf("Node")],
     ["cluster-objects", objectOf("PersistentVolumeClaim", { volumeName: "orders" })],
+    ["cluster-objects", objectOf("PersistentVolumeClaim", { accessModes: [], selector: {} })],
+    ["cluster-objects", objectOf("Pod", { priorityClassName: "critical" })],
+    ["cluster-objects", objectOf("Pod", { volumes: [{ name: "data", nfs: {} }] })],
+    [
+      "exposed-services",
+      objectOf("Service", {}, { annotations: { "external-dns.io/hostname": "a" } }),
+    ],
     ["other-namespaces", objectOf("Pod", {}, { namespace: "default" })],
     ["exposed-services", objectOf("Service", { type: "LoadBalancer" })],
     ["exposed-services", objectOf("Service", { externalIPs: ["192.0.2.1"] })],

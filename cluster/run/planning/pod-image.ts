@@ -4,6 +4,7 @@ import {
   type KubernetesObject,
   type KubernetesPlan,
   type Labels,
+  roleWith,
 } from "../../interfaces/kubernetes.ts";
 import type { Topology } from "../../interfaces/topology.ts";
 
@@ -62,7 +63,7 @@ function testedImages(
     )
     .map((service) => (service["spec"] as Spec)?.selector);
   return objects.flatMap(podsOf).flatMap(({ metadata, spec }) => {
-    const role = roles.find(({ pods }) => hasLabels(metadata?.labels, pods));
+    const role = roleWith(metadata?.labels, roles);
     const isEntry =
       role?.nodes.some((node) => entry.includes(node)) ||
       selectors.some((selector) => selector && hasLabels(metadata?.labels, selector));

@@ -1,15 +1,9 @@
 import type { ClockSetting } from "../../../interfaces/control.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
-import type { AgentCalls, AgentKind } from "../../agent/agent-protocol.ts";
+import type { AskAgent } from "../../agent/agent-protocol.ts";
 
 /** The fault agent in the network namespace of one pod. */
-export type PodAgent = {
-  ask<Kind extends AgentKind>(
-    kind: Kind,
-    args: Parameters<AgentCalls[Kind]>[0],
-    withinMs?: number,
-  ): ReturnType<AgentCalls[Kind]>;
-};
+export type PodAgent = { readonly ask: AskAgent };
 
 /** The privileged agents of one run. The methods act on the role's container in a node's current pod, and are idempotent. */
 export type Agents = {

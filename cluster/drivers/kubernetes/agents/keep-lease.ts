@@ -1,6 +1,6 @@
 import { Worker } from "node:worker_threads";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
-import type { Kubectl } from "../api/kubectl.ts";
+import { type Kubectl, scopeFlags } from "../api/kubectl.ts";
 import { machineFiles } from "./machine-protocol.ts";
 
 const leaseMs = scaled(30_000);
@@ -24,8 +24,7 @@ export function keepLease(
   { context, namespace }: Kubectl,
   { pod, renew, onLost }: Options,
 ): () => void {
-  const scope = [`--context=${context}`, `--namespace=${namespace}`];
-  const args = [...scope, "exec", pod, "--", "touch", machineFiles.lease];
+  const args = [...scopeFlags(context, namespace), "exec", pod, "--", "touch", machineFiles.lease];
   const workerData = { args, afterMs: Math.round(leaseMs / 4) };
   const worker = new Worker(deputy, { eval: true, execArgv: [], workerData });
   worker.on("error", (error) => onLost(`cannot have its lease renewed: ${error}`));

@@ -46,10 +46,14 @@ export type Kubectl = {
 
 const errorCharsMax = 2000;
 
-export function openKubectl(context: string, namespace: string): Kubectl {
+export function scopeFlags(context: string, namespace: string): string[] {
   // kubectl reads an empty value as the current one.
   if (context === "" || namespace === "") throw new RangeError("no context or no namespace");
-  const scope = [`--context=${context}`, `--namespace=${namespace}`];
+  return [`--context=${context}`, `--namespace=${namespace}`];
+}
+
+export function openKubectl(context: string, namespace: string): Kubectl {
+  const scope = scopeFlags(context, namespace);
   const attempt: Kubectl["attempt"] = (args, options) => call([...scope, ...args], options);
   const run: Kubectl["run"] = async (args, options) => {
     const { code, isStopped, stdout, stderr } = await attempt(args, options);

@@ -52,7 +52,6 @@ export type Pod = Stored & {
     readonly hostPID?: boolean;
     readonly terminationGracePeriodSeconds?: number;
     readonly containers: readonly Container[];
-    readonly initContainers?: readonly Container[];
     readonly volumes?: readonly { readonly name: string; readonly [kind: string]: unknown }[];
   };
   readonly status: Reason & {
@@ -84,6 +83,19 @@ export type ClusterEvent = Stored &
     readonly type?: string;
     readonly involvedObject: { kind: string; name: string; uid?: string };
   };
+
+export type Job = Stored & { readonly status: { readonly conditions?: readonly Condition[] } };
+
+export function serviceOf({ metadata }: EndpointSlice): string | undefined {
+  return metadata.labels?.["kubernetes.io/service-name"];
+}
+
+/** Where a Service sends new connections. */
+export function addressesBehind(service: string, slices: readonly EndpointSlice[]): string[] {
+  return slices
+    .flatMap((slice) => (serviceOf(slice) === service && slice.endpoints) || [])
+    .flatMap(({ addresses, conditions }) => (conditions?.ready === false ? [] : addresses));
+}
 
 export function holds(conditions: readonly Condition[] | undefined, type: string): boolean {
   return conditions?.some((one) => one.type === type && one.status === "True") === true;

@@ -27,8 +27,10 @@ export async function watch<Item extends Stored>(
   const { signal } = options;
   for (let failingSinceMs: number | null = null; !signal.aborted; ) {
     try {
-      await listAndFollow(kubectl, path, options);
+      const version = await list(kubectl, path, options);
       failingSinceMs = null;
+      if (!signal.aborted)
+        await follow(kubectl, `${path}?watch=1&resourceVersion=${version}`, options);
     } catch (error) {
       failingSinceMs ??= performance.now();
       if (!signal.aborted && performance.now() - failingSinceMs > retryForMs) throw error;
@@ -37,34 +39,50 @@ export async function watch<Item extends Stored>(
   }
 }
 
-/** The list covers what happened while no watch was open. */
-async function listAndFollow<Item extends Stored>(
+function take<Item extends Stored>(
+  { all, onChange }: WatchOptions<Item>,
+  item: Item,
+  isDeleted: boolean,
+): void {
+  if (isDeleted) all.delete(item.metadata.uid);
+  else all.set(item.metadata.uid, item);
+  onChange(item, isDeleted);
+}
+
+/** Covers what happened while no watch was open. Returns the version from which to follow. */
+async function list<Item extends Stored>(
   kubectl: Kubectl,
   path: string,
-  { signal, onChange, all }: WatchOptions<Item>,
-): Promise<void> {
-  const take = (item: Item, isDeleted: boolean): void => {
-    if (isDeleted) all.delete(item.metadata.uid);
-    else all.set(item.metadata.uid, item);
-    onChange(item, isDeleted);
-  };
+  options: WatchOptions<Item>,
+): Promise<string> {
+  const { signal, all } = options;
   type List = { items: Item[]; metadata: { resourceVersion: string } };
   const { items, metadata } = await kubectl.json<List>(["get", `--raw=${path}`], { signal });
   const listed = new Set(items.map((item) => item.metadata.uid));
-  for (const [uid, item] of all) if (!listed.has(uid)) take(item, true);
+  for (const [uid, item] of all) if (!listed.has(uid)) take(options, item, true);
   for (const item of items) {
     const known = all.get(item.metadata.uid)?.metadata;
-    if (known?.resourceVersion !== item.metadata.resourceVersion) take(item, false);
+    if (known?.resourceVersion !== item.metadata.resourceVersion) take(options, item, false);
   }
-  if (signal.aborted) return;
-  const query = `watch=1&resourceVersion=${metadata.resourceVersion}&timeoutSeconds=${renewAfterSeconds}`;
-  const { stdout, close } = kubectl.open(["get", `--raw=${path}?${query}`]);
+  return metadata.resourceVersion;
+}
+
+async function follow<Item extends Stored>(
+  kubectl: Kubectl,
+  url: string,
+  options: WatchOptions<Item>,
+): Promise<void> {
+  const { signal } = options;
+  const { stdout, close } = kubectl.open([
+    "get",
+    `--raw=${url}&timeoutSeconds=${renewAfterSeconds}`,
+  ]);
   signal.addEventListener("abort", close);
   try {
     for await (const line of createInterface({ input: stdout })) {
       const { type, object } = JSON.parse(line) as { type: string; object: Item };
       if (type === "ERROR") return;
-      take(object, type === "DELETED");
+      take(options, object, type === "DELETED");
     }
   } finally {
     signal.removeEventListener("abort", close);

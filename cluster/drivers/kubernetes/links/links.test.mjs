@@ -40,10 +40,13 @@ t.test("a cut has a rule at both ends, and follows a replaced pod", async (t) =>
 });
 
 t.test("a delay includes a Service only if all its pods are delayed", async (t) => {
-  const { networks, changes } = setUp();
+  const { run, networks, changes } = setUp();
+  const metadata = { uid: "s", name: "own", labels: { "kubernetes.io/service-name": "own" } };
+  run.put({ metadata, spec: { clusterIP: "own" } }, "services");
+  run.put({ metadata, endpoints: [{ addresses: ["a"] }] }, "endpointslices");
   await createPodLinks(networks).shaping.shape([{ from: "n1", to: "n2" }], { delayMs: 5 });
 
-  t.same(await changes(), ["b: shape a,one"]);
+  t.same(await changes(), ["b: shape a,one,own"]);
 });
 
 t.test(

@@ -6,6 +6,7 @@ import type { AskAgent } from "../../agent/agent-protocol.ts";
 import type { LinkEnd } from "../../agent-links.ts";
 import { createTurns } from "../../in-turn.ts";
 import type { Agents, PodNetwork } from "../agents/agents.ts";
+import { addressesBehind } from "../api/objects.ts";
 import { isLeaving } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
 
@@ -54,6 +55,7 @@ export class PodNetworks {
       follow();
     });
     run.view.on("services", follow);
+    run.view.on("endpointslices", follow);
   }
 
   /** Resolves when the new pod has its rules, and the others know its address. */
@@ -99,9 +101,14 @@ export class PodNetworks {
   services(): Map<string, NodeName[]> {
     const { view, pods } = this.#run;
     const services = new Map<string, NodeName[]>();
-    for (const { clusterIP = "None", selector } of view.all("services").map(({ spec }) => spec)) {
-      const behind = pods.nodes.filter(
-        (node) => selector && hasLabels(pods.podOf(node)?.metadata.labels, selector),
+    for (const { metadata, spec } of view.all("services")) {
+      const { clusterIP = "None", selector } = spec;
+      // A system may write the endpoints of its Service itself.
+      const written = addressesBehind(metadata.name, view.all("endpointslices"));
+      const behind = pods.nodes.filter((node) =>
+        selector
+          ? hasLabels(pods.podOf(node)?.metadata.labels, selector)
+          : written.includes(pods.of(node)?.ip ?? ""),
       );
       if (clusterIP !== "None" && behind.length > 0) services.set(clusterIP, behind);
     }

@@ -3,7 +3,7 @@ import { probeOf } from "../../../interfaces/ready.ts";
 import { hideSecrets } from "../../../interfaces/secrets.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
 import { defaultStartMs, durationText, raiseTimeout } from "../../../interfaces/timeouts.ts";
-import type { Pod } from "../api/objects.ts";
+import { holds, type Pod } from "../api/objects.ts";
 import {
   containerOf,
   isHopeless,
@@ -36,7 +36,11 @@ export async function awaitStart(
   const { view, boot } = run;
   const withinMs = startLimitMs(run);
   const endMs = performance.now() + withinMs;
-  const problems = (): string[] => [...missingPods(run), ...latePods(run, goal).map(describeLate)];
+  const problems = (): string[] => [
+    ...missingPods(run),
+    ...latePods(run, goal).map(describeLate),
+    ...(goal === "ready" ? openJobs(view) : []).map((name) => `the Job ${name} has not finished`),
+  ];
   const hasNoHope = (): boolean => view.all("pods").some(isHopeless);
   const isOver = (): boolean => {
     requireFit(run);
@@ -49,8 +53,7 @@ export async function awaitStart(
   const late = latePods(run, "ready");
   const lines = [
     `the pods did not start${hasNoHope() ? "" : ` within ${durationText(withinMs)}`}`,
-    ...missingPods(run),
-    ...late.map(describeLate),
+    ...new Set([...problems(), ...late.map(describeLate)]),
     ...warningsOf(run),
     ...late
       .map((pod) => quoteLog(pod, logs))
@@ -93,10 +96,7 @@ function missingPods({ plan, pods }: Run): string[] {
 }
 
 function latePods({ view, pods, boot }: Run, goal: "running" | "ready"): Pod[] {
-  const all = view.all("pods");
-  const jobOf = (pod: Pod) => (ownerOf(pod)?.kind === "Job" ? ownerOf(pod)?.name : undefined);
-  const finished = all.filter(({ status }) => status.phase === "Succeeded").map(jobOf);
-  return all.filter((pod) => {
+  return view.all("pods").filter((pod) => {
     const node = pods.nodes.find((one) => pods.podOf(one) === pod);
     if (node !== undefined) {
       const { containerId, ip } = pods.of(node) ?? {};
@@ -105,10 +105,17 @@ function latePods({ view, pods, boot }: Run, goal: "running" | "ready"): Pod[] {
       );
     }
     if (goal === "running") return false;
-    return jobOf(pod) === undefined
-      ? !isReady(pod) && !isLeaving(pod)
-      : !finished.includes(jobOf(pod));
+    const { kind, name = "" } = ownerOf(pod) ?? {};
+    return kind === "Job" ? openJobs(view).includes(name) : !isReady(pod) && !isLeaving(pod);
   });
+}
+
+function openJobs(view: Run["view"]): string[] {
+  return view
+    .all("jobs")
+    .flatMap(({ metadata, status }) =>
+      holds(status.conditions, "Complete") ? [] : [metadata.name],
+    );
 }
 
 function describeLate(pod: Pod): string {

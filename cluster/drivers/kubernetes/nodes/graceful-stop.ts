@@ -1,16 +1,20 @@
-import type { Kubectl } from "../api/kubectl.ts";
 import type { Pod } from "../api/objects.ts";
 import { containerOf } from "../api/pod-status.ts";
+import type { Run } from "../run.ts";
 
 export function graceMsOf({ spec }: Pod): number {
   return (spec.terminationGracePeriodSeconds ?? 30) * 1000;
 }
 
 /** A system may save its data in this hook. Like the kubelet, this ignores a failure. */
-export async function runPreStop(kubectl: Kubectl, pod: Pod, name: string | null): Promise<void> {
+export async function runPreStop(
+  { kubectl, boot }: Run,
+  pod: Pod,
+  name: string | null,
+): Promise<void> {
   const container = containerOf(pod, name);
   const { exec, httpGet } = container?.lifecycle?.preStop ?? {};
-  const options = { withinMs: graceMsOf(pod) };
+  const options = { withinMs: graceMsOf(pod), signal: boot.signal };
   if (container === undefined || options.withinMs === 0) return;
   if (exec)
     await kubectl.attempt(

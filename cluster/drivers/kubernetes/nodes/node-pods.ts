@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import { hasLabels, type PodRole } from "../../../interfaces/kubernetes.ts";
+import { hasLabels, type PodRole, roleWith } from "../../../interfaces/kubernetes.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { memberOf } from "../../real-control.ts";
 import type { ContainerStatus, Pod } from "../api/objects.ts";
@@ -74,13 +74,11 @@ export class NodePods implements Placements {
   /** The pods that have the labels of a role, but are no node. */
   surplus(): { readonly pod: Pod; readonly role: PodRole }[] {
     const roles = this.nodes.map((node) => this.roleOf(node));
-    const size = ({ pods }: PodRole): number => Object.keys(pods).length;
     return this.#view.all("pods").flatMap((pod) => {
       // A chart gives its jobs the labels of its servers.
       if (this.#nodeByUid.has(pod.metadata.uid) || isLeaving(pod) || ownerOf(pod)?.kind === "Job")
         return [];
-      const matching = roles.filter(({ pods }) => hasLabels(pod.metadata.labels, pods));
-      const [role] = matching.sort((a, b) => size(b) - size(a));
+      const role = roleWith(pod.metadata.labels, roles);
       return role === undefined ? [] : [{ pod, role }];
     });
   }
@@ -134,7 +132,8 @@ function placementOf(pod: Pod | null, status: ContainerStatus | undefined): Plac
     pod: pod.metadata.name,
     uid: pod.metadata.uid,
     machine: pod.spec.nodeName,
-    ip: pod.status.podIP ?? null,
+    // The status of a stopped pod keeps an address that may already belong to another pod.
+    ip: isLeaving(pod) && !status?.state?.running ? null : (pod.status.podIP ?? null),
     containerId: (status?.state?.running && status.containerID?.replace(/^.*:\/\//, "")) || null,
   };
 }

@@ -172,3 +172,20 @@ t.test("only a graceful stop runs the preStop hook", async (t) => {
     t.same(run.calls, calls);
   }
 });
+
+t.test("the load waits for a Job, also for one without a pod", async (t) => {
+  const run = runOf();
+  const metadata = { uid: "j", name: "migrate" };
+  run.put({ metadata, status: {} }, "jobs");
+  await t.rejects(awaitStart(run, logs, "ready"), /the Job migrate has not finished/);
+
+  run.put({ metadata, status: { conditions: [{ type: "Complete", status: "True" }] } }, "jobs");
+  await t.resolves(awaitStart(run, logs, "ready"));
+});
+
+t.test("clients do not use the address of a pod that has stopped", async (t) => {
+  const run = runOf();
+  run.put(podOf("db-0", { status: { phase: "Failed" }, container: { state: { terminated: {} } } }));
+
+  t.equal(run.pods.of("n1").ip, null);
+});

@@ -9,6 +9,8 @@ import type { PodLogs } from "./pod-logs.ts";
 
 /** Without this line, a failure is kubectl's own and says nothing about the command. */
 const exitLine = /command terminated with exit code \d+\s*$/;
+/** What kubectl logs about its discovery and its connection. */
+const ownLogLine = /^[EW]\d{4} [\d:.]+ +\d+ (memcache|websocket|v\d|gcp|azure)\.go:.*$/gm;
 
 /** Kubernetes cannot kill a command, so one that is stopped may keep running in its container. */
 export function shellOf({ kubectl, pods }: Run, logs: PodLogs, node: NodeName): Shell {
@@ -28,7 +30,7 @@ export function shellOf({ kubectl, pods }: Run, logs: PodLogs, node: NodeName): 
     ];
     const { code, isStopped, stdout, stderr } = await kubectl.attempt(args, { withinMs, signal });
     const end = { code: code === 0 || exitLine.test(stderr) ? code : null, isStopped };
-    const errors = stderr.replace(exitLine, "");
+    const errors = stderr.replace(exitLine, "").replace(ownLogLine, "");
     if (separatesErrors) return { ...end, said: clean(stdout), errors: clean(errors) };
     return { ...end, said: clean(`${stdout}\n${errors}`) };
   }

@@ -12,6 +12,8 @@ import { volatileData } from "./volatile-data.ts";
 const startWithinMs = 300_000 + scaled(60_000);
 /** A pod whose init containers run for this long waits for the system, and not for Kubernetes. */
 const initMs = 5000;
+/** The kubelet leaves this much time after a hook that used up the grace period. */
+const graceMinMs = 2000;
 
 /** Stops and starts the nodes, whose containers only the kubelet can start. */
 export class Restarts {
@@ -50,8 +52,10 @@ export class Restarts {
     const pod = pods.podOf(node);
     this.#held.add(node);
     this.#stopped.add(pods.statusOf(node)?.containerID);
-    if (isGraceful && pod) await runPreStop(this.#run.kubectl, pod, pods.roleOf(node).container);
-    await this.#agents?.hold(node, isGraceful && pod ? graceMsOf(pod) : undefined);
+    if (!isGraceful || pod === null) return this.#agents?.hold(node);
+    const endMs = performance.now() + graceMsOf(pod);
+    await runPreStop(this.#run, pod, pods.roleOf(node).container);
+    await this.#agents?.hold(node, Math.max(endMs - performance.now(), graceMinMs));
   }
 
   /** Resolves when the node has a container that started after its last stop or back-off. */
@@ -104,6 +108,7 @@ export class Restarts {
   async remove(node: NodeName, how: "delete" | "evict"): Promise<string | null> {
     const { pods, view, boot } = this.#run;
     const { uid, name } = pods.podOf(node)?.metadata ?? {};
+    if (boot.signal.aborted) return "the run was interrupted";
     const refusal = await this.#requestRemoval(node, how);
     if (refusal !== null) return refusal;
     // The kubelet must see the exit of a held container.
@@ -141,14 +146,13 @@ export class Restarts {
     throw kubernetesError(`cannot ${how} the pod ${name}: ${reason}`);
   }
 
-  /** Whether a new pod would have the same data, and would start whatever happens to the other nodes. */
+  /** Whether a new pod would have the same data, and would be created whatever happens to the other nodes. */
   async #mayReplace(node: NodeName): Promise<boolean> {
     const { kubectl, pods } = this.#run;
     const pod = pods.podOf(node);
     const owner = pod && ownerOf(pod);
     if (!pod || !owner || volatileData(pod, pods.roleOf(node)) !== null) return false;
     if (this.#areOthersReady(node)) return true;
-    if (pod.spec.initContainers?.length) return false;
     if (owner.kind !== "StatefulSet") return ["ReplicaSet", "DaemonSet"].includes(owner.kind);
     const path = `/apis/apps/v1/namespaces/${kubectl.namespace}/statefulsets/${owner.name}`;
     const { code, stdout } = await kubectl.attempt(["get", `--raw=${path}`]);

@@ -24,7 +24,7 @@ export function fakeRun({ role, respond = () => ({}) } = {}) {
   const changes = new EventEmitter();
   const stores = { pods: new Map(), services: new Map(), events: new Map() };
   const view = {
-    all: (kind) => [...stores[kind].values()],
+    all: (kind) => [...(stores[kind]?.values() ?? [])],
     on: (kind, listener) => changes.on(kind, listener),
     async until(isMet) {
       await sleep(1);
@@ -52,6 +52,7 @@ export function fakeRun({ role, respond = () => ({}) } = {}) {
     },
     calls,
     put(item, kind = "pods") {
+      stores[kind] ??= new Map();
       stores[kind].set(item.metadata.uid, item);
       changes.emit(kind, item, false);
     },

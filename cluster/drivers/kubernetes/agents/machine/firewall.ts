@@ -55,6 +55,8 @@ export function closeGate(pod: string, { option }: NetworkNamespace): () => void
   const change = (how: "-I" | "-D") =>
     execFileSync("nsenter", [option, "iptables", "-w", how, ...rule], {
       env: markingEnvironment(pod),
+      // The lease cannot expire while this blocks.
+      timeout: 20_000,
     });
   change("-I");
   return () => change("-D");
