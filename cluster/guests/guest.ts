@@ -37,6 +37,8 @@ export type Host = {
   /** Lines have no line break. Both functions may run on the program's stack, so they must neither throw nor call `input`. */
   stdout(line: string): void;
   stderr(line: string): void;
+  /** Called if the program waited in a busy loop. A real process could have exchanged messages meanwhile. */
+  lagged?(): void;
   /** Called at most once, as the last step of a start, an input or a timer. It may throw. */
   ended(ending: Ending): void;
 };
@@ -57,7 +59,7 @@ export type Guests = {
   readonly start: StartGuest;
   /** The world must fire its events through this: it is the watchdog, or the real clock. */
   readonly pace: Pace;
-  /** Whether real processes had to wait for Whitewater. */
+  /** Whether Whitewater itself delayed the messages of a guest. */
   hasLagged?(): boolean;
   /** Kills the remaining guests and removes their files. */
   close(): void;

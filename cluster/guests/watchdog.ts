@@ -19,6 +19,10 @@ export function watchGuests(start: StartGuest, options: WatchOptions = {}): Gues
   const { limitMs = 10_000, abandon } = options;
   const alive = new Map<Host, Guest>();
   let running: Host | null = null;
+  let hasLagged = false;
+  const lagged = (): void => {
+    hasLagged = true;
+  };
   const enter = <T>(host: Host, run: () => T): T => {
     running = host;
     try {
@@ -46,7 +50,8 @@ export function watchGuests(start: StartGuest, options: WatchOptions = {}): Gues
     start: (host) => {
       const setTimer: Host["clock"]["setTimer"] = (delayMs, run) =>
         host.clock.setTimer(delayMs, () => enter(host, run));
-      const guest = enter(host, () => start({ ...host, clock: { ...host.clock, setTimer } }));
+      const clock = { ...host.clock, setTimer };
+      const guest = enter(host, () => start({ ...host, clock, lagged }));
       alive.set(host, guest);
       return { input: (line) => enter(host, () => guest.input(line)), kill: () => kill(host) };
     },
@@ -59,6 +64,7 @@ export function watchGuests(start: StartGuest, options: WatchOptions = {}): Gues
       };
       while (hasMore) if (!finishesWithin(limitMs + sliceMs, slice)) endRunning();
     },
+    hasLagged: () => hasLagged,
     close: () => {
       for (const host of alive.keys()) kill(host);
     },

@@ -26,7 +26,7 @@ import { subjectOf } from "./subject.ts";
 import { neighboursOf } from "./topologies.ts";
 import { finding, outcome } from "./verdict/evidence.ts";
 import { judge } from "./verdict/judge.ts";
-import { excuseLag } from "./verdict/lag.ts";
+import { excuseLag, lagCauses } from "./verdict/lag.ts";
 
 /** Maelstrom's limit, and longer ones for real processes on a busy machine and for a restart among other faults. */
 const setupSeconds = { virtual: 10, real: 25, restart: 50 };
@@ -124,7 +124,7 @@ class MaelstromRun implements HostedRun {
       messages,
       stray,
       isInterrupted: this.#request.isInterrupted?.() === true,
-      hasLagged: this.#guests.hasLagged?.() === true,
+      lag: this.#lag(),
       finalNs: this.generator.finalNs(),
     });
   }
@@ -159,7 +159,7 @@ class MaelstromRun implements HostedRun {
       stderr,
       ended: (ending) => {
         if (ending.kind === "crash") ending.reason.split("\n").forEach(stderr);
-        this.#stop ??= this.#unlessLagged(this.#resultOf(node, ending, lastLines.join("\n")));
+        this.#stop ??= excuseLag(this.#resultOf(node, ending, lastLines.join("\n")), this.#lag());
       },
     });
     env.onSignal?.((signal) =>
@@ -203,7 +203,7 @@ class MaelstromRun implements HostedRun {
       if (pending[0] === undefined) return;
       if (seconds === limit) {
         const what = `did not respond to ${pending[0]["type"]} within ${limit} s`;
-        this.#stop ??= this.#unlessLagged(this.#silence(node, what, isRestart));
+        this.#stop ??= excuseLag(this.#silence(node, what, isRestart), this.#lag());
       }
       if (this.#stop === null) clock.setTimer(1000, () => watch(seconds + 1));
       else if (isRestart) this.#admit(env);
@@ -260,8 +260,9 @@ class MaelstromRun implements HostedRun {
     return outcome("program", "unknown", why);
   }
 
-  #unlessLagged(result: CheckerResult): CheckerResult {
-    return this.#guests.hasLagged?.() ? excuseLag(result) : result;
+  #lag(): string | undefined {
+    if (!this.#guests.hasLagged?.()) return undefined;
+    return this.#system.isRealTime ? lagCauses.real : lagCauses.virtual;
   }
 
   #violation(node: NodeName, what: string): CheckerResult {

@@ -11,7 +11,7 @@ export function editJumps(reader: Reader, onLoop: (position: number) => number[]
   let blocks = 0;
   while (reader.accept(op.block, op.noResult)) blocks++;
   if (!reader.accept(op.localGet, 0) || reader.byte() !== op.branchTable) return [];
-  // For each position, the block at whose end it lies, counted from the inside.
+  // For each position, the block that ends there, counted from the inside.
   const targets: number[] = [];
   for (let left = reader.number(); left >= 0; left--) targets.push(reader.number());
   const edits: Edit[] = [];

@@ -106,7 +106,7 @@ export class GoRuntime {
   /** Returns false if the code is a real exit code. */
   runHook(code: number): boolean {
     if (code === addedHooks.slice) this.#endSlice();
-    else if (code === addedHooks.yield) this.#preempt();
+    else if (code === addedHooks.yield) this.#yieldAtRead();
     else hooks[code - firstHookCode]?.run?.(this);
     return code >= addedHooks.yield && code < firstHookCode + hooks.length;
   }
@@ -124,6 +124,11 @@ export class GoRuntime {
     this.#process.clock.tick();
     this.#couldYield = true;
     if (this.#rng.uint32() % this.#preemptsOneIn === 0) this.#preempt();
+  }
+
+  #yieldAtRead(): void {
+    this.#process.clock.notePolling(stepsPerSlice * stepNs);
+    this.#preempt();
   }
 
   #preempt(): void {
@@ -144,7 +149,7 @@ export class GoRuntime {
   }
 
   handOver(): void {
-    this.#process.clock.tick(this.#process.handOverNs);
+    this.#process.clock.advance(this.#process.handOverNs);
   }
 
   returnProcessId(): void {
@@ -153,7 +158,7 @@ export class GoRuntime {
 
   /** A goroutine that had no chance to yield in a whole slice may be spinning, so its next atomic read yields. */
   #endSlice(): void {
-    this.#process.clock.tick((this.#steps.value >>> 0) * stepNs);
+    this.#process.clock.advance((this.#steps.value >>> 0) * stepNs);
     this.#steps.value = 0;
     if (!this.#couldYield) this.#mustYield.value = 1;
     this.#couldYield = false;

@@ -18,6 +18,7 @@ t.test("a Go package", useWasiGo(), async (t) => {
     program = compiled;
     return true;
   });
+  const startOnThreads = loadWasi(prepared.file, () => false);
   const run = (input: string[], options = {}) =>
     runGuest(watchGuests(start, { limitMs: 120_000 }), { input, ...options });
 
@@ -33,7 +34,7 @@ t.test("a Go package", useWasiGo(), async (t) => {
   t.test("depends only on its seed, whether it is resumed or on a thread", async (t) => {
     const input = ["count", "files", "sleep", "spin", "identity", "hello"];
     const resumed = await run(input);
-    t.same(await runGuest(watchGuests(loadWasi(prepared.file, () => false)), { input }), resumed);
+    t.same(await runGuest(watchGuests(startOnThreads), { input }), resumed);
     const pidOf = async (seed: number) =>
       (await run(["identity"], { seed })).stderr[0]?.split(" ")[0];
     t.not(await pidOf(1), await pidOf(2));
@@ -66,6 +67,17 @@ t.test("a Go package", useWasiGo(), async (t) => {
     );
   });
 
+  t.test("reports a busy wait as lag, unlike computing or sending", async (t) => {
+    const lags = async (probe: string, how = start) => {
+      const guests = watchGuests(how, { limitMs: 120_000 });
+      await runGuest(guests, { input: [probe] });
+      return guests.hasLagged?.();
+    };
+    for (const probe of ["deadline", "give-up"]) t.ok(await lags(probe), probe);
+    for (const probe of ["work", "burst", "sleep"]) t.notOk(await lags(probe), probe);
+    t.ok(await lags("deadline", startOnThreads));
+  });
+
   t.test("finds its files after a restart", async (t) => {
     const data = new DataDirectory();
     t.same((await run(["files"], { data })).stderr, ["true x 0-2+4 2 state"]);
@@ -91,7 +103,7 @@ t.test("a Go package", useWasiGo(), async (t) => {
       poll: "a loop that never sleeps or blocks",
     };
     for (const [probe, call] of Object.entries(calls)) {
-      t.same((await run([probe])).ending, { kind: "unsupported", call });
+      t.has((await run([probe])).ending, { kind: "unsupported", call });
     }
   });
 

@@ -59,6 +59,7 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     timer = null;
     const stop = stepper?.step({ nowNs, wallMs: clock.wallMs() });
     if (stop === undefined || stepper === null) return;
+    if (stop.hasSpun) host.lagged?.();
     if (stop.kind === "waiting") {
       const leadMs = ((stop.sinceNs ?? 0) - clock.now()) / 1e6;
       wantsInput = false;
@@ -68,6 +69,7 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     }
     // An unsupported call may have interrupted a line, which would look like invalid JSON.
     if (stop.kind !== "unsupported") stdout.flush();
+    // An ending stops the run, so no node sees these lines too early.
     unsent.splice(0).forEach(send);
     stderr.flush();
     kill();

@@ -144,7 +144,8 @@ function yieldAfterRead(reader: Reader, name: string, indexes: Indexes): Edit[] 
     op.and,
   ];
   if (name.endsWith("Pointer")) {
-    // The garbage collector cannot see the result meanwhile. Nil and the type in an `atomic.Value` lie below the heap.
+    // The garbage collector cannot see the result meanwhile. Nil and the type in an `atomic.Value` are safe,
+    // because they have lower addresses than the heap.
     const belowHeap = [op.globalGet, globals.goroutine, op.wrap, op.load, 2, goroutine.thread];
     code.push(...stack, op.load, 2, 8, ...belowHeap, op.isBelow, op.and);
   }

@@ -8,10 +8,15 @@ export type Time = { readonly nowNs: number; readonly wallMs: number };
 const tickNs = 1000;
 /** The host rounds its wall clock. Following each rounding would make the program's wall clock go backwards. */
 const roundingMs = 2;
+/** A program that polls for this long without any message is probably waiting in a busy loop. */
+const pollingNsMax = 5e6;
 
 /** The time inside a process. While the process works, it runs slightly ahead of the host's. */
 export class ProcessClock {
   nowNs = 0;
+  /** Whether the program has waited in a busy loop, during which no message could reach it. */
+  hasSpun = false;
+  #pollingNs = 0;
   readonly #busyNsMax: number;
   /** Real processes rarely read the same nanosecond, and programs use that for seeds and ids. */
   readonly #phaseNs: number;
@@ -26,11 +31,27 @@ export class ProcessClock {
   wake({ nowNs, wallMs }: Time): void {
     this.nowNs = Math.max(this.nowNs, Math.ceil(nowNs));
     this.#wokenNs = this.nowNs;
+    this.noteProgress();
     const originMs = Math.floor(wallMs) - Math.floor(nowNs / 1e6);
     if (Math.abs(originMs - this.#originMs) > roundingMs) this.#originMs = originMs;
   }
 
-  tick(costNs: number = tickNs): void {
+  /** Charges for a call with which a loop may wait, such as a lock or a clock reading. */
+  tick(): void {
+    this.notePolling(tickNs);
+    this.advance(tickNs);
+  }
+
+  notePolling(durationNs: number): void {
+    this.#pollingNs += durationNs;
+    if (this.#pollingNs > pollingNsMax) this.hasSpun = true;
+  }
+
+  noteProgress(): void {
+    this.#pollingNs = 0;
+  }
+
+  advance(costNs: number): void {
     this.nowNs += costNs;
     if (this.nowNs - this.#wokenNs > this.#busyNsMax) refuse("a loop that never sleeps or blocks");
   }

@@ -9,7 +9,7 @@ export type Waiting = {
   readonly wantsInput: boolean;
 };
 
-export type Stop = Waiting | Ending;
+export type Stop = (Waiting | Ending) & { readonly hasSpun?: true };
 
 /** A system call throws this to leave the program. It is not an `Error`, because collecting a stack would slow every wait. */
 export class Stopped {

@@ -62,18 +62,28 @@ export class WasiProcess {
   /** Starts or resumes the program. */
   step(time: Time): Stop {
     this.clock.wake(time);
-    return untilStop(this.go !== undefined, () => {
+    const stop = untilStop(this.go !== undefined, () => {
       if (this.#suspended === undefined) return (this.#exports["_start"] as () => void)();
       this.#suspended.report();
       this.go?.returnFromPoll();
     });
+    return this.#withSpin(stop);
+  }
+
+  #withSpin<T extends Stop>(stop: T): T {
+    return this.clock.hasSpun ? { ...stop, hasSpun: true } : stop;
   }
 
   #calls({ args, env }: Launch, rng: Rng): Calls {
     const { memory, clock } = this;
     const environ = Object.entries({ ...env, ...paths }).map((pair) => pair.join("="));
+    const files = fileCalls(memory, this.files, () => this.#awaitInput());
     return {
-      ...fileCalls(memory, this.files, () => this.#awaitInput()),
+      ...files,
+      fd_write: (fd, list, count, out) => {
+        if (fd === 1) clock.noteProgress();
+        return files["fd_write"]?.(fd, list, count, out);
+      },
       ...listCalls(memory, "args", ["program", ...args]),
       ...listCalls(memory, "environ", environ),
       clock_res_get: (_id, out) => memory.set64(out, 1),
@@ -104,7 +114,10 @@ export class WasiProcess {
 
   #awaitInput(): boolean {
     this.clock.tick();
-    if (this.files.hasInput()) return true;
+    if (this.files.hasInput()) {
+      this.clock.noteProgress();
+      return true;
+    }
     // A blocked read would stop all goroutines.
     if (this.go !== undefined || this.files.describe(0).flags & nonblockingFlag) return false;
     this.#wait({ kind: "waiting", dueNs: Number.POSITIVE_INFINITY, wantsInput: true });
@@ -114,7 +127,7 @@ export class WasiProcess {
   #wait(reason: Waiting): void {
     const waiting = { sinceNs: this.clock.nowNs, ...reason };
     if (this.#block === undefined) throw new Stopped(waiting);
-    this.clock.wake(this.#block(waiting));
+    this.clock.wake(this.#block(this.#withSpin(waiting)));
   }
 }
 

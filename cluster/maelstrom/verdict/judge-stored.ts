@@ -28,7 +28,7 @@ export function judgeStored(
         some,
       ),
     finalNs: finalNsOf(ops),
-    ...{ isInterrupted: !isDecided, hasLagged: false, stray: undefined },
+    ...{ isInterrupted: !isDecided, lag: undefined, stray: undefined },
   }).filter(({ checker }) => isDecided || checkers[checker]?.soundOnPrefix);
 }
 

@@ -31,7 +31,7 @@ function resultsOf(
       ),
     finalNs,
     isInterrupted: false,
-    hasLagged,
+    lag: hasLagged ? "the machine is busy" : undefined,
     messages: { clients: 0, servers: 4, stale: 2 },
     stray: undefined,
   });

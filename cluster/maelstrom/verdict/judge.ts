@@ -6,7 +6,7 @@ import type { CheckHistory } from "../../simulator/hosted.ts";
 import { malformed } from "../client.ts";
 import type { PreparedSystem } from "../config.ts";
 import { type Completed, callsIn, type Evidence, finding, isOk, outcome } from "./evidence.ts";
-import { excuseLag, lagNote } from "./lag.ts";
+import { excuseLag } from "./lag.ts";
 import { workloadChecks } from "./workload-checks.ts";
 
 export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
@@ -14,7 +14,8 @@ export type FinishedRun = Pick<PreparedSystem, "config" | "program"> & {
   readonly checkHistory: CheckHistory;
   readonly finalNs: number;
   readonly isInterrupted: boolean;
-  readonly hasLagged: boolean;
+  /** Why Whitewater delayed messages, if it did. */
+  readonly lag: string | undefined;
   readonly messages: { readonly clients: number; readonly servers: number; readonly stale: number };
   readonly stray: string | undefined;
 };
@@ -69,8 +70,9 @@ export function judgeCalls(run: Recorded): CheckerResult[] {
     note(`strict-${checker}`, `the stricter check ${checker}`, lead + summary),
   );
   const judged = [...decisive, ...(config.strict ? others : notes)];
-  if (!run.hasLagged) return judged;
-  return [...judged.map(excuseLag), note("no-lag", "delivery of messages on time", lagNote)];
+  if (run.lag === undefined) return judged;
+  const excused = judged.map((result) => excuseLag(result, run.lag));
+  return [...excused, note("no-lag", "delivery of messages on time", run.lag)];
 }
 
 /** A caveat that leaves Maelstrom's verdict alone. Its only claim is a part without witnesses. */

@@ -39,6 +39,22 @@ var probes = map[string]func(){
 	"memory":   func() { println(make([]byte, 4095<<20)) },
 	"trap":     func() { println(*(*byte)(unsafe.Add(nil, 1<<30))) },
 	"panic":    func() { panic("on purpose") },
+	"deadline": func() {
+		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
+		}
+	},
+	"give-up": func() {
+		var isLate atomic.Bool
+		time.AfterFunc(10*time.Millisecond, func() { isLate.Store(true) })
+		for !isLate.Load() {
+		}
+		os.Exit(1)
+	},
+	"burst": func() {
+		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
+			os.Stdout.WriteString("\n")
+		}
+	},
 	"poll": func() {
 		var never chan int
 		for {
