@@ -65,6 +65,8 @@ export const addedHooks = { slice: 0x5756_ffff, yield: 0x5756_fffe } as const;
 export const stepsPerSlice = 4000;
 /** A step of gob encoding takes about this long in a real process. A higher cost could fail the course's speed tests. */
 const stepNs = 3;
+/** A busy loop reaches its next atomic read within this many steps. Other work, such as encoding JSON, rarely does. */
+const spinStepsMax = 16;
 
 /** Offsets in a goroutine's descriptor. Go's assembler and cgo depend on them too. */
 export const goroutine = { stackGuard: 16, systemStackGuard: 24, thread: 48 };
@@ -127,7 +129,7 @@ export class GoRuntime {
   }
 
   #yieldAtRead(): void {
-    this.#process.clock.notePolling(stepsPerSlice * stepNs);
+    if (this.#steps.value <= spinStepsMax) this.#process.clock.notePolling(stepsPerSlice * stepNs);
     this.#preempt();
   }
 

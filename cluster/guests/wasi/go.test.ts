@@ -74,7 +74,7 @@ t.test("a Go package", useWasiGo(), async (t) => {
       return guests.hasLagged?.();
     };
     for (const probe of ["deadline", "give-up"]) t.ok(await lags(probe), probe);
-    for (const probe of ["work", "burst", "sleep"]) t.notOk(await lags(probe), probe);
+    for (const probe of ["tally", "burst", "sleep"]) t.notOk(await lags(probe), probe);
     t.ok(await lags("deadline", startOnThreads));
   });
 

@@ -50,6 +50,13 @@ var probes = map[string]func(){
 		}
 		os.Exit(1)
 	},
+	"tally": func() {
+		var rounds atomic.Int32
+		for rounds.Add(1) < 3000 {
+			for i := 0; i < 997; i++ {
+			}
+		}
+	},
 	"burst": func() {
 		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
 			os.Stdout.WriteString("\n")
