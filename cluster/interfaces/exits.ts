@@ -23,6 +23,8 @@ export type ProcessExit = Exit & {
   readonly isOutOfReach?: true;
   /** This system's nodes are restarted when they exit, so the exit is counted but is not a finding. */
   readonly isStartedAgain?: true;
+  /** The kubelet stopped the container, because its liveness or startup probe failed. */
+  readonly isByProbe?: true;
   /** The last 20 log lines at most, oldest first. For a Go crash or data race, the first 40 lines of its report. */
   readonly lastLines: readonly string[];
 };
@@ -57,6 +59,7 @@ const goCrashLines: ReadonlyMap<number | null, RegExp> = new Map([
   [2, /^(?:panic|fatal error): /],
   [66, /^WARNING: DATA RACE$/],
 ]);
+const rustPanic = { line: /\bpanicked at /, code: 101 } as const;
 /** The log line and exit code of Go's `log.Fatal`. */
 const goFatal = { line: /^\d{4}(?:\/\d\d){2} [\d:.]+ (?<message>.+)$/, code: 1 } as const;
 
@@ -99,6 +102,15 @@ export function processExit({
     ...(isDiskError && { isDiskError }),
     lastLines,
   };
+}
+
+/** Whether the program panicked or aborted. An error code alone may be deliberate. */
+export function isPanic({ code, signal }: Ending, log: string): boolean {
+  if (signal !== null) return /^SIG(?:SEGV|ABRT|BUS|ILL|FPE|TRAP)$/.test(signal);
+  const report = code === rustPanic.code ? rustPanic.line : goCrashLines.get(code);
+  return plainText(log)
+    .split("\n")
+    .some((line) => report?.test(line));
 }
 
 /** Returns the last lines of the log, or the first lines of a Go crash report, whose stacks can be long. */

@@ -7,6 +7,8 @@ export type PodState = {
   readonly isReady: boolean;
   /** The volume that would lose data with the pod, such as `the emptyDir at /data`, or null. */
   readonly volatileData: string | null;
+  /** Kubernetes is stopping the node's container, or has yet to start the next one. */
+  readonly isDelayed: boolean;
   /** Whether a controller replaces the pod. */
   readonly isManaged: boolean;
 };

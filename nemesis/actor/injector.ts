@@ -1,7 +1,12 @@
-import { faultableNodes, isPlainMajority, oneGroup } from "../../cluster/interfaces/topology.ts";
+import {
+  faultableNodes,
+  isPlainMajority,
+  nodesBehind,
+  oneGroup,
+} from "../../cluster/interfaces/topology.ts";
 import { createAdmin } from "../admin/admin.ts";
 import { membershipByCommands } from "../admin/member-commands.ts";
-import type { Effect } from "../effect.ts";
+import { type Effect, marked } from "../effect.ts";
 import type { Observation } from "../fault.ts";
 import { FaultIds } from "../plan/fault-ids.ts";
 import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
@@ -73,7 +78,8 @@ export class Injector {
   readonly #sharedControl: SharedControl;
   /** The instances under which no service is owed, whatever the quorums. */
   readonly #excusing = new Set<FaultRun>();
-  readonly #delays: PodDelays[] = [];
+  /** The nodes that Kubernetes delays, and whether each may have led when its delay began. */
+  #delayed = new Map<string, boolean>();
   #hasMajority = true;
 
   constructor(options: NemesisOptions) {
@@ -119,6 +125,35 @@ export class Injector {
     this.#sharedControl.forInstance("exits").start(node, () => undefined);
   }
 
+  /** Counts the nodes that Kubernetes stops or holds back as down, also between faults. */
+  notePods(): void {
+    const { control, sequence, clock } = this.#options;
+    if (control.pods === undefined) return;
+    const restarting = this.active.restarting().map(({ instance }) => instance.effect);
+    const effects = [...this.begun(), ...restarting];
+    // A fault that has stopped the node decides for itself whether a failover is owed.
+    const stopped = [...marked(effects, "down"), ...marked(effects, "paused")];
+    const leaders = sequence?.leadership.leadersAt(clock.now()) ?? [null];
+    const leads = (node: string): boolean =>
+      hitsLeader({ ...this.#topology(), targets: [node], effects: [{ down: [node] }], leaders });
+    const nodes = control.nodes.filter(
+      (node) => control.pods?.describe(node)?.isDelayed && !stopped.includes(node),
+    );
+    this.#delayed = new Map(nodes.map((node) => [node, this.#delayed.get(node) ?? leads(node)]));
+    this.#noteQuorum();
+  }
+
+  /** Whether the delays leave clients without their leader, or without any node to talk to. */
+  #isServiceDelayed(effects: readonly Effect[]): boolean {
+    if (this.#delayed.size === 0) return false;
+    const { topology, nodes } = this.known;
+    const missing = [...marked(effects, "down"), ...marked(effects, "paused")];
+    const entry = nodesBehind(topology.entry ?? nodes, topology);
+    return (
+      [...this.#delayed.values()].includes(true) || entry.every((node) => missing.includes(node))
+    );
+  }
+
   /** Creates an instance, which the caller starts. */
   add(injection: Injection, untilNs: number, onFinished: () => void): FaultRun {
     const { draws: replayed, baseline, plannedMs, labels, ...given } = injection;
@@ -132,8 +167,7 @@ export class Injector {
     const world = given.direct === true ? simulated : undefined;
     const own = world?.direct ?? baseline?.requests ?? simulated?.open(replayed);
     const fault = world === undefined ? given.fault : provenByState(given.fault, world.state);
-    const delays = pods && new PodDelays(clock, pods.delayMaxMs, () => this.#noteQuorum());
-    if (delays) this.#delays.push(delays);
+    const delays = pods && new PodDelays(clock, pods.delayMaxMs);
     const run: FaultRun = new FaultRun({
       // A leading spread would give each object its own hidden class.
       untilNs,
@@ -269,10 +303,9 @@ export class Injector {
     if (operationMs !== undefined) effects.push(...this.active.tooSlow(operationMs));
     for (const run of this.#excusing)
       if (run.phase !== "active" && !restarting.includes(run)) this.#excusing.delete(run);
+    if (this.#delayed.size > 0) effects.push({ down: [...this.#delayed.keys()] });
     const isExcused =
-      this.#excusing.size > 0 ||
-      this.#delays.some(({ isWaiting }) => isWaiting) ||
-      this.known.roster?.isChanging;
+      this.#excusing.size > 0 || this.#isServiceDelayed(effects) || this.known.roster?.isChanging;
     const majority = !isExcused && hasQuorums(this.#topology(), effects);
     if (majority !== this.#hasMajority) this.emit({ f: "quorum", value: { majority } });
     this.#hasMajority = majority;

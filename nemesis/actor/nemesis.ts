@@ -56,6 +56,11 @@ export class Nemesis {
     this.#whole = this.#run(spec, options.durationMs, options.rng);
   }
 
+  /** Call it regularly while the history is open. */
+  notePods(): void {
+    this.#injector.notePods();
+  }
+
   /** Starts a held nemesis. The times of its schedule count from now. */
   start(probes: Pick<NemesisOptions, "hasServedSince" | "resumesWork"> = {}): void {
     this.#options = { ...this.#options, ...probes };

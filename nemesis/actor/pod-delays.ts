@@ -6,18 +6,14 @@ const promptMs = 2000;
 
 /** Measures how long Kubernetes holds up one fault instance, so that this time is not held against the system. */
 export class PodDelays {
-  /** Whether Kubernetes is holding it up now. */
-  isWaiting = false;
   /** The time to leave out of the limits of the heal. */
   waitedNs = 0;
   readonly #clock: Clock;
   readonly #delayMaxMs: number;
-  readonly #onChange: () => void;
 
-  constructor(clock: Clock, delayMaxMs: number, onChange: () => void) {
+  constructor(clock: Clock, delayMaxMs: number) {
     this.#clock = clock;
     this.#delayMaxMs = delayMaxMs;
-    this.#onChange = onChange;
   }
 
   measuring(fault: Fault): Fault {
@@ -35,22 +31,13 @@ export class PodDelays {
     let leftNs = this.#delayMaxMs * 1e6;
     return (context, instance, done) => {
       const startedNs = this.#clock.now();
-      const timer = this.#clock.setTimer(promptMs, () => this.#setWaiting(leftNs > 0));
       action(context, instance, (error) => {
-        timer.cancel();
-        if (this.isWaiting) {
-          const tookNs = Math.min(leftNs, this.#clock.now() - startedNs);
-          leftNs -= tookNs;
-          this.waitedNs += tookNs;
-          this.#setWaiting(false);
-        }
+        const tookNs = this.#clock.now() - startedNs;
+        const delayNs = tookNs > promptMs * 1e6 ? Math.min(leftNs, tookNs) : 0;
+        leftNs -= delayNs;
+        this.waitedNs += delayNs;
         done(error);
       });
     };
-  }
-
-  #setWaiting(isWaiting: boolean): void {
-    this.isWaiting = isWaiting;
-    this.#onChange();
   }
 }

@@ -3,10 +3,17 @@ import type { Done } from "../../cluster/interfaces/control.ts";
 import type { NodeName } from "../../cluster/interfaces/node-env.ts";
 import { durationText } from "../../cluster/interfaces/timeouts.ts";
 import type { Fault, FaultContext } from "../fault.ts";
+import { podDeadline } from "../probes/pod-deadline.ts";
 import { drawNodes, nodesSchema, whyAsleep } from "../targets/select-nodes.ts";
 import { podFault, removePod } from "./shared/pod-fault.ts";
 
 const pollMs = 200;
+
+/** The node at which a rollout stopped, because its new pod did not become ready. */
+export type Stuck = { readonly node: NodeName; readonly waitedMs: number };
+
+/** Each instance has its own context. */
+const stuckAt = new WeakMap<FaultContext, Stuck>();
 
 const deletion = podFault("delete", {
   name: "rollout",
@@ -53,31 +60,32 @@ export const fault: Fault = {
     inTurn(steps, done);
   },
 
-  // A pod that never becomes ready fails the injection, and leaves nothing to undo.
+  probe(context, instance, done) {
+    const stuck = stuckAt.get(context);
+    deletion.probe(context, instance, (error, look) =>
+      done(error, { ...look, ...(stuck && { stuck }) }),
+    );
+  },
+
+  // A pod that never becomes ready leaves nothing to undo. The check of restarts reports it.
   judge: (instance, looks) => ({ ...deletion.judge(instance, looks), healed: true }),
 };
 
-/** A pod without a readiness probe is ready at once, so the node must also respond and pass the `ready` probe of its system file. */
-function untilReady(
-  { control, clock, status, restartMs = 60_000 }: FaultContext,
-  node: NodeName,
-  done: Done,
-): void {
-  const { pods, isReady = (_node, next) => next(true) } = control;
-  const deadlineNs = clock.now() + restartMs * 1e6;
+/** `Control.isReady` uses the `ready` probe of the system file in place of the pod's own, which some standbys never pass. */
+function untilReady(context: FaultContext, node: NodeName, done: Done): void {
+  const { control, clock, status, restartMs = 60_000 } = context;
+  const { pods, isReady = (_node, next) => next(pods?.describe(node)?.isReady === true) } = control;
+  const isLate = podDeadline(context, restartMs);
   const decide = (isUp: boolean): void => {
     if (isUp) done(null);
-    else if (clock.now() < deadlineNs) clock.setTimer(pollMs, check);
-    else
-      done(
-        new Error(
-          `the new pod of ${node} was not ready within timeouts.restart (${durationText(restartMs)})`,
-        ),
-      );
+    else if (!isLate([node])) clock.setTimer(pollMs, check);
+    else {
+      if (!pods?.describe(node)?.isDelayed) stuckAt.set(context, { node, waitedMs: restartMs });
+      const limit = `timeouts.restart (${durationText(restartMs)})`;
+      done(new Error(`the new pod of ${node} was not ready within ${limit}`));
+    }
   };
   const check = (): void =>
-    status(node, ({ kind }) =>
-      kind === "answers" && pods?.describe(node)?.isReady ? isReady(node, decide) : decide(false),
-    );
+    status(node, ({ kind }) => (kind === "answers" ? isReady(node, decide) : decide(false)));
   check();
 }

@@ -14,6 +14,7 @@ export function createFakePods(
     describe: (name) => ({
       ...{ name, uid: `${name}-${removals.get(name) ?? 0}` },
       ...{ isReady: !processOf(name).isDown, volatileData: null, isManaged: true },
+      isDelayed: false,
     }),
     remove: (name, how, done) =>
       call(

@@ -163,10 +163,60 @@ t.test("a refused eviction is excluded, but one that does nothing is missing", a
   t.equal(evict(null).verdict, "vacuous");
 });
 
-t.test("a rollout stops at a pod that is not ready", async (t) => {
-  const result = run(withState({ isReady: false }), {}, only({ fault: "rollout", for: "1s" }));
+/** Kubernetes delays these nodes from 8 s to 100 s, and they are not ready from 8 s to `readyMs`. */
+function delaying(nodes: readonly string[], readyMs = 100_000, isDelayed = true): Behavior {
+  return {
+    driver: ({ pods }, clock) => {
+      const isOut = (node: string, toMs: number) =>
+        nodes.includes(node) && clock.now() > 8e9 && clock.now() < toMs * 1e6;
+      const describe = (node: string) => ({
+        ...(pods?.describe(node) as PodState),
+        isDelayed: isDelayed && isOut(node, 100_000),
+      });
+      return {
+        isReady: (node, done) => done(!isOut(node, readyMs)),
+        ...(pods && { pods: { ...pods, describe, delayMaxMs: 400_000 } }),
+      };
+    },
+  };
+}
 
-  t.match(result, { verdict: "vacuous", sentence: /new pod of n5 was not ready/ });
+t.test("only the nodes that Kubernetes delays count as down, also after a heal", async (t) => {
+  const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 8000 && nowMs < 100_000;
+  const keys = {
+    duration: "130s",
+    nemesis: { faults: [{ fault: "pause", nodes: "n5", at: "2s", for: "3s" }] },
+  };
+  const verdictOf = (...nodes: string[]) => run({ ...delaying(nodes), hangs }, {}, keys).verdict;
+
+  t.equal(verdictOf("n3", "n4", "n5"), "valid");
+  t.equal(verdictOf("n1"), "valid", "the leader");
+  t.equal(verdictOf("n5"), "vacuous");
+});
+
+t.test("the wait for a ready node is extended only while Kubernetes delays it", async (t) => {
+  const pause = () => ({ fault: "pause", nodes: "n4", for: "9s" });
+  const givesUp = (isDelayed: boolean) =>
+    run(delaying(["n5"], 105_000, isDelayed), {}, only(pause(), pause())).evidence.load.ops.some(
+      ({ f }) => f === "unready",
+    );
+
+  t.same([true, false].map(givesUp), [false, true]);
+});
+
+t.test("a rollout outwaits a back-off, and `ready` replaces the pod's probe", async (t) => {
+  const rollout = { fault: "rollout", for: "1s" };
+  const later = { duration: "180s", nemesis: { faults: [{ ...rollout, at: "9s" }] } };
+
+  t.equal(run(withState({ isReady: false }), {}, only(rollout)).verdict, "valid");
+  t.equal(run(delaying(["n5"], 140_000), {}, later).verdict, "valid");
+});
+
+t.test("a rollout stops at a pod that is not ready, which is a failed restart", async (t) => {
+  const behavior = { ...withState({ isReady: false }), lacksReadyProbe: true };
+  const result = run(behavior, {}, only({ fault: "rollout", for: "1s" }));
+
+  t.match(result, { verdict: "invalid", sentence: /n5 did not come back after the rollout/ });
   t.match(result.records[0]?.looks.after, { pods: { n4: { uid: "n4-0" }, n5: { uid: "n5-1" } } });
 });
 
@@ -180,7 +230,7 @@ t.test("no service is owed while a pod is cut off from the API server", async (t
 });
 
 t.test("the kubelet's back-off counts toward no limit", async (t) => {
-  const verdictOf = (delayMaxMs: number) => {
+  const verdictOf = (delayMaxMs: number, outageMs = 0) => {
     let starts = 0;
     // The first start fails, so the back-off falls into the verification of the heal.
     const driver: Behavior["driver"] = ({ pods, start }, clock) => ({
@@ -190,12 +240,13 @@ t.test("the kubelet's back-off counts toward no limit", async (t) => {
           ? done(null)
           : clock.setTimer(starts === 2 ? 80_000 : 1, () => start(node, done)),
     });
-    const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 6000 && nowMs < 85_000;
+    const hangs: Behavior["hangs"] = (_, nowMs) => nowMs > 6000 && nowMs < 6000 + outageMs;
     return run({ driver, hangs }, {}, only({ fault: "kill", nodes: "n5", for: "4s" })).verdict;
   };
 
   t.equal(verdictOf(100_000), "valid");
   t.equal(verdictOf(0), "invalid");
+  t.equal(verdictOf(100_000, 79_000), "vacuous", "the other nodes still owe service");
 });
 
 t.test("no failover is missing if a liveness probe ended the pause", async (t) => {

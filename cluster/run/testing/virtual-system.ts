@@ -152,7 +152,10 @@ export function runVirtualSystem(
   runStages({ ...phases, ...host, demandLiveness: (done) => done() }, () => {
     isDone = true;
   });
-  while (!isDone && clock.now() < 3600e9) clock.run(100);
+  while (!isDone && clock.now() < 3600e9) {
+    clock.run(100);
+    actors.nemesis.notePods();
+  }
   const load = {
     ...loadOf(ops, fiveNodes),
     ...figures,

@@ -2,6 +2,7 @@ import type { Outage } from "porcupine-ts";
 import type { NodeName } from "../../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import { drawMs } from "../../plan/plan-faults.ts";
+import { podDeadline } from "../../probes/pod-deadline.ts";
 import type { FaultRun } from "../fault-run.ts";
 import { poll, type Routine, sleep } from "../interpreter.ts";
 import type { NemesisOptions } from "../nemesis-options.ts";
@@ -138,10 +139,8 @@ export class Recovery {
   *#untilReady(endMs: number): Routine {
     const scope = this.#scope;
     const { control } = scope.options;
-    // A liveness probe that failed during the fault may stop its container only after the heal.
-    const limitMs = this.#load.recoveryMs + (control.pods?.delayMaxMs ?? 0);
     // The limit starts now, because the wait for service may have left no time for a probe.
-    const untilMs = Math.min(scope.nowMs() + limitMs, endMs);
+    const isLate = podDeadline(scope.options, this.#load.recoveryMs);
     const awaited = control.nodes.filter((node) => control.isReady && !this.#absent.has(node));
     const probeAtMs = new Map(awaited.map((node) => [node, 0]));
     const probe = (node: NodeName): void => {
@@ -155,13 +154,13 @@ export class Recovery {
       scope,
       () => {
         for (const [node, atMs] of probeAtMs) if (this.#scope.nowMs() >= atMs) probe(node);
-        return probeAtMs.size === 0;
+        return probeAtMs.size === 0 || isLate([...probeAtMs.keys()]);
       },
-      untilMs,
+      endMs,
     );
     const [nodes, after] = [[...probeAtMs.keys()], this.#latest?.id];
     for (const node of nodes) this.#absent.add(node);
-    if (nodes.length > 0 && after !== undefined && untilMs < endMs)
+    if (nodes.length > 0 && after !== undefined && scope.nowMs() < endMs)
       scope.injector.emit({ f: "unready", value: { nodes, after } });
   }
 }

@@ -1,18 +1,21 @@
 import type { Control, Done } from "../../../interfaces/control.ts";
 import type { PodControl } from "../../../interfaces/pods.ts";
 import { deliver, finish } from "../../real-control.ts";
-import { isReady, ownerOf } from "../api/pod-status.ts";
+import { isLeaving, isReady, ownerOf } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
+import { watchProbeKills } from "./pod-nodes.ts";
 import type { Restarts } from "./restarts.ts";
 import { volatileData } from "./volatile-data.ts";
 
 /** Adds the actions on pods. Each heal also waits for the containers that the kubelet holds back. */
 export function withPodControl(
   control: Control,
-  { pods }: Run,
+  run: Run,
   restarts: Restarts,
   api: PodControl["api"],
 ): Control {
+  const { pods } = run;
+  const probeKills = watchProbeKills(run);
   const afterBackOffs =
     (done: Done, isHeal = true): Done =>
     (error) =>
@@ -42,11 +45,17 @@ export function withPodControl(
       describe(node) {
         const pod = pods.podOf(node);
         if (pod === null) return null;
+        const { state, containerID } = pods.statusOf(node) ?? {};
+        // An init container that runs is waiting for the system, and not for Kubernetes.
+        const isInInit =
+          pod.status.phase === "Pending" &&
+          pod.status.initContainerStatuses?.some((one) => one.state?.running);
         return {
           name: pod.metadata.name,
           uid: pod.metadata.uid,
           isReady: isReady(pod),
           volatileData: volatileData(pod, pods.roleOf(node)),
+          isDelayed: isLeaving(pod) || probeKills.has(containerID) || !(state?.running || isInInit),
           isManaged: ownerOf(pod) !== undefined,
         };
       },

@@ -1,4 +1,4 @@
-import { endingOf, processExit } from "../../../interfaces/exits.ts";
+import { endingOf, isPanic, processExit } from "../../../interfaces/exits.ts";
 import type { NodeName } from "../../../interfaces/node-env.ts";
 import { probeOf } from "../../../interfaces/ready.ts";
 import type { Creation } from "../../real-cluster.ts";
@@ -49,12 +49,36 @@ export function createPodNode(run: Run, node: NodeName, means: Means): RealNode 
   };
 }
 
-/** Reports the containers that start or exit from now on. Kubernetes restarts every container, so no exit is a finding. */
+/** The ids of the containers that the kubelet stops from now on, because a liveness or startup probe failed. */
+export function watchProbeKills({ pods, view }: Run): ReadonlySet<string | undefined> {
+  const ids = new Set<string>();
+  view.on("events", (event, isDeleted) => {
+    const node = pods.nodes.find(
+      (one) => pods.podOf(one)?.metadata.uid === event.involvedObject.uid,
+    );
+    if (isDeleted || event.reason !== "Killing" || node === undefined) return;
+    const { name, containerID, state } = pods.statusOf(node) ?? {};
+    const failed = /^Container (\S+) failed (?:liveness|startup) probe/.exec(event.message ?? "");
+    // An event may arrive after the next container has started. Both times come from the kubelet.
+    const { lastTimestamp = "" } = event as { lastTimestamp?: string };
+    const { startedAt = "" } = (state?.running ?? {}) as { startedAt?: string };
+    const isStale = Date.parse(lastTimestamp) <= Date.parse(startedAt);
+    if (containerID && failed?.[1] === name && !isStale) ids.add(containerID);
+  });
+  return ids;
+}
+
+/**
+ * Reports the containers that start or exit from now on. Only a panic is a finding, because programs on Kubernetes exit on
+ * purpose when they lose their lease or the API server.
+ */
 export function reportLives(
-  { pods, view, now }: Run,
+  run: Run,
   { restarts, logs }: { readonly restarts: Restarts; readonly logs: PodLogs },
   { onStart, onExit }: Pick<Creation, "onStart" | "onExit">,
 ): void {
+  const { pods, view, now } = run;
+  const probeKills = watchProbeKills(run);
   const exitOf = (node: NodeName) => {
     const { state, lastState } = pods.statusOf(node) ?? {};
     return state?.terminated ?? lastState?.terminated;
@@ -76,8 +100,15 @@ export function reportLives(
         isOutOfMemory,
         log,
       });
+      const isByProbe = probeKills.has(exit.containerID);
+      const isCrash = !isByProbe && !seen.isEnvironment && isPanic(ending, log);
       // A signal comes from a probe or a limit in the manifests, and not from the host.
-      onExit({ ...seen, isEnvironment: false, isStartedAgain: true });
+      onExit({
+        ...seen,
+        isEnvironment: false,
+        ...(!isCrash && { isStartedAgain: true }),
+        ...(isByProbe && { isByProbe, reason: `it failed a probe: ${seen.reason}` }),
+      });
     }
     if (id === undefined || started.has(id) || restarts.wasStopped(pod, id)) return;
     started.add(id);

@@ -1,4 +1,5 @@
 import { type Anomaly, type Op, stallsIn } from "porcupine-ts";
+import type { Stuck } from "../../../../nemesis/faults/rollout.ts";
 import { traitsOf } from "../../../../nemesis/known-faults.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
@@ -41,7 +42,7 @@ export function failedRestarts({
 }: Pick<Load, "records" | "exits">): FailedRestart[] {
   if (exits.some(({ isEnvironment }) => isEnvironment)) return [];
   const first = new Map<NodeName, FailedRestart>();
-  for (const record of records) {
+  for (const record of records.map(asRestart)) {
     const { fault, targets, effect, healed, healedAt, failure } = record;
     if (healed !== false || healedAt === null || failure || !(effect.down ?? effect.paused))
       continue;
@@ -53,6 +54,20 @@ export function failedRestarts({
       if (!first.has(node)) first.set(node, { node, record });
   }
   return [...first.values()];
+}
+
+/** A rollout restarts its nodes during its injection. If it stopped at one, this returns the record of that restart alone. */
+function asRestart(record: FaultRecord): FaultRecord {
+  const { failure: _, looks, ...rest } = record;
+  const stuck = record.fault === "rollout" && (looks.after?.["stuck"] as Stuck | undefined);
+  if (!stuck) return record;
+  const [down, startedAt] = [[stuck.node], Number(record.healBeganAt) - stuck.waitedMs * 1e6];
+  const after = silentIn(looks.after).includes(stuck.node) ? { [stuck.node]: "silent" } : {};
+  return {
+    ...rest,
+    ...{ targets: down, effect: { down }, notReady: down, looks: { ...looks, after } },
+    ...{ healed: false, healBeganAt: startedAt, healedAt: startedAt },
+  };
 }
 
 function missingAfter(record: FaultRecord, damaged: ReadonlySet<NodeName>): readonly NodeName[] {

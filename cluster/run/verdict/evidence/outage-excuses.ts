@@ -70,9 +70,9 @@ function excusesOfFaults(run: Excusable): Stretch[] {
       const strike = { groups, targets, effects, leaders: leadersAt.get(fromNs) ?? [] };
       if (ended === Infinity || homesOf(run).some((nodes) => hitsAll(strike, nodes)))
         return { fromNs, toNs };
-      // The kubelet may take away more nodes than the fault did.
+      // A failed probe may take away more nodes than the fault did.
       const restarts = kubeletRestarts(run, fromNs, ended)
-        .filter(({ node }) => !targets.includes(node))
+        .filter(({ node, isByProbe }) => isByProbe && !targets.includes(node))
         .map(({ atNs }) => ({ fromNs: atNs, toNs: ended }));
       if (!hitsLeader(strike)) return restarts;
       const sinceNs = injected.find(({ value }) => value.id === id)?.time ?? fromNs;

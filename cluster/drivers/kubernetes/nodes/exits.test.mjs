@@ -1,0 +1,55 @@
+import t from "tap";
+import { fakeRun, podOf } from "../testing/fake-namespace.mjs";
+import { withPodControl } from "./pod-control.ts";
+import { reportLives } from "./pod-nodes.ts";
+import { Restarts } from "./restarts.ts";
+
+function watched(log = "") {
+  const run = fakeRun();
+  const put = (container) => run.put(podOf("db-0", { container }));
+  put();
+  const [restarts, exits] = [new Restarts(run, null), []];
+  const logs = { lastLines: () => log };
+  reportLives(run, { restarts, logs }, { onExit: (exit) => exits.push(exit), onStart() {} });
+  const { pods } = withPodControl({}, run, restarts);
+  const event = {
+    metadata: { uid: "event" },
+    involvedObject: { uid: "db-0" },
+    reason: "Killing",
+    lastTimestamp: "2026-01-01T00:00:01Z",
+  };
+  return {
+    put,
+    isDelayed: () => pods.describe("n1").isDelayed,
+    failProbe: (name) =>
+      run.put(
+        { ...event, message: `Container ${name} failed liveness probe, will be restarted` },
+        "events",
+      ),
+    exit(exitCode) {
+      put({ state: { terminated: { exitCode, containerID: "containerd://db-0" } } });
+      return exits[0];
+    },
+  };
+}
+
+t.test("a panic is a finding, but an error code is not", async (t) => {
+  for (const [code, log] of [[139], [134], [2, "panic: nil map"], [101, "panicked at a.rs:1"]])
+    t.notOk(watched(log).exit(code).isStartedAgain, `${code}`);
+  for (const [code, log] of [[0], [137], [1, "fatal: lost the lease"], [2, "no such host"]])
+    t.match(watched(log).exit(code), { isStartedAgain: true, isByProbe: undefined }, `${code}`);
+});
+
+t.test("a failed probe delays its node from the event until the next container", async (t) => {
+  const { put, isDelayed, failProbe, exit } = watched();
+
+  failProbe("sidecar");
+  t.notOk(isDelayed());
+  failProbe("db");
+  t.ok(isDelayed());
+  t.match(exit(134), { isStartedAgain: true, isByProbe: true });
+  t.ok(isDelayed());
+  put({ containerID: "next", state: { running: { startedAt: "2026-01-01T00:00:02Z" } } });
+  failProbe("db");
+  t.notOk(isDelayed(), "a late event is not about the next container");
+});
