@@ -1,11 +1,13 @@
 export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
 export { HistoryError, messageOf } from "./base/errors.ts";
+export { groupBy } from "./base/group-by.ts";
 export { decodeText } from "./base/to-utf8.ts";
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 export type { Lookup, LookupRule, LookupsLine, RecordedCall } from "./checkers/evidence/lookups.ts";
 export { standingOf } from "./checkers/evidence/lookups.ts";
 export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
+export { failedCalls } from "./checkers/evidence/unsettled-objects.ts";
 export type { CheckedLog } from "./checkers/logs.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
 export { checkers, isReadOnly, isReadOnly as onlyLooks } from "./checkers.ts";

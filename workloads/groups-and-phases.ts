@@ -21,6 +21,10 @@ export function contentionOf(...owners: readonly (Contention | undefined)[]): Co
 /** The contention of the loads that Whitewater chooses. */
 export const defaultContention = { arrivals: "poisson", collisions: "20%" } as const;
 
+export function defaultClientsMax(clients: number): number {
+  return 10 * clients;
+}
+
 /** Clients with their own operations, rate and routing. */
 export type ClientGroup = Contention & {
   readonly name: string;

@@ -189,7 +189,7 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
   );
   const because: typeof notes = {
     ...notes,
-    [rejectedUnchecked]: `the run cannot tell whether a rejected ${[...unchecked].join(" or ")} took effect. Give it a \`unique\` argument, and make its \`eventually\` look for that value without \`result\``,
+    [rejectedUnchecked]: `the run cannot tell whether a rejected ${[...unchecked].join(" or ")} took effect. Give it a \`unique\` argument, and use that value in the request or \`part\` of an \`eventually\` without \`result\``,
     [unproven]: `the inferred \`eventually\` of ${[...dropped].join(", ")} never held without faults, and was dropped`,
   };
   const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>

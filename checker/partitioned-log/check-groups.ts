@@ -19,11 +19,7 @@ export function checkGroups(partition: Partition, log: Log, found: Violations): 
 /** A group that works only after the faults have ended is untested. */
 export function whyGroupsIdle(log: Log): string | null {
   const partitions = [...log.partitions.values()];
-  const starts = partitions.map(
-    ({ scans }) =>
-      scans.find(({ assign, end }) => assign.call > log.quietAt && end !== null)?.assign.call ??
-      never,
-  );
+  const starts = partitions.map((one) => log.finalReads(one)[0]?.assign.call ?? never);
   const finalAt = starts.reduce((a, b) => Math.min(a, b), never);
   if (log.subscribedAt >= finalAt) return null;
   const isInLoad = ({ by }: Pick<Mark, "by">): boolean => by.type === "ok" && by.call < finalAt;

@@ -3,10 +3,8 @@ import type { Log, Partition, Scan } from "./log.ts";
 import { type Violations, what } from "./violations.ts";
 
 /** The last complete final read that each node served. */
-export function replicaReads({ scans }: Partition, { quietAt }: Log): Scan[] {
-  const complete = scans.filter(
-    ({ assign, end, node }) => assign.call > quietAt && end !== null && node !== undefined,
-  );
+export function replicaReads(partition: Partition, log: Log): Scan[] {
+  const complete = log.finalReads(partition).filter(({ node }) => node !== undefined);
   return [...new Map(complete.map((scan) => [scan.node, scan])).values()];
 }
 

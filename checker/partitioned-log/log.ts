@@ -208,6 +208,11 @@ export class Log {
     return Math.max(by.call, (proof ?? by).return);
   }
 
+  /** The complete scans that began after the last acknowledged send. */
+  finalReads({ scans }: Partition): Scan[] {
+    return scans.filter(({ assign, end }) => assign.call > this.quietAt && end !== null);
+  }
+
   partition(key: string): Partition {
     let partition = this.partitions.get(key);
     if (partition === undefined) {

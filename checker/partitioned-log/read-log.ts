@@ -45,9 +45,7 @@ export function readLog(operations: Operations, guarantees: Guarantees, axis: Ti
   proveCommits(log);
   for (const partition of log.partitions.values()) {
     partition.entries = SortedEntries.of(partition);
-    partition.finalRead = partition.scans.findLast(
-      ({ assign, end }) => assign.call > log.quietAt && end !== null,
-    );
+    partition.finalRead = log.finalReads(partition).at(-1);
   }
   return log;
 }

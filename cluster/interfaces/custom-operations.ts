@@ -64,6 +64,8 @@ export type LookupResponse = {
 export type Eventually = Omit<LookupRule, "control"> & {
   /** Whether it counts only once it has held without faults. */
   readonly isInferred?: boolean;
+  /** Whether the system file has its own `absent`. */
+  readonly declaresAbsent?: boolean;
   /** With `auth`: whether the lookup uses the login, and whether its expressions name the status of a refused one. */
   readonly sendsToken?: boolean;
   readonly mentions401?: boolean;

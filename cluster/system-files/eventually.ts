@@ -129,6 +129,7 @@ function convertEventually(
   return {
     expect,
     ...(inferred && { isInferred: true }),
+    ...(absent && { declaresAbsent: true }),
     ...(ignoredAfter && { ignoredAfter }),
     ...(readOf && { readOf }),
     ...(createdBy && { createdBy }),

@@ -61,7 +61,7 @@ for (const [forged, gets, lost, expected] of forgeries.flatMap((forged) =>
     await load(6);
 
     const { verdict, summary } = await check();
-    t.match(`${verdict} ${summary}`, expected);
+    t.match(`${verdict} ${summary}`, forged === "no response" ? /^unknown/ : expected);
   });
 }
 
@@ -130,6 +130,78 @@ for (const [lost, verdict] of [
 
     t.match(await check(), { verdict });
   });
+
+for (const [lost, verdict] of [
+  ["session", "unknown"],
+  ["job", "invalid"],
+])
+  t.test(`a shop with guest carts is ${verdict} after a lost ${lost}`, async (t) => {
+    const carts: { name: string; closed: boolean; saved?: boolean }[] = [];
+    const shop = ({ method, url = "" }: ServerResponse["req"], name: string) => {
+      if (url === "/carts") return { id: carts.push({ name, closed: false }) - 1 };
+      const cart = carts[Number(url.slice(1))];
+      if (method === "GET") return cart?.name === name ? cart : 404;
+      if (url.endsWith("add")) return carts[Number.parseInt(url.slice(1), 10)]?.closed ? 404 : {};
+      if (name && cart?.name === name) Object.assign(cart, { closed: true, saved: lost !== "job" });
+      return {};
+    };
+    const application = new WebApplication(({ request, name }) => shop(request, name));
+    application.turnAway = (response) =>
+      response
+        .writeHead(isForged(response) ? 401 : 200)
+        .end(JSON.stringify(shop(response.req, "")));
+    const lookup = { ...eventually, http: "GET /${cart}", absent: "${body.closed === false}" };
+    const buy = [
+      { name: "cart", http: "POST /carts", value: "${body.id}", eventually: false },
+      { name: "add", http: "POST /${cart}/add", eventually: false },
+      { name: "pay", http: "POST /${cart}", eventually: { ...lookup, scope: "user" } },
+    ];
+    const run = await openRun(t, application, { journeys: { buy }, users: direct });
+
+    await run.load(3);
+    if (lost === "session") {
+      application.sessions.clear();
+      for (const cart of carts) cart.name = "";
+    }
+    await run.load(6);
+    const result = await run.check();
+
+    t.match(result, { verdict });
+    t.equal(
+      /"acceptsLostSession":true,"sessionRuledOut":\[\]/.test(JSON.stringify(run.ops)),
+      lost === "session",
+    );
+  });
+
+for (const count of [6, 9])
+  t.test(`an empty cart does not show that any of ${count} steps took effect`, async (t) => {
+    let id = 0;
+    // The last three carts have an item, and serve as the control.
+    const application = new WebApplication(({ request: { url = "" } }) =>
+      url === "/carts" ? { id: id++ } : { items: Number(url.slice(1)) < 3 ? 0 : 1 },
+    );
+    const empty = { http: "GET /${cart}", expect: "${body.items === 0}" };
+    const buy = [
+      { name: "cart", http: "POST /carts", value: "${body.id}", eventually: false },
+      { name: "pay", args: { ref: "unique" }, http: "POST /${cart}", eventually: empty },
+    ];
+    const { load, check, lookups } = await openRun(t, application, { journeys: { buy } });
+
+    await load(count);
+    await check();
+
+    t.same(lookups?.evidence().applied, []);
+  });
+
+t.test("an overwritten write is not missing, but each copy of the last one is", async (t) => {
+  const { send, check, lookups } = await openRun(t, new WebApplication(() => ({})), { operations });
+
+  for (const callId of [1, 2, 2])
+    await send({ f: "note", value: { text: "v1" }, user: 0, custom: "write", callId });
+  await check();
+
+  t.same(lookups?.evidence().missing, [2, 4]);
+});
 
 t.test("a forged session keeps the ids in its paths", async (t) => {
   const paths: unknown[] = [];

@@ -10,9 +10,16 @@ const cases = [
   { expect: amount, applies: true, carts: 3, result: unchecked },
   { expect: amount, applies: false, carts: 3, result: /^valid.*ended as expected$/ },
   { expect: paid, applies: true, carts: 1, result: unchecked },
+  {
+    expect: "${cart === 0}",
+    absent: "${!body.amount}",
+    applies: true,
+    carts: 3,
+    result: unchecked,
+  },
 ];
 
-for (const { expect, applies, carts, result } of cases)
+for (const { expect, absent, applies, carts, result } of cases)
   t.test(`rejected steps ${applies ? "change" : "leave"} ${carts} carts: ${expect}`, async (t) => {
     const amounts = new Map<unknown, number>();
     let count = 0;
@@ -31,7 +38,7 @@ for (const { expect, applies, carts, result } of cases)
         http: "POST /carts/${cart}",
         body: "${value}",
         rejected: "${status === 402 ? 'declined' : null}",
-        eventually: { http: "GET /carts/${cart}", expect, scope: "shared" },
+        eventually: { http: "GET /carts/${cart}", expect, absent, scope: "shared" },
       },
     ];
     const { load, check } = await openRun(t, application, { journeys: { buy } });
@@ -40,4 +47,24 @@ for (const { expect, applies, carts, result } of cases)
 
     const { verdict, summary } = await check();
     t.match(`${verdict} ${summary}`, result);
+  });
+
+for (const part of [undefined, "title"])
+  t.test(`a rejected write that was overwritten is unchecked, with part ${part}`, async (t) => {
+    const application = new WebApplication(({ body }) =>
+      body.includes("v1") ? 402 : { title: "v2" },
+    );
+    const rename = {
+      args: { title: "unique" },
+      http: "PUT /show",
+      body: "${value}",
+      rejected: "${status === 402 ? 'declined' : null}",
+      eventually: { http: "GET /show", expect: "${body.title === value.title}", part },
+    };
+    const { send, check } = await openRun(t, application, { operations: { rename } });
+
+    for (const title of ["v1", "v2"])
+      await send({ f: "rename", value: { title }, user: 0, custom: "write" });
+
+    t.match(await check(), { summary: "cannot tell whether a rejected rename" });
   });

@@ -31,3 +31,9 @@ t.test("a custom operation is shown as it is, and explains no built-in operation
     );
   }
 });
+
+t.test("only a call that the system served is shown as rejected", async (t) => {
+  const shown = (error: string) =>
+    describeResult({ ...tableOf(ops).at(0), outcome: "fail", error });
+  t.same(["not sent", "ErrVersion"].map(shown), ["failed: not sent", "rejected: ErrVersion"]);
+});

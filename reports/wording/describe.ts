@@ -1,4 +1,4 @@
-import { ignoredNil, type MicroOperation } from "porcupine-ts";
+import { ignoredNil, isServed, type MicroOperation } from "porcupine-ts";
 import type { PairedOperation } from "../operations/operation.ts";
 import type { RecordedAttempt } from "../operations/request-attempts.ts";
 import { isByPosition, nsPerPosition } from "./notation.ts";
@@ -125,11 +125,13 @@ export function describeCall(operation: PairedOperation): string {
   return `${name} = ${formatValue(versioned.value)} ${condition}`;
 }
 
-/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. A call that the system never served has `failed` instead. */
-export function describeResult(operation: PairedOperation, isServed = true): string {
+/** The result: `v41 (version 5)`, `ok: version 4`, `rejected: ErrVersion`. The table lacks `Op.rejected`, so any other error has `failed`, unless the caller knows better. */
+export function describeResult(operation: PairedOperation, isRejected = false): string {
   if (operation.error === ignoredNil) return ignoredNil;
-  if (operation.outcome === "fail")
-    return `${isServed ? "rejected" : "failed"}: ${operation.error ?? "no reason given"}`;
+  if (operation.outcome === "fail") {
+    const error = operation.error ?? "no reason given";
+    return `${isRejected || isServed({ type: "fail", error }) ? "rejected" : "failed"}: ${error}`;
+  }
   if (operation.outcome === "info") {
     return `outcome unknown: ${operation.error ?? "no response recorded"}`;
   }

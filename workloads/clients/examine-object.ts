@@ -1,4 +1,10 @@
-import { type Lookup, type LookupsLine, messageOf, standingOf } from "porcupine-ts";
+import {
+  type Lookup,
+  type LookupsLine,
+  messageOf,
+  type RecordedCall,
+  standingOf,
+} from "porcupine-ts";
 import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
 import { type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
 
@@ -68,7 +74,7 @@ function isAbsent(call: MadeCall, seen: LookupResponse): boolean {
   return evaluate(() => call.eventually.isAbsent(call, seen)) === true;
 }
 
-function isPresent(call: MadeCall, seen: LookupResponse): boolean {
+export function isPresent(call: MadeCall, seen: LookupResponse): boolean {
   return evaluate(() => call.eventually.isAbsent(call, seen)) === false;
 }
 
@@ -91,7 +97,15 @@ function showsOwnValue({ eventually, decoy }: MadeCall, seen: LookupResponse): b
   return decoy !== undefined && evaluate(() => eventually.holds(decoy, seen)) !== true;
 }
 
-function areCopies({ invocation: one }: MadeCall, { invocation: other }: MadeCall): boolean {
+/** Whether the lookup asks for one of the call's unique values. */
+function hasOwnRequest(call: MadeCall): boolean {
+  return requestOf(call.eventually, call.decoy ?? call) !== requestOf(call.eventually, call);
+}
+
+export function areCopies(
+  { invocation: one }: RecordedCall,
+  { invocation: other }: MadeCall,
+): boolean {
   return one === other || (one.callId !== undefined && one.callId === other.callId);
 }
 
@@ -107,14 +121,19 @@ function cumulativeOperations(held: readonly MadeCall[], seen: LookupResponse): 
 export function appliedCalls(
   { calls }: CalledObject,
   { holds, isAbsent }: Lookup,
+  seen: LookupResponse,
   rules: LookupsLine["rules"],
 ): number[] {
   const held = isAbsent ? [] : calls.filter((call) => holds.includes(indexOf(call)));
   return held
-    .filter(
-      ({ f, decoy, variant, value }) =>
-        (decoy || (variant && variant.value === value)) && !rules[f]?.control?.holds,
-    )
+    .filter((call) => {
+      const { f, decoy, variant, value, eventually } = call;
+      const { control } = rules[f] ?? {};
+      if (showsOwnValue(call, seen)) return !control?.holds;
+      // The control of a later step follows the earlier steps, so it does not show what an ignored journey leaves.
+      if (variant && !eventually.declaresAbsent && !hasOwnRequest(call)) return false;
+      return control?.holds === false && (decoy || (variant && variant.value === value));
+    })
     .filter((call) => held.every((one) => one === call || one.f !== call.f))
     .map(indexOf);
 }
@@ -137,18 +156,20 @@ function appliedActions(object: CalledObject, seen: LookupResponse): MadeCall[] 
   );
 }
 
-/** The rejected calls that left no trace. Without a unique value, the effect of a later call could hide one. */
+/** The rejected calls that left no trace. A later write to the same object or part could hide one. */
 function unappliedRejections(object: CalledObject, seen: LookupResponse): MadeCall[] {
   if (object.rejected.length === 0) return [];
   const calls = [...(object.alike ?? [object])].flatMap((one) => one.calls);
   return object.rejected.filter((call) => {
     if (calls.some((one) => areCopies(one, call))) return true;
-    const isLast = calls.every(
-      ({ completion }) => completion?.type === "ok" && completion.index < indexOf(call),
-    );
+    const part = call.decoy && partOf(call);
+    const isLast = calls
+      .filter((one) => !part || (partOf(one) ?? part) === part)
+      .every(({ completion }) => completion?.type === "ok" && completion.index < indexOf(call));
+    const { declaresAbsent, holds } = call.eventually;
     const isUnseen =
-      isAbsent(call, seen) || evaluate(() => call.eventually.holds(call, seen)) === false;
-    return isUnseen && (isLast || call.decoy !== undefined);
+      isAbsent(call, seen) || (!declaresAbsent && evaluate(() => holds(call, seen)) === false);
+    return isUnseen && (isLast || hasOwnRequest(call));
   });
 }
 

@@ -1,4 +1,4 @@
-import { type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
+import { failedCalls, type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
 import { mapValues } from "../../cluster/interfaces/callbacks.ts";
 import type {
   Call,
@@ -10,7 +10,14 @@ import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Client, Invocation } from "../../cluster/interfaces/subject.ts";
 import { resultOf } from "../../nemesis/actor/interpreter.ts";
 import { type CalledObject, CalledObjects, type MadeCall, requestOf } from "./called-objects.ts";
-import { appliedCalls, evaluate, examine, indexOf } from "./examine-object.ts";
+import {
+  appliedCalls,
+  areCopies,
+  evaluate,
+  examine,
+  indexOf,
+  isPresent,
+} from "./examine-object.ts";
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
 import { isLaterStep } from "./generators/journeys.ts";
 import { Inferences } from "./inferences.ts";
@@ -63,6 +70,7 @@ export class Lookups {
   readonly #pending = new Map<Op["process"], Op>();
   readonly #rules: Record<string, LookupRule> = {};
   readonly #recorded = new Map<CalledObject, Lookup>();
+  readonly #applied = new Map<CalledObject, number[]>();
   /** The first node that acknowledged each operation. Another entry service may not know its objects. */
   readonly #servers: Record<string, string | undefined> = {};
   /** Generates calls that are never made. Their values have the usual form, but no run counts that far. */
@@ -146,18 +154,23 @@ export class Lookups {
 
   /** As of the last round. */
   evidence(): WriteEvidence {
-    const missing = new Map(this.#missingCalls().map((call) => [indexOf(call), call]));
+    const calls = [...this.#recorded.keys()].flatMap((object) => object.calls);
+    const look = (index: number, sentIn: Job["within"], test: typeof isPresent) =>
+      resultOf<boolean | null>((done) => {
+        const call = calls.find((one) => indexOf(one) === index);
+        if (call === undefined) return done(null);
+        const within = call.eventually.scope === "session" && sentIn !== "new" ? "own" : "new";
+        const onSeen = (seen: Seen) =>
+          void done(typeof seen === "string" ? null : test(call, seen));
+        this.#send([[{ call, within, onSeen }]], () => undefined);
+      });
     return {
-      missing: [...missing.keys()],
-      applied: [...this.#recorded].flatMap((entry) => appliedCalls(...entry, this.#rules)),
-      shows: (index, sentIn) =>
-        resultOf((done) => {
-          const call = missing.get(index) as MadeCall;
-          const within = call.eventually.scope === "session" && sentIn !== "new" ? "own" : "new";
-          const onSeen = (seen: Seen) =>
-            void done(typeof seen === "string" ? null : holdsIn(seen, call));
-          this.#send([[{ call, within, onSeen }]], () => undefined);
-        }),
+      missing: this.#missingCalls().map(indexOf),
+      applied: [...this.#applied.values()].flat(),
+      shows: (index, sentIn) => look(index, sentIn, (call, seen) => holdsIn(seen, call)),
+      // Only a success counts, because a declared `absent` may be false for status 404.
+      findsObject: (index) =>
+        look(index, "new", (call, seen) => seen.mayBeAnonymous === true && isPresent(call, seen)),
     };
   }
 
@@ -174,7 +187,13 @@ export class Lookups {
   #missingCalls(): MadeCall[] {
     return [...this.#recorded]
       .filter(([object, { error }]) => error === undefined && this.#isDue(object))
-      .flatMap(([{ calls }, { holds }]) => calls.filter((call) => !holds.includes(indexOf(call))));
+      .flatMap(([{ calls }, lookup]) => {
+        const failed = failedCalls({ lookup, calls, others: [], rejected: [], rules: this.#rules });
+        return calls.filter(
+          (call) =>
+            !lookup.holds.includes(indexOf(call)) && failed.some((one) => areCopies(one, call)),
+        );
+      });
   }
 
   /** Returns a check whether an object that is first called from now on reaches its final state. It records nothing. */
@@ -287,6 +306,8 @@ export class Lookups {
   #update(object: CalledObject, seen: Seen, isExact: boolean): Lookup[] {
     let lookup = examine(object, seen, this.#rules);
     this.#inferences.note(object, lookup);
+    const applied = typeof seen === "string" ? [] : appliedCalls(object, lookup, seen, this.#rules);
+    this.#applied.set(object, applied);
     if (seen === sessionLost)
       lookup = { request: lookup.request, calls: lookup.calls, holds: [], isSessionLost: true };
     else if (typeof seen !== "string")

@@ -1,4 +1,4 @@
-import { isReadOnly, type Op } from "porcupine-ts";
+import { groupBy, isReadOnly, type Op } from "porcupine-ts";
 import type {
   Client,
   Completion,
@@ -17,6 +17,8 @@ export type WriteEvidence = {
   readonly applied: readonly number[];
   /** Whether a missing write shows now, after a repeat in that session. Null if the check got no response. */
   shows(index: number, within: Within): Routine<boolean | null>;
+  /** Whether a new session sees the object of a write. */
+  findsObject?(index: number): Routine<boolean | null>;
 };
 
 /** An invocation, with the session, node and index of its acknowledgement. */
@@ -81,19 +83,28 @@ export class LostSessions {
     const placeOf = ({ f, session, node }: Write) => `${f} ${session} ${node}`;
     const aliveUntil = new Map(writesOf("applied").map((one) => [placeOf(one), one.index]));
     const undecided = new Set<number>();
-    for (const missing of groupBy(writesOf("missing"), ({ f }) => f)) {
+    for (const missing of groupBy(writesOf("missing"), ({ f }) => f).values()) {
       const latest = missing.at(-1) as Write;
       const forged = yield* this.#repeat(latest, "expired", inquiry);
       if (forged === "needless") break;
       // Such a system also ignores a live session while its session store is down, so later writes prove nothing.
-      const ignoresAny =
-        forged === "acknowledged" && !(yield* appears(latest, "expired", briefMs, inquiry));
+      const mayIgnoreAny =
+        forged === null ||
+        (forged === "acknowledged" && !(yield* appears(latest, "expired", briefMs, inquiry)));
       const open = missing.filter((one) => one.end > (aliveUntil.get(placeOf(one)) ?? -1));
-      const left = ignoresAny
+      const left = mayIgnoreAny
         ? missing
-        : yield* this.#probeEach(groupBy(open, placeOf), open.length < missing.length, inquiry);
+        : yield* this.#probeEach(
+            [...groupBy(open, placeOf).values()],
+            open.length < missing.length,
+            inquiry,
+          );
       for (const { index } of left) undecided.add(index);
     }
+    // One copy in a live session is enough for the call to be owed.
+    for (const copies of groupBy(writesOf("missing"), (one) => one.callId ?? one).values())
+      if (copies.some(({ index }) => !undecided.has(index)))
+        for (const { index } of copies) undecided.delete(index);
     return undecided;
   }
 
@@ -128,6 +139,14 @@ export class LostSessions {
       ({ f, journey, index }) =>
         journey && journey.id === write.journey?.id && index < write.index && f !== write.f,
     );
+    // A step without a result passes on its arguments. Any other may name a guest's object, which a new login cannot change.
+    const hasOldIds = steps.some(
+      ({ f, value }) =>
+        JSON.stringify(write.journey?.results[f] ?? value) !== JSON.stringify(value),
+    );
+    const lookups = inquiry.evidence.find((one) => one.findsObject);
+    if (hasOldIds && !(lookups?.findsObject && (yield* lookups.findsObject(write.index))))
+      return false;
     for (const step of steps) if (!(yield* this.#repeat(step, "new", inquiry))) return false;
     if ((yield* this.#repeat(write, "new", inquiry)) !== "acknowledged") return false;
     return (yield* appears(write, "new", inquiry.limitMs, inquiry)) === false;
@@ -147,12 +166,6 @@ export class LostSessions {
     }
     return null;
   }
-}
-
-function groupBy(writes: readonly Write[], keyOf: (write: Write) => string): Write[][] {
-  const groups = new Map(writes.map((write) => [keyOf(write), [] as Write[]]));
-  for (const write of writes) groups.get(keyOf(write))?.push(write);
-  return [...groups.values()];
 }
 
 /** Whether any check that missed the write sees it in time. Null if that is not known. */

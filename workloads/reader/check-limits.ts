@@ -1,4 +1,5 @@
 import { formatCount } from "../../cluster/interfaces/format-count.ts";
+import { defaultClientsMax } from "../groups-and-phases.ts";
 import { operationsMax } from "../workload.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { withDefaults } from "../yaml/schema.ts";
@@ -31,7 +32,9 @@ const durationHoursMax = 1_000_000_000;
 export function checkCounts(written: unknown): Diagnostic[] {
   const { groups, phases } = mappingIn(written);
   const counts = { clients: 0, clientsMax: 0, phases: listIn(phases).length };
-  for (const { clients = 1, clientsMax = Number(clients) * 10 } of listIn(groups).map(mappingIn)) {
+  for (const { clients = 1, clientsMax = defaultClientsMax(Number(clients)) } of listIn(groups).map(
+    mappingIn,
+  )) {
     counts.clients += Number(clients);
     counts.clientsMax += Number(clientsMax);
   }
@@ -77,7 +80,8 @@ export function* checkLoadLimits(
   }
   // The schema reports values of another type.
   if (!isBuiltIn || typeof clients !== "number") return;
-  const clientsMax = typeof load["clientsMax"] === "number" ? load["clientsMax"] : clients * 10;
+  const clientsMax =
+    typeof load["clientsMax"] === "number" ? load["clientsMax"] : defaultClientsMax(clients);
   const offered =
     perSecond === null
       ? clients * perClientMin

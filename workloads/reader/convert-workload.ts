@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import type { Route } from "../../cluster/interfaces/subject.ts";
 import { nodeNames } from "../../cluster/interfaces/topology.ts";
 import type { NemesisSpec } from "../../nemesis/plan/nemesis-spec.ts";
-import { contentionOf } from "../groups-and-phases.ts";
+import { contentionOf, defaultClientsMax } from "../groups-and-phases.ts";
 import type { Workload } from "../workload.ts";
 import { hasFinalReads, hasLookups, modelOf } from "../workload-model.ts";
 import { withDefaults } from "../yaml/schema.ts";
@@ -83,7 +83,8 @@ export function parseWorkload(
   const { operations, ratePerSecond, ...groups } = parseGroupsAndPhases(written, {
     clients,
     // A rate that replaces a closed loop must not put more requests in flight.
-    clientsMax: clientsMax ?? (written.fitRate && rate === undefined ? clients : clients * 10),
+    clientsMax:
+      clientsMax ?? (written.fitRate && rate === undefined ? clients : defaultClientsMax(clients)),
     route,
     ...(rate === undefined ? {} : { ratePerSecond: parseRate(rate) }),
   });

@@ -1,6 +1,7 @@
 import { driverTraits } from "../../../reports/drivers.ts";
 import type { FaultResult, RunResult } from "../../../reports/result.ts";
 import type { Size } from "../../../reports/store/diagnosis.ts";
+import { defaultClientsMax } from "../../../workloads/groups-and-phases.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 
@@ -85,7 +86,9 @@ export function groupsIn(workload: Mapping): Mapping[] {
 export function clientsIn(workload: Mapping): Required<Pick<Size, "clients" | "clientsMax">> {
   const isPaced = listIn(workload["phases"]).some((phase) => "rate" in mappingIn(phase));
   const total = { clients: 0, clientsMax: 0 };
-  for (const { clients = 1, clientsMax = 10 * Number(clients), rate } of groupsIn(workload)) {
+  for (const { clients = 1, clientsMax = defaultClientsMax(Number(clients)), rate } of groupsIn(
+    workload,
+  )) {
     total.clients += Number(clients);
     total.clientsMax += Number(rate !== undefined || isPaced ? clientsMax : clients);
   }

@@ -1,5 +1,5 @@
 import { plural } from "../../../reports/wording/describe.ts";
-import { contentionOf } from "../../../workloads/groups-and-phases.ts";
+import { contentionOf, defaultClientsMax } from "../../../workloads/groups-and-phases.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { aliases } from "../../interfaces/aliases.ts";
@@ -54,7 +54,7 @@ function fewerClients({ workload }: FailingRun): Variation[] {
 
 /** Removes `clientsMax`, unless its default would allow more clients. */
 function withoutLooseLimit(group: Mapping): Mapping {
-  const isTight = Number(group["clientsMax"]) < 10 * Number(group["clients"]);
+  const isTight = Number(group["clientsMax"]) < defaultClientsMax(Number(group["clients"]));
   return isTight ? group : without(group, "clientsMax");
 }
 

@@ -74,7 +74,7 @@ function openShop(t: Test, declared?: object, probe: Probe = () => "needless") {
   const ops: Op[] = [];
   const journal = { append: (op: Op) => [ops, effects, lostSessions].map((one) => one.push(op)) };
   const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: t.error });
-  const buy = (ref: string, type: Op["type"] = "ok") => {
+  const buy = (ref: string, type: Op["type"] = "ok", copy = {}) => {
     const process = ops.length;
     for (const one of ["invoke", type] as const)
       recorder.record(
@@ -83,6 +83,7 @@ function openShop(t: Test, declared?: object, probe: Probe = () => "needless") {
           user: 0,
           session: 1,
           node: "api2",
+          ...copy,
         }),
       );
   };
@@ -268,8 +269,21 @@ for (const response of ["acknowledged", null] as const)
     t.same([...nodes], ["api2"], "they go to the node of the call");
   });
 
-t.test("a later effect of the same session proves a loss without any probe", async (t) => {
-  const { buy, serve, check } = openShop(t, undefined, () => null);
+const refusesForgery: Probe = ({ within }) => (within === "expired" ? "logged-out" : null);
+
+t.test("evidence on one copy of a call decides all copies", async (t) => {
+  const { buy, serve, check } = openShop(t, undefined, refusesForgery);
+
+  buy("lost", "ok", { callId: 1 });
+  buy("served");
+  buy("lost", "ok", { callId: 1 });
+  serve("served");
+
+  t.match(check()[0], { verdict: "invalid" });
+});
+
+t.test("a later effect of the same session proves a loss", async (t) => {
+  const { buy, serve, check } = openShop(t, undefined, refusesForgery);
 
   for (const ref of ["lost", "served", "undecided"]) buy(ref);
   serve("served");

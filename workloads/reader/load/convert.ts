@@ -4,6 +4,7 @@ import {
   type ClientGroup,
   type Contention,
   contentionOf,
+  defaultClientsMax,
   groupsOf,
   type LoadPhase,
   operationsOf,
@@ -80,7 +81,7 @@ function parseGroup(
   route: Route,
   operations: readonly OperationSpec[],
 ): ClientGroup {
-  const { name, node, rate, clients = 1, clientsMax = clients * 10 } = written;
+  const { name, node, rate, clients = 1, clientsMax = defaultClientsMax(clients) } = written;
   return {
     name,
     clients,
