@@ -189,3 +189,12 @@ t.test("clients do not use the address of a pod that has stopped", async (t) => 
 
   t.equal(run.pods.of("n1").ip, null);
 });
+
+t.test("an interrupted wait for the kubelet is not a successful start", async (t) => {
+  const run = runOf();
+  const restarts = new Restarts(run, agents);
+  await restarts.stop("n1", { isGraceful: false });
+  run.boot.signal = AbortSignal.abort();
+
+  await t.rejects(restarts.start("n1"), { code: "E_KUBERNETES" });
+});

@@ -75,7 +75,7 @@ export class Restarts {
       if (!pod || !id || isLeaving(pod) || this.wasStopped(pod, id)) return false;
       return !isDown || id !== before?.containerID;
     };
-    const isOver = (): boolean => hasStarted() || this.#held.has(node) || boot.signal.aborted;
+    const isOver = (): boolean => hasStarted() || this.#held.has(node);
     const waitsForSystem = (): boolean => {
       const { status } = pods.podOf(node) ?? {};
       // An operator or an ordered StatefulSet may create a pod only while the others are ready.
@@ -87,9 +87,12 @@ export class Restarts {
     for (const endMs = performance.now() + this.delayMaxMs; performance.now() < endMs; ) {
       const wasWaiting = waitsForSystem();
       if ((await view.until(isOver, initMs)) || (wasWaiting && waitsForSystem())) return;
+      // A heal that succeeded without a container would count as the system's failed restart.
+      if (boot.signal.aborted) break;
     }
     const pod = pods.podOf(node);
-    const reason = pod === null ? "no pod replaced its own" : whyNotReady(pod);
+    const reason =
+      pod === null ? "no pod replaced its own" : (whyNotReady(pod) ?? "it has no new container");
     throw kubernetesError(`Kubernetes did not start ${node} again: ${reason}`);
   }
 
