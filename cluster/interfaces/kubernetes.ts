@@ -54,6 +54,10 @@ export type KubernetesPlan = Pick<ContainerPlan, "setup" | "orders" | "version">
   /** The objects to create, without lists and Helm's tests. Rejects with an `InputError`. */
   render(namespace: string): Promise<readonly Manifest[]>;
   readonly roles: readonly PodRole[];
+  /** Whether the manifests have a role binding or a custom resource. */
+  readonly mayUseApi?: boolean;
+  /** Whether a crash is no finding: in an application, or with `restart`. */
+  readonly isRestarted?: boolean;
   /** The Services that clients use, by their names in `Topology.services`. A null port is the Service's only port. */
   readonly services: Readonly<
     Record<string, { readonly name: string; readonly port: number | null; readonly place: string }>

@@ -12,6 +12,6 @@ export type Shape = Topology & {
   /** If false, the nodes that are down, cut off or starting must never break `needs`. */
   readonly allowsRestartAll: boolean;
   /** Present if the nodes are pods. Labels on the leader suggest that it is elected through the API server. */
-  readonly kubernetes?: { readonly hasLeaderLabels: boolean };
+  readonly kubernetes?: { readonly hasLeaderLabels: boolean; readonly mayUseApi: boolean };
   readonly isPromised: (fault: string) => boolean;
 };

@@ -80,7 +80,10 @@ export function shapeOf(system: System): Shape {
     isPromised,
     entryLeads: entryLeads(system, topology),
     ...(deployment.kind === "kubernetes" && {
-      kubernetes: { hasLeaderLabels: deployment.roles.some(({ leaderLabels }) => leaderLabels) },
+      kubernetes: {
+        hasLeaderLabels: deployment.roles.some(({ leaderLabels }) => leaderLabels),
+        mayUseApi: deployment.mayUseApi === true,
+      },
     }),
   };
 }

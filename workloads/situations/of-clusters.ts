@@ -59,12 +59,16 @@ function mayHaveRouters(shape: Shape): boolean {
 
 /** Whether something other than its peers may keep a leader in office: routers, or a lease in the API server. */
 function mayLeadAlone(shape: Shape): boolean {
-  return mayHaveRouters(shape) || shape.kubernetes !== undefined;
+  return mayHaveRouters(shape) || mayLeadByApi(shape);
 }
 
-/** An isolated pod still reaches the API server, so no failover is owed. */
+function mayLeadByApi({ kubernetes }: Shape): boolean {
+  return kubernetes !== undefined && (kubernetes.hasLeaderLabels || kubernetes.mayUseApi);
+}
+
+/** An isolated pod still reaches the API server, so a system that may use it owes no failover. */
 function isolateLeader(shape: Shape) {
-  return { fault: "partition", shape: "isolate-leader", ...(shape.kubernetes && noService) };
+  return { fault: "partition", shape: "isolate-leader", ...(mayLeadByApi(shape) && noService) };
 }
 
 /** A new pod may be ready before a failover is due, so none is awaited. These come late, because a pod may lose its data. */

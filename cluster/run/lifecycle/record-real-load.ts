@@ -99,9 +99,9 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
   if (actors.failure.error !== null) throw actors.failure.error;
 
   const load = await readLoad(options);
-  const lastExits = newExits(options).map((exit) =>
-    withPowerLoss(exit, load.records, options.env.clock.now()),
-  );
+  const lastExits = cluster
+    .unexpectedExits()
+    .map((exit) => withPowerLoss(exit, load.records, options.env.clock.now()));
   return {
     ...load,
     stoppedEarly: stopper.stoppedEarly(),
@@ -157,24 +157,13 @@ export function emptyLoad(
   };
 }
 
-/** Kubernetes restarts every container, so an application runs as with Compose's `restart: always`. */
-function newExits({
-  request: { terms },
-  cluster,
-}: Pick<LoadOptions, "request" | "cluster">): readonly ProcessExit[] {
-  const exits = cluster.unexpectedExits();
-  return terms.hasPods && terms.topology.application
-    ? exits.map((exit) => ({ ...exit, isStartedAgain: true }))
-    : exits;
-}
-
 /** The exits since the last call. A service that exited for want of a dependency is started again, as by a restart policy. */
 function collectExits(
   { request, cluster, env, loadNs }: LoadOptions,
   { nemesis }: ClientsAndNemesis,
 ): ProcessExit[] {
   const records = nemesis.records();
-  return newExits({ request, cluster }).map((seen) => {
+  return cluster.unexpectedExits().map((seen) => {
     const exit = withPowerLoss(seen, records, env.clock.now());
     if (
       !isCrash(exit) ||

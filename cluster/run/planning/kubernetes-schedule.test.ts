@@ -12,7 +12,11 @@ import { type Behavior, runVirtualSystem, type VirtualRun } from "../testing/vir
 import { evaluateRunNow } from "../verdict/evaluate-run.ts";
 import { whyNot } from "./supported-faults.ts";
 
-const deployment = { kind: "kubernetes", roles: [] } as unknown as System["deployment"];
+const deployment = {
+  kind: "kubernetes",
+  roles: [],
+  mayUseApi: true,
+} as unknown as System["deployment"];
 const topology: Topology = {
   groups: [{ name: "db", nodes: fiveNodes, quorum: "majority" }],
   roles: { db: fiveNodes },
@@ -67,6 +71,17 @@ t.test("the default run attacks the leaders behind a Service, and can be replaye
   for (const { targets, leader } of injected(result, "cut-api")) t.same(targets, [leader]);
   const replay = run({}, {}, { nemesis: parse(result.schedule) });
   t.match(injected(replay, "lose-messages"), [{ targets: ["primary"], effective: true }]);
+});
+
+t.test("an isolated leader owes a failover, unless the system may use the API", async (t) => {
+  const owes = (keys: object) => {
+    const result = run({}, { deployment: { ...deployment, ...keys } });
+    return injected(result, "partition").some(
+      ({ situation, effect }) => situation === "leader-cut-off-from-peers" && !effect.excused,
+    );
+  };
+
+  t.same([{ mayUseApi: false }, {}].map(owes), [true, false]);
 });
 
 t.test("a Service is never taken for the leader", async (t) => {

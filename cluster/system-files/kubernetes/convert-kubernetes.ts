@@ -13,7 +13,7 @@ import { labelsIn } from "./workloads.ts";
 /** `commands` has the file's scripts, which are compiled in the same way as for containers. */
 export function convertKubernetes(
   written: SystemConfig,
-  { render, standIns }: Kubernetes,
+  { render, standIns, mayUseApi }: Kubernetes,
   commands: ContainerPlan,
   { placeOf, report }: Context,
 ): KubernetesPlan {
@@ -40,5 +40,17 @@ export function convertKubernetes(
     port,
     place: placeOf(path),
   }));
-  return { kind: "kubernetes", render, roles, services, standIns, setup, orders, version };
+  const isRestarted = commands.isRestarted || Boolean(written.application);
+  return {
+    kind: "kubernetes",
+    render,
+    roles,
+    services,
+    standIns,
+    setup,
+    orders,
+    version,
+    mayUseApi,
+    isRestarted,
+  };
 }

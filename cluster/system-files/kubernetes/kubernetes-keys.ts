@@ -61,7 +61,7 @@ export const serviceEntrySchema: Schema = mapping(
   "service",
 );
 
-const setByManifests = "image compose ignore command user env files restart".split(" ");
+const setByManifests = "image compose ignore command user env files".split(" ");
 const unsupported =
   "local versions commands logs assertions spares join leave members joinCommand".split(" ");
 const accessKeys = ["context", "kubeconfig", "kubeContext", "namespace"];

@@ -173,3 +173,17 @@ t.test("manifests are read as kubectl reads them", async (t) => {
   for (const text of [list, `${database}---\n# the end\n`])
     t.equal(read(t, `roles: { ${db} }`, `\ufeff${text.replaceAll("\n", "\r\n")}`).nodesDefault, 3);
 });
+
+t.test("the plan says whether the system may use the API, and whether it may crash", async (t) => {
+  const roles = `roles: { ${db} }`;
+  for (const [apiVersion, kind, mayUseApi] of [
+    ["networking.k8s.io/v1", "NetworkPolicy", false],
+    ["rbac.authorization.k8s.io/v1", "RoleBinding", true],
+    ["example.com/v1", "Database", true],
+  ]) {
+    const files = { "more.yaml": JSON.stringify({ apiVersion, kind, metadata: { name: "a" } }) };
+    t.has(read(t, roles, database, files).deployment, { mayUseApi, isRestarted: false });
+  }
+  t.ok(read(t, `${roles}\nrestart: always`).deployment.isRestarted);
+  t.ok(read(t, "entry: { service: primary }").deployment.isRestarted);
+});

@@ -22,6 +22,7 @@ import { servicesIn, workloadsIn } from "./workloads.ts";
 
 /** The manifests and the chart of a system file. */
 export type Kubernetes = Pick<KubernetesPlan, "render" | "standIns"> & {
+  readonly mayUseApi: boolean;
   readonly parts: readonly SystemPart[];
   readonly notes: readonly Problem[];
 };
@@ -62,7 +63,17 @@ export function readKubernetes(
   if (!isApplication(file)) throwIfAny([...checkTopology(written)].map(source.locate));
   const render: Kubernetes["render"] = async (namespace) =>
     withoutReplaced([...plain, ...(chart ? await renderChart(chart, namespace) : [])], standIns);
-  return { written: withAllNodes(written), kubernetes: { render, standIns, parts, notes } };
+  return {
+    written: withAllNodes(written),
+    kubernetes: { render, standIns, parts, notes, mayUseApi: kept.some(suggestsApiUse) },
+  };
+}
+
+/** A binding lets pods use the API server, and a custom resource has an operator that does. Only built-in groups lack a dot or end in `.k8s.io`. */
+function suggestsApiUse({ object: { apiVersion, kind } }: Manifest): boolean {
+  return (
+    kind.endsWith("RoleBinding") || (apiVersion.includes(".") && !apiVersion.includes(".k8s.io/"))
+  );
 }
 
 /** Takes the Services out of `entry`, which then has only strings, as in other files. */

@@ -4,8 +4,8 @@ import { withPodControl } from "./pod-control.ts";
 import { reportLives } from "./pod-nodes.ts";
 import { Restarts } from "./restarts.ts";
 
-function watched(log = "") {
-  const run = fakeRun();
+function watched(log = "", isRestarted = false) {
+  const run = { ...fakeRun(), plan: { isRestarted } };
   const put = (container) => run.put(podOf("db-0", { container }));
   put();
   const [restarts, exits] = [new Restarts(run, null), []];
@@ -34,6 +34,7 @@ function watched(log = "") {
 }
 
 t.test("a panic is a finding, but an error code is not", async (t) => {
+  t.ok(watched("", true).exit(139).isStartedAgain, "with `restart`");
   for (const [code, log] of [[139], [134], [2, "panic: nil map"], [101, "panicked at a.rs:1"]])
     t.notOk(watched(log).exit(code).isStartedAgain, `${code}`);
   for (const [code, log] of [[0], [137], [1, "fatal: lost the lease"], [2, "no such host"]])

@@ -101,7 +101,8 @@ export function reportLives(
         log,
       });
       const isByProbe = probeKills.has(exit.containerID);
-      const isCrash = !isByProbe && !seen.isEnvironment && isPanic(ending, log);
+      const isCrash =
+        !run.plan.isRestarted && !isByProbe && !seen.isEnvironment && isPanic(ending, log);
       // A signal comes from a probe or a limit in the manifests, and not from the host.
       onExit({
         ...seen,
