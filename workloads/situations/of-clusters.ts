@@ -141,10 +141,12 @@ export const ofClusters: readonly Situation[] = [
       const from = [[{ peers: "leader" }, ...innerNodes(shape)]];
       const kill = { after: "1s..2s", fault: "kill", nodes: "leader", ...noService };
       const script = [kill, { heal: "partition" }, { until: "new leader" }];
+      // A lease in the API server outlasts any cut, and a standby that lags far behind may refuse to take over.
+      const length = mayHaveRouters(shape) ? untilFailover(shape) : { for: "500ms" };
       return [
         {
           ...{ situation: "leader-cut-off-from-peers", shuffle: "network", ...withinNeeds(shape) },
-          ...{ ...isolate, nodes: "leader", from, ...noService, ...untilFailover(shape) },
+          ...{ ...isolate, nodes: "leader", from, ...noService, ...length },
           ...(shape.hasFailover && shape.isPromised("kill") && { script }),
         },
       ];
