@@ -82,7 +82,7 @@ export type AgentCalls = {
 
 type TrapArgs = { readonly sources: readonly string[]; readonly trap: Trap | Failure };
 
-export type AgentKind = keyof AgentCalls;
+type AgentKind = keyof AgentCalls;
 
 export type AskAgent = <Kind extends AgentKind>(
   kind: Kind,

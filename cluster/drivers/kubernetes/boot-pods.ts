@@ -8,7 +8,7 @@ import type { Creation, RealCluster } from "../real-cluster.ts";
 import type { RealLinks } from "../real-control.ts";
 import { admitObjects, readScopes } from "./admit-objects.ts";
 import { startAgents } from "./agents/start-agents.ts";
-import { openKubectl } from "./api/kubectl.ts";
+import { contextFlag, openKubectl } from "./api/kubectl.ts";
 import { containerOf } from "./api/pod-status.ts";
 import { findLeftovers } from "./leftovers.ts";
 import { checkNetwork } from "./links/check-network.ts";
@@ -207,7 +207,7 @@ function keptNodes({ kubectl: { context, namespace }, pods }: Run): KeptNode[] {
     return {
       node,
       address: containerId ? `${ip}:${pods.roleOf(node).port}` : null,
-      look: `kubectl --context ${context} -n ${namespace} exec -it ${pod} -- sh`,
+      look: `kubectl ${contextFlag(context)} -n ${namespace} exec -it ${pod} -- sh`,
     };
   });
 }

@@ -3,7 +3,7 @@ import { scaled } from "../../interfaces/timeout-scale.ts";
 import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { currentOwner } from "../run-owner.ts";
 import { groupOf, readScopes } from "./admit-objects.ts";
-import { type Kubectl, kubernetesError, openKubectl } from "./api/kubectl.ts";
+import { contextFlag, type Kubectl, kubernetesError, openKubectl } from "./api/kubectl.ts";
 import { createNamespace, deleteNamespace } from "./api/namespace.ts";
 
 /** A namespace that Whitewater has created. */
@@ -96,6 +96,6 @@ export async function removeNamespace({ kubectl, uid }: OwnNamespace): Promise<v
   const { code, stderr } = await kubectl.attempt(wait, { withinMs: removeWithinMs + waitWithinMs });
   if (code === 0 || stderr.includes("(NotFound)")) return;
   throw kubernetesError(
-    `Kubernetes has not removed the namespace ${namespace}. To see why, run \`kubectl --context ${context} describe namespace ${namespace}\``,
+    `Kubernetes has not removed the namespace ${namespace}. To see why, run \`kubectl ${contextFlag(context)} describe namespace ${namespace}\``,
   );
 }

@@ -5,7 +5,7 @@ import type { KubernetesObject } from "../../../interfaces/kubernetes.ts";
 import { hideSecrets } from "../../../interfaces/secrets.ts";
 import { scaled } from "../../../interfaces/timeout-scale.ts";
 
-export type CallOptions = {
+type CallOptions = {
   readonly input?: string | Uint8Array;
   readonly signal?: AbortSignal | undefined;
   /** Default: 60 s. */
@@ -13,7 +13,7 @@ export type CallOptions = {
 };
 
 /** `code` is null if kubectl did not exit on its own. */
-export type CallEnd = {
+type CallEnd = {
   readonly code: number | null;
   readonly isStopped: boolean;
   readonly stdout: string;
@@ -76,6 +76,11 @@ export function openKubectl(context: string, namespace: string): Kubectl {
     },
     open: (args) => openStream([...scope, ...args]),
   };
+}
+
+/** The flag for a command that a person pastes into a shell. A context can have any name. */
+export function contextFlag(context: string): string {
+  return `--context ${/^\w[\w@:./-]*$/.test(context) ? context : "YOUR_CONTEXT"}`;
 }
 
 export function kubernetesError(message: string): ClusterError {

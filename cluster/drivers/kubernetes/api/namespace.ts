@@ -1,4 +1,4 @@
-import { type Kubectl, kubernetesError } from "./kubectl.ts";
+import { contextFlag, type Kubectl, kubernetesError } from "./kubectl.ts";
 
 /** Creates the namespace that `kubectl` is bound to, and returns its UID. It ignores Ctrl-C, so that the caller can remove it. */
 export async function createNamespace(kubectl: Kubectl, marks: object): Promise<string> {
@@ -16,6 +16,6 @@ export async function deleteNamespace(kubectl: Kubectl, uid: string): Promise<bo
   const { code, stderr } = await kubectl.attempt(args, { input });
   if (code === 0 || /\((NotFound|Conflict)\)/.test(stderr)) return code === 0;
   throw kubernetesError(
-    `cannot delete the namespace ${namespace}: ${stderr}. Run \`whitewater clean --context ${context}\``,
+    `cannot delete the namespace ${namespace}: ${stderr}. Run \`whitewater clean ${contextFlag(context)}\``,
   );
 }

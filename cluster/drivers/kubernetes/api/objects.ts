@@ -18,7 +18,7 @@ type Reason = { readonly reason?: string; readonly message?: string };
 export type Condition = Reason & { readonly type: string; readonly status: string };
 
 type ContainerState = {
-  readonly running?: object;
+  readonly running?: { readonly startedAt?: string };
   readonly waiting?: Reason;
   readonly terminated?: Reason & { readonly exitCode: number; readonly containerID?: string };
 };
@@ -81,6 +81,7 @@ export type EndpointSlice = Stored & {
 export type ClusterEvent = Stored &
   Reason & {
     readonly type?: string;
+    readonly lastTimestamp?: string;
     readonly involvedObject: { kind: string; name: string; uid?: string };
   };
 

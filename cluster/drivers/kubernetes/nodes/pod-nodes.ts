@@ -60,9 +60,8 @@ export function watchProbeKills({ pods, view }: Run): ReadonlySet<string | undef
     const { name, containerID, state } = pods.statusOf(node) ?? {};
     const failed = /^Container (\S+) failed (?:liveness|startup) probe/.exec(event.message ?? "");
     // An event may arrive after the next container has started. Both times come from the kubelet.
-    const { lastTimestamp = "" } = event as { lastTimestamp?: string };
-    const { startedAt = "" } = (state?.running ?? {}) as { startedAt?: string };
-    const isStale = Date.parse(lastTimestamp) <= Date.parse(startedAt);
+    const isStale =
+      Date.parse(event.lastTimestamp ?? "") <= Date.parse(state?.running?.startedAt ?? "");
     if (containerID && failed?.[1] === name && !isStale) ids.add(containerID);
   });
   return ids;

@@ -59,8 +59,9 @@ export function failedRestarts({
 /** A rollout restarts its nodes during its injection. If it stopped at one, this returns the record of that restart alone. */
 function asRestart(record: FaultRecord): FaultRecord {
   const { failure: _, looks, ...rest } = record;
-  const stuck = record.fault === "rollout" && (looks.after?.["stuck"] as Stuck | undefined);
-  if (!stuck) return record;
+  const stuck = looks.after?.["stuck"] as Stuck | undefined;
+  // Other faults have a word here if a node is called `stuck`.
+  if (stuck?.node === undefined) return record;
   const [down, startedAt] = [[stuck.node], Number(record.healBeganAt) - stuck.waitedMs * 1e6];
   const after = silentIn(looks.after).includes(stuck.node) ? { [stuck.node]: "silent" } : {};
   return {
