@@ -78,7 +78,7 @@ export class Injector {
   readonly #sharedControl: SharedControl;
   /** The instances under which no service is owed, whatever the quorums. */
   readonly #excusing = new Set<FaultRun>();
-  /** The nodes that Kubernetes delays, and whether each may have led when its delay began. */
+  /** The nodes that Kubernetes delays, and whether each was a leader that no other node can replace. */
   #delayed = new Map<string, boolean>();
   #hasMajority = true;
 
@@ -127,15 +127,14 @@ export class Injector {
 
   /** Counts the nodes that Kubernetes stops or holds back as down, also between faults. */
   notePods(): void {
-    const { control, sequence, clock } = this.#options;
+    const { control } = this.#options;
     if (control.pods === undefined) return;
     const restarting = this.active.restarting().map(({ instance }) => instance.effect);
     const effects = [...this.begun(), ...restarting];
     // A fault that has stopped the node decides for itself whether a failover is owed.
     const stopped = [...marked(effects, "down"), ...marked(effects, "paused")];
-    const leaders = sequence?.leadership.leadersAt(clock.now()) ?? [null];
-    const leads = (node: string): boolean =>
-      hitsLeader({ ...this.#topology(), targets: [node], effects: [{ down: [node] }], leaders });
+    const leads = (node: string) =>
+      this.#excusesService({ targets: [node], effect: { down: [node] } });
     const nodes = control.nodes.filter(
       (node) => control.pods?.describe(node)?.isDelayed && !stopped.includes(node),
     );
@@ -184,7 +183,7 @@ export class Injector {
       limitNowNs: () => clock.now() - (delays?.waitedNs ?? 0),
       emit: (line) => {
         if (line.f === "judge" && line.value.excluded) this.active.dropLasting(run);
-        if (line.f === "inject" && this.#excusesService(given)) this.#excusing.add(run);
+        if (line.f === "inject" && this.#excusesService(given.instance)) this.#excusing.add(run);
         if (line.f !== "inject") this.emit(line);
         else this.emit(this.#withLeadsAndGroups({ ...line.value, ...labels }, given));
       },
@@ -247,7 +246,7 @@ export class Injector {
   }
 
   /** Without failover, no service is owed while the leader is hit. The `quorum` line says so, and `recovery` counts from the heal. */
-  #excusesService({ instance: { targets, effect } }: Target): boolean {
+  #excusesService({ targets, effect }: Pick<Target["instance"], "targets" | "effect">): boolean {
     const { sequence, clock, hasFailover = true } = this.#options;
     if (hasFailover) return false;
     const leaders = sequence?.leadership.leadersAt(clock.now()) ?? [null];

@@ -205,7 +205,7 @@ t.test("only the nodes that Kubernetes delays count as down, also after a heal",
   const verdictOf = (...nodes: string[]) => run({ ...delaying(nodes), hangs }, {}, keys).verdict;
 
   t.equal(verdictOf("n3", "n4", "n5"), "valid");
-  t.equal(verdictOf("n1"), "valid", "the leader");
+  t.equal(verdictOf("n1"), "vacuous", "another node must take over from the leader");
   t.equal(verdictOf("n5"), "vacuous");
 });
 

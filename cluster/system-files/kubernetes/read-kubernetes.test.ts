@@ -180,6 +180,7 @@ t.test("the plan says whether the system may use the API, and whether it may cra
     ["networking.k8s.io/v1", "NetworkPolicy", false],
     ["rbac.authorization.k8s.io/v1", "RoleBinding", true],
     ["example.com/v1", "Database", true],
+    ["monitoring.coreos.com/v1", "ServiceMonitor", false],
   ]) {
     const files = { "more.yaml": JSON.stringify({ apiVersion, kind, metadata: { name: "a" } }) };
     t.has(read(t, roles, database, files).deployment, { mayUseApi, isRestarted: false });

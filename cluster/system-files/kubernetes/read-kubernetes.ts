@@ -69,11 +69,14 @@ export function readKubernetes(
   };
 }
 
+/** The operators of these resources do not choose a leader. */
+const accessoryGroup =
+  /monitoring|metrics|grafana|cert-manager|secrets|istio|linkerd|cilium|traefik/;
+
 /** A binding lets pods use the API server, and a custom resource has an operator that does. Only built-in groups lack a dot or end in `.k8s.io`. */
 function suggestsApiUse({ object: { apiVersion, kind } }: Manifest): boolean {
-  return (
-    kind.endsWith("RoleBinding") || (apiVersion.includes(".") && !apiVersion.includes(".k8s.io/"))
-  );
+  const isCustom = apiVersion.includes(".") && !apiVersion.includes(".k8s.io/");
+  return kind.endsWith("RoleBinding") || (isCustom && !accessoryGroup.test(apiVersion));
 }
 
 /** Takes the Services out of `entry`, which then has only strings, as in other files. */

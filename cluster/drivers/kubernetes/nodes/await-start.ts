@@ -110,12 +110,12 @@ function latePods({ view, pods, boot }: Run, goal: "running" | "ready"): Pod[] {
   });
 }
 
+/** A suspended Job never runs, and that of a CronJob is no part of the start. */
 function openJobs(view: Run["view"]): string[] {
-  return view
-    .all("jobs")
-    .flatMap(({ metadata, status }) =>
-      holds(status.conditions, "Complete") ? [] : [metadata.name],
-    );
+  return view.all("jobs").flatMap(({ metadata: { name, ownerReferences }, status }) => {
+    const isSettled = holds(status.conditions, "Complete") || holds(status.conditions, "Suspended");
+    return isSettled || ownerReferences?.some(({ kind }) => kind === "CronJob") ? [] : [name];
+  });
 }
 
 function describeLate(pod: Pod): string {

@@ -5,13 +5,13 @@ import { reportLives } from "./pod-nodes.ts";
 import { Restarts } from "./restarts.ts";
 
 function watched(log = "", isRestarted = false) {
-  const run = { ...fakeRun(), plan: { isRestarted } };
+  const run = { ...fakeRun(), plan: { isRestarted, mayUseApi: true } };
   const put = (container) => run.put(podOf("db-0", { container }));
   put();
   const [restarts, exits] = [new Restarts(run, null), []];
   const logs = { lastLines: () => log };
   reportLives(run, { restarts, logs }, { onExit: (exit) => exits.push(exit), onStart() {} });
-  const { pods } = withPodControl({}, run, restarts);
+  const { pods } = withPodControl({}, run, restarts, { setCut() {} });
   const event = {
     metadata: { uid: "event" },
     involvedObject: { uid: "db-0" },
@@ -20,6 +20,7 @@ function watched(log = "", isRestarted = false) {
   };
   return {
     put,
+    cutApi: () => pods.api.setCut("n1", true),
     isDelayed: () => pods.describe("n1").isDelayed,
     failProbe: (name) =>
       run.put(
@@ -35,6 +36,9 @@ function watched(log = "", isRestarted = false) {
 
 t.test("a panic is a finding, but an error code is not", async (t) => {
   t.ok(watched("", true).exit(139).isStartedAgain, "with `restart`");
+  const { cutApi, exit } = watched("panic: lost the lease");
+  cutApi();
+  t.ok(exit(2).isStartedAgain, "without the API server");
   for (const [code, log] of [[139], [134], [2, "panic: nil map"], [101, "panicked at a.rs:1"]])
     t.notOk(watched(log).exit(code).isStartedAgain, `${code}`);
   for (const [code, log] of [[0], [137], [1, "fatal: lost the lease"], [2, "no such host"]])

@@ -3,7 +3,6 @@ import type { PodControl } from "../../../interfaces/pods.ts";
 import { deliver, finish } from "../../real-control.ts";
 import { isLeaving, isReady, ownerOf } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
-import { watchProbeKills } from "./pod-nodes.ts";
 import type { Restarts } from "./restarts.ts";
 import { volatileData } from "./volatile-data.ts";
 
@@ -15,7 +14,7 @@ export function withPodControl(
   api: PodControl["api"],
 ): Control {
   const { pods } = run;
-  const probeKills = watchProbeKills(run);
+  const { probeKills } = restarts;
   const afterBackOffs =
     (done: Done, isHeal = true): Done =>
     (error) =>
@@ -64,7 +63,10 @@ export function withPodControl(
       ...(api && {
         api: {
           ...api,
-          setCut: (node, isCut, done) => api.setCut(node, isCut, afterBackOffs(done, !isCut)),
+          setCut(node, isCut, done) {
+            restarts.noteApiCut(node, isCut);
+            api.setCut(node, isCut, afterBackOffs(done, !isCut));
+          },
         },
       }),
     },

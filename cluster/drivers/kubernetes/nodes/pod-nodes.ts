@@ -49,24 +49,6 @@ export function createPodNode(run: Run, node: NodeName, means: Means): RealNode 
   };
 }
 
-/** The ids of the containers that the kubelet stops from now on, because a liveness or startup probe failed. */
-export function watchProbeKills({ pods, view }: Run): ReadonlySet<string | undefined> {
-  const ids = new Set<string>();
-  view.on("events", (event, isDeleted) => {
-    const node = pods.nodes.find(
-      (one) => pods.podOf(one)?.metadata.uid === event.involvedObject.uid,
-    );
-    if (isDeleted || event.reason !== "Killing" || node === undefined) return;
-    const { name, containerID, state } = pods.statusOf(node) ?? {};
-    const failed = /^Container (\S+) failed (?:liveness|startup) probe/.exec(event.message ?? "");
-    // An event may arrive after the next container has started. Both times come from the kubelet.
-    const isStale =
-      Date.parse(event.lastTimestamp ?? "") <= Date.parse(state?.running?.startedAt ?? "");
-    if (containerID && failed?.[1] === name && !isStale) ids.add(containerID);
-  });
-  return ids;
-}
-
 /**
  * Reports the containers that start or exit from now on. Only a panic is a finding, because programs on Kubernetes exit on
  * purpose when they lose their lease or the API server.
@@ -77,7 +59,6 @@ export function reportLives(
   { onStart, onExit }: Pick<Creation, "onStart" | "onExit">,
 ): void {
   const { pods, view, now } = run;
-  const probeKills = watchProbeKills(run);
   const exitOf = (node: NodeName) => {
     const { state, lastState } = pods.statusOf(node) ?? {};
     return state?.terminated ?? lastState?.terminated;
@@ -99,9 +80,9 @@ export function reportLives(
         isOutOfMemory,
         log,
       });
-      const isByProbe = probeKills.has(exit.containerID);
-      const isCrash =
-        !run.plan.isRestarted && !isByProbe && !seen.isEnvironment && isPanic(ending, log);
+      const isByProbe = restarts.probeKills.has(exit.containerID);
+      const mayExit = run.plan.isRestarted || isByProbe || restarts.hasLostApi(node);
+      const isCrash = !mayExit && !seen.isEnvironment && isPanic(ending, log);
       // A signal comes from a probe or a limit in the manifests, and not from the host.
       onExit({
         ...seen,

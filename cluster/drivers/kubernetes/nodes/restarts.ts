@@ -6,26 +6,33 @@ import type { Pod } from "../api/objects.ts";
 import { isLeaving, isReady, ownerOf, whyNotReady } from "../api/pod-status.ts";
 import type { Run } from "../run.ts";
 import { graceMsOf, runPreStop } from "./graceful-stop.ts";
+import { watchProbeKills } from "./probe-kills.ts";
 import { volatileData } from "./volatile-data.ts";
 
 /** The kubelet's longest back-off, and time for a new pod to start. */
 const startWithinMs = 300_000 + scaled(60_000);
 /** A pod whose init containers run for this long waits for the system, and not for Kubernetes. */
 const initMs = 5000;
+/** A program may notice only after the heal that it has lost its lease. */
+const noticeMs = 10_000;
 /** The kubelet leaves this much time after a hook that used up the grace period. */
 const graceMinMs = 2000;
 
 /** Stops and starts the nodes, whose containers only the kubelet can start. */
 export class Restarts {
+  /** See `watchProbeKills`. */
+  readonly probeKills: ReadonlySet<string | undefined>;
   readonly #run: Run;
   readonly #agents: Agents | null;
   readonly #held = new Set<NodeName>();
+  readonly #withoutApiUntilMs = new Map<NodeName, number>();
   /** The ids of the containers that a fault has ended. */
   readonly #stopped = new Set<string | undefined>();
   /** The UIDs of the pods that Whitewater has deleted. The watch reports that a little later. */
   readonly #removed = new Set<string>();
 
   constructor(run: Run, agents: Agents | null) {
+    this.probeKills = watchProbeKills(run);
     this.#run = run;
     this.#agents = agents;
     run.pods.onChange((node) => {
@@ -40,6 +47,17 @@ export class Restarts {
 
   isHeld(node: NodeName): boolean {
     return this.#held.has(node);
+  }
+
+  noteApiCut(node: NodeName, isCut: boolean): void {
+    if (isCut || this.#withoutApiUntilMs.get(node) === Infinity)
+      this.#withoutApiUntilMs.set(node, isCut ? Infinity : performance.now() + noticeMs);
+  }
+
+  /** Whether the node has a reason to exit, even with a panic. */
+  hasLostApi(node: NodeName): boolean {
+    const untilMs = this.#withoutApiUntilMs.get(node) ?? 0;
+    return this.#run.plan.mayUseApi === true && performance.now() < untilMs;
   }
 
   /** Whether a fault explains the end of this container. */
