@@ -10,6 +10,8 @@ const tickNs = 1000;
 const roundingMs = 2;
 /** A program that polls for this long without any message is probably waiting in a busy loop. */
 const pollingNsMax = 5e6;
+/** The shortest round trip. A real process that works for longer after a message may have its reply before it sends the next. */
+const roundTripNs = 1e6;
 
 /** The time inside a process. While the process works, it runs slightly ahead of the host's. */
 export class ProcessClock {
@@ -17,6 +19,7 @@ export class ProcessClock {
   /** Whether the program has waited in a busy loop, during which no message could reach it. */
   hasSpun = false;
   #pollingNs = 0;
+  #sentNs = Number.POSITIVE_INFINITY;
   readonly #busyNsMax: number;
   /** Real processes rarely read the same nanosecond, and programs use that for seeds and ids. */
   readonly #phaseNs: number;
@@ -49,6 +52,13 @@ export class ProcessClock {
 
   noteProgress(): void {
     this.#pollingNs = 0;
+    this.#sentNs = Number.POSITIVE_INFINITY;
+  }
+
+  noteSent(): void {
+    if (this.nowNs - this.#sentNs > roundTripNs) this.hasSpun = true;
+    this.noteProgress();
+    this.#sentNs = this.nowNs;
   }
 
   advance(costNs: number): void {

@@ -81,7 +81,7 @@ export class WasiProcess {
     return {
       ...files,
       fd_write: (fd, list, count, out) => {
-        if (fd === 1) clock.noteProgress();
+        if (fd === 1) clock.noteSent();
         return files["fd_write"]?.(fd, list, count, out);
       },
       ...listCalls(memory, "args", ["program", ...args]),

@@ -43,6 +43,12 @@ var probes = map[string]func(){
 		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
 		}
 	},
+	"countdown": func() {
+		os.Stdout.WriteString("\n")
+		for i := 0; i < 1000000; i++ {
+		}
+		os.Stdout.WriteString("\n")
+	},
 	"give-up": func() {
 		var isLate atomic.Bool
 		time.AfterFunc(10*time.Millisecond, func() { isLate.Store(true) })
