@@ -142,7 +142,7 @@ t.test("a pod that would lose its data, or not return, is left alone", async (t)
   ] as const) {
     const result = run(withState(state));
 
-    t.equal(result.verdict, "valid", result.sentence);
+    t.match(result, { verdict: "vacuous", sentence: /no fault reached a pod/ });
     for (const id of ["fault/delete-pod", ...replacements.map((name) => `situation/${name}`)])
       t.match(claim(result, id), { need: "excluded", reason }, id);
   }

@@ -66,6 +66,7 @@ export type Pod = Stored & {
 export type Service = Stored & {
   readonly spec: {
     readonly clusterIP?: string;
+    readonly sessionAffinity?: string;
     readonly selector?: Labels;
     readonly ports?: readonly { readonly port: number }[];
   };

@@ -69,6 +69,8 @@ function serviceAddress(
   if (spec === undefined) return `the namespace has no Service ${name}`;
   if (!spec.clusterIP || spec.clusterIP === "None")
     return `the Service ${name} has no cluster IP. Name a role instead, so that clients reach its pods`;
+  if (spec.sessionAffinity === "ClientIP")
+    return `the Service ${name} has sessionAffinity, so all clients would reach one pod through the relay. Name its role or workload instead`;
   const offered = [...new Set(spec.ports?.map((one) => one.port))];
   const [only, ...others] = offered.filter((one) => one === (port ?? one));
   if (only !== undefined && others.length === 0) return { host: spec.clusterIP, port: only };

@@ -4,6 +4,7 @@ import { Transform } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import t from "tap";
 import { LocalPort } from "./local-port.ts";
+import { requireServices } from "./open-relay.ts";
 import { Tunnel } from "./tunnel.ts";
 
 async function listen(t, onSocket) {
@@ -60,4 +61,16 @@ t.test("a reset stays a reset", async (t) => {
   const { send } = await openPort(t, () => pod);
 
   t.equal(await send("put", "write"), "ECONNRESET");
+});
+
+t.test("a Service that cannot spread the clients is refused", async (t) => {
+  const plan = { services: { kv: { name: "kv", port: null, place: "system.yaml:3:1" } } };
+  const check = (own) => () => {
+    const spec = { clusterIP: "10.0.0.1", ports: [{ port: 80 }], ...own };
+    requireServices({ plan, view: { all: () => [{ metadata: { name: "kv" }, spec }] } });
+  };
+
+  t.doesNotThrow(check({ sessionAffinity: "None" }));
+  t.throws(check({ sessionAffinity: "ClientIP" }), /system.yaml:3:1: .*sessionAffinity/);
+  t.throws(check({ clusterIP: "None" }), /no cluster IP/);
 });

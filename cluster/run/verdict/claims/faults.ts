@@ -42,10 +42,31 @@ export const faultClaims: Family = {
       ...(hasPods
         ? [{ ...entryOf("disk", false), need: "excluded", source: whyNoDiskFaults } as const]
         : []),
+      ...(hasPods && certain.some(reachesPods) ? [anyPodFault] : []),
     ];
   },
   // A step that only waits leaves a record too.
   discover: ({ records }) => records.map(({ fault }) => entryOf(fault, false)),
+};
+
+function reachesPods(kind: string): boolean {
+  return !traitsOf(kind).onClientTraffic;
+}
+
+/** Kubernetes may rule out each kind of fault, but a run in which it ruled out all has tested nothing. */
+const anyPodFault: Entry = {
+  id: "fault/pods/any",
+  text: "any fault on a pod",
+  need: "required",
+  source: "`kubernetes`",
+  settle({ records }) {
+    const witnesses = records.filter(
+      ({ fault, effective }) => effective && reachesPods(fault),
+    ).length;
+    const lacking =
+      "no fault reached a pod. Pass `--allow agent`, or remove the reason why the faults are excluded";
+    return { witnesses, shown: `${plural(witnesses, "fault")} reached a pod`, lacking };
+  },
 };
 
 function entryOf(kind: string, isCertain: boolean): Entry {
