@@ -7,6 +7,7 @@ import { writeResult } from "../../reports/store/run-folder.ts";
 import { syntheticRun } from "../../reports/testing/synthetic-run.ts";
 import { prepareRun } from "../run/prepare/prepare-run.ts";
 import { keepSystem } from "../system-files/archive/archived-system.ts";
+import { trustRun } from "../system-files/archive/trusted-runs.ts";
 import { readSystem } from "../system-files/read-system.ts";
 import { openTestbed } from "./choose-driver.ts";
 import { callCliIn } from "./testing/call-cli.ts";
@@ -92,7 +93,14 @@ async function storeFailure(folder: string): Promise<void> {
   };
   writeFileSync(join(run, "workload.yaml"), JSON.stringify(load));
   const access = { context: "our-lab", allow: ["agent"], agentImage: "our-lab/node" };
-  await writeResult(run, { ...result, subject: "tiny", bug: null, driver: "kubernetes", access });
+  await writeResult(run, {
+    ...result,
+    subject: "tiny",
+    bug: null,
+    driver: "kubernetes",
+    access,
+    repeat: "whitewater run system.yaml --context our-lab",
+  });
 }
 
 async function plan(file: string, { image = "", allow = ["agent"] } = {}) {
@@ -111,6 +119,7 @@ t.test("no command reaches a cluster without its own context and permissions", a
     "try system.yaml": /with --context NAME/,
     "campaign system.yaml": /with --context NAME/,
     "run ./run --trust": /with --context NAME/,
+    "run ./run --trust --context down": /the run used --allow agent/,
     "repro run": /with --context NAME/,
     "shrink run": /with --context NAME/,
     "bisect run --images a,b --context lab": /the run used --allow agent/,
@@ -140,6 +149,15 @@ t.test("printed commands have the flags, but a bundle asks for the reader's cont
   t.match(repeat, /system.yaml'? --context 'my lab' --allow agent --agent-image mine --seed 1$/);
 
   await storeFailure(folder);
+  process.env["XDG_STATE_HOME"] = join(folder, "state");
+  for (const command of ["report run", "bundle run"]) {
+    const { stdout } = await cli(command);
+    t.match(stdout, "YOUR_CONTEXT", `${command} from another machine`);
+    t.notMatch(stdout, "our-lab");
+  }
+  t.notMatch(readFileSync(join(folder, "run/report.md"), "utf8"), "our-lab");
+
+  await trustRun(join(folder, "run"));
   const { stdout } = await cli("report run");
   for (const command of ["run", "repro", "shrink", "bisect"])
     t.match(stdout, new RegExp(` ${command} .*run .*--context our-lab --allow agent`));

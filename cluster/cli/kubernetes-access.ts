@@ -1,9 +1,10 @@
 import type { Command } from "commander";
 import { driverTraits } from "../../reports/drivers.ts";
-import type { RunResult } from "../../reports/result.ts";
-import { agentWarning } from "../../reports/wording/access.ts";
+import type { ClusterAccess, RunResult } from "../../reports/result.ts";
+import { agentWarning, sharedAccess } from "../../reports/wording/access.ts";
 import { InputError } from "../interfaces/errors.ts";
 import { type KubernetesAccess, type Permission, permissions } from "../interfaces/kubernetes.ts";
+import { isTrustedRun } from "../system-files/archive/trusted-runs.ts";
 
 /** As the user typed them. No file and no stored run may supply them. */
 export type AccessFlags = {
@@ -60,6 +61,14 @@ export function requireAccess(name: string, flags: AccessFlags): KubernetesAcces
 export function refuseAccess(name: string, flags: AccessFlags): void {
   if (parseAccess(flags) === undefined) return;
   throw new InputError(`${name} does not run on Kubernetes. Remove --context and its options`);
+}
+
+/** For the printed commands of a stored run. The context of someone else's run may name a production cluster here. */
+export async function shownAccess(
+  runDir: string,
+  { access }: RunResult,
+): Promise<ClusterAccess | undefined> {
+  return access && (await isTrustedRun(runDir)) ? access : sharedAccess(access);
 }
 
 /** With fewer permissions, a repeat could lack the fault that caused the failure, and report that the failure is gone. */

@@ -65,6 +65,8 @@ export async function shrinkRun(
     ...options,
   }).finally(() => rm(journal, { recursive: true, force: true }));
   // Both reports show the result and the remaining steps.
-  if (record.verified) for (const runDir of [failure.runDir, folder]) await writeReport(runDir);
+  if (record.verified)
+    for (const runDir of [failure.runDir, folder])
+      await writeReport(runDir, undefined, options.access && { access: options.access });
   return record;
 }

@@ -1,7 +1,7 @@
 import { relative } from "node:path";
 import { openStatusFile } from "../../reports/campaign/files/status-file.ts";
 import type { RunResult } from "../../reports/result.ts";
-import { writtenPage } from "../../reports/store/run-folder.ts";
+import { readResult, writtenPage } from "../../reports/store/run-folder.ts";
 import type { KeptNode } from "../interfaces/control.ts";
 import { hostedOf } from "../interfaces/deployment.ts";
 import { seedMax } from "../interfaces/rng.ts";
@@ -9,9 +9,10 @@ import { hideSecrets } from "../interfaces/secrets.ts";
 import { executeRun, withFolder } from "../run/execute/executor.ts";
 import { folderCommand, type PlanFlags, typedCommand } from "../run/planning/repeat-command.ts";
 import { prepareRun, type RunSettings, type RunWatcher } from "../run/prepare/prepare-run.ts";
+import { isStoredRun } from "../run/prepare/read-stored-run.ts";
 import type { RunRequest } from "../run/run-request.ts";
 import { openTestbed } from "./choose-driver.ts";
-import type { AccessFlags } from "./kubernetes-access.ts";
+import { type AccessFlags, checkAccessOfRepeat } from "./kubernetes-access.ts";
 import type { RunOutcome } from "./run-outcome.ts";
 import { parseInteger } from "./terminal/inputs.ts";
 
@@ -38,6 +39,9 @@ export async function prepareSingleRun(
     ...(nodes !== undefined && { nodes: parseInteger("--nodes", `${nodes}`, 1, 99) }),
     ...(seed !== undefined && { seed: parseInteger("--seed", `${seed}`, 0, seedMax) }),
   };
+  const hasSameFaults = flags.nemesis === undefined && flags.skipUnsupported !== true;
+  if (flags.context !== undefined && hasSameFaults && isStoredRun(name))
+    checkAccessOfRepeat(await readResult(name), flags);
   const plan = await prepareRun(name, settings, await openTestbed(watcher, flags));
   const live = !plan.driver.isSimulated && { onViolation: warnOnce(plan, watcher) };
   const request = await withFolder(plan, { ...watcher, ...live }, out);

@@ -1,6 +1,6 @@
 import { existsSync, statSync } from "node:fs";
 import { mkdir, readdir, readFile, stat } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { dirname, join, relative, resolve } from "node:path";
 import { messageOf } from "porcupine-ts";
 import { hasCode, ReportError } from "../errors.ts";
 import { anomalyKeys } from "../explanation/anomaly-sentence.ts";
@@ -26,7 +26,7 @@ import type { NextTarget } from "../wording/next-steps.ts";
 import { storedRunCommand } from "../wording/reproduce.ts";
 import { writeWhole } from "../write-whole.ts";
 import { originalOf, readDiagnosis } from "./diagnosis.ts";
-import { runsFolder } from "./runs-folder.ts";
+import { launcher, runsFolder } from "./runs-folder.ts";
 import { shownHistory } from "./shown-history.ts";
 import { writeRunExports } from "./write-exports.ts";
 
@@ -117,6 +117,12 @@ export async function writeReport(
   // A shrunk run's command names its folder, which may have moved.
   if (diagnosis !== null && originalOf(runDir) !== resolve(runDir))
     files.result = { ...files.result, repeat: storedRunCommand(diagnosis) };
+  const updated = files.result;
+  // Only the page and the exports name the other cluster. `result.json` keeps the one that the run used.
+  if (target?.access && target.access.context !== updated.access?.context) {
+    const place = { launcher: launcher(), runDir: relative(".", runDir), ...target };
+    files.result = { ...updated, access: target.access, repeat: storedRunCommand(place) };
+  }
   const view = {
     ...viewModel(files),
     ...(diagnosis && { diagnosis: { ...diagnosis, ...target } }),
@@ -125,7 +131,7 @@ export async function writeReport(
   const traffic = await readTraffic(runDir, view.focuses.map(momentsOf));
   await writeWhole(page, await renderReport({ ...files, traffic }, view));
   await writeRunExports(runDir, files.result, view);
-  if (files.result !== stored.result) await writeResult(runDir, files.result);
+  if (updated !== stored.result) await writeResult(runDir, updated);
   return page;
 }
 

@@ -9,6 +9,7 @@ import { openFailure } from "../../diagnose/failure.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import { shareRun } from "../../system-files/archive/share-run.ts";
+import { shownAccess } from "../kubernetes-access.ts";
 import { exitCodes } from "../terminal/exit-code.ts";
 import { parseInteger } from "../terminal/inputs.ts";
 import { watchInterrupts } from "../terminal/interrupt.ts";
@@ -58,7 +59,8 @@ async function bundleCommand(run: string, flags: BundleFlags): Promise<void> {
     const { out, allowUnknownSecrets } = flags;
     const options = { out, allowUnknownSecrets, signal, faults, mebibytesMax, share: shareRun };
     const bundle = await writeBundle(run, options);
-    announce(output, [run, ...accessWords((await openFailure(run)).result.access)], bundle);
+    const { runDir, result } = await openFailure(run);
+    announce(output, [run, ...accessWords(await shownAccess(runDir, result))], bundle);
     const [archive, bugReport] = [relative(".", bundle.archive), relative(".", bundle.bugReport)];
     output.json({ ...bundle, archive, bugReport });
   } catch (error) {

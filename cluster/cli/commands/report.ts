@@ -3,6 +3,7 @@ import type { Command } from "commander";
 import { readResult, writeReport } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { folderCommand } from "../../run/planning/repeat-command.ts";
+import { shownAccess } from "../kubernetes-access.ts";
 import { announceRun } from "../terminal/announce-run.ts";
 import { openInBrowser } from "../terminal/open-browser.ts";
 import { createOutput } from "../terminal/output.ts";
@@ -17,10 +18,15 @@ export function declareReport(command: Command): void {
     .addHelpText("after", `\nExample:\n  whitewater report ${runsFolder()}/RUN`)
     .action(async (runDir: string, flags: ReportFlags) => {
       const output = createOutput(flags);
-      const page = await writeReport(runDir);
+      const access = await shownAccess(runDir, await readResult(resolve(runDir)));
+      const page = await writeReport(runDir, undefined, access && { access });
       const stored = await readResult(runDir);
       // The stored command may be from another working directory or another machine.
-      const result = { ...stored, repeat: folderCommand(runDir, stored.access) };
+      const result = {
+        ...stored,
+        ...(access && { access }),
+        repeat: folderCommand(runDir, access),
+      };
       // The run's exit code is not this command's.
       const verdict = { label: "Verdict", text: result.verdict.toUpperCase() };
       await announceRun(output, runDir, result, verdict);

@@ -30,6 +30,7 @@ import { imageFact, theNodes } from "../../interfaces/planned-images.ts";
 import { seedMax } from "../../interfaces/rng.ts";
 import { isOutsideRun } from "../../run/prepare/read-stored-run.ts";
 import { bisectCodes, guardExitCode, isBisecting } from "../git-bisect.ts";
+import { shownAccess } from "../kubernetes-access.ts";
 import {
   addSessionFlags,
   announce,
@@ -180,8 +181,10 @@ async function record({ failure, output, isInGit }: Repro, rate: Tally): Promise
     output.warn(`warning: the rate was not saved: ${messageOf(error)}`);
     return rate;
   });
+  const access = await shownAccess(failure.runDir, failure.result);
   // The report shows the rate. Git cannot check out another commit if that changes a tracked file.
-  if (!isInGit) await writeReport(failure.runDir).catch(() => undefined);
+  if (!isInGit)
+    await writeReport(failure.runDir, undefined, access && { access }).catch(() => undefined);
   return total;
 }
 

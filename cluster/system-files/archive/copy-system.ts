@@ -4,7 +4,7 @@ import { messageOf } from "porcupine-ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import type { System, SystemPart } from "../system.ts";
 import { dependencyFolder, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
-import { publicKubernetesFile } from "./kubernetes-files.ts";
+import { publicKubernetesFile, withoutOtherValues } from "./kubernetes-files.ts";
 import { programFiles } from "./program-files.ts";
 import { hideByName, hideInUrls, secretPlaces } from "./redact.ts";
 
@@ -40,7 +40,8 @@ export function copySystem({ parts, programs }: Pick<System, "parts" | "programs
       // Installed packages come last, so that the limit leaves out only them.
       const isPackages = dependencyFolder.test(relative(root, part.path));
       const paths = pathsOf(part, (path) => !isPackages && all.push({ path }) > 0);
-      const found = listWithin(paths, room, (path) => !copy.entries.has(relative(root, path)));
+      const used = part.holds === "kubernetes" ? withoutOtherValues(part.path, [...paths]) : paths;
+      const found = listWithin(used, room, (path) => !copy.entries.has(relative(root, path)));
       for (const { path, mode, size } of found) {
         const name = relative(root, path);
         const content =

@@ -40,10 +40,10 @@ export function hasPrivateName(name: string): boolean {
   return !isDependency(name) && (privateName.test(basename(name)) || privatePath.test(name));
 }
 
-/** A program that reads keys has their first line too, but no key after it. */
-export function hasPrivateKey(name: string, bytes: Buffer): boolean {
+/** A program that reads keys has their first line too, but no key after it. So do the comments of a chart. */
+export function hasPrivateKey(name: string, bytes: Buffer, isKubernetes = false): boolean {
   const text = hasOnlyExamples(name) ? "" : bytes.toString("latin1");
-  return isProgram(name, text)
+  return isKubernetes || isProgram(name, text)
     ? /-----BEGIN [A-Z ]*PRIVATE KEY.{0,200}?[A-Za-z\d+/]{40}/s.test(text)
     : /-----BEGIN [A-Z ]*PRIVATE KEY/.test(text);
 }

@@ -15,13 +15,14 @@ import { entriesIn } from "./shared-files.ts";
 const secret = (name: string, body: string) =>
   `---\napiVersion: v1\nkind: Secret\nmetadata: { name: ${name} }\n${body}\n`;
 const template = 'password: {{ .Values.auth.admin }}\ntoken: "{{ .Values.token }}"\n';
+const sample = "# key: |\n#   -----BEGIN RSA PRIVATE KEY-----\n#   ...\nreplicas: 3\n";
 const own = {
   "system.yaml": `system: s
 kubernetes: { manifests: k8s, helm: { chart: chart, values: test.yaml, set: { auth.root: otter } } }
 roles: { db: { pods: { app: db }, port: 1 } }
 model: kv
 operations: { get: { http: GET / }, put: { http: PUT / } }`,
-  "test.yaml": "auth: { admin: heron, existingSecret: mine }",
+  "test.yaml": "auth: { admin: heron, existingSecret: mine }\napiKey: ibis\nurl: pg://u:okapi@db",
   k8s: {
     "all.yaml":
       workload(
@@ -43,12 +44,15 @@ operations: { get: { http: GET / }, put: { http: PUT / } }`,
   },
   chart: {
     "Chart.yaml": "name: c",
+    "values.yaml": sample,
+    "values-prod.yaml": "license: gecko",
+    ci: { "big-values.yaml": "license: gecko" },
     templates: { "secrets.yaml": template, "fixed.yaml": 'a: {{ "tapir" | b64enc }}' },
     charts: { "plain.tgz": gzipSync("\0a: b"), "sub.tgz": gzipSync("\0a: long-badger-2") },
   },
 };
 const rendered = secret("c", "stringData: { a: heron, b: otter, c: tapir, d: long-badger-2 }");
-const anySecret = /otter|heron|lemur|tapir|walrus|bG9uZy13|zq|'42'/;
+const anySecret = /ibis|okapi|gecko|otter|heron|lemur|tapir|walrus|bG9uZy13|zq|'42'/;
 
 function textIn(folder: string): string {
   const files = entriesIn(folder).map((name) => join(folder, name));
@@ -76,12 +80,20 @@ t.test("no Secret is stored or shared, and the run can still be repeated", async
   t.equal((await readOriginalSystem(runDir, system.file, known))?.nodesDefault, 3);
   t.throws(() => readArchivedSystem(runDir, known), /all.yaml: replace each \*\*\*/);
 
-  cpSync(join(folder, "own"), join(runDir, "system"), { recursive: true });
+  for (const name of Object.keys({
+    ...readContents(runDir)?.hidden,
+    ...readContents(runDir)?.lacks,
+  }))
+    cpSync(join(folder, "own", name), join(runDir, "system", name));
   t.equal(readArchivedSystem(runDir, known).system.nodesDefault, 3);
+  // `bundle` does not render the chart, so it does not know every secret that the user restores.
+  writeFileSync(join(runDir, "system/test.yaml"), "password: heron\nerlangKey: marmot");
   await shareRun({
     ...{ runDir, systemDir: runDir, history: join(runDir, "history.jsonl"), into, mebibytesMax: 1 },
     ...{ startedMs: Date.now(), signal: new AbortController().signal },
   });
   t.notMatch(textIn(into), anySecret);
+  t.notMatch(textIn(into), "marmot");
   t.match(textIn(into), template);
+  t.match(textIn(into), sample);
 });

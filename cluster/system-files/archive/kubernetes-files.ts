@@ -1,9 +1,22 @@
+import { readFileSync, statSync } from "node:fs";
+import { relative } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { decodeText } from "porcupine-ts";
 import { hideSecretValues } from "../../interfaces/secret-objects.ts";
 import { hideSecretBytes } from "../../interfaces/secrets.ts";
 import { hasOnlyExamples, hasPrivateKey, hasPrivateName } from "./file-kinds.ts";
 import { hideByName, secretPlaces } from "./redact.ts";
+
+/** Leaves out files such as `values-prod.yaml`, whose secrets are unknown. Those that the system file names are separate parts. */
+export function withoutOtherValues(chart: string, paths: readonly string[]): readonly string[] {
+  const nameOf = (path: string) => relative(chart, path).replace(/^(charts\/[^/]+\/)+/, "");
+  const readsValues = (path: string) =>
+    nameOf(path).startsWith("templates/") &&
+    statSync(path).isFile() &&
+    /\.Files\b.*values/.test(readFileSync(path, "utf8"));
+  const otherValues = /^(?!values\.yaml$|(templates|crds|files)\/).*values.*\.ya?ml$/;
+  return paths.some(readsValues) ? paths : paths.filter((path) => !otherValues.test(nameOf(path)));
+}
 
 /** Masks the secrets in a manifest, a file of values or a file of a chart. Null if the whole file must be left out. */
 export function publicKubernetesFile(name: string, written: Buffer): Buffer | null {
@@ -15,10 +28,8 @@ export function publicKubernetesFile(name: string, written: Buffer): Buffer | nu
   const isTemplate = /(^|\/)templates\//.test(name) && text.includes("{{");
   const hasObjects = isTemplate || (isYaml && decodeText(bytes).includes("apiVersion"));
   if (hasPrivateName(name) && !hasObjects) return null;
-  // Charts show the first line of a key in their comments.
-  if (hasPrivateKey(name, bytes) && /PRIVATE KEY-.{0,200}?[A-Za-z\d+/]{40}/s.test(text))
-    return null;
-  if (isYaml && !isTemplate) return hideByName(bytes, "yaml");
+  if (hasPrivateKey(name, bytes, true)) return null;
+  if (isYaml && !isTemplate) return hideByName(bytes, "kubernetes");
   const rest = hasOnlyExamples(name) ? bytes : Buffer.from(hideSecretValues(text), "latin1");
   const hidden = hideSecretBytes(rest, secretPlaces(name));
   if (hidden.equals(bytes)) return written;

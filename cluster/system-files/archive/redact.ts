@@ -34,6 +34,7 @@ const failsafe = { schema: "failsafe" } as const;
 const helmExpression = /^\{\{.*\}\}/;
 /** In a chart's values, these keys have the name of a Secret. */
 const secretReference = /^(existing\w*|\w*[pP]ull|tls)Secret$/;
+const camelCaseKey = /^(?!existing)(\w*(?:api|access|private|secret))Key$/i;
 
 const names =
   "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|(?<!cluster[_-])token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
@@ -67,7 +68,8 @@ const anywhere = [
 ];
 /** In a program, these would match variables. */
 const outsidePrograms = [
-  /()(-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*(?:-----END [A-Z ]*-----)?)/g,
+  // In a comment, a first line without a key is a sample.
+  /()(-----BEGIN [A-Z ]*PRIVATE KEY-----(?:(?<!#.{0,120})|(?=[^-]*[A-Za-z\d+/]{40}))[^-]*(?:-----END [A-Z ]*-----)?)/g,
   new RegExp(
     String.raw`(${names}[ \t]*[:=][ \t]*${scheme})(?!Basic |Bearer |Token )${value}`,
     "gi",
@@ -103,16 +105,22 @@ export function secretPlaces(name: string): SecretFilter {
   };
 }
 
-/** Masks the secrets in a system file, Compose file or env file. Returns the same bytes if there are none. */
-export function hideByName(bytes: Buffer, holds: "yaml" | "variables"): Buffer {
-  const text = holds === "yaml" ? decodeText(bytes) : bytes.toString();
+/** Masks the secrets in a system file, Compose file, Kubernetes file or env file. Returns the same bytes if there are none. */
+export function hideByName(bytes: Buffer, holds: "yaml" | "kubernetes" | "variables"): Buffer {
+  const text = holds !== "variables" ? decodeText(bytes) : bytes.toString();
   const inScalar = (key: string, value: string): string => {
     const [before = "", name = key] = (key === "" && /^([\w.-]+)=/.exec(value)) || [];
     return (
       before + (name.startsWith("--") ? hideInField : hideValue)(name, value.slice(before.length))
     );
   };
-  const hidden = hideSecrets(holds === "yaml" ? mapScalars(text, inScalar) : hideInVariables(text));
+  // A value that the chart does not render in this run is not a known secret.
+  const inValues = (key: string, value: string): string =>
+    inScalar(key.replace(camelCaseKey, "$1_KEY"), value).replace(inUrl, "$1***");
+  const change = holds === "kubernetes" ? inValues : inScalar;
+  const hidden = hideSecrets(
+    holds === "variables" ? hideInVariables(text) : mapScalars(text, change),
+  );
   return hidden === text ? bytes : Buffer.from(hidden);
 }
 

@@ -184,7 +184,11 @@ function publicInput(
   shared: SharedFiles,
 ): Buffer | null {
   const own = nameInContext(name, shared);
-  if ((!isStored && hasPrivateName(own)) || hasPrivateKey(own, written)) return null;
+  const isKubernetes = isStored && shared.isKubernetes;
+  if ((!isStored && hasPrivateName(own)) || hasPrivateKey(own, written, isKubernetes)) return null;
+  // Only rendering the chart would show which of the values that the user restored are secrets.
+  const maskedHash = shared.contents?.hidden[relative("system", name)];
+  if (isKubernetes && maskedHash !== undefined && maskedHash !== sha256(written)) return null;
   const isYaml = /\.ya?ml$/.test(name);
   const known = hideSecretBytes(written, secretPlaces(own));
   // A replacement would break a binary file.

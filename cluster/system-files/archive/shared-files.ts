@@ -26,6 +26,7 @@ export type SharedFiles = {
   readonly originals: readonly string[];
   /** The original folder that `system/` now stands for. */
   readonly top: string;
+  readonly isKubernetes: boolean;
   /** The new `system.json`. Null if the run needs none. */
   readonly contents: Contents | null;
 };
@@ -55,6 +56,7 @@ export function listSystemFiles(runDir: string, mebibytesMax: number): SharedFil
     Object.fromEntries(Object.entries(record).map(([name, value]) => [inside(name), value]));
   const shared: SharedFiles = {
     ...{ files: new Map(), omitted: new Map(), contexts: [], required: new Set(), top },
+    isKubernetes: system?.kubernetes !== undefined,
     originals: Object.keys({ ...stored?.hidden, ...stored?.lacks }).flatMap((name) => [
       join(root, name),
       join(runDir, "system", name),
