@@ -65,15 +65,16 @@ t.test("driver support depends on the driver and on the system", async (t) => {
 
   const simulated = "except `stall`, `flush-errors`, `truncate`, `delete`, `rollback`";
   const real = "except `lost-writes`, `misdirected-writes`";
-  t.same(await support("disk"), [simulated, "no", real, "no", real, "no"]);
-  t.same(await support("power-loss"), ["yes", "no", "yes", "no", "yes", "no"]);
-  t.same(await support("slow-links"), ["yes", "no", "yes", "no", "yes", "no"]);
-  t.same(await support("clock"), ["yes", "yes", "yes", "no", "yes", "no"]);
+  t.same(await support("disk"), [simulated, "no", real, "no", real, "no", "no"]);
+  t.same(await support("power-loss"), ["yes", "no", "yes", "no", "yes", "no", "no"]);
+  t.same(await support("slow-links"), ["yes", "no", "yes", "no", "yes", "yes", "no"]);
+  t.same(await support("clock"), ["yes", "yes", "yes", "no", "yes", "yes", "no"]);
   t.same(await support("order"), [
     "`gfs`",
     "`gfs`",
     "`gfs`",
     "no",
+    "with `admin`",
     "with `admin`",
     "with `commands`",
   ]);

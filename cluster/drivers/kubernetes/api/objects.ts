@@ -52,6 +52,7 @@ export type Pod = Stored & {
     readonly hostPID?: boolean;
     readonly terminationGracePeriodSeconds?: number;
     readonly containers: readonly Container[];
+    readonly initContainers?: readonly Container[];
     readonly volumes?: readonly { readonly name: string; readonly [kind: string]: unknown }[];
   };
   readonly status: Reason & {

@@ -198,3 +198,18 @@ t.test("an interrupted wait for the kubelet is not a successful start", async (t
 
   await t.rejects(restarts.start("n1"), { code: "E_KUBERNETES" });
 });
+
+t.test("a crash loop keeps its pod if a new one could cure it", async (t) => {
+  const container = { restartCount: 2, state: { waiting: { reason: "CrashLoopBackOff" } } };
+  for (const [spec, deletions] of [
+    [{}, 1],
+    [mounting({ "/run": "emptyDir" }), 0],
+    [{ initContainers: [{}] }, 0],
+  ]) {
+    const run = runOf({ spec, container });
+    run.boot.signal = AbortSignal.abort();
+    await t.rejects(new Restarts(run, agents).start("n1"));
+
+    t.equal(run.calls.length, deletions);
+  }
+});

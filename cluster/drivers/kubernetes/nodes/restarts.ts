@@ -173,6 +173,11 @@ export class Restarts {
     const pod = pods.podOf(node);
     const owner = pod && ownerOf(pod);
     if (!pod || !owner || volatileData(pod, pods.roleOf(node)) !== null) return false;
+    // A new pod could cure a crash loop that the kubelet never would, such as one caused by a stale lock file.
+    const startsAfresh =
+      pod.spec.initContainers ||
+      pod.spec.volumes?.some((one) => "emptyDir" in one || "ephemeral" in one);
+    if (startsAfresh && !this.#held.has(node)) return false;
     if (this.#areOthersReady(node)) return true;
     if (owner.kind !== "StatefulSet") return ["ReplicaSet", "DaemonSet"].includes(owner.kind);
     const path = `/apis/apps/v1/namespaces/${kubectl.namespace}/statefulsets/${owner.name}`;
