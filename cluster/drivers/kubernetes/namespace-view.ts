@@ -67,7 +67,7 @@ export function viewNamespace(kubectl: Kubectl, onLost: (error: Error) => void):
       try {
         while (!isMet() && !isLate) {
           signal.throwIfAborted();
-          await once(changes, "any", { signal: stopped });
+          await once(changes, "any", { signal: stopped }).catch(() => stopped?.throwIfAborted());
         }
         return isMet();
       } finally {
