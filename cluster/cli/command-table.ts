@@ -70,13 +70,13 @@ export const commands: readonly CommandEntry[] = [
   {
     call: "worker",
     description: "execute campaign runs from a Redis queue on this machine",
-    manual: "workloads/docs/shards-and-workers.md",
+    manual: "workloads/docs/several-machines.md",
     load: async () => (await import("./commands/worker.ts")).declareWorker,
   },
   {
     call: "merge <folders...>",
     description: "combine the shards of a campaign into one result",
-    manual: "workloads/docs/shards-and-workers.md",
+    manual: "workloads/docs/several-machines.md",
     load: async () => (await import("./commands/merge.ts")).declareMerge,
   },
   {

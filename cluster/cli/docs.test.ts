@@ -54,12 +54,17 @@ t.test("every link leads to a file and a heading that exist", async (t) => {
   t.same(broken, []);
 });
 
-t.test("the README is short and links to every page of the manual", async (t) => {
-  const linked = linksOf("README.md").map(({ target }) => target);
+t.test("the index links to every page of the manual, and each page links back", async (t) => {
+  const index = "cluster/docs/README.md";
+  const links = (from: string, to: string) => linksOf(from).some(({ target }) => target === to);
+  const manual = pages.filter((page) => page.includes("/docs/") && page !== index);
   t.same(
-    pages.filter((page) => page.includes("/docs/") && !linked.includes(page)),
+    manual.filter((page) => !links(index, page) || !links(page, index)),
     [],
   );
+});
+
+t.test("the README is short", async (t) => {
   t.ok(read("README.md").trimEnd().split("\n").length <= 120);
 });
 
