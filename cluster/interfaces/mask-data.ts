@@ -2,6 +2,7 @@ import type { Op } from "porcupine-ts";
 import {
   addSecret,
   formsNear,
+  formsOf,
   hideInField,
   hideSecrets,
   knowsSecrets,
@@ -33,25 +34,29 @@ export function maskResult<Result>(result: Result): Result {
 
 export function maskOp(op: Op): Op {
   if (!knowsSecrets()) return op;
-  const { key, value, error, wire, events, journey } = op as Op & { readonly wire?: unknown };
-  const masked = mapLeaves(
-    { key, value, error, wire, events, ...(journey && { journey }) },
-    "",
-    (leaf, field) =>
-      typeof leaf === "string" || secretForms.has(String(leaf))
-        ? maskText(String(leaf), field)
-        : leaf,
+  const masked = mapLeaves(dataOf(op), "", (leaf, field) =>
+    typeof leaf === "string" || secretForms.has(String(leaf))
+      ? maskText(String(leaf), field)
+      : leaf,
   );
   return { ...op, ...(masked as Partial<Op>) };
 }
 
+/** The fields that may quote a request or a response. */
+function dataOf({ key, value, error, wire, events, journey }: Op & { readonly wire?: unknown }) {
+  return { key, value, error, wire, events, ...(journey && { journey }) };
+}
+
 const tokenLabels = new Map<string, string>();
+let tokenCount = 0;
 
 /** Adds a secret that even the raw history omits. Digits stay there, because a check may need the order of fencing tokens. */
 export function addToken(token: string): void {
   addSecret(token);
-  if (/\D/.test(token) && !tokenLabels.has(token))
-    tokenLabels.set(token, `<token ${tokenLabels.size + 1}>`);
+  if (!/\D/.test(token) || tokenLabels.has(token)) return;
+  tokenCount += 1;
+  for (const form of formsOf(token))
+    if (!tokenLabels.has(form)) tokenLabels.set(form, `<token ${tokenCount}>`);
 }
 
 /** Numbers the tokens in an operation, so that checks can still compare them. */
@@ -63,23 +68,26 @@ export function withoutTokens(op: Op): Op {
       .sort((a, b) => b.length - a.length)
       .reduce((rest, token) => rest.replaceAll(token, String(tokenLabels.get(token))), text);
   // JSON also reaches the objects of templates, which have the prototype of another context.
-  const text = JSON.stringify({ value: op.value, journey: op.journey });
-  return {
-    ...op,
-    ...JSON.parse(text, (_, leaf) => (typeof leaf === "string" ? label(leaf) : leaf)),
-  };
+  const text = JSON.stringify(dataOf(op));
+  const labelled = mapLeaves(
+    JSON.parse(text),
+    "",
+    (leaf) => (typeof leaf === "string" ? label(leaf) : leaf),
+    label,
+  );
+  return { ...op, ...(labelled as Partial<Op>) };
 }
 
 type Change = (leaf: unknown, field: string) => unknown;
 
-function mapLeaves(value: unknown, field: string, change: Change): unknown {
-  if (Array.isArray(value)) return value.map((one) => mapLeaves(one, field, change));
+function mapLeaves(value: unknown, field: string, change: Change, rename = hideSecrets): unknown {
+  if (Array.isArray(value)) return value.map((one) => mapLeaves(one, field, change, rename));
   if (value == null || Object.getPrototypeOf(value) !== Object.prototype)
     return change(value, field);
   // A response may be a map by token. A short word is the name of a field.
   const entries = Object.entries(value).map(([name, part]) => [
-    /^[a-z]{1,10}$/.test(name) ? name : hideSecrets(name),
-    mapLeaves(part, name, change),
+    /^[a-z]{1,10}$/.test(name) ? name : rename(name),
+    mapLeaves(part, name, change, rename),
   ]);
   return Object.fromEntries(entries);
 }

@@ -1,11 +1,12 @@
 import type { KubernetesObject } from "./kubernetes.ts";
+import { addToken } from "./mask-data.ts";
 import {
-  addSecret,
   addWeakSecret,
   isName,
   isSwitch,
   learnSecret,
-  learnUrlPasswords,
+  secretForms,
+  urlPasswords,
 } from "./secrets.ts";
 
 /** Secrets also hold the public parts of a connection. */
@@ -36,7 +37,7 @@ export function learnSecretObject({ kind, data, stringData }: KubernetesObject):
   for (const [key, value] of Object.entries(stringData ?? {})) learnValue(key, String(value ?? ""));
   for (const [key, value] of Object.entries(data ?? {})) {
     const encoded = String(value ?? "");
-    addSecret(encoded);
+    addToken(encoded);
     if (encoded !== "") values.add(encoded);
     learnValue(key, Buffer.from(encoded, "base64").toString());
   }
@@ -50,10 +51,16 @@ function learnValue(key: string, whole: string): void {
     return;
   }
   if (value.length > 2 && !isSwitch.test(value)) values.add(value);
-  learnUrlPasswords(value);
-  for (const [, password = ""] of value.matchAll(passwordInFile)) learnSecret(password);
+  urlPasswords(value).forEach(learnPassword);
+  for (const [, password = ""] of value.matchAll(passwordInFile)) learnPassword(password);
   if (value.includes("\n")) {
     for (const line of value.split("\n").map((one) => one.trim()))
-      if (line.length >= lineLengthMin || /^(?=.*\d)[\w+/:-]{8,}=*$/.test(line)) addSecret(line);
-  } else learnSecret(value);
+      if (line.length >= lineLengthMin || /^(?=.*\d)[\w+/:-]{8,}=*$/.test(line)) addToken(line);
+  } else learnPassword(value);
+}
+
+/** Unlike other secrets, the values of Secrets stay out of the raw history too. */
+function learnPassword(value: string): void {
+  learnSecret(value);
+  if (secretForms.has(value)) addToken(value);
 }

@@ -72,10 +72,16 @@ export function learnSecret(secret: string): void {
   else addSecret(secret);
 }
 
-/** Masks the passwords of the URLs in a variable's value from now on, as they are written and as a server receives them. */
+/** The passwords of the URLs in a value, as they are written and as a server receives them. */
+export function urlPasswords(value: string): string[] {
+  return [...value.matchAll(urlPassword)].flatMap(([, password, token = ""]) => [
+    password ?? token,
+    unescapeUrl(password ?? token),
+  ]);
+}
+
 export function learnUrlPasswords(value: string): void {
-  for (const [, password, token = ""] of value.matchAll(urlPassword))
-    for (const form of [password ?? token, unescapeUrl(password ?? token)]) learnSecret(form);
+  urlPasswords(value).forEach(learnSecret);
 }
 
 export function knowsSecrets(): boolean {
@@ -86,16 +92,25 @@ export function containsSecret(text: string): boolean {
   return [...formsNear(text), ...weak].some((form) => text.includes(form));
 }
 
-function addForms(value: string): void {
+/** A value and its encodings. */
+export function formsOf(value: string): string[] {
   const inJson = JSON.stringify(value).slice(1, -1);
-  // A checker quotes a value as JSON, and that value may be a JSON response.
-  hide(JSON.stringify(inJson).slice(1, -1));
-  // Python and Go escape more in JSON, and a string in single quotes has fewer escapes.
-  for (const more of [/[^ -~]/g, /[<>&]/g]) hide(inJson.replace(more, unicodeEscape));
-  hide(inJson.replaceAll('\\"', '"'));
-  const inBase64 = Buffer.from(value).toString("base64").replace(/=+$/, "");
-  for (const form of [value, inJson, encodeURIComponent(value), inBase64]) hide(form);
-  hide(new URLSearchParams([["", value]]).toString().slice(1));
+  return [
+    value,
+    inJson,
+    // A checker quotes a value as JSON, and that value may be a JSON response.
+    JSON.stringify(inJson).slice(1, -1),
+    // Python and Go escape more in JSON, and a string in single quotes has fewer escapes.
+    ...[/[^ -~]/g, /[<>&]/g].map((more) => inJson.replace(more, unicodeEscape)),
+    inJson.replaceAll('\\"', '"'),
+    encodeURIComponent(value),
+    new URLSearchParams([["", value]]).toString().slice(1),
+    Buffer.from(value).toString("base64").replace(/=+$/, ""),
+  ];
+}
+
+function addForms(value: string): void {
+  formsOf(value).forEach(hide);
   // Live output is printed line by line, so it never holds the whole of a key that has several lines.
   if (value.includes("\n")) for (const line of value.split("\n")) addSecret(line.trim());
 }
