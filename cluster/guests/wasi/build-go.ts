@@ -66,8 +66,12 @@ export async function buildGo(
 async function go(args: readonly string[], cwd: string, env: Record<string, string> = {}) {
   // Programs in other languages should not wait for this package to load.
   const { execa } = await import("execa");
-  const result = await execa("go", args, { cwd, env, reject: false });
-  if (result.signal === "SIGINT") {
+  const child = execa("go", args, { cwd, env, reject: false });
+  // Ctrl-C reaches Go through the terminal, but SIGTERM reaches only this process.
+  const stop = () => child.kill();
+  process.once("SIGTERM", stop);
+  const result = await child.finally(() => process.off("SIGTERM", stop));
+  if (result.signal === "SIGINT" || result.signal === "SIGTERM") {
     throw new ClusterError("E_INTERRUPTED", "interrupted while building the program");
   }
   return result;
