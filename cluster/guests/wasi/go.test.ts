@@ -93,6 +93,7 @@ t.test("a Go package", useWasiGo(), async (t) => {
     const calls = {
       socket: "a network socket",
       child: "a child process",
+      stub: "a function that Go lacks on WASI (Executable not implemented for wasip1)",
       outside: "the file /home/config",
       home: "the file /home/user/logs/node",
       link: "WASI's path_symlink",

@@ -13,6 +13,8 @@ import { type Program, WasiProcess } from "./wasi-process.ts";
 const busyNsMax = 2e9;
 /** A node that has computed for longer waits for the others. Otherwise its messages would arrive before their own timestamps. */
 const leadMsMax = 1;
+/** Functions such as `os.Executable` only return this error. Many libraries ignore it, so it counts only if it ends the program. */
+const stubError = /(\b\w{1,20}:? )?(not implemented (on|for) wasip1|requires cgo)/i;
 
 /** Compiles a WASI program. It behaves the same whether it is resumed or runs on threads. */
 export function loadWasi(file: string, selfTest: typeof canResume = canResume): StartGuest {
@@ -29,7 +31,11 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
   const unsent: string[] = [];
   const send = (line: string) => stepper && host.stdout(line);
   const stdout = new Lines((line) => (program.isGo ? unsent.push(line) : send(line)));
-  const stderr = new Lines((line) => stepper && host.stderr(line));
+  let stubbed: string | undefined;
+  const stderr = new Lines((line) => {
+    stubbed ??= stubError.exec(line)?.[0];
+    return stepper && host.stderr(line);
+  });
   const files = new OpenFiles(host.data, program.isGo, (fd, bytes) =>
     (fd === 1 ? stdout : stderr).write(bytes),
   );
@@ -57,6 +63,7 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
   function run(nowNs: number): void {
     timer?.cancel();
     timer = null;
+    stubbed = undefined;
     const stop = stepper?.step({ nowNs, wallMs: clock.wallMs() });
     if (stop === undefined || stepper === null) return;
     if (stop.hasSpun) host.lagged?.();
@@ -73,7 +80,8 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     unsent.splice(0).forEach(send);
     stderr.flush();
     kill();
-    host.ended(stop);
+    const call = `a function that Go lacks on WASI (${stubbed})`;
+    host.ended(stubbed === undefined ? stop : { kind: "unsupported", call });
   }
 
   function idle(stop: Waiting): void {

@@ -28,6 +28,7 @@ var probes = map[string]func(){
 	"files":    files,
 	"socket":   func() { syscall.Socket(0, 0, 0) },
 	"child":    func() { os.StartProcess("child", nil, &os.ProcAttr{}) },
+	"stub":     func() { _, err := os.Executable(); panic(err) },
 	"outside":  func() { os.ReadFile("/home/config") },
 	"home":     func() { os.Create(os.Getenv("HOME") + "/logs/node") },
 	"spin":     spin,
