@@ -107,7 +107,7 @@ export function whyDifferent(
     return `it contains shard ${shard.index}/${shard.count}`;
   }
   const runs = found.runs.filter(wasExecuted);
-  const drivers = new Map(campaign.runs.map((cell) => [runKey(cell), driverOf(cell, means).name]));
+  const drivers = new Map(campaign.runs.map((cell) => [runKey(cell), driverOf(cell, means)]));
   // An open-ended search records only the runs that it had time for.
   const matrixOf = (cells: CampaignResult["planned"]) =>
     isOpenEnded(campaign, means) ? cells?.map(cellKey) : cells;
@@ -120,8 +120,15 @@ export function whyDifferent(
   if (JSON.stringify(found.variants) !== JSON.stringify(campaign.variants)) {
     return "the `variants` of its systems have changed";
   }
-  const other = runs.find((run) => run.driver !== drivers.get(runKey(run)));
-  return other === undefined ? null : `its runs used --driver ${other.driver}`;
+  const other = runs.find((run) => run.driver !== drivers.get(runKey(run))?.name);
+  if (other !== undefined) return `its runs used --driver ${other.driver}`;
+  // With fewer permissions, the remaining seeds would pass without most of their faults.
+  for (const run of runs) {
+    const used = run.digest?.access?.allow ?? [];
+    const allowed: readonly string[] = drivers.get(runKey(run))?.access?.allow ?? [];
+    if (used.some((one) => !allowed.includes(one))) return `its runs used --allow ${used}`;
+  }
+  return null;
 }
 
 /** Runs that were skipped, interrupted or failed by the environment are left out, so that they run again. */

@@ -181,6 +181,17 @@ t.test("a campaign's seeds choose the variants", async (t) => {
   const changed = { ...campaign, variants: { store: { cache: ["1", "8"] } } };
   t.equal(whyDifferent(stored, campaign, means), null);
   t.match(whyDifferent(stored, changed, means), /variants/);
+  const withAgent = {
+    ...cell,
+    ...skippedRun(cell, means.driver.name, ""),
+    skipped: undefined,
+    verdict: "valid",
+    digest: { access: { allow: ["agent"] } },
+  };
+  t.match(
+    whyDifferent({ ...stored, runs: [withAgent as never] }, campaign, means),
+    /--allow agent/,
+  );
   t.not(shardOf(changed, "1/2").shard?.fingerprint, shardOf(campaign, "1/2").shard?.fingerprint);
 });
 

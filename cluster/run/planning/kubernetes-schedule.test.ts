@@ -132,6 +132,14 @@ t.test("an application's pods are replaced, also without a call graph", async (t
   t.ok(result.exercised?.application?.notTested.some(({ reason }) => reason === "not-killed"));
 });
 
+t.test("a search must also reach a pod", async (t) => {
+  const { nemesis } = only({ fault: "lose-messages", for: "5s", optional: true, situation: "a" });
+  const result = run({ driver: withoutAgent }, {}, { nemesis: { ...nemesis, episodes: true } });
+
+  t.equal(result.verdict, "vacuous");
+  t.match(claim(result, "fault/pods/any"), { need: "required", witnesses: 0 });
+});
+
 t.test("a pod that would lose its data, or not return, is left alone", async (t) => {
   for (const [state, reason] of [
     [

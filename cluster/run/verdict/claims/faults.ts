@@ -33,6 +33,7 @@ export const faultClaims: Family = {
       const { onEdge, onClientTraffic } = traitsOf(kind);
       return hasSequence(nemesis) && Boolean(onEdge ?? onClientTraffic);
     };
+    const isSearch = nemesis.episodes !== undefined && !hasOwnChecks;
     const source = "not in `survives` of the system file";
     return [
       ...scheduled.map((kind) => entryOf(kind, certain.includes(kind) && !mayMiss(kind))),
@@ -42,7 +43,7 @@ export const faultClaims: Family = {
       ...(hasPods
         ? [{ ...entryOf("disk", false), need: "excluded", source: whyNoDiskFaults } as const]
         : []),
-      ...(hasPods && certain.some(reachesPods) ? [anyPodFault] : []),
+      ...(hasPods && (isSearch || certain.some(reachesPods)) ? [anyPodFault] : []),
     ];
   },
   // A step that only waits leaves a record too.
