@@ -17,8 +17,17 @@ const outsideVolume =
 /** Their fields are names that the user chose. */
 const dataKinds = ["ConfigMap", "Secret", "CustomResourceDefinition"];
 
-export function groupOf({ apiVersion }: Pick<KubernetesObject, "apiVersion">): string {
+function groupOf({ apiVersion }: Pick<KubernetesObject, "apiVersion">): string {
   return apiVersion.slice(0, Math.max(0, apiVersion.indexOf("/")));
+}
+
+/** The key of an object in `Scopes`. */
+export function kindOf(object: KubernetesObject): string {
+  return `${groupOf(object)}/${object.kind}`;
+}
+
+export function isCustom(object: KubernetesObject): boolean {
+  return groupOf(object).includes(".") && !groupOf(object).endsWith(".k8s.io");
 }
 
 /** kubectl fails if one API is down, but still lists the others. A kind that it does not list is refused. */
@@ -76,7 +85,7 @@ function definedScope({ kind, spec }: KubernetesObject): [string, boolean][] {
 
 function* concernsOf(object: KubernetesObject, own: string, scopes: Scopes): Generator<Concern> {
   const { kind, apiVersion, metadata } = object;
-  const isNamespaced = scopes.get(`${groupOf(object)}/${kind}`);
+  const isNamespaced = scopes.get(kindOf(object));
   if (isNamespaced === undefined)
     yield [
       null,

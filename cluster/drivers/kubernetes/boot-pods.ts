@@ -6,10 +6,11 @@ import { allSettled } from "../all-settled.ts";
 import { removeAbandoned } from "../leftover.ts";
 import type { Creation, RealCluster } from "../real-cluster.ts";
 import type { RealLinks } from "../real-control.ts";
-import { admitObjects, readScopes } from "./admit-objects.ts";
+import { admitObjects, isCustom, kindOf, readScopes } from "./admit-objects.ts";
 import { startAgents } from "./agents/start-agents.ts";
 import { contextFlag, openKubectl } from "./api/kubectl.ts";
 import { containerOf } from "./api/pod-status.ts";
+import { createObjects } from "./create-objects.ts";
 import { findLeftovers } from "./leftovers.ts";
 import { checkNetwork } from "./links/check-network.ts";
 import { createApiCuts } from "./links/cut-api.ts";
@@ -17,7 +18,7 @@ import { createPodCalls } from "./links/pod-calls.ts";
 import { createPodLinks } from "./links/pod-links.ts";
 import { PodNetworks } from "./links/pod-networks.ts";
 import { viewNamespace } from "./namespace-view.ts";
-import { awaitStart } from "./nodes/await-start.ts";
+import { awaitStart, startLimitMs } from "./nodes/await-start.ts";
 import { NodePods } from "./nodes/node-pods.ts";
 import { createPodCommands } from "./nodes/pod-commands.ts";
 import { withPodControl } from "./nodes/pod-control.ts";
@@ -29,8 +30,7 @@ import { openRelay, requireServices } from "./relay/open-relay.ts";
 import { relayObjects } from "./relay/relay-objects.ts";
 import type { Run } from "./run.ts";
 import {
-  createObjects,
-  finalizeResources,
+  awaitRemoval,
   keptAnnotation,
   namespaceName,
   type OwnNamespace,
@@ -64,7 +64,7 @@ export async function bootPods(
   const save = recordTimeline(run);
   const faults = ofAgents && (await openFaults(run, ofAgents, settings.image, creation));
   const agents = faults?.agents ?? null;
-  await createObjects(own, objects, boot.signal);
+  await createObjects(own, objects, { signal: boot.signal, withinMs: startLimitMs(run) });
   const { clients, ready, checkPorts } = await openRelay(run, creation);
   await awaitStart(run, logs, "running");
   const commands = createPodCommands(run, logs);
@@ -123,11 +123,16 @@ async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUp
   await removeAbandoned(leftovers, onProgress);
   signal.throwIfAborted();
   onProgress(`creating the namespace ${namespace} in the context ${context}`);
-  const own = await openNamespace(context, "system", marks);
+  const customKinds = [...new Set(admitted.filter(isCustom).map(kindOf))];
+  const outside = admitted.filter(
+    (one) =>
+      scopes.get(kindOf(one)) === false || (one.metadata.namespace || namespace) !== namespace,
+  );
+  const own = await openNamespace(context, "system", marks, customKinds);
   const created = [own];
   cleanUps.push(
+    () => awaitRemoval(context, outside),
     () => allSettled(created.map(removeNamespace)),
-    () => finalizeResources(own, admitted),
   );
   if (settings.usesAgents) created.push(await openNamespace(context, "agents", marks));
   return { plan, objects, own, ofAgents: created[1] };

@@ -3,7 +3,12 @@ import { bootLabel, parseOwner, runLabel } from "../run-labels.ts";
 import { currentOwner, judgeOwner, processStartTime } from "../run-owner.ts";
 import { openKubectl } from "./api/kubectl.ts";
 import type { Stored } from "./api/objects.ts";
-import { keptAnnotation, namespaceName, removeNamespace } from "./run-namespace.ts";
+import {
+  customKindsAnnotation,
+  keptAnnotation,
+  namespaceName,
+  removeNamespace,
+} from "./run-namespace.ts";
 
 /** The namespaces that have both our label and our name, by boot. */
 export async function findLeftovers(context: string): Promise<Leftover[]> {
@@ -26,8 +31,12 @@ export async function findLeftovers(context: string): Promise<Leftover[]> {
       state: keptAnnotation in marks ? "kept" : judgeOwner(owner, currentOwner(), processStartTime),
       pid: owner.pid,
       async remove() {
-        const removals = namespaces.map(({ name, uid }) =>
-          removeNamespace({ kubectl: openKubectl(context, name), uid }),
+        const removals = namespaces.map(({ name, uid, annotations }) =>
+          removeNamespace({
+            kubectl: openKubectl(context, name),
+            uid,
+            customKinds: annotations?.[customKindsAnnotation]?.split(","),
+          }),
         );
         return (await Promise.allSettled(removals)).flatMap((end) =>
           end.status === "rejected" ? [end.reason] : [],

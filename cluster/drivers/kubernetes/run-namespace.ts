@@ -2,14 +2,20 @@ import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { bootLabel, ownerLabels, runLabel } from "../run-labels.ts";
 import { currentOwner } from "../run-owner.ts";
-import { groupOf, readScopes } from "./admit-objects.ts";
+import { readScopes } from "./admit-objects.ts";
 import { contextFlag, type Kubectl, kubernetesError, openKubectl } from "./api/kubectl.ts";
 import { createNamespace, deleteNamespace } from "./api/namespace.ts";
 
 /** A namespace that Whitewater has created. */
-export type OwnNamespace = { readonly kubectl: Kubectl; readonly uid: string };
+export type OwnNamespace = {
+  readonly kubectl: Kubectl;
+  readonly uid: string;
+  /** The kinds of its custom resources, such as `example.com/Database`. */
+  readonly customKinds?: readonly string[] | undefined;
+};
 
 export const keptAnnotation = "whitewater.kept";
+export const customKindsAnnotation = "whitewater.custom-kinds";
 
 const removeWithinMs = scaled(180_000);
 const waitWithinMs = scaled(30_000);
@@ -23,69 +29,54 @@ export async function openNamespace(
   context: string,
   purpose: "system" | "agents",
   { boot, run }: { readonly boot: string; readonly run: string },
+  customKinds: readonly string[] = [],
 ): Promise<OwnNamespace> {
   const kubectl = openKubectl(context, namespaceName(boot, purpose));
   const labels = {
     [bootLabel]: boot,
     ...(purpose === "agents" && { "pod-security.kubernetes.io/enforce": "privileged" }),
   };
-  const annotations = { [runLabel]: run, ...ownerLabels(currentOwner()) };
-  return { kubectl, uid: await createNamespace(kubectl, { labels, annotations }) };
-}
-
-/** The namespace owns every object, so Kubernetes also removes those that are outside it. */
-export async function createObjects(
-  { kubectl, uid }: OwnNamespace,
-  objects: readonly KubernetesObject[],
-  signal: AbortSignal,
-): Promise<void> {
-  const ownerReferences = [{ apiVersion: "v1", kind: "Namespace", name: kubectl.namespace, uid }];
-  const owned = objects.map((object) => ({
-    ...object,
-    metadata: { ...object.metadata, ownerReferences },
-  }));
-  const first = owned.filter(
-    ({ kind }) => kind === "CustomResourceDefinition" || kind === "Namespace",
-  );
-  await kubectl.create(first, { signal });
-  const definitions = first.flatMap(({ kind, metadata }) =>
-    kind === "Namespace" ? [] : [`crd/${metadata.name}`],
-  );
-  if (definitions.length > 0)
-    await kubectl.run(["wait", "--for=condition=Established", ...definitions], { signal });
-  // Accounts, roles and settings have no `spec`, and must exist before the pods that use them.
-  const rank = (object: KubernetesObject): number =>
-    object["spec"] ? (object.kind === "Service" ? 1 : 2) : 0;
-  const others = owned
-    .filter((object) => !first.includes(object))
-    .sort((a, b) => rank(a) - rank(b));
-  const namespaceOf = ({ metadata }: KubernetesObject): string =>
-    metadata.namespace || kubectl.namespace;
-  for (const namespace of new Set(others.map(namespaceOf))) {
-    const within = others.filter((object) => namespaceOf(object) === namespace);
-    await openKubectl(kubectl.context, namespace).create(within, { signal });
-  }
+  const annotations = {
+    [runLabel]: run,
+    ...ownerLabels(currentOwner()),
+    ...(customKinds.length > 0 && { [customKindsAnnotation]: customKinds.join(",") }),
+  };
+  return { kubectl, customKinds, uid: await createNamespace(kubectl, { labels, annotations }) };
 }
 
 /** Deletes the custom resources, because an operator in the namespace must still run to finalize them. */
-export async function finalizeResources(
-  { kubectl }: OwnNamespace,
-  objects: readonly KubernetesObject[],
-): Promise<void> {
-  const isCustom = (group: string): boolean => group.includes(".") && !group.endsWith(".k8s.io");
-  const custom = objects.filter((object) => isCustom(groupOf(object)));
-  if (custom.length === 0) return;
+async function finalizeResources({ kubectl, customKinds = [] }: OwnNamespace): Promise<void> {
+  if (customKinds.length === 0) return;
   // For a kind that is not namespaced, `--all` would mean the whole cluster.
   const scopes = await readScopes(kubectl);
-  const own = custom.filter((object) => scopes.get(`${groupOf(object)}/${object.kind}`) === true);
-  const kinds = new Set(own.map((object) => `${object.kind}.${groupOf(object)}`));
-  if (kinds.size > 0)
-    await kubectl.attempt(["delete", [...kinds].join(","), "--all"], { withinMs: waitWithinMs });
+  const kinds = customKinds
+    .filter((kind) => scopes.get(kind) === true)
+    .map((kind) => kind.split("/").reverse().join("."));
+  if (kinds.length > 0)
+    await kubectl.attempt(["delete", kinds.join(","), "--all"], { withinMs: waitWithinMs });
+}
+
+/** Kubernetes removes the objects outside a namespace a little later than the namespace. The next run needs their names. */
+export async function awaitRemoval(
+  context: string,
+  objects: readonly KubernetesObject[],
+): Promise<void> {
+  const signal = AbortSignal.timeout(waitWithinMs);
+  for (const object of objects) {
+    const kubectl = openKubectl(context, object.metadata.namespace || "default");
+    await kubectl.attempt(["wait", "--for=delete", "--filename=-"], {
+      input: JSON.stringify(object),
+      signal,
+    });
+  }
 }
 
 /** Resolves when the namespace is gone. Idempotent. */
-export async function removeNamespace({ kubectl, uid }: OwnNamespace): Promise<void> {
+export async function removeNamespace(own: OwnNamespace): Promise<void> {
+  const { kubectl, uid } = own;
   const { namespace, context } = kubectl;
+  // If this fails, the wait below reports a namespace that stays.
+  await finalizeResources(own).catch(() => undefined);
   if (!(await deleteNamespace(kubectl, uid))) return;
   // Nobody needs a graceful shutdown now.
   await kubectl.attempt([

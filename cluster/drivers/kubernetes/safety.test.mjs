@@ -53,7 +53,7 @@ function fakeKubectl(
     cd "$(dirname "$0")"
     case "$*" in *--filename=-*) echo "$* $(cat)" ;; *) echo "$*" ;; esac >>calls
     case "$*" in
-      *api-resources*) printf 'pods po v1 true Pod\\nnodes no v1 false Node\\n' ;;
+      *api-resources*) printf 'pods po v1 true Pod\\nnodes no v1 false Node\\ndbs a.org/v1 true Db\\n' ;;
       *labelSelector*) cat namespaces ;;
       *"create --raw"*) echo '{"metadata":{"uid":"u1"}}' ;;
       *create*) cat refusal >&2; exit 1 ;;
@@ -133,3 +133,17 @@ t.test("a namespace that only has our label is no leftover", async (t) => {
   t.equal(calls(/preconditions/).length, 2);
   t.same(calls(/orders/), []);
 });
+
+t.test(
+  "`clean` lets an operator finalize its resources, but only those in the namespace",
+  async (t) => {
+    const marks = {
+      labels: { "whitewater.boot": "ab" },
+      annotations: { "whitewater.custom-kinds": "a.org/Db,/Node" },
+    };
+    const calls = fakeKubectl(t, { namespaces: [{ name: "whitewater-ab", uid: "u", ...marks }] });
+    for (const { remove } of await findLeftovers("test")) await remove();
+
+    t.equal(calls(/ delete /)[0], "--context=test --namespace=whitewater-ab delete Db.a.org --all");
+  },
+);

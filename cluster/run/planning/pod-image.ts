@@ -62,7 +62,9 @@ function testedImages(
         kind === "Service" && entry.some((one) => services[one]?.name === metadata.name),
     )
     .map((service) => (service["spec"] as Spec)?.selector);
-  return objects.flatMap(podsOf).flatMap(({ metadata, spec }) => {
+  // A Job may have the labels of a role, but its pods are no nodes.
+  const pods = objects.filter(({ kind }) => kind !== "Job").flatMap(podsOf);
+  return pods.flatMap(({ metadata, spec }) => {
     const role = roleWith(metadata?.labels, roles);
     const isEntry =
       role?.nodes.some((node) => entry.includes(node)) ||

@@ -10,12 +10,14 @@ import { hideByName, secretPlaces } from "./redact.ts";
 /** Leaves out files such as `values-prod.yaml`, whose secrets are unknown. Those that the system file names are separate parts. */
 export function withoutOtherValues(chart: string, paths: readonly string[]): readonly string[] {
   const nameOf = (path: string) => relative(chart, path).replace(/^(charts\/[^/]+\/)+/, "");
-  const readsValues = (path: string) =>
-    nameOf(path).startsWith("templates/") &&
-    statSync(path).isFile() &&
-    /\.Files\b.*values/.test(readFileSync(path, "utf8"));
+  const reads = paths
+    .filter((path) => nameOf(path).startsWith("templates/") && statSync(path).isFile())
+    .flatMap((path) => readFileSync(path, "utf8").match(/\.Files\b.*/g) ?? [])
+    .join("\n");
   const otherValues = /^(?!values\.yaml$|(templates|crds|files)\/).*values.*\.ya?ml$/;
-  return paths.some(readsValues) ? paths : paths.filter((path) => !otherValues.test(nameOf(path)));
+  const isRead = (name: string) =>
+    reads.includes("values") || reads.includes(`"${name.split("/")[0]}/`);
+  return paths.filter((path) => !otherValues.test(nameOf(path)) || isRead(nameOf(path)));
 }
 
 /** Masks the secrets in a manifest, a file of values or a file of a chart. Null if the whole file must be left out. */

@@ -16,7 +16,8 @@ export function containerOf({ metadata, spec }: Pod, name: string | null): Conta
 }
 
 export function ownerOf({ metadata }: Pod): { kind: string; name: string } | undefined {
-  const owners = metadata.ownerReferences ?? [];
+  // The namespace owns all that Whitewater creates, but replaces nothing.
+  const owners = metadata.ownerReferences?.filter(({ kind }) => kind !== "Namespace") ?? [];
   return owners.find(({ controller }) => controller) ?? owners[0];
 }
 

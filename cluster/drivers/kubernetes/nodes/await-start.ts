@@ -41,7 +41,9 @@ export async function awaitStart(
     ...latePods(run, goal).map(describeLate),
     ...(goal === "ready" ? openJobs(view) : []).map((name) => `the Job ${name} has not finished`),
   ];
-  const hasNoHope = (): boolean => view.all("pods").some(isHopeless);
+  const hasNoHope = (): boolean =>
+    latePods(run, "ready").some(isHopeless) ||
+    run.pods.nodes.flatMap((node) => run.pods.podOf(node) ?? []).some(isHopeless);
   const isOver = (): boolean => {
     requireFit(run);
     return problems().length === 0 || hasNoHope();

@@ -77,7 +77,12 @@ t.test("a restart deletes the pod only if that is safe, and saves time", async (
     ["the first restart", {}, ["n1"], false],
     ["a later restart", { container }, ["n1", "n2"], true],
     ["an emptyDir", { container, spec: mounting({ "/data": "emptyDir" }) }, ["n1"], false],
-    ["no controller", { container, metadata: { ownerReferences: [] } }, ["n1"], false],
+    [
+      "no controller",
+      { container, metadata: { ownerReferences: [{ kind: "Namespace" }] } },
+      ["n1"],
+      false,
+    ],
     ["an ordered set", { container, metadata }, ["n1"], true],
     ["an ordered set with another pod down", { container, metadata }, ["n1", "n2"], false],
   ]) {
