@@ -137,7 +137,7 @@ t.test("a search must also reach a pod", async (t) => {
   const result = run({ driver: withoutAgent }, {}, { nemesis: { ...nemesis, episodes: true } });
 
   t.equal(result.verdict, "vacuous");
-  t.match(claim(result, "fault/pods/any"), { need: "required", witnesses: 0 });
+  t.match(claim(result, "fault/pods/any"), { need: "required", reason: /no fault/ });
 });
 
 t.test("a pod that would lose its data, or not return, is left alone", async (t) => {
