@@ -2,6 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { execa } from "execa";
 import t from "tap";
+import { commands } from "./command-table.ts";
 import { callCli } from "./testing/call-cli.ts";
 
 // Bad input: exit code 64, a message that says what was expected, and nothing booted.
@@ -229,4 +230,20 @@ t.test("a recorded anomaly is found again by check, with exit code 1", async (t)
   t.match(result, { verdict: "invalid", operationCount: 2, partitions: 1, engine: String });
   t.match(result, { parseMs: Number, checkMs: Number, peakRssMb: Number, reason: String });
   t.match(result.core.at(-1), { index: 2, f: "read", output: "b", call: 2, return: 3 });
+});
+
+t.test("the help lists each command under its task", async (t) => {
+  const { stdout } = await callCli("--help");
+
+  const groups = stdout.split("\n\n").flatMap((section) => {
+    const names = section.match(/(?<=^ {2})[a-z]+(?= \[)/gm);
+    return names === null ? [] : { heading: section.split("\n")[0], names: [...names] };
+  });
+  t.has(groups[0], { heading: "Get started:", names: ["demo", "init"] });
+  t.equal(groups.find(({ names }) => names.includes("shrink"))?.heading, "Understand a failure:");
+  t.equal(groups.at(-1)?.heading, "Maintenance and help:");
+  t.same(
+    groups.flatMap(({ names }) => names),
+    [...commands.map(({ call }) => call.split(" ")[0]), "help"],
+  );
 });

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { Command, CommanderError } from "commander";
 import { projectRoot, projectVersion } from "../interfaces/project.ts";
 import { checkTimeoutScale } from "../interfaces/timeout-scale.ts";
-import { commands } from "./command-table.ts";
+import { commandGroups } from "./command-table.ts";
 import { exitCodes, worstExitCode } from "./terminal/exit-code.ts";
 import { acceptFormerFlags, withTypedFlags } from "./terminal/former-flags.ts";
 import { visible } from "./terminal/output.ts";
@@ -44,16 +44,21 @@ export async function runArguments(args: readonly string[]): Promise<void> {
     .addHelpText("after", manualHelp("cluster/docs/cli-reference.md"))
     .hook("preAction", checkTimeoutScale)
     .exitOverride();
-  for (const { call, description, manual, load } of commands) {
-    const [name = "", ...usage] = call.split(" ");
-    const command = program.command(name).description(description);
-    command.showHelpAfterError(`Run \`whitewater ${name} --help\` for usage.`);
-    command.usage(["[options]", ...usage].join(" "));
-    // Load only the named command. Loading all of them takes ten times as long as starting Node.
-    if (args.includes(name)) (await load())(command);
-    acceptFormerFlags(command);
-    command.addHelpText("after", manualHelp(manual));
+  for (const [task, commands] of Object.entries(commandGroups)) {
+    program.commandsGroup(`${task}:`);
+    for (const { call, description, manual, load } of commands) {
+      const [name = "", ...usage] = call.split(" ");
+      const command = program.command(name).description(description);
+      command.showHelpAfterError(`Run \`whitewater ${name} --help\` for usage.`);
+      command.usage(["[options]", ...usage].join(" "));
+      // Load only the named command. Loading all of them takes ten times as long as starting Node.
+      if (args.includes(name)) (await load())(command);
+      acceptFormerFlags(command);
+      command.addHelpText("after", manualHelp(manual));
+    }
   }
+  // This puts `help` in the last group. Otherwise it would get a heading of its own.
+  program.helpCommand(true);
   try {
     await program.parseAsync(args, { from: "user" });
   } catch (error) {

@@ -13,7 +13,7 @@ import { storedFaultName } from "../../interfaces/aliases.ts";
 import { projectRoot } from "../../interfaces/project.ts";
 import { type FullRegistries, loadRegistries, programSchema } from "../../registry/registry.ts";
 import { systemSchema } from "../../system-files/system-schema.ts";
-import { type CommandEntry, commands } from "../command-table.ts";
+import { type CommandEntry, commandGroups, commands } from "../command-table.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
 import { describeFault } from "./describe-fault.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
@@ -149,21 +149,23 @@ function faultParameters(rows: readonly KeyRow[]): string {
 }
 
 async function cliRegions(): Promise<Regions> {
-  const described: { entry: CommandEntry; rows: InputRow[] }[] = [];
+  const inputs = new Map<CommandEntry, string[]>();
   for (const entry of commands) {
     const command = new Command();
     (await entry.load())(command);
-    const inputs = [...command.registeredArguments, ...command.options];
-    described.push({ entry, rows: inputs.map((input) => inputRow(input, entry.call)) });
+    inputs.set(entry, [...command.registeredArguments, ...command.options].map(inputItem));
   }
   // An option is shared if at least three commands describe it identically.
-  const options = described.flatMap(({ rows }) => rows).filter(([name]) => name.startsWith("`-"));
-  const isShared = (row: InputRow): boolean =>
-    options.filter((other) => isDeepStrictEqual(other, row)).length >= 3;
-  const shared = new Map(options.filter(isShared).map((row) => [row[0], row]));
-  const sections = described.map(({ entry, rows }) => commandSection(entry, rows, isShared));
+  const options = [...inputs.values()].flat().filter((item) => item.startsWith("- `-"));
+  const shared = new Set(
+    options.filter((item) => options.filter((other) => other === item).length >= 3),
+  );
+  const sections = Object.entries(commandGroups).flatMap(([task, entries]) => [
+    `## ${task}`,
+    ...entries.map((entry) => commandSection(entry, inputs.get(entry) ?? [], shared)),
+  ]);
   return {
-    "shared-options": table(["Option", "Default", "Description"], [...shared.values()]),
+    "shared-options": [...shared].join("\n"),
     // In a checkout, the help names another folder.
     commands: sections.join("\n\n").replaceAll(runsFolder(), "whitewater-runs"),
     "exit-codes": [
@@ -179,40 +181,37 @@ async function cliRegions(): Promise<Regions> {
   };
 }
 
-type InputRow = [name: string, defaultValue: string, description: string];
-
-function inputRow(input: Argument | Option, call: string): InputRow {
+/** A list item in the words of `--help`. A table would be mostly empty, because few options have a default. */
+function inputItem(input: Argument | Option): string {
   const isOption = "flags" in input;
   // "Below" refers to the lists that only the help prints.
   const description = input.description
     .replace("see below", "see `--help`")
     .replace("formats below", "formats in `--help`");
-  const [, text = description, stated = ""] =
-    /^([^(]*) \(default: ([^)]*)\)$/.exec(description) ?? [];
-  const choices = input.argChoices ?? (text.includes(" | ") ? text.split(" | ") : []);
-  const values = choices.length > 0 ? `Values: \`${choices.join("`, `")}\`.` : "";
-  const value = input.defaultValue === undefined ? stated : `\`${input.defaultValue}\``;
-  const isRequired = isOption ? input.mandatory : call.includes(`<${input.name()}`);
-  return [
-    `\`${isOption ? input.flags : input.name()}\``,
-    isRequired ? "required" : value,
-    `${text.includes(" | ") ? "" : sentence(text)} ${values}`.trim(),
-  ];
+  const namesChoices = (input.argChoices ?? []).every((choice) => description.includes(choice));
+  const notes = [
+    !namesChoices && `values: ${input.argChoices?.join(", ")}`,
+    input.defaultValue !== undefined && `default: \`${input.defaultValue}\``,
+    isOption && input.mandatory && "required",
+  ].filter(Boolean);
+  const item = `- \`${isOption ? input.flags : input.name()}\`: ${description.replaceAll(" | ", ", ")}`;
+  return notes.length > 0 ? `${item} (${notes.join("; ")})` : item;
 }
 
 function commandSection(
   { call, description, manual }: CommandEntry,
-  rows: readonly InputRow[],
-  isShared: (row: InputRow) => boolean,
+  items: readonly string[],
+  shared: ReadonlySet<string>,
 ): string {
-  const own = rows.filter((row) => !isShared(row));
-  const shared = rows.filter(isShared).map(([name]) => `\`${/--[\w-]+/.exec(name)}\``);
-  const page = manual.endsWith("cli-reference.md") ? "" : ` See the [guide](../../${manual}).`;
+  const flags = items
+    .filter((item) => shared.has(item))
+    .map((item) => `\`${/--[\w-]+/.exec(item)}\``);
+  const guide = manual.endsWith("cli-reference.md") ? "" : ` ([guide](../../${manual}))`;
   return paragraphs(
     `### whitewater ${call.split(" ")[0]}`,
-    `\`whitewater ${call}\`: ${description}.${page}`,
-    own.length > 0 && table(["Argument or option", "Default", "Description"], own),
-    shared.length > 0 && `[Shared options](#shared-options): ${shared.join(", ")}.`,
+    `\`${call}\`: ${description}${guide}.`,
+    items.filter((item) => !shared.has(item)).join("\n"),
+    flags.length > 0 && `[Shared options](#shared-options): ${flags.join(", ")}.`,
   );
 }
 
@@ -253,9 +252,4 @@ function table(header: readonly string[], rows: readonly (readonly string[])[]):
 
 function fenced(language: string, text: string): string {
   return `\`\`\`${language}\n${text}\n\`\`\``;
-}
-
-/** Help text is in lower case and has no full stop. A leading value, such as `docker,`, keeps its case. */
-function sentence(text: string): string {
-  return `${text.replace(/^(?!(docker|sim|edn)\b)[a-z]/, (letter) => letter.toUpperCase())}.`;
 }
