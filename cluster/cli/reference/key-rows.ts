@@ -60,8 +60,10 @@ function alternatives(schema: Schema): Schema[] {
 
 function typeNames(schema: Schema): string[] {
   const { type, title, minimum, maximum, pattern, const: constant } = schema;
+  // An empty branch adds nothing to its condition, so it is not another type.
+  if (Object.keys(schema).length === 0) return [];
   if (Array.isArray(type)) return type.flatMap((one) => typeNames({ type: one }));
-  if (type === "array") return ["list"];
+  if (type === "array" || "items" in schema) return ["list"];
   if (type === "object" || "properties" in schema || "$ref" in schema) return ["mapping"];
   if (maximum !== undefined) return [`${type} (${minimum} to ${maximum})`];
   if (pattern !== undefined) {

@@ -78,7 +78,7 @@ function fileRegions(registries: FullRegistries): Regions {
     Object.keys(fault.parameters),
   );
   const checks = (checkSchema(registries)["oneOf"] as Schema[]).map((check) =>
-    without(/^checker$/, check),
+    without(/^checker$/, check).map(linkValues),
   );
   const options = [...registries.subjects.values()].map(({ options }) =>
     keyRows({ properties: options }),
@@ -87,9 +87,11 @@ function fileRegions(registries: FullRegistries): Regions {
     `^script\\[\\]\\.((crash|simulator|until)\\.|(${parameters.join("|")})\\b)`,
   );
   const schedule = without(steps, nemesisSchema(registries));
+  // Groups and phases repeat the keys of triggers and of the load. The page names those once.
+  const repeated =
+    /^check\[|\.until\.|\]\.(operations|arrivals|collisions|route|clientsMax)|^groups\[\]\.rate/;
   return {
-    // Groups and phases repeat the keys of operations and triggers.
-    workload: keyTable(without(/^check\[|\.operations\[|\.until\./, workloadSchema(registries))),
+    workload: keyTable(without(repeated, workloadSchema(registries)).map(linkValues)),
     schedule: keyTable(schedule.filter(({ name }) => !name.includes("["))),
     // Which keys a step requires depends on its kind, so the descriptions say that.
     script: keyTable(
@@ -108,6 +110,19 @@ function fileRegions(registries: FullRegistries): Regions {
       ),
     ),
   };
+}
+
+/** Keys with many values, and the pages that explain each value. */
+const valuePages: Record<string, string> = {
+  nemesis: "[Schedules](../../nemesis/docs/schedules.md)",
+  "phases[].faults": "[Schedules](../../nemesis/docs/schedules.md)",
+  consistency: "[Isolation levels](../../checker/docs/isolation-levels.md)",
+};
+
+function linkValues(row: KeyRow): KeyRow {
+  const page = valuePages[row.name];
+  if (page === undefined) return row;
+  return { ...row, description: row.description.replace(/Values: .*/, `See ${page}.`) };
 }
 
 async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
