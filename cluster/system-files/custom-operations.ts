@@ -49,11 +49,11 @@ const argument: Schema = when(
 export const customKeys: KeySchemas = {
   args: key(
     { title: "a mapping of arguments", type: "object", additionalProperties: argument },
-    "For a custom operation: its arguments, which requests and client programs receive in `value`. Each is an integer range, a list of choices, a constant number or boolean, `unique`, `process` or `{ from: OPERATION.NAME }`.",
+    "For a custom operation: its arguments, which requests and client programs receive in `value`.",
   ),
   readOnly: key(
     boolean,
-    "For a custom operation: whether it leaves the data unchanged. Other operations count as writes. Default: `false`, but `true` with `final` and for names such as `read` and `get`.",
+    "For a custom operation: whether it leaves the data unchanged. Default: `false`, but `true` with `final` and for names such as `read` and `get`.",
   ),
   final: key(boolean, "For a custom operation: whether it is one of the final reads.", false),
   key: key(boolean, "For a custom operation: whether it has a key.", true),

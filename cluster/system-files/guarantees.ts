@@ -18,7 +18,7 @@ export const guaranteeKeys: KeySchemas = {
     aliases.keys.consistency,
     key(
       oneOf(["linearizable", "session", "eventual", ...isolationLevels]),
-      "The consistency model that the system guarantees: `linearizable`, `causal` (no client sees an effect without its cause), `session` (each client sees its own writes, and never reads older data than before) or `eventual` (all replicas converge). For transactions, the isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
+      "The guaranteed consistency or isolation level. Default: `linearizable`, or `strict-serializable` for transactions.",
     ),
   ),
   delivery: key(
@@ -47,11 +47,11 @@ export const guaranteeKeys: KeySchemas = {
   ),
   processing: key(
     oneOf(["at-least-once", "exactly-once"]),
-    "For a partitioned log: whether a transaction of a group's member commits the offsets that it polled, so that the group processes each message once. Default: `at-least-once`.",
+    "For a partitioned log: whether transactions commit the offsets that they polled. Default: `at-least-once`.",
   ),
   compareReplicas: key(
     boolean,
-    "For a partitioned log: whether the final reads must come from several nodes. A run then reads each partition through every node. Default: `false`.",
+    "For a partitioned log: whether the final reads read each partition through every node. Default: `false`.",
   ),
   conflicts: key(
     oneOf(["add-wins", "remove-wins", "either"]),
@@ -64,20 +64,20 @@ export const guaranteeKeys: KeySchemas = {
       uniqueItems: true,
       items: oneOf([...defaultFaults, ...optionalFaults]),
     },
-    "The faults that the system tolerates. The default run skips the other faults and lists them with the verdict. Your own workloads can still inject them. `power-loss` adds power losses to the default run. `data-loss` promises that a minority of nodes may forget what they acknowledged, as after a wipe. `clock` and `disk-errors` add clock skew, full disks and failed writes to a search. Default: all except these four.",
+    "The faults that the system tolerates. `data-loss` promises that a minority of nodes may forget what they acknowledged, as after a wipe. Default: all except `power-loss`, `data-loss`, `clock` and `disk-errors`.",
   ),
   maxValueSize: key(
     sizeSchema,
-    "The size of the largest value that the system accepts, such as `512kB`. A workload with a larger `size` is rejected. Default: `1MB`.",
+    "The size of the largest value that the system accepts. Default: `1MB`.",
   ),
   failover: key(
     boolean,
-    "Whether another node takes over automatically when the leader fails. With `false`, the default run does not wait for a failover, and faults on the leader last 8 s.",
+    "Whether another node takes over automatically when the leader fails.",
     true,
   ),
   restartAll: key(
     boolean,
-    "Whether the default run kills all nodes at once, or cuts their power. Set it to `false` if the system needs an operator after that, as Galera does. Default: `true`, but `false` for an existing cluster.",
+    "Whether the default run may stop all nodes at once. Default: `true`, but `false` for an existing cluster.",
   ),
 };
 

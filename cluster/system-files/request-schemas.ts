@@ -63,7 +63,7 @@ const eventually = mapping(
     ...asked,
     operation: key(
       text,
-      "For a client program, instead of a request: the read-only operation that looks up the object. Expressions see its result as `body`.",
+      "For a client program, instead of a request: the read-only operation that looks up the object.",
     ),
     key: key(text, "The key that `operation` gets, such as `${key}`. Default: none."),
     value: key(
@@ -170,16 +170,10 @@ const loginRequests: Schema = {
 export const users: Schema = mapping("a mapping with keys such as signUp and login", {
   accounts: key(
     { title: "a list of accounts", type: "array", minItems: 1, items: texts },
-    "Existing accounts, which the clients take in turn. Templates see an account's fields in `user`. Default: each client gets a generated `name`, `email` and `password`.",
+    "Existing accounts, which the clients take in turn. Default: each client gets a generated `name`, `email` and `password`.",
   ),
-  signUp: key(
-    loginRequests,
-    "The requests that create an account. They are sent once for each account.",
-  ),
-  login: key(
-    loginRequests,
-    "The requests that log a client in. They are sent again when its session is lost.",
-  ),
+  signUp: key(loginRequests, "The requests that create an account."),
+  login: key(loginRequests, "The requests that log a client in."),
   loginPage: key(
     { title: "a path such as /login", type: "string", pattern: "^/" },
     "The path to which the system redirects a client without a session. Default: the pages of `login`, and paths that end in a word such as `login` or `sign-in`.",
@@ -214,24 +208,15 @@ export const auth: Schema = mapping(
   "a request for a token: a mapping with http and token",
   {
     ...http,
-    token: key(
-      text,
-      "An expression that extracts the token from the response. Requests can then use `${token}`, for example in `headers`.",
-    ),
+    token: key(text, "An expression that extracts the token from the response."),
   },
   "http",
   "token",
 );
 
 const probe = mapping("a mapping with command, http or log", {
-  command: key(
-    text,
-    "A command that runs with `sh` in each node. The node is ready when the command exits with code 0. Needs Docker.",
-  ),
-  log: key(
-    text,
-    "A regular expression. The node is ready once it has printed a matching line since its latest start. Not available for an existing cluster.",
-  ),
+  command: key(text, "A command for `sh` in each node, which must exit with code 0. Needs Docker."),
+  log: key(text, "A regular expression for a line of output since the node's latest start."),
   ...http,
   port: key(
     integer(1, 65_535),

@@ -86,24 +86,13 @@ const scripts = (title: string): Schema => ({
 const program = mapping(
   "a client program",
   {
-    command: key(
-      text,
-      "The command that starts the program. It runs with `sh` in the folder of this file. The program reads one JSON request per line and writes one JSON response per line.",
-    ),
+    command: key(text, "The command that starts the program."),
     image: key(
       images,
-      "Runs the program in a container with this image, on the run's network. It takes the same forms as the top-level `image`. Default: the program runs on this machine.",
+      "The image in which the program runs. Default: the program runs on this machine.",
     ),
-    outstanding: key(
-      integer(1, 1000),
-      "The number of clients per process. Above 1, a process has several requests in flight.",
-      1,
-    ),
-    shared: key(
-      boolean,
-      "Whether one process serves all clients. Responses may then come in any order.",
-      false,
-    ),
+    outstanding: key(integer(1, 1000), "The number of clients per process.", 1),
+    shared: key(boolean, "Whether one process serves all clients.", false),
   },
   "command",
 );
@@ -112,30 +101,27 @@ const program = mapping(
 const software: KeySchemas = {
   image: key(
     images,
-    "The nodes' image: a name, `{ build: FOLDER }` for a folder with a Dockerfile, or `{ packages: [...] }` for Debian packages. For a list, Whitewater uses the first image that is available. It uses an image for another CPU architecture only if no later entry works. Not needed with `compose` or `kubernetes`, or for an existing cluster.",
+    "The nodes' image: a name, `{ build: FOLDER }` or `{ packages: [...] }` from Debian. In a list, the first available image wins, and other CPU architectures come last. Not needed with `compose`, `kubernetes` or an existing cluster.",
   ),
   compose: key(
     {
       title: "a file, or a list of files",
       anyOf: [text, { type: "array", minItems: 1, items: text }],
     },
-    "A Docker Compose file or a list of files to merge, instead of `image`, `command`, `user`, `env`, `files` and `restart`. List the services that are nodes in `nodes`.",
+    "Docker Compose files, instead of `image`, `command`, `user`, `env`, `files` and `restart`.",
   ),
   kubernetes: kubernetesSchema,
   ignore: key(
     { title: "a list of keys and services", type: "array", items: text },
-    "The parts of the Compose file to ignore: service keys such as `privileged`, and services that are not nodes.",
+    "The Compose keys and services to ignore.",
   ),
   command: key(
     text,
-    "The nodes' command. A single line is passed as arguments to the image's entrypoint, as in Compose. A YAML block (`|`) is a script that replaces the entrypoint and runs with `sh` at every start. Default: the image's command.",
+    "One line of arguments for the image's entrypoint, or a block (`|`) with a script for `sh`. Default: the image's command.",
   ),
-  local: key(
-    text,
-    "The command that starts a node as a local process, for runs without Docker. Default: Docker is required.",
-  ),
-  user: key(text, "The user that the nodes run as, as in Compose. Default: the image's user."),
-  env: key(texts, "Environment variables for the nodes, in addition to those of the image."),
+  local: key(text, "The command that starts a node as a local process, without Docker."),
+  user: key(text, "The user that the nodes run as. Default: the image's user."),
+  env: key(texts, "Environment variables for the nodes."),
   files: {
     title: "a mapping from paths in the container to local files",
     description:
@@ -151,11 +137,11 @@ const software: KeySchemas = {
 const dataAndVersions: KeySchemas = {
   data: key(
     dataSchema,
-    "The nodes' data directory, which disk faults affect and an upgrade keeps: an absolute path, or a mapping with `path` and `size`. Not available for an existing cluster. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
+    "The nodes' data directory: an absolute path, which can use expressions, or `{ path, size }`. Default: the Compose service's only writable volume, or the image's only `VOLUME`.",
   ),
   versions: key(
     versionsSchema(software),
-    "Other images or configurations by name. The `upgrade` fault restarts nodes into them. Not available for an existing cluster.",
+    "Targets of the `upgrade` fault by name. Each can set `image`, `command`, `user`, `env` and `files`.",
   ),
   variants: variantsSchema,
 };
@@ -163,20 +149,17 @@ const dataAndVersions: KeySchemas = {
 /** How clients send operations and interpret the responses. */
 const clientKeys: KeySchemas = {
   headers: key(texts, "HTTP headers to send with every operation."),
-  auth: key(
-    auth,
-    "A login request that returns a token. Whitewater sends it once for all clients, and again after a response with status 401.",
-  ),
+  auth: key(auth, "A login request that returns a token."),
   users: key(users, "Gives each client its own account, login and cookies, instead of `auth`."),
   tls: key(
     { title: "true, or a mapping with ca, cert, key or name", anyOf: [{ type: "boolean" }, tls] },
-    "Whether clients use TLS. `true` trusts the same certificate authorities as this machine. Nodes with an `https://` address always use TLS. Whitewater warns about certificates among the system's files that expire within an hour.",
+    "Whether clients use TLS. Nodes with an `https://` address always use TLS.",
     false,
   ),
   operations: {
     title: "a request for each operation, or the list of operations that a client program supports",
     description:
-      "A request for each operation, by operation name. With `client`, the operations that the program supports: a list of names, or a mapping that declares custom operations.",
+      "A request for each operation. With `client`, the program's operations, as a list or a mapping.",
     anyOf: [
       { type: "object", additionalProperties: { ...operation, type: ["object", "null"] } },
       { type: "array", minItems: 1, items: text },
@@ -184,15 +167,15 @@ const clientKeys: KeySchemas = {
   },
   journeys: key(
     journeys,
-    "Lists of steps by name. One client runs the steps in order. A step has a `name` and the keys of a custom operation. With `journeys`, `operations` is optional.",
+    "Named lists of custom operations, which one client runs in order. They make `operations` optional.",
   ),
   client: key(
     { title: "a command, or { command: ... }", anyOf: [text, program] },
-    "A client program that performs the operations, for protocols such as gRPC or SQL: a command or a mapping. Default: Whitewater sends the requests in `operations`.",
+    "A program that performs the operations, for protocols such as gRPC or SQL.",
   ),
   fail: key(
     patterns,
-    "Regular expressions for responses that mean that the operation had no effect and never will. They are matched against `STATUS BODY`, or against the line for `tcp`.",
+    "Regular expressions for responses that mean that the operation had no effect and never will.",
   ),
   tryNextNode: withAlias(
     aliases.keys.tryNextNode,
@@ -205,13 +188,10 @@ const clientKeys: KeySchemas = {
 
 /** What Whitewater collects from the nodes. */
 const outputKeys: KeySchemas = {
-  logs: key(
-    patterns,
-    "Glob patterns of log files in the container, such as `/var/log/postgresql/*.log`. Whitewater saves them in addition to the node's output.",
-  ),
+  logs: key(patterns, "Glob patterns of log files to save from each node."),
   assertions: key(
     { type: "boolean" },
-    "Whether to check the assertions that nodes and client programs make with the Antithesis SDKs. Not available for an existing cluster.",
+    "Whether to check assertions from the Antithesis SDKs.",
     false,
   ),
   version: key(
@@ -234,7 +214,7 @@ const requiredOfRoles: Readonly<Record<string, string[]>> = { kubernetes: ["pods
 
 const rateKey = key(
   rate,
-  "The operations per second of the default run. Default: `40/s` for an application and otherwise set by the model, or less if the warm-up finds a bottleneck.",
+  "The operations per second of the default run. Default: chosen in the warm-up.",
 );
 
 const applicationKeys: KeySchemas = {
@@ -260,26 +240,23 @@ export function systemSchema(
   const keys: KeySchemas = {
     system: key(text, "The name of the system in reports and campaigns."),
     summary: key(sentence, "A one-sentence description of the system."),
-    extends: key(
-      text,
-      "Another system file to inherit from. Keys in this file override the inherited keys, and required keys can be inherited. `system` then defaults to the name of this file. Each path is relative to the file that contains it.",
-    ),
+    extends: key(text, "Another system file, whose keys this file inherits and overrides."),
     ...software,
     ...dataAndVersions,
     nodes: key(
       nodes,
-      "The number of nodes, which are named `n1`, `n2` and so on and reach each other by these names. With `compose`, the list of services that are nodes. For an existing cluster, the list of node addresses.",
+      "The number of nodes, their Compose services, or the addresses of an existing cluster.",
       3,
     ),
     commands: key(
       scripts("a mapping of commands"),
-      "For an existing cluster: commands by name, which run with `sh` on this machine. `kill` and `start` enable the `kill` fault, and `pause` and `resume` enable the `pause` fault. Other names are admin commands. Default: Whitewater never stops a node.",
+      "For an existing cluster: `kill`, `start`, `pause`, `resume` and admin commands, which run on this machine.",
     ),
     admin: withAlias(
       aliases.keys.admin,
       key(
         scripts("a mapping of commands"),
-        "Admin commands by name, such as the promotion of a replica. The `admin` fault runs them with `sh` in a node.",
+        "Commands by name, which the `admin` fault runs in a node.",
       ),
     ),
     port: key(
@@ -288,25 +265,22 @@ export function systemSchema(
     ),
     setup: key(
       { title: "a command, or a list of commands", anyOf: [text, { type: "array", items: text }] },
-      "One or more commands that initialize the cluster. They run with `sh` in the first node. Each is retried until it exits with code 0, for at most `timeouts.setup`.",
+      "Commands that initialize the cluster. They are retried in the first node.",
     ),
     ready: key(
       ready,
-      "A readiness probe with exactly one of `command`, `http` and `log`. It runs after `setup` and after each restart. `false` removes an inherited probe. Default: a node is ready when it responds.",
+      "A readiness probe with exactly one of `command`, `http` and `log`. Default: a node is ready when it responds.",
     ),
     restart: key(
       oneOf(["always"]),
-      "With `always`, Whitewater restarts a node that exits unexpectedly, and the report counts the restarts. Default: an unexpected exit after the load has started is a finding.",
+      "With `always`, Whitewater restarts a node that exits unexpectedly. Default: such an exit is a finding.",
     ),
-    leader: key(
-      leader,
-      "A request that reports whether a node is the leader. A client program reports this with its `status` operation instead. Without either, the default run infers the leader from which node accepts writes.",
-    ),
+    leader: key(leader, "A request that reports whether a node is the leader."),
     rate: rateKey,
     timeouts: key(timeoutsSchema, "Time limits for a slow system, each from 1ms to 24h."),
     model: key(
       modelSchema(models),
-      "The model that the system implements. `whitewater list models` explains when to choose each model. A database with transactions can list several transaction models, and the default run uses the first. With the path of a custom model, or without `model`, all operations are custom operations.",
+      "A built-in model, several transaction models, or the path of a custom model.",
     ),
     check: key(
       {

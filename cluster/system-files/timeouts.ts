@@ -22,7 +22,7 @@ export const podsStartMs = 300_000;
 const keys = {
   start: key(
     duration,
-    "The limit for each wait during startup, separately: a Compose dependency, the ports during `setup`, the `ready` probe, responses and a leader, and the preflight check. " +
+    "The limit for each step of the startup. " +
       `Default: ${durationText(defaultStartMs.plain)}, or ${durationText(defaultStartMs.compose)} with Compose (longer if a health check allows it), or ${durationText(podsStartMs)} with Kubernetes.`,
   ),
   setup: key(
@@ -32,7 +32,7 @@ const keys = {
   ),
   restart: key(
     duration,
-    "The limit from the restart of a killed node until it responds and is ready. This time does not count against `recovery`. A resumed node also has this time to respond, but at least 20 s.",
+    "The limit from the restart of a killed node until it responds and is ready. This time does not count against `recovery`.",
     "60s",
   ),
   failover: key(duration, "How long the default run waits for another node to take over.", "30s"),

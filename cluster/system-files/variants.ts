@@ -34,8 +34,7 @@ const partsByName: Schema = {
 
 export const variantsSchema: Schema = {
   title: "a mapping of dimensions by name",
-  description:
-    "Configurations that a campaign samples, as dimensions by name. A dimension is a list of values for templates, or a mapping of partial system files by name. The first value is the default, and `null` removes an inherited dimension. Not available for an existing cluster.",
+  description: "Configurations that a campaign samples, as dimensions by name.",
   type: "object",
   propertyNames: { title: "a name such as snapshotCount", pattern: "^[a-z][a-zA-Z0-9]*$" },
   additionalProperties: when(

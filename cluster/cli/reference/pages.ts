@@ -40,6 +40,14 @@ const exitCodeMeanings: Record<keyof typeof exitCodes, string> = {
   interrupted: "Interrupted. Whitewater has cleaned up.",
 };
 
+/** These rows would repeat another row, or the introduction of the system file's reference. */
+const repeatedSystemKeys = [
+  /image[.[]|^(files|versions|journeys|drained)[.[]|^data\.path|^entry\[/,
+  /(^\w+|\.login|\.eventually)\.(http|tcp|headers|body|form)/,
+  /^roles\.NAME\.(?!(nodes|pods|container|needs)$)/,
+  /^users\.(signUp\.|\w+\[)/,
+];
+
 type Regions = Record<string, string>;
 
 /**
@@ -104,9 +112,8 @@ function fileRegions(registries: FullRegistries): Regions {
     program: keyTable(keyRows(programSchema)),
     campaign: keyTable(without(/^images\[/, campaignSchema(registries))),
     system: keyTable(
-      without(
-        /image[.[]|\.files\.|^\w+\.(headers|body|form)|^roles\.[^.]+\.\w+\.|^journeys\.|^users\.(signUp\.|\w+\[)/,
-        systemSchema(registries.models.keys()),
+      keyRows(systemSchema(registries.models.keys())).filter(
+        ({ name }) => !repeatedSystemKeys.some((pattern) => pattern.test(name)),
       ),
     ),
   };

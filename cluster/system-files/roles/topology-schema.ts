@@ -115,7 +115,7 @@ export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[])
   return {
     roles: key(
       byName("a mapping of roles by name", roleSchema(top, requiredOfRole)),
-      "The kinds of node by name, instead of `nodes`. The nodes are named `n1`, `n2` and so on in the order of the roles. Not available for an existing cluster.",
+      "The kinds of node by name, instead of `nodes`.",
     ),
     entry: key(
       when({ type: "array" }, { ...names, items: entry }, entry),
@@ -132,7 +132,7 @@ export function topologyKeys(top: KeySchemas, requiredOfRole: readonly string[])
     ...membershipKeys,
     zones: key(
       when({ type: "array" }, { ...names, items: name }, zones),
-      "Failure domains. A mapping lists the nodes or Compose services of each zone. A list of names spreads the nodes of each role over the zones.",
+      "Failure domains: the nodes or Compose services of each zone, or only the zones' names.",
     ),
     zoneLatency: key(duration, "A constant one-way delay between nodes in different zones."),
     shards: key(
