@@ -95,6 +95,11 @@ function supportOfVariants({ variants }: Fault, { isSimulated, capabilities }: D
   return lacking.length === 0 ? "yes" : `except ${lacking.map((one) => `\`${one}\``).join(", ")}`;
 }
 
+export function typeAndDefault(row: KeyRow): string {
+  const isValue = row.default !== "" && row.default !== "required";
+  return [row.type, isValue ? `default: ${row.default}` : row.default].filter(Boolean).join("; ");
+}
+
 /** The description for a terminal with this many columns. */
 export function faultText(
   { name, summary, parameters, drivers, examples }: FaultDescription,
@@ -103,14 +108,10 @@ export function faultText(
   const lines = [
     `${name}: ${summary}`,
     "\nParameters:",
-    ...parameters.flatMap((row) => {
-      const isValue = row.default !== "" && row.default !== "required";
-      const notes = [row.type, isValue ? `default: ${row.default}` : row.default].filter(Boolean);
-      return [
-        `  ${row.name} (${notes.join("; ")})`,
-        ...(row.description === "" ? [] : wrap("      ", row.description, columns)),
-      ];
-    }),
+    ...parameters.flatMap((row) => [
+      `  ${row.name} (${typeAndDefault(row)})`,
+      ...(row.description === "" ? [] : wrap("      ", row.description, columns)),
+    ]),
     "\nDrivers:",
     ...Object.entries(drivers).map(([driver, support]) => `  ${driver.padEnd(26)}${support}`),
     ...(examples.length > 0 ? ["\nExample, under nemesis.faults in a workload:"] : []),

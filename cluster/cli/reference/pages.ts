@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { type Argument, Command, type Option } from "commander";
+import { groupBy } from "../../../checker/base/group-by.ts";
 import { nodesSchema } from "../../../nemesis/targets/select-nodes.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { campaignSchema } from "../../../workloads/reader/campaign-schema.ts";
@@ -15,7 +16,7 @@ import { type FullRegistries, loadRegistries, programSchema } from "../../regist
 import { systemSchema } from "../../system-files/system-schema.ts";
 import { type CommandEntry, commandGroups, commands } from "../command-table.ts";
 import { exitCodePrecedence, exitCodes } from "../terminal/exit-code.ts";
-import { describeFault } from "./describe-fault.ts";
+import { describeFault, typeAndDefault } from "./describe-fault.ts";
 import { type KeyRow, keyRows } from "./key-rows.ts";
 
 const pages = [
@@ -141,33 +142,31 @@ async function faultRegions({ faults }: FullRegistries): Promise<Regions> {
       (row) => row.name in (faults.get(storedFaultName(name))?.parameters ?? {}),
     );
     for (const row of parameters) if (!own.includes(row)) common.set(row.name, row);
-    const yaml = fenced("yaml", examples.map((example) => `- ${example}`).join("\n"));
-    regions[`fault ${name}`] = `${faultParameters(own)}\n\n${yaml}`;
+    regions[`fault ${name}`] = paragraphs(fenced("yaml", `- ${examples[0]}`), faultParameters(own));
   }
+  const bySupport = groupBy(described, ({ drivers }) => JSON.stringify(drivers));
   return {
     ...regions,
     "fault-common": keyTable([...common.values()]),
     "fault-drivers": table(
       ["Fault", ...Object.keys(described[0]?.drivers ?? {})],
-      described.map(({ name, drivers }) => [`[\`${name}\`](#${name})`, ...Object.values(drivers)]),
+      [...bySupport.values()].map((alike) => [
+        alike.map(({ name }) => `[\`${name}\`](#${name})`).join(", "),
+        ...Object.values(alike[0]?.drivers ?? {}),
+      ]),
     ),
   };
 }
 
-/** The page explains once how to select nodes and links, so a fault only refers to those keys. */
+/** The page explains once how to select nodes, links and edges, so a fault lists only its other keys. */
 function faultParameters(rows: readonly KeyRow[]): string {
   const [nodes] = keyRows({ properties: { nodes: nodesSchema } });
   const hasLinks = rows.some(({ name }) => name === "direction");
-  const own = rows.filter(
-    ({ name, description }) =>
-      description !== nodes?.description &&
-      !(hasLinks && ["direction", "from", "to"].includes(name)),
-  );
-  const targets = hasLinks ? "[the link keys](#selecting-links)" : "[`nodes`](#node-selectors)";
-  return paragraphs(
-    own.length < rows.length && `Select the targets with ${targets}.`,
-    own.length > 0 && keyTable(own),
-  );
+  const explained = hasLinks ? ["direction", "from", "to"] : ["caller", "callee"];
+  return rows
+    .filter((row) => row.description !== nodes?.description && !explained.includes(row.name))
+    .map((row) => `- \`${row.name}\` (${typeAndDefault(row)}): ${row.description}`)
+    .join("\n");
 }
 
 async function cliRegions(): Promise<Regions> {

@@ -38,9 +38,14 @@ export function generateDetectionPage(): string {
   );
 }
 
+/** Behaviors with the same models and results share a row. */
 function table(columns: readonly string[], rows: readonly string[][]): string {
   const head = ["The store", "Models", ...columns];
-  return [head, head.map(() => "---"), ...rows].map((row) => `| ${row.join(" | ")} |`).join("\n");
+  const merged = [...groupBy(rows, (row) => row.slice(1).join(" | "))].map(([results, alike]) => [
+    alike.map(([does]) => does).join(";<br>"),
+    results,
+  ]);
+  return [head, head.map(() => "---"), ...merged].map((row) => `| ${row.join(" | ")} |`).join("\n");
 }
 
 function levelRows(behavior: Behavior): string[][] {
@@ -50,12 +55,12 @@ function levelRows(behavior: Behavior): string[][] {
     plain.filter((model) => behavior.models.includes(model)),
     (model) => `${missedBy?.includes(model)} ${typeof keeps === "object" && keeps[model]}`,
   );
-  return [...groups.values()].map((group, i) => {
+  return [...groups.values()].map((group) => {
     const expected = new Map(group.flatMap((model) => [...expectationsOf(behavior, model)]));
     const others = plain.filter((model) => !group.includes(model));
     const byException = others.length === 0 ? "All" : `All except ${code(others)}`;
     return [
-      i === 0 ? does + options.join("") : "",
+      does + options.join(""),
       others.length < group.length ? byException : code(group),
       ...consistencyLevels.map((level) => words[expected.get(level) ?? "none"]),
     ];
