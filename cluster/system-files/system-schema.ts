@@ -214,7 +214,7 @@ const requiredOfRoles: Readonly<Record<string, string[]>> = { kubernetes: ["pods
 
 const rateKey = key(
   rate,
-  "The operations per second of the default run. Default: chosen in the warm-up.",
+  "The operations per second of the default run. Default: lowered to fit the system.",
 );
 
 const applicationKeys: KeySchemas = {
