@@ -87,8 +87,10 @@ export class CallGraph {
 
   /** The busy edges that have had too little traffic since this sample. */
   stalledSince(since: Sample): ObservedEdge[] {
-    return this.#busy.filter(
-      (edge) => this.#countOf(edge, since) < Math.min(resumedMessagesMax, edge.perSecond / 4),
+    return this.#busy.filter((edge) =>
+      [edge, ...this.#afterFailover(edge, since)].every(
+        (route) => this.#countOf(route, since) < Math.min(resumedMessagesMax, edge.perSecond / 4),
+      ),
     );
   }
 
@@ -137,6 +139,20 @@ export class CallGraph {
         return { ...judged, effective: null, missed, evidence: () => missed };
       },
     };
+  }
+
+  /**
+   * Where the calls of an edge go if its callee is a deposed primary. Such a service now calls the replica that called it
+   * in the warm-up. Any other new edge, such as one to an error tracker, does not excuse silence.
+   */
+  #afterFailover({ caller, callee }: Edge, since: Sample): Edge[] {
+    const known = this.edges.map(edgeName);
+    return this.edges.flatMap((replication) => {
+      const reversed = { caller: callee, callee: replication.caller };
+      if (replication.callee !== callee || known.includes(edgeName(reversed))) return [];
+      if (this.#countOf(replication, since) >= this.#countOf(reversed, since)) return [];
+      return caller === replication.caller ? reversed : { caller, callee: replication.caller };
+    });
   }
 
   #addEdges(rateOf: (edge: Edge) => number): void {

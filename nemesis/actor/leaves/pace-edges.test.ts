@@ -92,6 +92,21 @@ t.test("no restart follows a fault after which an edge stays silent", async (t) 
   ]);
 });
 
+t.test("calls that follow a failover have resumed", async (t) => {
+  // Here `worker` (n3) is the replica of `db` (n4).
+  const silentWith = (...links: string[]) => {
+    const run = begin([["refuse-requests", { callee: "queue" }], ["kill-caller"]]);
+    while (!run.lines.some(({ f }) => f === "judge")) run.cluster.clock.run(10);
+    run.cluster.traffic.busy.clear();
+    for (const link of ["n3>n5", ...links]) run.cluster.traffic.busy.add(link);
+    run.finish();
+    return run.nemesis.calls?.edges.flatMap((edge) => (edge.silentAfter ? edge.caller : []));
+  };
+  t.same(silentWith("n4>n3", "n1>n3"), []);
+  t.same(silentWith("n4>n3"), ["api"], "the caller did not follow");
+  t.same(silentWith("n3>n4", "n1>n3"), ["api"], "a new edge without a failover");
+});
+
 t.test("no restart repairs a worker that gave up when its queue restarted", async (t) => {
   function* resumesWork() {
     yield* sleep(100);
