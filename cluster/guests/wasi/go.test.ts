@@ -73,7 +73,8 @@ t.test("a Go package", useWasiGo(), async (t) => {
       await runGuest(guests, { input: [probe] });
       return guests.hasLagged?.();
     };
-    for (const probe of ["deadline", "countdown", "give-up"]) t.ok(await lags(probe), probe);
+    for (const probe of ["deadline", "countdown", "give-up", "resend"])
+      t.ok(await lags(probe), probe);
     for (const probe of ["tally", "burst", "sleep"]) t.notOk(await lags(probe), probe);
     t.ok(await lags("deadline", startOnThreads));
   });

@@ -15,6 +15,14 @@ const busyNsMax = 2e9;
 const leadMsMax = 1;
 /** Functions such as `os.Executable` only return this error. Many libraries ignore it, so it counts only if it ends the program. */
 const stubError = /(\b\w{1,20}:? )?(not implemented (on|for) wasip1|requires cgo)/i;
+const copiesMax = 50;
+
+/** Whether a loop has sent the same messages again and again, although no response could reach it. */
+function isResending(lines: readonly string[]): boolean {
+  if (lines.length <= copiesMax) return false;
+  const distinct = new Set(lines.map((line) => line.replace(/"msg_id": ?\d+/, "")));
+  return lines.length > copiesMax * distinct.size;
+}
 
 /** Compiles a WASI program. It behaves the same whether it is resumed or runs on threads. */
 export function loadWasi(file: string, selfTest: typeof canResume = canResume): StartGuest {
@@ -66,7 +74,7 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     stubbed = undefined;
     const stop = stepper?.step({ nowNs, wallMs: clock.wallMs() });
     if (stop === undefined || stepper === null) return;
-    if (stop.hasSpun) host.lagged?.();
+    if (stop.hasSpun || isResending(unsent)) host.lagged?.();
     if (stop.kind === "waiting") {
       const leadMs = ((stop.sinceNs ?? 0) - clock.now()) / 1e6;
       wantsInput = false;

@@ -44,6 +44,11 @@ var probes = map[string]func(){
 		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
 		}
 	},
+	"resend": func() {
+		for i := 0; i < 100; i++ {
+			os.Stdout.WriteString("{}\n")
+		}
+	},
 	"countdown": func() {
 		os.Stdout.WriteString("\n")
 		for i := 0; i < 1000000; i++ {
@@ -66,7 +71,7 @@ var probes = map[string]func(){
 	},
 	"burst": func() {
 		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
-			os.Stdout.WriteString("\n")
+			os.Stdout.WriteString(time.Since(start).String() + "\n")
 		}
 	},
 	"poll": func() {
