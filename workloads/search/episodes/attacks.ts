@@ -31,6 +31,19 @@ export function attacksOn({ hasFailover, allowsRestartAll, groups, shards }: Sha
   ];
 }
 
+/**
+ * Breaks the connections of one edge again and again. A short fault breaks each connection once, so it rarely hits a commit,
+ * and never hits the reconnection.
+ */
+const flakyEdge: Attack = [{ fault: "lose-responses", ...noService }, { after: "6s..12s" }];
+
+/** The attacks on an application whose services call each other. One that is listed twice is twice as likely. */
+export const attacksOnCalls: readonly Attack[] = [
+  ...Array<Attack>(4).fill(flakyEdge),
+  // Most clients have used up their retries by then.
+  [{ fault: "refuse-requests", ...noService }, { after: "4s..8s" }],
+];
+
 /** Service is owed. Only a system that blocks on its peer keeps the fault beyond the recovery limit. */
 const followerStaysDown: Attack = [
   { fault: "kill", nodes: { peers: "leader", pick: "random" }, unless: "unavailable" },

@@ -78,6 +78,16 @@ t.test("only a cluster that may lose its quorum is made to change it", async (t)
   t.equal(changes({ ...cluster, hasFailover: false }), 0);
 });
 
+t.test("an application's edge stays flaky for long enough to hit a reconnection", async (t) => {
+  const flaky = (shape: Shape) =>
+    draw(shape).filter(
+      ({ steps: [first, hold] }) => first?.fault === "lose-responses" && hold?.after === "6s..12s",
+    ).length;
+
+  t.ok(flaky(application) > 20);
+  t.equal(flaky({ ...application, roles: { api: nodes } }), 0);
+});
+
 t.test("a data store is never killed, and an excluded service is spared", async (t) => {
   const faults = faultsIn(draw(application));
   const on = (role: string) =>

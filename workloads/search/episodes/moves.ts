@@ -4,7 +4,7 @@ import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { ofApplications } from "../../situations/of-applications.ts";
 import { ofClusters, ofOneNode } from "../../situations/of-clusters.ts";
 import { entriesFor, type Written } from "../../situations/situation.ts";
-import { type Attack, attacksOn } from "./attacks.ts";
+import { type Attack, attacksOn, attacksOnCalls } from "./attacks.ts";
 import { injectionOf, injectionsIn, type Step } from "./plot.ts";
 
 /** A fault that an episode can use. One that is listed twice is twice as likely. */
@@ -145,7 +145,7 @@ function inApplication(shape: Shape): Moves {
   const copies = Math.ceil(services.length / Math.max(1, onEdges.length));
   return {
     table,
-    attacks: [],
+    attacks: onEdges.length > 0 ? attacksOnCalls : [],
     conditions: calls.filter((move) => !onEdges.includes(move)),
     faults: [...services, ...Array.from({ length: copies }, () => onEdges).flat()],
     promotions: [],
