@@ -151,7 +151,13 @@ export class CallGraph {
       const reversed = { caller: callee, callee: replication.caller };
       if (replication.callee !== callee || known.includes(edgeName(reversed))) return [];
       if (this.#countOf(replication, since) >= this.#countOf(reversed, since)) return [];
-      return caller === replication.caller ? reversed : { caller, callee: replication.caller };
+      const moved = (client: string): Edge => ({ caller: client, callee: replication.caller });
+      if (caller !== replication.caller) return moved(caller);
+      // A callback also reverses an edge, but no client follows it.
+      const hasMoved = (edge: Edge) =>
+        edge.callee === callee &&
+        this.#countOf(moved(edge.caller), since) > this.#countOf(edge, since);
+      return this.edges.some(hasMoved) ? reversed : [];
     });
   }
 

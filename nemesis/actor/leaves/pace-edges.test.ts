@@ -103,7 +103,7 @@ t.test("calls that follow a failover have resumed", async (t) => {
     return run.nemesis.calls?.edges.flatMap((edge) => (edge.silentAfter ? edge.caller : []));
   };
   t.same(silentWith("n4>n3", "n1>n3"), []);
-  t.same(silentWith("n4>n3"), ["api"], "the caller did not follow");
+  t.same(silentWith("n4>n3"), ["api", "worker"], "a callback that no caller follows");
   t.same(silentWith("n3>n4", "n1>n3"), ["api"], "a new edge without a failover");
 });
 
