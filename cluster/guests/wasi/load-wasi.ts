@@ -15,11 +15,10 @@ const busyNsMax = 2e9;
 const leadMsMax = 1;
 /** Functions such as `os.Executable` only return this error. Many libraries ignore it, so it counts only if it ends the program. */
 const stubError = /(\b\w{1,20}:? )?(not implemented (on|for) wasip1|requires cgo)/i;
-const copiesMax = 50;
+const [copiesMax, resendMsMax] = [50, 5];
 
 /** Whether a loop has sent the same messages again and again, although no response could reach it. */
 function isResending(lines: readonly string[]): boolean {
-  if (lines.length <= copiesMax) return false;
   const distinct = new Set(lines.map((line) => line.replace(/"msg_id": ?\d+/, "")));
   return lines.length > copiesMax * distinct.size;
 }
@@ -39,9 +38,10 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
   const unsent: string[] = [];
   const send = (line: string) => stepper && host.stdout(line);
   const stdout = new Lines((line) => (program.isGo ? unsent.push(line) : send(line)));
-  let stubbed: string | undefined;
+  /** The panic or the last line of this step. */
+  let lastWords = "";
   const stderr = new Lines((line) => {
-    stubbed ??= stubError.exec(line)?.[0];
+    if (!lastWords.startsWith("panic: ")) lastWords = line;
     return stepper && host.stderr(line);
   });
   const files = new OpenFiles(host.data, program.isGo, (fd, bytes) =>
@@ -71,12 +71,13 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
   function run(nowNs: number): void {
     timer?.cancel();
     timer = null;
-    stubbed = undefined;
+    lastWords = "";
     const stop = stepper?.step({ nowNs, wallMs: clock.wallMs() });
     if (stop === undefined || stepper === null) return;
-    if (stop.hasSpun || isResending(unsent)) host.lagged?.();
+    if (stop.hasSpun) host.lagged?.();
     if (stop.kind === "waiting") {
       const leadMs = ((stop.sinceNs ?? 0) - clock.now()) / 1e6;
+      if (leadMs > resendMsMax && isResending(unsent)) host.lagged?.();
       wantsInput = false;
       if (program.isGo && leadMs > leadMsMax) timer = clock.setTimer(leadMs, () => idle(stop));
       else idle(stop);
@@ -88,6 +89,7 @@ function startGuest(program: Program, resumes: boolean, host: Host): Guest {
     unsent.splice(0).forEach(send);
     stderr.flush();
     kill();
+    const stubbed = program.isGo ? stubError.exec(lastWords)?.[0] : undefined;
     const call = `a function that Go lacks on WASI (${stubbed})`;
     host.ended(stubbed === undefined ? stop : { kind: "unsupported", call });
   }

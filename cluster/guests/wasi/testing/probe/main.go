@@ -45,7 +45,7 @@ var probes = map[string]func(){
 		}
 	},
 	"resend": func() {
-		for i := 0; i < 100; i++ {
+		for start := time.Now(); time.Since(start) < 10*time.Millisecond; {
 			os.Stdout.WriteString("{}\n")
 		}
 	},
