@@ -8,19 +8,19 @@ t.test("the raw history has a label for each value of a Secret", async (t) => {
     apiVersion: "v1",
     kind: "Secret",
     metadata: { name: "db" },
-    stringData: { first: "Zq8/vT2 kLm", second: "Hh3-uu90-pp", mode: "standard" },
+    stringData: { first: "Zq8/vT2 kLm", second: "Hh3-uu90-pp", mode: "CONFIRMED" },
   });
   const op = { index: 0, time: 0, process: 0, type: "info", f: "get" } as const;
 
   t.same(
     withoutTokens({
       ...op,
-      value: { "Hh3-uu90-pp": ["Zq8/vT2 kLm", "standard"] },
+      value: { "Hh3-uu90-pp": ["Zq8/vT2 kLm", "CONFIRMED"] },
       error: "db://me:Zq8%2FvT2%20kLm@db is down",
     }),
     {
       ...op,
-      value: { "<token 2>": ["<token 1>", "standard"] },
+      value: { "<token 2>": ["<token 1>", "CONFIRMED"] },
       error: "db://me:<token 1>@db is down",
     },
   );

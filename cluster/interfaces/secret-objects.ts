@@ -14,6 +14,8 @@ const publicKey =
   /^(?!.*(pass|pwd|secret|token))(.*[-_.])?(user(name)?|host(name)?|port|db(name)?|database|name(space)?)$/i;
 const passwordInFile =
   /(?:pass(?:word|wd|phrase)?|pwd|secret|token|key|auth)["']?[ \t]*[ :=][ \t]*["']?([^\s"',;]+)/gi;
+/** Such as `CONFIRMED` or `eu-west-1`. A custom check may compare a response with it, so it stays in the raw history. */
+const settingValue = /^([A-Z_]+|[A-Z]?[a-z._-]+)\d?$/;
 /** A shorter line of a configuration file, such as `enabled: true`, also occurs in other files. */
 const lineLengthMin = 24;
 
@@ -56,7 +58,9 @@ function learnValue(key: string, whole: string): void {
   if (value.includes("\n")) {
     for (const line of value.split("\n").map((one) => one.trim()))
       if (line.length >= lineLengthMin || /^(?=.*\d)[\w+/:-]{8,}=*$/.test(line)) addToken(line);
-  } else learnPassword(value);
+  } else if (settingValue.test(value) && !/pass|pwd|secret|token|key|auth/i.test(key))
+    learnSecret(value);
+  else learnPassword(value);
 }
 
 /** Unlike other secrets, the values of Secrets stay out of the raw history too. */

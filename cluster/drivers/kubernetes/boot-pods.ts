@@ -128,6 +128,7 @@ async function createNamespaces(boot: BootOptions, settings: Settings, { cleanUp
     (one) =>
       scopes.get(kindOf(one)) === false || (one.metadata.namespace || namespace) !== namespace,
   );
+  if (leftovers.some(({ state }) => state === "gone")) await awaitRemoval(context, outside);
   const own = await openNamespace(context, "system", marks, customKinds);
   const created = [own];
   cleanUps.push(

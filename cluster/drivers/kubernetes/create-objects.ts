@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { groupBy } from "porcupine-ts";
 import type { KubernetesObject } from "../../interfaces/kubernetes.ts";
 import { isCustom } from "./admit-objects.ts";
 import { openKubectl } from "./api/kubectl.ts";
@@ -26,28 +27,30 @@ export async function createObjects(
   );
   if (definitions.length > 0)
     await kubectl.run(["wait", "--for=condition=Established", ...definitions], { signal });
-  // Accounts, roles and settings have no `spec`, and must exist before the pods that use them.
-  const rank = (object: KubernetesObject): number =>
-    object["spec"] ? (object.kind === "Service" ? 1 : 2) : 0;
-  const others = owned
-    .filter((object) => !first.includes(object) && !isCustom(object))
-    .sort((a, b) => rank(a) - rank(b));
   const namespaceOf = ({ metadata }: KubernetesObject): string =>
     metadata.namespace || kubectl.namespace;
-  for (const namespace of new Set(others.map(namespaceOf))) {
-    const within = others.filter((object) => namespaceOf(object) === namespace);
-    await openKubectl(kubectl.context, namespace).create(within, { signal });
-  }
+  const create = async (some: readonly KubernetesObject[]): Promise<void> => {
+    for (const [namespace, within] of groupBy(some, namespaceOf))
+      await openKubectl(kubectl.context, namespace).create(within, { signal });
+  };
   // The webhook of an operator rejects its resources until the operator has started.
+  const waiting = new Set(owned.filter(isCustom));
   const endMs = performance.now() + withinMs;
-  for (const object of owned.filter(isCustom)) {
-    const { create } = openKubectl(kubectl.context, namespaceOf(object));
-    const createWhenAdmitted = (): Promise<void> =>
-      create([object], { signal }).catch((error: Error) => {
-        if (!error.message.includes("failed calling webhook") || performance.now() > endMs)
-          throw error;
-        return sleep(retryEveryMs).then(createWhenAdmitted);
-      });
-    await createWhenAdmitted();
-  }
+  const offerCustom = async (): Promise<void> => {
+    for (const object of waiting)
+      await create([object]).then(
+        () => waiting.delete(object),
+        (error: Error) => {
+          if (!error.message.includes("failed calling webhook") || performance.now() > endMs)
+            throw error;
+        },
+      );
+  };
+  // Accounts, roles and settings have no `spec`, and must exist before the pods that use them.
+  const others = owned.filter((object) => !first.includes(object) && !isCustom(object));
+  const isEarly = ({ spec, kind }: KubernetesObject): boolean => !spec || kind === "Service";
+  await create(others.filter(isEarly));
+  await offerCustom();
+  await create(others.filter((object) => !isEarly(object)));
+  while (waiting.size > 0) await sleep(retryEveryMs).then(offerCustom);
 }

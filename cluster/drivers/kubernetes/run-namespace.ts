@@ -5,6 +5,7 @@ import { currentOwner } from "../run-owner.ts";
 import { readScopes } from "./admit-objects.ts";
 import { contextFlag, type Kubectl, kubernetesError, openKubectl } from "./api/kubectl.ts";
 import { createNamespace, deleteNamespace } from "./api/namespace.ts";
+import type { Stored } from "./api/objects.ts";
 
 /** A namespace that Whitewater has created. */
 export type OwnNamespace = {
@@ -45,8 +46,13 @@ export async function openNamespace(
 }
 
 /** Deletes the custom resources, because an operator in the namespace must still run to finalize them. */
-async function finalizeResources({ kubectl, customKinds = [] }: OwnNamespace): Promise<void> {
+async function finalizeResources({ kubectl, uid, customKinds = [] }: OwnNamespace): Promise<void> {
   if (customKinds.length === 0) return;
+  const { metadata } = await kubectl.json<Stored>([
+    "get",
+    `--raw=/api/v1/namespaces/${kubectl.namespace}`,
+  ]);
+  if (metadata.uid !== uid) return;
   // For a kind that is not namespaced, `--all` would mean the whole cluster.
   const scopes = await readScopes(kubectl);
   const kinds = customKinds

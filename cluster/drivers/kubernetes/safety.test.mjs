@@ -58,7 +58,7 @@ function fakeKubectl(
       *"create --raw"*) echo '{"metadata":{"uid":"u1"}}' ;;
       *create*) cat refusal >&2; exit 1 ;;
       *watch=1*) ;;
-      *get*) echo '{"items":[],"metadata":{}}' ;;
+      *get*) echo '{"items":[],"metadata":{"uid":"u"}}' ;;
     esac`;
   const items = namespaces.map((metadata) => ({ metadata }));
   const folder = t.testdir({ kubectl, refusal, namespaces: JSON.stringify({ items }), calls: "" });

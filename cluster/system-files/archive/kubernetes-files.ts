@@ -12,7 +12,7 @@ export function withoutOtherValues(chart: string, paths: readonly string[]): rea
   const nameOf = (path: string) => relative(chart, path).replace(/^(charts\/[^/]+\/)+/, "");
   const reads = paths
     .filter((path) => nameOf(path).startsWith("templates/") && statSync(path).isFile())
-    .flatMap((path) => readFileSync(path, "utf8").match(/\.Files\b.*/g) ?? [])
+    .flatMap((path) => readFileSync(path, "utf8").match(/\.Files\b.*(values|Glob|printf).*/g) ?? [])
     .join("\n");
   const otherValues = /^(?!values\.yaml$|(templates|crds|files)\/).*values.*\.ya?ml$/;
   const isRead = (name: string) =>
