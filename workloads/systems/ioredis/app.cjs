@@ -1,4 +1,4 @@
-const { EventEmitter, once } = require("node:events");
+const { once } = require("node:events");
 const Redis = require("ioredis");
 const { logError, serve } = require("../npm/serve.cjs");
 
@@ -12,10 +12,11 @@ const connect = (options) =>
     autoResendUnfulfilledCommands: false,
     ...options,
   }).on("error", logError);
-const [publisher, subscriber] = [connect(), connect()];
+const publisher = connect();
+// Each subscriber gives a fault another chance to hit a reconnection.
+const subscribers = Array.from({ length: 8 }, () => connect());
 // A reconnection drops a WATCH silently. This option is the workaround from issue 1686.
 const idle = Array.from({ length: 4 }, () => connect({ maxRetriesPerRequest: 0 }));
-const messages = new EventEmitter();
 
 async function append(ref) {
   // WATCH belongs to a connection, so a transaction needs its own.
@@ -30,18 +31,15 @@ async function append(ref) {
   }
 }
 
-async function main() {
-  await subscriber.on("message", (_, ref) => messages.emit(ref)).subscribe("news");
-  if (process.env.WORKAROUND)
-    subscriber.on("ready", () => subscriber.subscribe("news").catch(logError));
-  serve({
-    append,
-    publish: (ref) =>
-      Promise.all([
-        once(messages, ref, { signal: AbortSignal.timeout(2000) }),
-        publisher.publish("news", ref),
-      ]),
-  });
+function publish(ref) {
+  const arrivals = subscribers.map((one) => once(one, ref, { signal: AbortSignal.timeout(2000) }));
+  return Promise.all([publisher.publish("news", ref), ...arrivals]);
 }
 
-main();
+function subscribe(client) {
+  if (process.env.WORKAROUND) client.on("ready", () => client.subscribe("news").catch(logError));
+  client.setMaxListeners(0);
+  return client.on("message", (_, ref) => client.emit(ref)).subscribe("news");
+}
+
+void Promise.all(subscribers.map(subscribe)).then(() => serve({ append, publish }));
