@@ -1,0 +1,38 @@
+"""Transactions with prepared statements. Every other transaction is sent as a pipeline."""
+
+import json
+import os
+import sys
+from contextlib import nullcontext
+
+import psycopg
+
+SQL = {
+    "r": "SELECT (SELECT val FROM lists WHERE key = %(key)s)",
+    "append": """INSERT INTO lists VALUES (%(key)s, ARRAY[%(value)s])
+        ON CONFLICT (key) DO UPDATE SET val = lists.val || EXCLUDED.val RETURNING val[cardinality(val)]""",
+}
+HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
+
+
+def run(link, steps, is_pipelined):
+    with link.pipeline() if is_pipelined else nullcontext():
+        cursors = [link.execute(SQL[f], {"key": key, "value": value}) for f, key, value in steps]
+    return [[f, key, cursor.fetchone()[0]] for (f, key, _), cursor in zip(steps, cursors)]
+
+
+link = None
+for count, line in enumerate(sys.stdin):
+    call = json.loads(line)
+    is_committing = False
+    try:
+        if link is None or link.closed:
+            link = psycopg.connect(host=HOST, port=PORT, user="postgres", connect_timeout=2, prepare_threshold=0)
+        with link.transaction():
+            answer = {"type": "ok", "value": run(link, call["value"], count % 2) if call["f"] == "txn" else {}}
+            is_committing = True
+    except psycopg.Error as error:
+        # 40001 is a serialization failure, after which the transaction is rolled back.
+        is_undone = not is_committing or error.sqlstate == "40001"
+        answer = {"type": "fail" if is_undone else "info", "error": str(error).partition("\n")[0]}
+    print(json.dumps({"id": call["id"], **answer}), flush=True)
