@@ -14,7 +14,7 @@ roles:
     leader: false
     command: |
       PATH=$PATH:$(echo /usr/lib/postgresql/*/bin); D=/var/lib/postgresql/own
-      test -s $D/PG_VERSION || { initdb -A trust $D; echo 'host all all all trust' >> $D/pg_hba.conf; }
+      test -s $D/PG_VERSION || { initdb -E UTF8 -A trust $D; echo 'host all all all trust' >> $D/pg_hba.conf; }
       rm -f $D/postmaster.pid /run/postgresql/.s.* # Process ids repeat in a container.
       exec postgres -D $D -c listen_addresses='*' -c default_transaction_isolation=serializable \
         -c deadlock_timeout=20ms -c idle_in_transaction_session_timeout=5s
