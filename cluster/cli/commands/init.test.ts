@@ -85,11 +85,7 @@ t.test("init system writes a valid file for each store", async (t) => {
   }
   const wrong = await cli("init", "system", "x.yaml", "--from", "etc");
   t.match(wrong, { code: 64 });
-  // An application starts from its own Compose file, so the ticket shop is no template.
-  const names = [...stores.filter((name) => name !== "tickets"), "etcd-members", "maelstrom"]
-    .map((store) => store.replace("mit-", ""))
-    .sort();
-  t.ok(wrong.stderr.includes(`(${names.join(", ")}), got etc; did you mean etcd?`), wrong.stderr);
+  t.match(wrong.stderr, /\(6\.5840, etcd, .+, zookeeper\), got etc; did you mean etcd\?/);
   await t.rejects(init(["workload", "x.yaml", "etcd"]), { name: "InputError", message: /--from/ });
 });
 

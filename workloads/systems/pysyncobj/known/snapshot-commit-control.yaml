@@ -1,11 +1,11 @@
-# snapshot-commit.yaml without a snapshot: the deposed leader catches up from the log.
+# snapshot-commit.yaml with small values and no snapshot: the deposed leader catches up from the log.
 name: pysyncobj-snapshot-commit-control
 summary: a deposed leader that catches up from the log rejects its uncommitted writes
 system: ./long-log.yaml
 clients: 9
 timeout: 60s
 keys: { count: 4 }
-operations: [{ f: append, size: 1kB }]
+operations: [{ f: append }]
 phases:
   - name: isolation
     until: { writes: 250 }
