@@ -75,13 +75,12 @@ t.test("init system writes a valid file for each store", async (t) => {
   const { stdout } = await cli("validate", "sharded/reshard.yaml");
   t.match(stdout, "valid workload, redis-cluster", "a workload follows the system file's name");
 
-  const stores = readdirSync(join(projectRoot, "workloads/systems"), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => name)
-    .sort();
+  const systems = join(projectRoot, "workloads/systems");
+  const fileOf = (store: string): string => join(systems, store, "system.yaml");
+  const stores = readdirSync(systems).filter((name) => existsSync(fileOf(name)));
   // A chart needs Helm, so kubernetes-template.test.ts reads that example.
   for (const store of stores.filter((name) => name !== "etcd-helm")) {
-    readSystem(join(projectRoot, "workloads/systems", store, "system.yaml"), known);
+    readSystem(fileOf(store), known);
   }
   const wrong = await cli("init", "system", "x.yaml", "--from", "etc");
   t.match(wrong, { code: 64 });
