@@ -22,7 +22,7 @@ operations:
 fail: ["^503 .(QUEUE_FULL|MISSING_LEADER|DISCARDED|NOT_LEADER)"]
 leader: { http: POST /status, isLeader: "${body.state === 2}", term: "${body.raft_term}" }
 
-# Restarts soon trigger known/forgotten-term, which would hide other bugs from a search.
+# A restart resets the Raft term, which can hide other bugs from a search: https://github.com/bakwc/PySyncObj/issues/201
 variants:
   faults:
     all: {}

@@ -1,4 +1,4 @@
-# unlogged-write.yaml with graceful stops instead of crashes.
+# A shorter unlogged-write.yaml, with graceful stops instead of crashes.
 name: openldap-unlogged-write-control
 summary: the servers converge after graceful restarts
 system: ./one-provider.yaml

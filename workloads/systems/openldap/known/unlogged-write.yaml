@@ -8,12 +8,12 @@ timeout: 5s
 groups: [{ name: writer, node: n1, rate: 20/s, clients: 2, clientsMax: 2 }]
 phases:
   - name: crashes
-    duration: 8s
+    duration: 20s
     faults:
       overlap: true
       faults:
         # The slow disk keeps the provider busy at a low rate.
-        - { at: 0s, fault: disk, kind: slow, slowBy: 20ms, nodes: n1, for: 8s }
+        - { at: 0s, fault: disk, kind: slow, slowBy: 20ms, nodes: n1, for: 20s }
         - { when: { writes: 5 }, after: 0ms..300ms, fault: kill, nodes: n1, for: 500ms }
   - { name: recovery, until: { writes: 20 } }
 check: [{ checker: convergence, model: set }, { checker: stats, okAtLeast: 10 }]
