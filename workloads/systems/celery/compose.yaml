@@ -14,8 +14,7 @@ services:
     command: rabbitmq-server
     environment:
       LANG: C.UTF-8
-      RABBITMQ_DEFAULT_USER: app
-      RABBITMQ_DEFAULT_PASS: app
+      RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS: "-rabbit loopback_users []"
       RABBITMQ_MNESIA_BASE: /data/rabbitmq
       RABBITMQ_LOG_BASE: /data/log
       RABBITMQ_LOGS: "-"

@@ -1,7 +1,7 @@
 from celery import Celery
 from jobs import record, serve
 
-app = Celery("tasks", broker="amqp://app:app@rabbitmq")
+app = Celery("tasks", broker="amqp://rabbitmq")
 app.conf.update(
     broker_connection_max_retries=None,
     broker_transport_options={"confirm_publish": True},
