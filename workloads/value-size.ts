@@ -1,6 +1,22 @@
 import { readBytes } from "../cluster/interfaces/sizes.ts";
 import type { OperationSpec } from "./operation-spec.ts";
 
+/** The operations that write unique strings, by model. Records are left out, because their offsets depend on their lengths. */
+export const sizedOperations: Readonly<Record<string, readonly string[]>> = {
+  "versioned-kv": ["put"],
+  kv: ["put", "append"],
+  register: ["write"],
+  "cas-register": ["write", "cas"],
+  "append-list": ["append"],
+  set: ["add"],
+  queue: ["enqueue"],
+  "fenced-lock": ["acquire", "write"],
+  "list-append": ["txn"],
+  "rw-register": ["txn"],
+  "partitioned-log": ["send", "txn"],
+  znodes: ["create", "create-ephemeral", "create-sequential", "set"],
+};
+
 export type SizeRange = readonly [least: number, most: number];
 
 /** The inclusive range of the size of an operation's values, in bytes. Undefined if it has no `size`. */

@@ -13,5 +13,7 @@ export type Shape = Topology & {
   readonly allowsRestartAll: boolean;
   /** Present if the nodes are pods. Labels on the leader suggest that it is elected through the API server. */
   readonly kubernetes?: { readonly hasLeaderLabels: boolean; readonly mayUseApi: boolean };
+  /** Present if the file states `maxValueSize`. */
+  readonly valueBytesMax?: number | undefined;
   readonly isPromised: (fault: string) => boolean;
 };

@@ -15,6 +15,8 @@ import type { CheckTraces } from "./trace-check.ts";
 
 /** An operation that the interpreter invokes. */
 export type Invocation = Omit<CustomFields, "rejected"> & {
+  /** Replaces the client's timeout. Built-in clients ignore it. */
+  readonly patientMs?: number;
   readonly f: string;
   readonly key?: string;
   readonly value?: unknown;
@@ -266,7 +268,7 @@ export type Subject = NamedNodes & {
   /** The maximum number of keys in a transaction. Absent if the subject states no limit. */
   readonly transactionKeysMax?: number;
   /** The size of the largest value that the system accepts. Absent if it accepts every `size`. */
-  readonly valueBytesMax?: number;
+  readonly valueBytesMax?: number | undefined;
   readonly bugs: readonly BugInfo[];
   /** The options that a workload's `options` may set, by name. */
   readonly options: Readonly<Record<string, OptionSchema>>;

@@ -4,7 +4,6 @@ import { sizeSchema } from "../../workloads/reader/operation-schema.ts";
 import { withAlias } from "../../workloads/yaml/aliases.ts";
 import { boolean, type KeySchemas, key, oneOf } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
-import { valueBytesMax } from "../interfaces/sized-values.ts";
 import { readBytes } from "../interfaces/sizes.ts";
 import { builtInModels } from "./custom-operations.ts";
 import { defaultFaults, optionalFaults } from "./default-workload.ts";
@@ -68,7 +67,7 @@ export const guaranteeKeys: KeySchemas = {
   ),
   maxValueSize: key(
     sizeSchema,
-    "The size of the largest value that the system accepts. Default: `1MB`.",
+    "The size of the largest value that the system accepts. If you set it, a search also writes values of 1 kB. Default: `1MB`.",
   ),
   failover: key(
     boolean,
@@ -114,7 +113,7 @@ export function parseGuarantees(
     promise: isLevel ? "linearizable" : (consistency as ConsistencyLevel),
     checkOptions: { ...(isLevel && { consistency }), ...Object.fromEntries(stated) },
     survives: written.survives ?? null,
-    valueBytesMax: readBytes(written.maxValueSize) ?? valueBytesMax,
+    valueBytesMax: readBytes(written.maxValueSize) ?? undefined,
     hasFailover: written.failover ?? true,
     // Stopping all nodes of a cluster that other people use requires an explicit opt-in.
     allowsRestartAll: written.restartAll ?? runningPlaces(written) === null,

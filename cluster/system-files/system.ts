@@ -169,7 +169,7 @@ export type System = NamedNodes & {
   readonly hasFailover: boolean;
   /** Whether the default schedule may kill all nodes at once. */
   readonly allowsRestartAll: boolean;
-  readonly valueBytesMax: number;
+  readonly valueBytesMax: number | undefined;
   /** The rate of the default run, such as `10/s`. */
   readonly rate?: string | undefined;
   readonly timeouts: Timeouts;

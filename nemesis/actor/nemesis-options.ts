@@ -1,6 +1,6 @@
 import type { Outages } from "porcupine-ts";
 import type { Control } from "../../cluster/interfaces/control.ts";
-import type { Clock } from "../../cluster/interfaces/node-env.ts";
+import type { Clock, NodeName } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { RunEvents } from "../../cluster/interfaces/run-events.ts";
 import type { Topology } from "../../cluster/interfaces/topology.ts";
@@ -43,7 +43,8 @@ export type NemesisOptions = Requests & {
     /** The number of acknowledged writes that the run needs for a verdict. */
     readonly writesMin: number;
     /** Gives the clients fresh keys, and the load of the episode that is about to begin. */
-    readonly onEpisode?: (load: EpisodeLoad | undefined) => void;
+    readonly onEpisode?: (load: EpisodeLoad | undefined, leader: NodeName | null) => void;
+    readonly onEpisodeEnd?: () => void;
     /** Ends the load. */
     readonly onEnd: () => void;
   };

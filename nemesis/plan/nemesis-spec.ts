@@ -40,7 +40,13 @@ export type FaultSpec = FaultCall & {
   readonly load?: EpisodeLoad;
 };
 
-export const episodeLoads = ["reads", "contended", "light"] as const;
+/** Any episode can have one of these, and it lasts until the next episode. */
+export const lastingLoads = ["reads", "contended", "light"] as const;
+export const episodeLoads: readonly [...typeof lastingLoads, "split", "patient"] = [
+  ...lastingLoads,
+  "split",
+  "patient",
+];
 export type EpisodeLoad = (typeof episodeLoads)[number];
 
 /** One step of a resolved, replayable schedule, as in a run's `schedule.yaml`. */

@@ -29,6 +29,8 @@ export class CallGraph {
   readonly #record: (line: CallsLine) => void;
   readonly #warmUp: Sample[] = [];
   #busy: readonly ObservedEdge[] = [];
+  /** By the names of the edges whose calls a failover has moved. */
+  readonly #moved = new Map<string, Edge>();
   #latest: Sample = { atNs: 0, counts: {} };
   #timer: Timer | undefined;
 
@@ -92,6 +94,28 @@ export class CallGraph {
         (route) => this.#countOf(route, since) < Math.min(resumedMessagesMax, edge.perSecond / 4),
       ),
     );
+  }
+
+  /** Notes where the calls have gone since this sample. */
+  followFailovers(since: Sample): void {
+    const known = this.edges.map(edgeName);
+    for (const edge of this.edges) {
+      const count = this.#countOf(edge, since);
+      const route = this.#afterFailover(edge, since).find(
+        (one) => !known.includes(edgeName(one)) && this.#countOf(one, since) > count,
+      );
+      if (route !== undefined) this.#moved.set(edgeName(edge), route);
+      else if (count > 0) this.#moved.delete(edgeName(edge));
+    }
+  }
+
+  movedTo(edge: Edge): Edge | undefined {
+    return this.#moved.get(edgeName(edge));
+  }
+
+  /** The edges on which a fault would meet calls now. */
+  get currentEdges(): ObservedEdge[] {
+    return this.edges.map((edge) => ({ ...edge, ...this.movedTo(edge) }));
   }
 
   /** Stops waiting for the stalled edges. `silentAfter` is the preceding fault, if there was one. */

@@ -19,7 +19,7 @@ export type Known = {
   /** Whether the first role reports may still be missing. */
   readonly isStarting?: () => boolean;
   readonly roster?: Roster | undefined;
-  readonly calls?: Pick<CallGraph, "edges"> | undefined;
+  readonly calls?: Pick<CallGraph, "currentEdges"> | undefined;
   /** According to the latest role reports. */
   readonly electorates?: (() => ClusterView["electorates"]) | undefined;
 };
@@ -113,7 +113,7 @@ export function viewOf(known: Known, probes: Probes): ClusterView {
     ...(roster && { outside: [...roster.outside] }),
     topology: roster?.topology() ?? known.topology,
     electorates: known.electorates?.() ?? [],
-    ...(known.calls && { edges: known.calls.edges }),
+    ...(known.calls && { edges: known.calls.currentEdges }),
     voters: lead?.members?.voters ?? null,
     down: new Set([...refusing, ...broken, ...marked(effects, "down")]),
     effects,

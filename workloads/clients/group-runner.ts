@@ -27,6 +27,8 @@ export type TimedLoad = GroupLoad &
     readonly startNs: number;
     readonly durationMs: number;
     readonly backsOff: () => boolean;
+    /** Gives each thread its own part of `operations`. */
+    readonly operationsOf?: (worker: Worker) => GroupLoad["operations"];
   };
 
 /**
@@ -70,9 +72,17 @@ export class GroupRunner {
 
   #start(load: TimedLoad): JoinableLoop {
     const { team, workers, generator, clock, rng, onDropped } = this.#options;
-    const { rate, operations, startNs, durationMs, backsOff } = load;
+    const {
+      rate,
+      operations,
+      startNs,
+      durationMs,
+      backsOff,
+      operationsOf = () => operations,
+    } = load;
     const collisions = this.#collisionsOf(load);
-    const next = collisions?.draw ?? ((worker: Worker) => generator.next(worker, operations));
+    const next =
+      collisions?.draw ?? ((worker: Worker) => generator.next(worker, operationsOf(worker)));
     const end = (): undefined => void (this.#load === load && this.run(null));
     const common = { workers, clock, onFree: this.#release };
     if (rate === undefined) {

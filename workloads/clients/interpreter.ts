@@ -41,7 +41,9 @@ export type Interpreter = {
   /** If the workload has phases, the clients wait for this call, and the load lasts until `stop`. */
   enterPhase(phase: LoadPhase): void;
   /** Replaces the keys, and changes the load until the next episode. */
-  enterEpisode(load: EpisodeLoad | undefined): void;
+  enterEpisode(load: EpisodeLoad | undefined, leader: NodeName | null): void;
+  /** Ends a load under which the clients could not show a full recovery. */
+  leaveEpisode(): void;
   /** Moves the groups that follow a role. They start when the first leader is known. */
   setLeader(leader: NodeName): void;
   /** See `Workers.reopen`. */
@@ -95,7 +97,6 @@ const patienceMs = 500;
 export function createInterpreter(options: InterpreterOptions): Interpreter {
   const { workload, generator, clock, rng, nodes = [] } = options;
   const { timeoutMs } = workload;
-  let hasBackedOff = false;
   const { observe, servedNs } = followService(options);
   const { record, start: readBack } = createReadBack(workload.check ?? [], nodes, options.record);
   const observed = { ...generator, observe };
@@ -139,14 +140,12 @@ export function createInterpreter(options: InterpreterOptions): Interpreter {
     warmUp: (onEnd) => load.warmUp(onEnd),
     setRate: (perSecond) => load.setRate(perSecond),
     serveEach: (plan) => serveEach({ ...workload, workers, pinned, generator, clock, nodes }, plan),
-    backOff: (isOn) => {
-      load.backsOff = isOn;
-      hasBackedOff ||= isOn;
-    },
-    hasBackedOff: () => hasBackedOff,
+    backOff: (isOn) => load.backOff(isOn),
+    hasBackedOff: () => load.hasBackedOff,
     extend: (onEnd) => load.extend(onEnd),
     enterPhase: (phase) => load.enter(phase),
-    enterEpisode: (name) => load.enterEpisode(name),
+    enterEpisode: (name, leader) => load.enterEpisode(name, leader),
+    leaveEpisode: () => load.leaveEpisode(),
     setLeader: (leader) => load.setLeader(leader),
     reopenClients: workers.reopen,
     stop: () => running.stop(),

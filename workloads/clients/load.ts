@@ -1,7 +1,7 @@
 import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import type { Invocation } from "../../cluster/interfaces/subject.ts";
-import type { EpisodeLoad } from "../../nemesis/plan/nemesis-spec.ts";
+import { type EpisodeLoad, lastingLoads } from "../../nemesis/plan/nemesis-spec.ts";
 import {
   type ClientGroup,
   contentionOf,
@@ -15,7 +15,7 @@ import {
 } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { loadLimitMs, type Workload } from "../workload.ts";
-import { inEpisode } from "./episode-load.ts";
+import { type Episode, inEpisode } from "./episode-load.ts";
 import { GroupRunner, type GroupRunnerOptions } from "./group-runner.ts";
 import type { Team, Worker } from "./workers.ts";
 
@@ -35,10 +35,11 @@ export class Load {
   /** The regular threads of all groups. */
   readonly threads: readonly Worker[];
   droppedArrivals = 0;
-  backsOff = false;
+  hasBackedOff = false;
+  #backsOff = false;
   #ratePerSecond: number | undefined;
   #current: { readonly phase: LoadPhase | undefined; readonly startNs: number } | null = null;
-  #episode: EpisodeLoad | undefined;
+  #episode: Episode | undefined;
   #onEnd: (() => void) | null = null;
   #deadline: Timer | null = null;
   #isStopped = false;
@@ -93,6 +94,11 @@ export class Load {
     this.#ratePerSecond = perSecond;
   }
 
+  backOff(isOn: boolean): void {
+    this.#backsOff = isOn;
+    this.hasBackedOff ||= isOn;
+  }
+
   extend(onEnd: () => void): void {
     this.#onEnd = onEnd;
     this.#isStopped = false;
@@ -109,11 +115,21 @@ export class Load {
     for (const team of this.#runners.keys()) this.#run(team, this.#current.startNs);
   }
 
-  enterEpisode(load: EpisodeLoad | undefined): void {
-    const { generator, clock } = this.#options;
-    generator.renewKeys?.();
-    if (load === this.#episode) return;
-    this.#episode = load;
+  enterEpisode(load: EpisodeLoad | undefined, leader: NodeName | null): void {
+    this.#options.generator.renewKeys?.();
+    this.#setEpisode(load && { load, leader });
+  }
+
+  leaveEpisode(): void {
+    if (!lastingLoads.some((load) => load === this.#episode?.load)) this.#setEpisode(undefined);
+  }
+
+  #setEpisode(episode: Episode | undefined): void {
+    const { workers, clock } = this.#options;
+    if (episode?.load === this.#episode?.load) return;
+    this.#episode = episode;
+    // The other half keeps the system under load.
+    workers.setPatient(episode?.load === "patient" ? Math.floor(this.threads.length / 2) : 0);
     for (const team of this.#runners.keys()) this.#run(team, clock.now());
   }
 
@@ -134,6 +150,7 @@ export class Load {
 
   stop(): void {
     this.#isStopped = true;
+    this.leaveEpisode();
     this.#deadline?.cancel();
     for (const runner of this.#runners.values()) runner.run(null);
     this.#endIfIdle();
@@ -161,10 +178,10 @@ export class Load {
     const isOpenEnded =
       this.#isExtended || this.#isWarmingUp || (phase !== undefined && load?.rate === undefined);
     const timing = { startNs, durationMs: isOpenEnded ? Infinity : leftMs };
-    const backsOff = (): boolean => this.#isExtended || this.backsOff;
+    const backsOff = (): boolean => this.#isExtended || this.#backsOff;
     const contention = contentionOf(this.#options.workload, team.group, phase);
     const own = load && { ...load, ...contention, ...timing, backsOff };
-    this.#runners.get(team)?.run(own && inEpisode(own, this.#episode));
+    this.#runners.get(team)?.run(own && inEpisode(own, this.#episode, this.#options.nodes));
   }
 
   /** All of the group's operations, at the mean rate of its first phase. */

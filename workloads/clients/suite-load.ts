@@ -63,7 +63,7 @@ export class SuiteLoad {
     const unused = (): void => undefined;
     return {
       ...clients,
-      ...{ backOff: unused, enterEpisode: unused },
+      ...{ backOff: unused, enterEpisode: unused, leaveEpisode: unused },
       start: (onEnd) => this.#start(durationMs, onEnd),
       extend: (onEnd) => this.#start(Infinity, onEnd),
       stop: () => this.#stop(),

@@ -1,3 +1,4 @@
+import { isReadOnly } from "porcupine-ts";
 import type { Clock, NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Client, Completion, Invocation } from "../../cluster/interfaces/subject.ts";
 import type { ClientGroup } from "../groups-and-phases.ts";
@@ -39,6 +40,8 @@ export type Workers = {
   perform(worker: Worker, invocation: Invocation, onDone: OnDone, intendedNs?: number): void;
   /** Raises the timeout of later operations to at least `ms`. No operation may be in flight. */
   waitAtLeast(ms: number): void;
+  /** The writes of this many threads have a long timeout from now on. Other writes that have outlasted the usual one are abandoned. */
+  setPatient(count: number): void;
   /** Replaces each client as soon as it is idle, because other nodes serve clients from now on. */
   reopen(): void;
   counts(): { readonly ok: number; readonly fail: number; readonly info: number };
@@ -60,6 +63,8 @@ export type WorkersOptions = {
  * guard intervals after the timeout.
  */
 const guardMs = 1000;
+/** Longer than nearly every episode. */
+const patientMs = 120_000;
 
 export function createWorkers(options: WorkersOptions): Workers {
   const { generator, clock, originNs, openClient, record } = options;
@@ -67,6 +72,7 @@ export function createWorkers(options: WorkersOptions): Workers {
   const counts = { ok: 0, fail: 0, info: 0 };
   let { timeoutMs } = options;
   let processCount = 0;
+  let patientCount = 0;
   /** All operations share one timer, because hardly any client needs it. */
   let guard: Timer | null = null;
 
@@ -95,7 +101,7 @@ export function createWorkers(options: WorkersOptions): Workers {
   function giveUpOverdue(): void {
     guard = clock.setTimer(guardMs, giveUpOverdue);
     const nowNs = clock.now();
-    for (const worker of list) {
+    for (const worker of list.slice(patientCount)) {
       if (worker.dueNs <= nowNs) worker.finish?.({ type: "info", error: "timeout" });
     }
     if (list.some(({ finish }) => finish !== null)) return;
@@ -133,7 +139,11 @@ export function createWorkers(options: WorkersOptions): Workers {
       guard ??= clock.setTimer(timeoutMs + guardMs, giveUpOverdue);
       const intended = intendedNs === undefined ? undefined : intendedNs - originNs;
       record(newLine(process, "invoke", f, key, invocation, intended));
-      worker.client.invoke(invocation, finish);
+      const isPatient = worker.thread < patientCount && !isReadOnly(invocation);
+      worker.client.invoke(isPatient ? { ...invocation, patientMs } : invocation, finish);
+    },
+    setPatient: (count) => {
+      patientCount = count;
     },
     waitAtLeast: (ms) => {
       if (ms <= timeoutMs) return;

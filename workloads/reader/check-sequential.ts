@@ -37,8 +37,8 @@ export function* checkSequential(written: Mapping): Generator<Diagnostic> {
       yield wrong("load", "needs optional: true, and episodes in the schedule");
     if (isEpisode && fault["situation"] === undefined)
       yield wrong("optional", "an episode needs a name in situation");
-    if (fault["until"] === "end" && (at < faults.length - 1 || "script" in fault))
-      yield wrong("until", "end needs the last entry, without a script");
+    if (fault["until"] === "end" && at < faults.length - 1)
+      yield wrong("until", "end needs the last entry");
     else if (
       fault["until"] === "failover" &&
       !isSubset(fault["nodes"]) &&

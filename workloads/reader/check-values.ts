@@ -2,28 +2,13 @@ import { valueBytesMax } from "../../cluster/interfaces/sized-values.ts";
 import { groupLoad, groupsOf } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import { lengthOf } from "../transaction-length.ts";
-import { sizeOf } from "../value-size.ts";
+import { sizedOperations, sizeOf } from "../value-size.ts";
 import type { Workload } from "../workload.ts";
 import { modelOf } from "../workload-model.ts";
 import { type Diagnostic, type Path, unexpected } from "../yaml/diagnostic.ts";
 import { operationsIn } from "./operation-lists.ts";
 import type { Registries } from "./registries.ts";
 
-/** The operations that write unique strings, by model. Records are left out, because their offsets depend on their lengths. */
-const writers: Readonly<Record<string, readonly string[]>> = {
-  "versioned-kv": ["put"],
-  kv: ["put", "append"],
-  register: ["write"],
-  "cas-register": ["write", "cas"],
-  "append-list": ["append"],
-  set: ["add"],
-  queue: ["enqueue"],
-  "fenced-lock": ["acquire", "write"],
-  "list-append": ["txn"],
-  "rw-register": ["txn"],
-  "partitioned-log": ["send", "txn"],
-  znodes: ["create", "create-ephemeral", "create-sequential", "set"],
-};
 const distributions = { exponent: "zipf", hotKeys: "hotspot", hotOperations: "hotspot" } as const;
 
 const megabyte = 2 ** 20;
@@ -68,12 +53,12 @@ function* checkSize(
   const custom = [...customOperations].filter(([, { args }]) =>
     Object.values(args).some(({ kind }) => kind === "unique"),
   );
-  const allowed = [...(writers[model] ?? []), ...custom.map(([name]) => name)];
+  const allowed = [...(sizedOperations[model] ?? []), ...custom.map(([name]) => name)];
   const [least = 0, most = 0] = sizeOf(operation) ?? [];
   if (!allowed.includes(f) || shape === "read") {
     const message =
       allowed.length === 0
-        ? `size: the model ${model} does not support sizes; these models do: ${Object.keys(writers).join(", ")}`
+        ? `size: the model ${model} does not support sizes; these models do: ${Object.keys(sizedOperations).join(", ")}`
         : `size: applies only to operations that write a value (${allowed.join(", ")}), and this ${f} writes none`;
     yield { path, message, at: "key" };
   } else if (least < 1 || most < least || most > valueBytesMax) {

@@ -179,6 +179,7 @@ export function createClientsAndNemesis(options: {
       // A system that traces its roles elects one leader, and its nodes need no time to rejoin.
       waitsForWriters: isPolled,
       onEpisode: interpreter.enterEpisode,
+      onEpisodeEnd: interpreter.leaveEpisode,
       onEnd: interpreter.stop,
     },
     rng: rng.fork("nemesis"),

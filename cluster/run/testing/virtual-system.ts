@@ -305,9 +305,10 @@ function createStore(behavior: Behavior, file: Partial<System>) {
   const subject: Subject = {
     ...systemSubject(system),
     openSuite: behavior.openSuite,
-    openClient: (_model, { thread, timeoutMs, home }) => ({
+    openClient: (_model, { thread, timeoutMs: usualMs, home }) => ({
       close: () => undefined,
       invoke: (operation, done) => {
+        const timeoutMs = operation.patientMs ?? usualMs;
         const { leader = "", name: shard = "" } =
           busy[Number(operation.key?.replace(/\D/g, "") ?? 0) % busy.length] ?? {};
         const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;

@@ -118,7 +118,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
   return {
     invoke: (invocation, done) => {
       const { key, journey, lookup } = invocation;
-      const untilMs = performance.now() + timeoutMs;
+      const untilMs = performance.now() + (invocation.patientMs ?? timeoutMs);
       if (route === "random") home = rng.pick(nodes);
       const askWith = (f: string, values: Values) =>
         ask({ ...invocation, f }, { ...journey?.results, key, ...values }, untilMs);

@@ -48,7 +48,7 @@ export function openProgramClient(options: {
     if (invocation.lookup) return lookUp(invocation.lookup);
     const waiting = programs.untilReady(user, readyWithinMs);
     if (waiting !== null) await waiting;
-    const untilMs = performance.now() + timeoutMs;
+    const untilMs = performance.now() + (invocation.patientMs ?? timeoutMs);
     const ask = (name: string, values: Readonly<Record<string, unknown>>): Promise<Completion> =>
       new Promise((resolve) => {
         // JSON omits an undefined key or value.

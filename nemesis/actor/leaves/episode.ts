@@ -91,7 +91,7 @@ export class Episode {
     return target;
   }
 
-  /** Runs the steps after the entry's own fault, and heals everything. Returns when the heals are verified. */
+  /** Runs the steps after the entry's own fault. */
   *play(first: Strike): Routine {
     const { scope, rng } = this.#options;
     const { fault, steps = [] } = this.#entry;
@@ -116,9 +116,13 @@ export class Episode {
       if (run) yield* this.#until(() => run.phase === "verifying" || run.phase === "finished");
     }
     for (const unwatch of watches) unwatch?.();
+  }
+
+  /** Heals the remaining faults. Returns when the heals are verified. */
+  *heal(): Routine {
     const runs = this.#runs();
     for (const run of runs) run.end();
-    yield* poll(scope, () => runs.every(({ phase }) => phase === "finished"));
+    yield* poll(this.#options.scope, () => runs.every(({ phase }) => phase === "finished"));
   }
 
   *#inject(act: Inject, first: Strike): Routine {

@@ -107,6 +107,19 @@ t.test("calls that follow a failover have resumed", async (t) => {
   t.same(silentWith("n3>n4", "n1>n3"), ["api"], "a new edge without a failover");
 });
 
+t.test("faults on edges follow a failover", async (t) => {
+  const run = begin([["refuse-requests", { callee: "queue" }], ["lose-responses"]]);
+  while (!run.lines.some(({ f }) => f === "judge")) run.cluster.clock.run(10);
+  run.cluster.traffic.busy.clear();
+  for (const link of ["n3>n5", "n4>n3", "n1>n3"]) run.cluster.traffic.busy.add(link);
+
+  t.same(hits(run).slice(1), [
+    "lose-responses api → worker",
+    "lose-responses db → worker",
+    "lose-responses worker → queue",
+  ]);
+});
+
 t.test("no restart repairs a worker that gave up when its queue restarted", async (t) => {
   function* resumesWork() {
     yield* sleep(100);

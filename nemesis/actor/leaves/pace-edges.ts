@@ -9,14 +9,26 @@ import type { Scope } from "../scope.ts";
 const pollMs = 200;
 
 /** Repeats a fault on edges for each matching edge. Without any, the entry stays, so that its skip is recorded. */
-export function forEachEdge({ known }: Scope, entry: FaultSpec): FaultSpec[] {
+export function forEachEdge({ known, injector }: Scope, entry: FaultSpec): FaultSpec[] {
   const traits = traitsOf(entry.fault);
   const edges = traits.onEdge
-    ? matchingEdges(wholeView(known, null), entry.parameters, traits)
+    ? matchingEdges(
+        { ...wholeView(known, null), edges: injector.calls?.edges ?? [] },
+        entry.parameters,
+        traits,
+      )
     : [];
   return edges.length === 0
     ? [entry]
     : edges.map((edge) => ({ ...entry, parameters: { ...entry.parameters, ...edge } }));
+}
+
+/** Moves a result of `forEachEdge` to where its calls go now, unless the schedule has `written` an end of the edge. */
+export function rerouted({ injector }: Scope, entry: FaultSpec, written: FaultSpec): FaultSpec {
+  const { caller, callee } = entry.parameters;
+  if (written.parameters["caller"] ?? written.parameters["callee"]) return entry;
+  const route = injector.calls?.movedTo({ caller: String(caller), callee: String(callee) });
+  return route ? { ...entry, parameters: { ...entry.parameters, ...route } } : entry;
 }
 
 /** Waits for `healthyMs`, and until every busy edge has traffic. A worker may have no other sign of life. */
@@ -34,6 +46,7 @@ export function* untilCallsResume(
   for (let ms = Math.max(pollMs, wait.healthyMs); ; ms = pollMs) {
     yield* sleep(ms);
     yield* sample();
+    calls.followFailovers(since);
     // The end of the load may cut the wait short, which says nothing about an edge.
     if (calls.stalledSince(since).length === 0 || scope.nowNs() >= scope.endNs) return;
     if (scope.nowMs() >= wait.untilMs) return calls.giveUp(since, wait.after);

@@ -20,7 +20,7 @@ import type { NemesisOptions } from "../nemesis-options.ts";
 import type { Scope } from "../scope.ts";
 import type { Task, Turn } from "../tasks.ts";
 import { Episode } from "./episode.ts";
-import { forEachEdge } from "./pace-edges.ts";
+import { forEachEdge, rerouted } from "./pace-edges.ts";
 import { Recovery } from "./recovery.ts";
 import { type Strike, Takeovers } from "./takeovers.ts";
 
@@ -161,15 +161,18 @@ export class Pacer {
       if (name !== undefined && !entry.optional) this.#tried.add(name);
     const limitMs = this.#limitMs(entry, seat);
     const attempt = this.#pending.shift() as Attempt;
-    const begun = yield* this.#begin(attempt, turn?.node, seat ? seat.leader : anyLeader);
+    const aimed = { ...attempt, entry: rerouted(scope, attempt.entry, entry) };
+    const begun = yield* this.#begin(aimed, turn?.node, seat ? seat.leader : anyLeader);
     this.#isRested = begun === undefined && entry.optional === true;
     if (begun !== undefined) {
       const { run, episode } = begun;
       turn?.runs.push(run);
       const hit = this.#takeovers.seatsHitBy(run, seat?.name);
       const strike = yield* this.#hold(run, entry, limitMs, hit);
-      if (entry.until === "end") yield* this.#endLoadAfterWrite(strike);
       yield* episode.play(strike);
+      if (entry.until === "end") yield* this.#endLoadAfterWrite(strike);
+      this.#load.onEpisodeEnd?.();
+      yield* episode.heal();
       this.#recovery.follow(run, entry.steps !== undefined);
       // A node that leads several shards needs only one fault for all of them.
       if (run.isEffective)
@@ -270,7 +273,7 @@ export class Pacer {
         ? undefined
         : scope.skip(entry.fault, target, id, entry.situation);
     if (isEpisode(scope.options.spec, entry)) {
-      this.#load.onEpisode?.(entry.load);
+      this.#load.onEpisode?.(entry.load, guessed ?? leader);
       yield* sleep(drawMs(freshKeysMs, this.#rng));
     }
     const isGuess = guessed !== undefined && guessed !== leader;

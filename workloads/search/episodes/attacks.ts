@@ -1,9 +1,10 @@
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { spareCount } from "../../../cluster/interfaces/topology.ts";
-import type { Step } from "./plot.ts";
+import { lastFault } from "../../situations/of-clusters.ts";
+import type { Plot, Step } from "./plot.ts";
 
 /** The steps of an episode that a random choice of faults would rarely form. */
-export type Attack = readonly Step[];
+type Attack = readonly Step[];
 
 const noService = { outage: "allowed" };
 const isolate = { fault: "partition", shape: "isolate", ...noService };
@@ -16,8 +17,12 @@ const hindrances = [
 ];
 
 /** The attacks on a cluster that fails over by itself. */
-export function attacksOn({ hasFailover, allowsRestartAll, groups, shards }: Shape): Attack[] {
-  if (!hasFailover) return [];
+export function attacksOn(shape: Shape): Plot[] {
+  if (!shape.hasFailover) return [];
+  return [...scriptsFor(shape).map((steps) => ({ steps })), ...onDeposedLeader, ...onDeposedLeader];
+}
+
+function scriptsFor({ allowsRestartAll, groups, shards }: Shape): Attack[] {
   if (!allowsRestartAll) return [followerStaysDown];
   // The sizes of shards are not known before the run. Most have three nodes.
   const spares = [...groups.map((group) => spareCount(group)), ...(shards ? [1] : [])];
@@ -38,11 +43,34 @@ export function attacksOn({ hasFailover, allowsRestartAll, groups, shards }: Sha
 const flakyEdge: Attack = [{ fault: "lose-responses", ...noService }, { after: "6s..12s" }];
 
 /** The attacks on an application whose services call each other. One that is listed twice is twice as likely. */
-export const attacksOnCalls: readonly Attack[] = [
+export const attacksOnCalls: readonly Plot[] = [
   ...Array<Attack>(4).fill(flakyEdge),
   // Most clients have used up their retries by then.
   [{ fault: "refuse-requests", ...noService }, { after: "4s..8s" }],
+].map((steps) => ({ steps }));
+
+const depose: Attack = [{ ...isolate, nodes: "leader" }, { until: "new leader" }];
+
+/** Ordinary clients soon block on an isolated leader, and then give up. So they miss its wrong responses. */
+const onDeposedLeader: readonly Plot[] = [
+  {
+    situation: "deposed-leader-gets-only-reads",
+    load: "split",
+    steps: [...depose, { until: { writes: 1 }, after: "500ms..1s" }],
+  },
+  {
+    situation: "writers-wait-for-deposed-leader",
+    load: "patient",
+    // The others get time to compact their logs.
+    steps: [...depose, { after: "1s..8s", heal: "partition" }, { after: "3s..5s" }],
+  },
 ];
+
+/** The last entry of a boot. The replicas must agree after the restart, without a write that would prompt them. */
+export const crashWithLaggingNode: Step = {
+  ...{ ...lastFault, ...kill, nodes: "follower" },
+  script: [{ ...kill, nodes: { peers: "follower" }, id: "peers" }, { after: "500ms" }],
+};
 
 /** Service is owed. Only a system that blocks on its peer keeps the fault beyond the recovery limit. */
 const followerStaysDown: Attack = [

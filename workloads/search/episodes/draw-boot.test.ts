@@ -1,6 +1,7 @@
 import t from "tap";
 import { runVirtualSystem, type VirtualRun } from "../../../cluster/run/testing/virtual-system.ts";
 import { hasQuorums } from "../../../nemesis/verdict/quorums.ts";
+import { crashWithLaggingNode } from "./attacks.ts";
 
 const search = { search: true, duration: "60s" };
 const claimOf = ({ claims }: VirtualRun) => claims?.find(({ id }) => id === "situation/episodes");
@@ -96,4 +97,57 @@ t.test("a system that is stuck after the last episode is reported as such", asyn
   const { records } = runVirtualSystem({ rejoinMs: 50_000 }, {}, { nemesis });
 
   t.match(records.at(-1), { fault: "kill", stuck: /^n\d was not ready/ });
+});
+
+/** Pauses the leader for 12 s, and then a follower under the usual load. */
+function pauseUnder(load: string) {
+  const pause = { fault: "pause", nodes: "leader", outage: "allowed" };
+  const faults = [
+    { ...pause, situation: "1. pause", optional: true, for: "12s", load },
+    { fault: "pause", nodes: "follower", for: "20s" },
+  ];
+  const run = runVirtualSystem({}, {}, { nemesis: { sequential: true, episodes: true, faults } });
+  const { ops } = run.evidence.load;
+  const calls = ops.flatMap((op, at) => {
+    if (op.type !== "invoke") return [];
+    const end = ops.find((other, later) => later > at && other.process === op.process);
+    return { ...op, endNs: Number(end?.time) };
+  });
+  const [fromNs, toNs] = [Number(run.records[0]?.injectedAt), Number(run.records[0]?.healedAt)];
+  return { run, calls, fromNs, toNs };
+}
+
+t.test("under a split load, a client either reads or writes until the heal", async (t) => {
+  const { run, calls, fromNs, toNs } = pauseUnder("split");
+  const mixes = (from: number, to: number) => {
+    const own = calls.filter(({ time }) => from < time && time < to);
+    const kindsOf = (process: unknown) =>
+      new Set(own.flatMap((one) => (one.process === process ? one.f : [])));
+    return new Set(own.map(({ process }) => [...kindsOf(process)].sort().join()));
+  };
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.same(mixes(fromNs, toNs - 1e9), new Set(["read", "write"]));
+  t.same(mixes(toNs, toNs + 10e9), new Set(["read,write"]));
+});
+
+t.test("patient writers wait for the whole episode, and no longer", async (t) => {
+  const { run, calls, toNs } = pauseUnder("patient");
+  const long = calls.filter(({ time, endNs }) => endNs - time > 5e9);
+
+  t.equal(run.verdict, "valid", run.sentence);
+  t.ok(long.length > 0 && long.length <= 5, `${long.length} of 10 clients`);
+  t.ok(long.every(({ f, endNs }) => f === "write" && Math.abs(endNs - toNs) < 2e9));
+});
+
+t.test("a boot can end with a crash of the peers of a lagging node", async (t) => {
+  const faults = [{ fault: "kill", nodes: "leader", for: "31s" }, crashWithLaggingNode];
+  for (const behavior of [{}, { isLeaderless: true, reveals: "node" as const }]) {
+    const run = runVirtualSystem(behavior, {}, { nemesis: { sequential: true, faults } });
+    const [lagging, peers] = run.records.slice(-2);
+
+    t.equal(run.verdict, "valid", run.sentence);
+    t.same([lagging?.targets.length, peers?.targets.length], [1, 4]);
+    t.ok(Number(lagging?.healBeganAt) > Number(peers?.injectedAt));
+  }
 });

@@ -1,8 +1,10 @@
 import { createRng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import type { Written } from "../../situations/situation.ts";
+import { sizedOperations } from "../../value-size.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";
-import type { Mapping } from "../../yaml/yaml-source.ts";
+import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
+import { crashWithLaggingNode } from "./attacks.ts";
 import { drawEpisodes } from "./draw-episodes.ts";
 import { movesOf } from "./moves.ts";
 import { entryOf } from "./plot.ts";
@@ -11,6 +13,7 @@ import { entryOf } from "./plot.ts";
 export const bootLoadMsMin = 100_000;
 /** A history must fit into memory. A campaign searches for longer. */
 const bootLoadMsMax = 3_600_000;
+const largeValueBytes = 1024;
 
 /** The workload of one boot: the keys of `base` and those that the user has `given`, with episodes as its faults. */
 export function drawBoot(
@@ -22,23 +25,45 @@ export function drawBoot(
   if (given["nemesis"] !== undefined) return { value: { ...base, ...given }, episodeCount: 0 };
   const { duration, ...keys } = given;
   const loadMs = Math.min(durationIn(duration) ?? bootLoadMs, bootLoadMsMax);
-  const plots = drawEpisodes(shape, loadMs, createRng(seed).fork("episodes"));
+  const rng = createRng(seed);
+  const plots = drawEpisodes(shape, loadMs, rng.fork("episodes"));
   const { table } = movesOf(shape);
   const isLimited = !shape.allowsRestartAll && !shape.application && shape.nodes.length > 1;
   const episodes = plots.map((plot, at) => ({
     ...entryOf(plot, at + 1),
     ...(isLimited && { unless: "unavailable" }),
   }));
+  const endsWithCrash = mustAgreeAfterCrash(shape, base) && rng.fork("ending").chance(1, 2);
   const nemesis = {
     ...{ sequential: true, faultLimits: "within", episodes: formatDuration(loadMs) },
     ...(!shape.application && { gap: "200ms..600ms" }),
     faults: [
       ...openingOf(table, shape),
       ...episodes,
-      ...table.filter(({ until }) => until === "end"),
+      ...(endsWithCrash ? [crashWithLaggingNode] : table.filter(({ until }) => until === "end")),
     ],
   };
-  return { value: { ...base, nemesis, ...keys }, episodeCount: plots.length };
+  const sizes = rng.fork("sizes").chance(1, 3) && withLargeValues(shape, base);
+  return { value: { ...base, ...sizes, nemesis, ...keys }, episodeCount: plots.length };
+}
+
+/** Whether the nodes are plain replicas whose convergence is checked, and which may all crash. */
+function mustAgreeAfterCrash(shape: Shape, { check }: Mapping): boolean {
+  const { nodes, roles, shards, kubernetes, allowsRestartAll, isPromised } = shape;
+  const isPlain = nodes.length > 1 && !roles && !shards && !kubernetes;
+  const converges = listIn(check).some((one) => mappingIn(one)["checker"] === "convergence");
+  return isPlain && converges && allowsRestartAll && isPromised("kill");
+}
+
+/** Large values make batches and snapshots span several messages. Only a stated limit shows that the clients can send them. */
+function withLargeValues({ valueBytesMax = 0 }: Shape, { model, operations }: Mapping): Mapping {
+  if (valueBytesMax < largeValueBytes) return {};
+  const takesSize = ({ f, shape }: Mapping) =>
+    shape !== "read" && sizedOperations[String(model)]?.includes(String(f));
+  const own = listIn(operations).map(mappingIn);
+  return {
+    operations: own.map((one) => (takesSize(one) ? { ...one, size: largeValueBytes } : one)),
+  };
 }
 
 /** These faults show how long a failover and a restart take, which limits the waits of the episodes. */

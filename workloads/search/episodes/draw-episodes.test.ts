@@ -5,6 +5,7 @@ import { oneGroup } from "../../../cluster/interfaces/topology.ts";
 import { loadRegistries } from "../../../cluster/registry/registry.ts";
 import { loadWorkload } from "../../reader/load-workload.ts";
 import type { RegisteredSubject } from "../../reader/registries.ts";
+import { drawBoot } from "./draw-boot.ts";
 import { drawEpisodes } from "./draw-episodes.ts";
 import { injectionsIn, type Plot } from "./plot.ts";
 
@@ -61,6 +62,24 @@ t.test("every boot is a valid workload", async (t) => {
     t.same(nemesis.episodes, { limitMs: 450_000 }, name);
     t.ok(nemesis.faults.filter(({ steps = [] }) => steps.length > 1).length > 100, name);
   }
+});
+
+t.test("some boots have large values or end with a crash, if the file allows it", async (t) => {
+  const workload = {
+    model: "set",
+    operations: [{ f: "add" }, { f: "read" }],
+    check: [{ checker: "convergence" }],
+  };
+  const count = (shape: Shape, text: string) =>
+    Array.from({ length: 12 }, (_, seed) => drawBoot({ shape, workload }, {}, seed, 3000)).filter(
+      (boot) => JSON.stringify(boot).includes(text),
+    ).length;
+  const large = count({ ...cluster, valueBytesMax: 4096 }, '{"f":"add","size":1024},{"f":"read"}');
+  const crashes = count(cluster, '"id":"peers"');
+
+  t.ok([large, crashes].every((one) => one > 0 && one < 12));
+  t.equal(count(cluster, "size") + count({ ...cluster, valueBytesMax: 100 }, "size"), 0);
+  t.equal(count({ ...cluster, allowsRestartAll: false }, '"id":"peers"'), 0);
 });
 
 t.test("episodes have only the faults that are promised", async (t) => {

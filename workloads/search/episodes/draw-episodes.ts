@@ -1,7 +1,7 @@
 import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
-import { episodeLoads } from "../../../nemesis/plan/nemesis-spec.ts";
+import { lastingLoads } from "../../../nemesis/plan/nemesis-spec.ts";
 import { Composer } from "./compose.ts";
 import { type Moves, movesOf } from "./moves.ts";
 import { type Plot, plotOf } from "./plot.ts";
@@ -22,8 +22,8 @@ export function drawEpisodes(shape: Shape, loadMs: number, rng: Rng): Plot[] {
     const own = rng.fork(`episode-${at}`);
     const draw = () => own.pick(strategies)(shape, moves, own);
     const plot = draw() ?? draw() ?? composed(shape, moves, own);
-    const load = own.pick([...episodeLoads, "reads", "own", "own"] as const);
-    return plot === undefined ? [] : { ...plot, load: load === "own" ? undefined : load };
+    const load = own.pick([...lastingLoads, "reads", "own", "own"] as const);
+    return plot === undefined ? [] : { load: load === "own" ? undefined : load, ...plot };
   }).flat();
 }
 
@@ -44,10 +44,8 @@ const ofPods: Strategy = (shape, moves, rng) => {
 };
 
 /** A system with few attacks gets other episodes instead of repeats. */
-const attack: Strategy = (_, { attacks }, rng) => {
-  const steps = attacks[rng.int(0, Math.max(attacks.length, attackTurnsMin) - 1)];
-  return steps && { steps };
-};
+const attack: Strategy = (_, { attacks }, rng) =>
+  attacks[rng.int(0, Math.max(attacks.length, attackTurnsMin) - 1)];
 
 const composed: Strategy = (shape, moves, rng) => {
   const composer = new Composer(shape, moves, rng);

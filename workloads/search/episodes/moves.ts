@@ -4,8 +4,8 @@ import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { ofApplications } from "../../situations/of-applications.ts";
 import { ofClusters, ofOneNode } from "../../situations/of-clusters.ts";
 import { entriesFor, type Written } from "../../situations/situation.ts";
-import { type Attack, attacksOn, attacksOnCalls } from "./attacks.ts";
-import { injectionOf, injectionsIn, type Step } from "./plot.ts";
+import { attacksOn, attacksOnCalls } from "./attacks.ts";
+import { injectionOf, injectionsIn, type Plot, type Step } from "./plot.ts";
 
 /** A fault that an episode can use. One that is listed twice is twice as likely. */
 export type Move = {
@@ -18,7 +18,7 @@ export type Move = {
 export type Moves = {
   /** The default run's schedule. */
   readonly table: readonly Written[];
-  readonly attacks: readonly Attack[];
+  readonly attacks: readonly Plot[];
   /** These come first, and last for the whole episode. They widen the windows that the other faults must hit. */
   readonly conditions: readonly Move[];
   readonly faults: readonly Move[];
@@ -44,7 +44,7 @@ export function movesOf(shape: Shape): Moves {
     : inCluster(shape);
   return {
     table,
-    attacks: attacks.filter((steps) => injectionsIn(steps).every(isPromised)),
+    attacks: attacks.filter(({ steps }) => injectionsIn(steps).every(isPromised)),
     conditions: allowed(conditions),
     faults: allowed(faults),
     promotions: allowed(promotions),

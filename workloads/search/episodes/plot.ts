@@ -15,7 +15,7 @@ export type Step = Mapping & {
 export type Plot = {
   readonly steps: readonly Step[];
   readonly load?: EpisodeLoad | undefined;
-  /** The name of a situation from the default run's table. */
+  /** Default: a name that lists the faults. */
   readonly situation?: string | undefined;
 };
 

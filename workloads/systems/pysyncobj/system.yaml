@@ -12,6 +12,7 @@ command: python3 /server.py ${node} ${others.join(" ")}
 version: python3 -c 'from pysyncobj.version import VERSION; print(VERSION)'
 # `power-loss` is omitted, because the journal is never synced: https://github.com/bakwc/PySyncObj/issues/84
 survives: [kill, pause, partition, lose-messages, slow-links]
+maxValueSize: 16kB
 rate: 30/s
 timeouts: { operation: 3s }
 
