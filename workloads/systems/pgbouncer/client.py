@@ -18,6 +18,8 @@ HOST, PORT = os.environ["ADDRESS"].rsplit(":", 1)
 def run(link, steps, is_pipelined):
     with link.pipeline() if is_pipelined else nullcontext():
         cursors = [link.execute(SQL[f], {"key": key, "value": value}) for f, key, value in steps]
+        # Like a write, a read then waits for the synchronous standby, so a failover cannot undo what it saw.
+        link.execute("SELECT pg_logical_emit_message(true, 'read', '')")
     return [[f, key, cursor.fetchone()[0]] for (f, key, _), cursor in zip(steps, cursors)]
 
 
@@ -28,6 +30,7 @@ for count, line in enumerate(sys.stdin):
     try:
         if link is None or link.closed:
             link = psycopg.connect(host=HOST, port=PORT, user="postgres", connect_timeout=2, prepare_threshold=0)
+            link.isolation_level = psycopg.IsolationLevel.SERIALIZABLE
         with link.transaction():
             answer = {"type": "ok", "value": run(link, call["value"], count % 2) if call["f"] == "txn" else {}}
             is_committing = True
