@@ -260,6 +260,10 @@ function notServed(
     `${placeOf(["operations"])}: the system did not serve every operation within ${durationText(timeouts.startMs)}: ${counted}${advice}`,
     `If the system needs longer to start, ${raiseTimeout("start", timeouts.startMs)}.`,
   ];
+  if (system.client.kind === "program" && /leader|primary|master|read.?only/i.test(counted))
+    lines.push(
+      "Every node must serve reads. If only the leader does, let the client program move on to the other `ADDRESSES`.",
+    );
   if (hasTimeouts) {
     const limit = durationText(operationLimitMs(system));
     lines.push(`If an operation needs more than ${limit}, raise timeouts.operation.`);

@@ -247,3 +247,11 @@ t.test("the classes of `eventually` are one finding", async (t) => {
   );
   t.equal(new Set(ids).size, 1);
 });
+
+t.test("the first failure includes the later steps of its journey", async (t) => {
+  const journey = { id: "j1", name: "rename" };
+  const ops = plain.load.ops.map((op) => (op.time < 5.5e9 ? { ...op, journey } : op));
+  const run = { ...plain, load: { ...plain.load, ops } } as typeof plain;
+
+  t.same(attribute(plain.failed(range(1, 300)), run).faults, ["refuse-requests-1"]);
+});

@@ -110,7 +110,7 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
   const failures = isOutage ? outageAt(since, atNodes) : failuresIn(check, calls);
   const streak = isOutage ? failures : finalStreak(failures, calls);
   const silencing = windows.filter(({ silences }) => silences);
-  const first = streak[0]?.[0];
+  const first = isOutage ? streak[0]?.[0] : firstIncident(streak);
   if (first !== undefined) {
     // A request that failed cannot have been hit by a later fault, but the work after an acknowledgement can.
     const later = isOutage ? undefined : silencing.find(({ from }) => from > first.to);
@@ -120,6 +120,14 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
   } else if (failures.length > 0) return rank(failures, windows);
   if (windows.length === 0) return single("event");
   return single(silencing.length > 0 ? "silence" : "none", silencing[0], streak);
+}
+
+/** A check may quote a value from one step of a journey, although a later step did the damage. */
+function firstIncident(failures: readonly Failure[]): Period | undefined {
+  const [first, ...later] = failures.flat();
+  const journey = first?.op.journey;
+  const last = journey && later.findLast(({ op }) => op.journey?.id === journey.id);
+  return first && { from: first.from, to: (last ?? first).to };
 }
 
 /** A later fault can hit the work that a call left in a queue. An earlier one is less likely, but can leave a broken connection. */
