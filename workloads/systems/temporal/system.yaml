@@ -17,7 +17,7 @@ operations:
     eventually: { http: "GET /result/${value.ref}", expect: "${body.result === 3}" }
 drained:
   in: temporal
-  run: temporal workflow count --query 'ExecutionStatus="Running"'
+  run: temporal workflow count --address 127.0.0.1:7233 --query 'ExecutionStatus="Running"'
   expect: "Total: 0"
 # A long poll whose response is lost lasts 70 s.
 timeouts: { drain: 90s, recovery: 80s }
