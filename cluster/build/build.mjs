@@ -7,7 +7,6 @@ import { spawnSync } from "node:child_process";
 import {
   chmodSync,
   existsSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -20,18 +19,33 @@ import {
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { withLock } from "./lock.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const stamp = join(root, "dist", ".built");
+const lock = join(root, ".build", "lock");
 const folders = ["checker", "cluster", "workloads", "nemesis", "reports"];
 const settings = ["package-lock.json", "tsconfig.json"];
 const ignored = new Set(["dist", "node_modules", "runs", "testdata"]);
 
+/** Builds if a source has changed. Commands share one build, because a second one would replace the files that the first is loading. */
+export async function buildIfStale() {
+  if (!isStale()) return;
+  await withLock(lock, async () => {
+    if (isStale()) await build();
+  });
+}
+
 /** Whether a source file or compiler setting was changed, added or removed after the last build. */
-export function isStale() {
-  if (!existsSync(stamp)) return true;
+function isStale() {
   const { newestMs, names } = sources();
-  return newestMs > statSync(stamp).mtimeMs || names !== readFileSync(stamp, "utf8");
+  try {
+    return newestMs > statSync(stamp).mtimeMs || names !== readFileSync(stamp, "utf8");
+  } catch (error) {
+    // There is no build, or another process is replacing it.
+    if (error.code === "ENOENT") return true;
+    throw error;
+  }
 }
 
 /**
@@ -57,7 +71,7 @@ function sources() {
  * Builds everything, and throws with the compiler's output on failure. The old build stays until the new one is complete, so
  * an interrupted build breaks nothing.
  */
-export async function build() {
+async function build() {
   const startedAt = new Date();
   const { names } = sources();
   const workshop = makeWorkshop();
@@ -93,7 +107,6 @@ export async function build() {
 /** A new folder next to `dist`, so that a build can be renamed into place. */
 function makeWorkshop() {
   const folder = join(root, ".build");
-  mkdirSync(folder, { recursive: true });
   // Remove leftovers of interrupted builds. Recent ones may still be running in another process.
   const hourAgo = Date.now() - 3_600_000;
   for (const name of readdirSync(folder)) {
@@ -107,16 +120,8 @@ function makeWorkshop() {
 
 /** Replaces one folder with another. */
 function replace(place, folder) {
-  for (let attempt = 1; ; attempt += 1) {
-    try {
-      if (existsSync(place)) renameSync(place, `${folder}.old-${attempt}`);
-      renameSync(folder, place);
-      return;
-    } catch (error) {
-      // A concurrent build got there first. The last one wins.
-      if (attempt === 10) throw error;
-    }
-  }
+  if (existsSync(place)) renameSync(place, `${folder}.old`);
+  renameSync(folder, place);
 }
 
 function compile(project, outDir) {
@@ -140,7 +145,7 @@ function compile(project, outDir) {
  */
 async function prepare() {
   if (process.env.npm_command === "exec") return;
-  if (isStale()) await build();
+  await buildIfStale();
   chmodSync(join(root, "cluster/cli/whitewater.mjs"), 0o755);
   if (existsSync(join(root, ".git"))) {
     spawnSync("git", ["config", "core.hooksPath", ".githooks"], { cwd: root });
@@ -150,5 +155,6 @@ async function prepare() {
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const [when] = process.argv.slice(2);
   if (when === "--prepare") await prepare();
-  else if (when !== "--if-stale" || isStale()) await build();
+  else if (when === "--if-stale") await buildIfStale();
+  else await withLock(lock, build);
 }

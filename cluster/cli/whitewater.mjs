@@ -11,9 +11,9 @@ if (util.styleText === undefined) {
   process.exit(69);
 }
 if (existsSync(new URL("../build/build.mjs", import.meta.url))) {
-  const { build, isStale } = await import("../build/build.mjs");
+  const { buildIfStale } = await import("../build/build.mjs");
   try {
-    if (isStale()) await build();
+    await buildIfStale();
   } catch (error) {
     process.stderr.write(`error: the build failed: ${error.message}\n`);
     // 125 makes `git bisect run` skip this commit.

@@ -9,8 +9,8 @@ import type { CliEnd } from "../../testing/cli.ts";
 const load = (path: string) => import(pathToFileURL(join(projectRoot, path)).href);
 
 // The build is what users run, and its threads start several times as fast as those of the sources.
-const { build, isStale } = await load("cluster/build/build.mjs");
-if (isStale()) await build();
+const { buildIfStale } = await load("cluster/build/build.mjs");
+await buildIfStale();
 const { runArguments }: typeof import("../main.ts") = await load("dist/command/main.js");
 
 /** Like `runCli`, but in this process, which saves the start-up. Calls must not overlap, because they replace its streams. */
