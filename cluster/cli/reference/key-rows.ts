@@ -73,7 +73,7 @@ function typeNames(schema: Schema): string[] {
     if (String(pattern).includes("\\.\\.")) return [...names, "range"];
     if (unit !== undefined) return names;
   }
-  if ("enum" in schema) return ["string"];
+  if ("enum" in schema || pattern !== undefined) return ["string"];
   return [constant === undefined ? String(type ?? "any") : typeof constant];
 }
 

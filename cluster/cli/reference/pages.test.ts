@@ -42,6 +42,11 @@ t.test("every key of every file has a description", async (t) => {
     rows.find(({ name }) => name === "operations.NAME.ok"),
     { type: "string" },
   );
+  t.same(
+    rows.filter(({ type }) => type !== "any" && /\bany\b/.test(type)),
+    [],
+    "`any` is never one type among others",
+  );
 });
 
 t.test("every fault has an example, and every example is valid", async (t) => {
