@@ -1,7 +1,8 @@
-import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { mapValues } from "../../interfaces/callbacks.ts";
 import { imageFact, tagFact, theNodes } from "../../interfaces/planned-images.ts";
 import { readContents } from "../../system-files/archive/archived-system.ts";
+import { baseImagesOf } from "../../system-files/archive/base-images.ts";
 
 /** `isLocal`: the image has no registry digest. The containerd image store also gives one to a local image. */
 export type ImageNeed = { readonly tag: string; readonly isLocal: boolean };
@@ -21,14 +22,15 @@ export function imageNeeds(provenance: Readonly<Record<string, string>>): ImageN
 
 /** The base images in the Dockerfiles of a bundled run. The run did not record whether they are local. */
 export function baseImageNeeds(copy: string): ImageNeed[] {
-  const files = (readContents(copy)?.builds ?? []).map(({ folder, dockerfile = "Dockerfile" }) =>
-    join(copy, "system", folder, dockerfile),
-  );
-  const tags = [...files, join(copy, "image/Dockerfile")].filter(existsSync).flatMap((file) => {
-    const from = /^FROM +(?:--\S+ +)*(\w[\w./:@-]*)(?!\S)(?: +AS +(\S+))?/gim;
-    const stages = [...readFileSync(file, "utf8").matchAll(from)];
-    const own = ["scratch", ...stages.map(([, , stage]) => stage)];
-    return stages.map(([, tag = ""]) => tag).filter((tag) => !own.includes(tag));
-  });
+  const { builds = [], variables = {} } = readContents(copy) ?? {};
+  // Earlier releases did not record the bases. A Compose variable usually has the name of its build argument.
+  const args = mapValues(variables, (value) => value ?? "***");
+  const tags = [
+    ...builds.map(
+      ({ bases, folder, ...source }) =>
+        bases ?? baseImagesOf({ ...source, args, build: join(copy, "system", folder) }),
+    ),
+    baseImagesOf({ build: join(copy, "image") }),
+  ].flatMap((names) => names ?? []);
   return [...new Set(tags)].map((tag) => ({ tag, isLocal: false }));
 }

@@ -215,7 +215,7 @@ t.test(
 
 t.test("the report has the commands, addresses, lost writes and missing images", async (t) => {
   const store = {
-    Dockerfile: "FROM --platform=arm own-base:1 AS a\nFROM a\nfrom scratch\nFROM $B",
+    Dockerfile: "FROM --platform=arm own-base:1 AS a\nFROM a\nfrom scratch",
   };
   const run = await storeRun(t, { test: { "system.yaml": system, "client.py": "" }, store });
   const env = { MODE: "a b", DB_PASSWORD: "LE'AK" };
@@ -259,6 +259,24 @@ t.test("the report has the commands, addresses, lost writes and missing images",
   t.notMatch(readFileSync(join(run, "nodes.json"), "utf8"), "swordfish");
   t.same(missingImages, ["tiny:dev", "client:dev"]);
   t.match((await callCli("bundle", run)).stderr, /tiny:dev .*`build: FOLDER` in a Compose file/);
+});
+
+t.test("the report names a base image that a build argument selects", async (t) => {
+  process.env["BASE"] = "local-base:7";
+  const test = {
+    "system.yaml": system.replace(/image: .*/, "compose: compose.yaml\nnodes: [db]"),
+    "compose.yaml":
+      "services: { db: { build: { context: ../store, args: { BASE: $BASE, V: '2' } } } }",
+    "client.py": "",
+  };
+  const store = { Dockerfile: "ARG BASE=debian V=1\nFROM $BASE\nFROM tools:$V" };
+  const run = await storeRun(t, { test, store });
+
+  t.match((await bundle(run)).report, /The image `local-base:7`.*docker save.*\n.*`tools:2`/);
+
+  const file = join(run, "system.json");
+  writeFileSync(file, readFileSync(file, "utf8").replaceAll('"bases"', '"unknown"'));
+  t.match((await bundle(run)).report, "The image `local-base:7`", "a run of an earlier release");
 });
 
 t.test("the report names changed sources, and its file has the name of its title", async (t) => {

@@ -12,8 +12,9 @@ import { type ModelFunctions, readSystem } from "../read-system.ts";
 import type { System } from "../system.ts";
 import { hideDeclaredSecrets, secretValue } from "../system-secrets.ts";
 import { environmentOf } from "../used-environment.ts";
+import { baseImagesOf } from "./base-images.ts";
 import { copySystem, type SystemCopy } from "./copy-system.ts";
-import { isSecret } from "./redact.ts";
+import { isSecret, redactFile } from "./redact.ts";
 import { isHiddenPath, lostReason, recordFiles, restoreFiles } from "./stored-files.ts";
 
 const copyFolder = "system";
@@ -37,7 +38,12 @@ export type Contents = {
   /** What is left out, and why. */
   readonly lacks: Readonly<Record<string, string>>;
   /** The build contexts of the images, which are not stored. Absent in older files. */
-  readonly builds?: readonly { readonly folder: string; readonly dockerfile?: string }[];
+  readonly builds?: readonly {
+    readonly folder: string;
+    readonly dockerfile?: string;
+    /** The images that the build needs. Absent in older files. */
+    readonly bases?: readonly string[];
+  }[];
   /** The folder of `load`. It is not stored, because a test runner would also find the copies. */
   readonly suite?: string;
   /** Only in a bundle: the build contexts that it includes, relative to the run's folder. */
@@ -89,8 +95,16 @@ function buildsOf({ deployment }: System, root: string): NonNullable<Contents["b
     if (!("build" in image)) return [];
     const { build, dockerfile, contexts = {} } = image;
     const others = Object.values(contexts).filter((path) => isAbsolute(path));
+    const args = mapValues(image.args ?? {}, (value, name) =>
+      isSecret(name, value) ? "***" : value,
+    );
+    const bases = baseImagesOf({ ...image, args })?.map((name) => redactFile("", name));
     return [
-      { folder: relative(root, build), ...(dockerfile !== undefined && { dockerfile }) },
+      {
+        folder: relative(root, build),
+        ...(dockerfile !== undefined && { dockerfile }),
+        ...(bases && { bases }),
+      },
       ...others.map((path) => ({ folder: relative(root, path) })),
     ];
   });
