@@ -18,6 +18,10 @@ const failures: readonly (readonly [PullFailure, RegExp])[] = [
     "absent",
     /not found|(?:manifest|name) unknown|no matching manifest|no image|does not match the specified platform|invalid reference|denied|not authorized|no basic auth|anonymous token/,
   ],
+  // The classic image store keeps one variant under a digest, so only the tag can provide another.
+  ["absent", /cannot overwrite digest/i],
+  // A stale login. Some responses to a missing login have this word too, so it comes last.
+  ["refused", /unauthorized/i],
 ];
 
 /**

@@ -87,15 +87,14 @@ async function ensureFirst(
   }
   if (foreign !== null) {
     context.onProgress(
-      `using ${foreign.name} because no native image is available. It runs slowly under emulation, ` +
-        'or fails with "exec format error" if Docker has no emulator.',
+      `using ${foreign.name} because no native image was found. It runs slowly under emulation, ` +
+        'or fails with "exec format error" if Docker has no emulator. If its registry has a native image, get it with "docker pull".',
     );
     return foreign;
   }
-  throw new ClusterError(
-    "E_IMAGE_MISSING",
-    `no image is available for the system: ${reasons.join("; ")}`,
-  );
+  throw engineError("no image is available for the system", reasons.join("; "), {
+    code: "E_IMAGE_MISSING",
+  });
 }
 
 /** A passing failure, such as a rate limit, must not make one run test another image than the runs before it. */

@@ -1,3 +1,4 @@
+import { spawnSync } from "node:child_process";
 import { unavailable } from "../engine/engine.ts";
 
 /**
@@ -11,4 +12,10 @@ export async function requireDocker(): Promise<{ readonly skip?: string }> {
     throw new Error(`WHITEWATER_REQUIRE_DOCKER is 1, but ${reason}`);
   }
   return { skip: reason };
+}
+
+/** The same for a test that also needs these programs. */
+export async function requireDockerAnd(...programs: string[]): ReturnType<typeof requireDocker> {
+  const missing = programs.find((program) => spawnSync(program, ["--version"]).error);
+  return missing === undefined ? requireDocker() : { skip: `${missing} is not installed` };
 }
