@@ -1,16 +1,7 @@
 export type { HistoryErrorCode, HistoryErrorDetails } from "./base/errors.ts";
-export { HistoryError, messageOf } from "./base/errors.ts";
-export { groupBy } from "./base/group-by.ts";
-export { decodeText } from "./base/to-utf8.ts";
-export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
-export type { Lookup, LookupRule, LookupsLine, RecordedCall } from "./checkers/evidence/lookups.ts";
-export { standingOf } from "./checkers/evidence/lookups.ts";
-export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
-export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
-export { failedCalls } from "./checkers/evidence/unsettled-objects.ts";
-export type { CheckedLog } from "./checkers/logs.ts";
+export { HistoryError } from "./base/errors.ts";
 export { checkLinearizable, type LinearizableOptions } from "./checkers/order/linearizable.ts";
-export { checkers, isReadOnly, isReadOnly as onlyLooks } from "./checkers.ts";
+export { checkers } from "./checkers.ts";
 export type { Accounting } from "./contracts/accounting.ts";
 export type {
   Anomaly,
@@ -37,32 +28,15 @@ export { defineModel } from "./contracts/define-model.ts";
 export type { NondeterministicSpec } from "./contracts/define-nondeterministic.ts";
 export { defineNondeterministic } from "./contracts/define-nondeterministic.ts";
 export type { Explanation, LookAhead, Model } from "./contracts/model.ts";
-export { caveatsOf, part, withParts } from "./contracts/parts.ts";
-export { countedAs, severities, severityOf, worstFirst } from "./contracts/ranking.ts";
-export { refuseForeign } from "./contracts/refuse-foreign.ts";
-export { type Story, type StoryCell, type StoryEvent, storyOf } from "./contracts/story.ts";
+export { worstFirst } from "./contracts/ranking.ts";
 export type { Total, Totals } from "./contracts/totals.ts";
 export type { Verdict } from "./contracts/verdict.ts";
-export { mergeVerdicts, verdictsWorstFirst } from "./contracts/verdict.ts";
 export type { Format } from "./formats/detect-format.ts";
 export { detectFormat, formats } from "./formats/detect-format.ts";
-export { ignoredNil, type NilReading } from "./formats/op-lines.ts";
-export { type ColumnNames, type RecordField, recordFields } from "./formats/records/columns.ts";
-export { checkWithoutCustom, skipCustom } from "./history/custom.ts";
-export { type Exchange, exchangesIn } from "./history/exchanges.ts";
+export type { NilReading } from "./formats/op-lines.ts";
+export type { ColumnNames, RecordField } from "./formats/records/columns.ts";
 export type { History, HistoryHeader, Op, OpType } from "./history/history.ts";
-export { clientNotReady } from "./history/lanes.ts";
 export type { FunctionMap } from "./history/mapped-sink.ts";
-export { Names } from "./history/names.ts";
-export type { Electorate, EndOfRounds, RoleReport, Round } from "./history/nemesis-lines.ts";
-export {
-  type CheckedValues,
-  checkedLines,
-  type LineReader,
-  lineReader,
-  type NamedLine,
-} from "./history/nemesis-lines.ts";
-export { formatHeader, formatOp, parseHeader, parseOp } from "./history/op-codec.ts";
 export type { Operation } from "./history/operation.ts";
 export type {
   HistoryReader,
@@ -72,22 +46,12 @@ export type {
   SinkEvent,
 } from "./history/operation-sink.ts";
 export type { Operations } from "./history/operations.ts";
-export { forms, outcomes } from "./history/operations.ts";
-export { operationsOf, toColumns } from "./history/operations-of.ts";
-export { askedNs, type Outage, Outages, type Stretch } from "./history/outages.ts";
-export { pairOperations } from "./history/pairing.ts";
-export { partitionSides } from "./history/partition-sides.ts";
-// `onlyLooks` is the former name, which released programs use.
-export { isServed } from "./history/served.ts";
-export { electorateName, ShardMap } from "./history/shards.ts";
-export { takeApart } from "./history/value-form.ts";
-export { ValueTable } from "./history/values.ts";
+export { operationsOf } from "./history/operations-of.ts";
 export type { Certificate } from "./linearizability/certify.ts";
 export { certify } from "./linearizability/certify.ts";
 export { relax } from "./linearizability/minimal-core/relax.ts";
 export { verifyWitness } from "./linearizability/verify-witness.ts";
 export { models } from "./models.ts";
-export { compareOffsets } from "./partitioned-log/offsets.ts";
 export type { StreamOptions } from "./streaming/history-stream.ts";
 export { HistoryStream } from "./streaming/history-stream.ts";
 export { OpFeed } from "./streaming/op-feed.ts";
@@ -100,5 +64,92 @@ export type {
   MicroOperation,
   NamedTransaction,
 } from "./transactions/explanation/isolation-anomaly.ts";
+
+// Only Whitewater needs the exports below. Those that were released must keep working.
+
+/** @internal */
+export { messageOf } from "./base/errors.ts";
+/** @internal */
+export { groupBy } from "./base/group-by.ts";
+/** @internal */
+export { decodeText } from "./base/to-utf8.ts";
+/** @internal */
+export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
+/** @internal */
+export {
+  type Lookup,
+  type LookupRule,
+  type LookupsLine,
+  type RecordedCall,
+  standingOf,
+} from "./checkers/evidence/lookups.ts";
+/** @internal */
+export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
+/** @internal */
+export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
+/** @internal */
+export { failedCalls } from "./checkers/evidence/unsettled-objects.ts";
+/** @internal */
+export type { CheckedLog } from "./checkers/logs.ts";
+/** @internal `onlyLooks` is the former name. */
+export { isReadOnly, isReadOnly as onlyLooks } from "./checkers.ts";
+/** @internal */
+export { caveatsOf, part, withParts } from "./contracts/parts.ts";
+/** @internal */
+export { countedAs, severities, severityOf } from "./contracts/ranking.ts";
+/** @internal */
+export { refuseForeign } from "./contracts/refuse-foreign.ts";
+/** @internal */
+export { type Story, type StoryCell, type StoryEvent, storyOf } from "./contracts/story.ts";
+/** @internal */
+export { mergeVerdicts, verdictsWorstFirst } from "./contracts/verdict.ts";
+/** @internal */
+export { ignoredNil } from "./formats/op-lines.ts";
+/** @internal */
+export { recordFields } from "./formats/records/columns.ts";
+/** @internal */
+export { checkWithoutCustom, skipCustom } from "./history/custom.ts";
+/** @internal */
+export { type Exchange, exchangesIn } from "./history/exchanges.ts";
+/** @internal */
+export { clientNotReady } from "./history/lanes.ts";
+/** @internal */
+export { Names } from "./history/names.ts";
+/** @internal */
+export {
+  type CheckedValues,
+  checkedLines,
+  type Electorate,
+  type EndOfRounds,
+  type LineReader,
+  lineReader,
+  type NamedLine,
+  type RoleReport,
+  type Round,
+} from "./history/nemesis-lines.ts";
+/** @internal */
+export { formatHeader, formatOp, parseHeader, parseOp } from "./history/op-codec.ts";
+/** @internal */
+export { forms, outcomes } from "./history/operations.ts";
+/** @internal */
+export { toColumns } from "./history/operations-of.ts";
+/** @internal */
+export { askedNs, type Outage, Outages, type Stretch } from "./history/outages.ts";
+/** @internal */
+export { pairOperations } from "./history/pairing.ts";
+/** @internal */
+export { partitionSides } from "./history/partition-sides.ts";
+/** @internal */
+export { isServed } from "./history/served.ts";
+/** @internal */
+export { electorateName, ShardMap } from "./history/shards.ts";
+/** @internal */
+export { takeApart } from "./history/value-form.ts";
+/** @internal */
+export { ValueTable } from "./history/values.ts";
+/** @internal */
+export { compareOffsets } from "./partitioned-log/offsets.ts";
+/** @internal */
 export { levels as isolationLevels } from "./transactions/levels.ts";
+/** @internal */
 export { assumptions as keyAssumptions } from "./transactions/orders/assumptions.ts";

@@ -32,3 +32,23 @@ const budget = { stepsMax: 1e6, configurationsMax: 1e6, shouldStop: () => false 
 console.log(checkLinearizable(maximum, operationsOf(ops), budget).verdict);`;
   t.equal(await run(t, model + use), "invalid\n");
 });
+
+t.test("every exported value is either documented or marked as internal", async (t) => {
+  const checkers = readFileSync(new URL("./docs/checkers.md", import.meta.url), "utf8");
+  const manual = [readme, checkers.match(/`\w+\(/g)].join();
+  for (const entry of ["./index.ts", "./node/index.ts"]) {
+    const source = readFileSync(new URL(entry, import.meta.url), "utf8");
+    const internal = source
+      .match(/(?<=@internal.*\nexport \{)[^}]+/g)
+      ?.join()
+      .split(/\W+/);
+    const isDocumented = (name: string) => new RegExp(`\`${name}[\`(]|\\b${name}[(<]`).test(manual);
+    const names = Object.keys(await import(entry));
+
+    t.same(
+      names.filter((name) => isDocumented(name) === (internal ?? []).includes(name)),
+      [],
+      entry,
+    );
+  }
+});

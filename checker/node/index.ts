@@ -1,4 +1,3 @@
-export { withClientNames } from "../formats/processes.ts";
 export type { CheckedFile, CheckFileInput } from "./check-file.ts";
 export { checkFile } from "./check-file.ts";
 export type { FileFacts, ReadingProgress, TimedOperation } from "./check-file-messages.ts";
@@ -7,8 +6,14 @@ export type { LinearizableWitness } from "./find-witness.ts";
 export { matchLines } from "./match-lines.ts";
 export type { ReadHistory, ReadHistoryOptions } from "./read-history.ts";
 export { readHistory } from "./read-history.ts";
-export { type Reading, readInto, withFile } from "./read-operations.ts";
 export type { Check, CheckedResult, CheckProgress, RunChecksInput } from "./run-checks.ts";
 export { runChecks } from "./run-checks.ts";
 export type { StreamedHistory, StreamHistoryInput, StreamProgress } from "./stream-history.ts";
 export { streamHistory } from "./stream-history.ts";
+
+// Only Whitewater needs the exports below. Those that were released must keep working.
+
+/** @internal */
+export { withClientNames } from "../formats/processes.ts";
+/** @internal */
+export { type Reading, readInto, withFile } from "./read-operations.ts";
