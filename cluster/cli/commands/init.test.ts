@@ -56,9 +56,15 @@ t.test("init workload writes a file that runs unchanged, and never overwrites on
   t.equal(parse(readFileSync(join(folder, "Two Locks.yaml"), "utf8")).name, "two-locks");
 });
 
+const templates =
+  `6.5840 etcd etcd-helm etcd-members etcd-shards http jetstream maelstrom mariadb nats patroni patroni-haproxy
+patroni-kubernetes postgres postgres-isolation program rabbitmq redis redis-cluster redis-streams zookeeper`.split(
+    /\s/,
+  );
+
 t.test("init system writes a valid file for each store", async (t) => {
   const { models: known } = await loadRegistries();
-  t.match(await init(["system"]), /Wrote system\.yaml\. Next:\n.* try .*\n.* run system\.yaml\n$/);
+  t.match(await init(["system"]), /Wrote system\.yaml\. Next:\n.* try .*\n.* run system\.yaml\n/);
   t.equal(readSystem(join(folder, "system.yaml"), known).name, "etcd");
   await init(["system", "own.yaml", "http"]);
   t.equal(readSystem(join(folder, "own.yaml"), known).name, "our-store");
@@ -84,8 +90,24 @@ t.test("init system writes a valid file for each store", async (t) => {
   }
   const wrong = await cli("init", "system", "x.yaml", "--from", "etc");
   t.match(wrong, { code: 64 });
-  t.match(wrong.stderr, /\(6\.5840, etcd, .+, zookeeper\), got etc; did you mean etcd\?/);
+  t.match(wrong.stderr, `(${templates.join(", ")}), got etc; did you mean etcd?`);
   await t.rejects(init(["workload", "x.yaml", "etcd"]), { name: "InputError", message: /--from/ });
+});
+
+t.test("init says which verdict to expect from each product", async (t) => {
+  const cwd = t.testdir();
+  const forOwnCode = ["6.5840", "http", "maelstrom", "program"];
+
+  for (const name of templates.filter((name) => !forOwnCode.includes(name))) {
+    const printed = await init(["system", `${name}/system.yaml`, name], cwd);
+    const losesWrites = ["redis", "redis-cluster"].includes(name);
+    t.match(
+      printed,
+      `# Expected verdict: ${losesWrites ? "`invalid`. By design" : "`valid`"}`,
+      name,
+    );
+    if (name === "etcd") t.match(printed, /\n {2}# https:\S+20418\n$/, "with the whole reason");
+  }
 });
 
 t.test("init writes a campaign, and the files that run it nightly from this folder", async (t) => {
@@ -107,7 +129,7 @@ t.test("init writes a campaign, and the files that run it nightly from this fold
   const shards = ["whitewater-0", "whitewater-3"];
   const cwd = t.testdir(
     Object.fromEntries(
-      [...shards, "whitewater-runs", "whitewater-0.1.0.tgz"].map((one) => [one, {}]),
+      [...shards, "whitewater-runs", "whitewater-1.0.0.tgz"].map((one) => [one, {}]),
     ),
   );
   const merged = `echo ${/whitewater merge (.*)/.exec(nightly)?.[1]}`;
@@ -153,7 +175,7 @@ t.test("workflows and campaigns run the system file, and get its secrets", async
 });
 
 const added = (output: string): string[] => /git add (.*)/.exec(output)?.[1]?.split(" ") ?? [];
-const packageFiles = ["package.json", "package-lock.json", "./whitewater-0.1.0.tgz"];
+const packageFiles = ["package.json", "package-lock.json", "./whitewater-1.0.0.tgz"];
 
 t.test("init and init ci provide for a client that needs a library", async (t) => {
   const cwd = t.testdir();

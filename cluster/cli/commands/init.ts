@@ -295,5 +295,8 @@ export async function writeTemplate(
     });
   }
   const written = targets.map(visiblePath).join(" and ");
-  return [`Wrote ${written}. Next:`, ...next(file).map((line) => `  ${line}`)];
+  // A newcomer must know before the first run whether `invalid` is the product's known behavior.
+  const expected = /^# Expected verdict:.*(?:\n# .*)*/m.exec(await readFile(file, "utf8"));
+  const lines = [...next(file), ...(expected?.[0].split("\n") ?? [])];
+  return [`Wrote ${written}. Next:`, ...lines.map((line) => `  ${line}`)];
 }

@@ -1,5 +1,8 @@
 # etcd on Kubernetes, from a Helm chart. Each run installs the chart in a namespace of its own.
 #   whitewater run system.yaml --context NAME --allow agent
+#
+# Expected verdict: `valid`. Releases before 3.5.28, such as Debian's, can be `invalid`, because a paused leader serves stale reads:
+# https://github.com/etcd-io/etcd/issues/20418
 system: etcd-helm
 summary: etcd from a Helm chart, with linearizable reads and conditional puts
 kubernetes: { helm: { chart: ./chart } }

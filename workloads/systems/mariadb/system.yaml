@@ -3,10 +3,12 @@
 #   npx whitewater run system.yaml
 #
 # A write first reads and locks the version that it replaces. `python3 client.py unlocked` omits the lock.
+#
+# Expected verdict: `valid`. A run can be `invalid` if staggered crashes leave Galera without a quorum, which an operator must restore.
 system: mariadb
 summary: MariaDB with Galera, with locking reads
 
-# Debian's packages on a minimal base image.
+# Debian 12 has MariaDB 10.11. For the official image, which has not been run, write `image: mariadb:11.8`.
 image: { packages: [mariadb-server, galera-4, rsync] }
 user: mysql
 nodes: 3

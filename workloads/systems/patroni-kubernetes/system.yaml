@@ -1,5 +1,7 @@
 # PostgreSQL with Patroni, which keeps its lease in the Kubernetes API. Build the Dockerfile, and load the image into your cluster.
 #   whitewater run system.yaml --context NAME --allow agent
+#
+# Expected verdict: `valid`. With asynchronous.yaml, a failover can lose commits by design.
 system: patroni-kubernetes
 summary: PostgreSQL with Patroni on Kubernetes, in strict synchronous mode
 kubernetes: { manifests: [./manifests] }

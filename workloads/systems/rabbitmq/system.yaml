@@ -1,5 +1,8 @@
 # RabbitMQ with quorum queues on three nodes. Run it with: npx whitewater run system.yaml
+#
+# Expected verdict: `valid`.
 system: rabbitmq
+# Debian 12 has RabbitMQ 3.10. For the official image, which has not been run, write `image: rabbitmq:4.1`.
 image: { packages: [rabbitmq-server] }
 user: rabbitmq
 port: 5672
@@ -10,7 +13,10 @@ command: |
   cluster_formation.peer_discovery_backend = classic_config
   ${nodes.map((name, at) => `cluster_formation.classic_config.nodes.${at + 1} = rabbit@${name}`).join("\n")}
   END
-  cd && RABBITMQ_LOGS=- exec /usr/lib/rabbitmq/bin/rabbitmq-server
+  # All nodes need the same cookie. Debian's package creates one, but the official image does not.
+  cd; test -s .erlang.cookie || (umask 077; echo whitewater > .erlang.cookie)
+  PATH=/usr/lib/rabbitmq/bin:$PATH
+  RABBITMQ_LOGS=- exec rabbitmq-server
 setup: rabbitmqctl await_online_nodes ${nodes.length}
 timeouts: { start: 5m, setup: 5m, restart: 5m, recovery: 5m } # A node needs minutes to boot on a busy machine.
 # The data directory, which power loss and disk faults affect.

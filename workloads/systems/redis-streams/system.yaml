@@ -1,7 +1,8 @@
-# Redis Streams with consumer groups on one server. Each partition is a stream. The server syncs its log before it responds,
-# so the correct verdict is `valid`.
+# Redis Streams with consumer groups on one server. Each partition is a stream.
 #
 #   npx whitewater run system.yaml
+#
+# Expected verdict: `valid`, because the server syncs its log before it responds.
 system: redis-streams
 summary: Redis Streams on one server with appendfsync always
 
