@@ -1,6 +1,7 @@
 import { statfs } from "node:fs/promises";
 import type { Command } from "commander";
 import { driverTraits } from "../../../reports/drivers.ts";
+import { supportedArchitectures } from "../../drivers/agent/processors.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { openEngine } from "../../drivers/docker/engine/engine.ts";
 import { type Capacity, machineCapacity } from "../../drivers/machine-capacity.ts";
@@ -155,7 +156,7 @@ async function checkFaults(driver: Driver, output: Output, progress: Progress): 
     if (driver.hasContainers) {
       // The user cannot fix the processor, so it does not fail the check.
       const { Arch: processor } = await openEngine().version();
-      if (processor === "amd64") needs.add(retest);
+      if (supportedArchitectures.includes(processor)) needs.add(retest);
       else output.warn(`warning: clock faults for system files do not work on ${processor}`);
     }
     const here = (await driver.onThisMachine?.(needs, { ...progress, retest })) ?? driver;

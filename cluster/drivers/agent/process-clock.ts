@@ -1,25 +1,13 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { findFunction } from "./vdso.ts";
-import { codeWriter } from "./write-code.ts";
+import { arm64Patches, x64Patches } from "./clock-code.ts";
+import { directCallPatches } from "./direct-calls.ts";
+import { findMapping, readMappings, readMemory } from "./process-memory.ts";
+import { requireProcessor } from "./processors.ts";
+import { codeWriter, moveBy, UnpatchableError } from "./write-code.ts";
 
-/**
- * Replacements for the three vDSO functions that return the wall clock: a system call plus an offset. They work for all
- * programs, including those that a preloaded library cannot reach (Go, static binaries). x86-64 only. Each starts with
- * `loadOffset`, which puts the offset's seconds in the low half of rax, and its microseconds in the high half.
- */
-const replacements = {
-  __vdso_clock_gettime:
-    "4889c2b8e40000000f0585c0753085ff752c4863ca48010e48c1ea204869d2e8030000" +
-    "480356084881fa00ca9a3b7c0a4881ea00ca9a3b48ff0648895608c3",
-  __vdso_gettimeofday:
-    "4889c2b8600000000f0585c0752a4885ff74254863ca48010f48c1ea2048035708" +
-    "4881fa40420f007c0a4881ea40420f0048ff0748895708c3",
-  __vdso_time: "4863d0b8c90000000f054801d04885ff7403488907c3",
-};
-
+const isArm64 = process.arch === "arm64";
 const offsetBytes = 8;
-const programPathEntry = 31n; // AT_EXECFN
 
 /** All threads stop within this time, unless the process is frozen. */
 const stopWithinMs = 20;
@@ -33,17 +21,20 @@ export class ProcessClock {
 
   /** Throws if the clock cannot be patched, either temporarily or permanently. */
   constructor(pid: number) {
+    requireProcessor();
+    // The patch would reach the translator's vDSO, which the x86-64 program may never call.
+    if (readMappings(pid).some(({ name }) => name.endsWith("/rosetta")))
+      throw new UnpatchableError("the process runs under Rosetta");
     this.#memory = openSync(`/proc/${pid}/mem`, "r+");
     try {
       this.#offsetAt = findStackEnd(pid) - offsetBytes;
       const [elf, start] = readVdso(pid, this.#memory);
-      const patches = Object.entries(replacements).map(([name, body]) => {
-        const code = Buffer.concat([loadOffset(this.#offsetAt), Buffer.from(body, "hex")]);
-        return { code, from: start + findFunction(elf, name, code.length) };
-      });
+      const patches = moveBy(start, (isArm64 ? arm64Patches : x64Patches)(elf, this.#offsetAt));
       // A forked process inherits its parent's patch.
       if (patches.every(({ code }) => elf.includes(code))) return;
       if (this.read() !== 0) throw new Error("the end of the process's stack is in use");
+      if (isArm64 && elf.includes(".gnu.hash"))
+        patches.unshift(...directCallPatches(pid, this.#memory, this.#offsetAt));
       const write = codeWriter(pid, { memory: this.#memory, vdso: start });
       whileStopped(pid, [start, start + elf.length], () => write(patches));
     } catch (error) {
@@ -88,9 +79,7 @@ export async function patchClock(pid: number): Promise<ProcessClock> {
 export function readVdso(pid: number, memory: number): readonly [elf: Buffer, start: number] {
   const vdso = readMappings(pid).find(({ name }) => name === "[vdso]");
   if (vdso === undefined) throw new Error("the kernel provides no vDSO");
-  const elf = Buffer.alloc(vdso.end - vdso.start);
-  readSync(memory, elf, 0, elf.length, vdso.start);
-  return [elf, vdso.start];
+  return [readMemory(memory, vdso), vdso.start];
 }
 
 /**
@@ -99,27 +88,9 @@ export function readVdso(pid: number, memory: number): readonly [elf: Buffer, st
  * guide, because glibc splits that mapping when it makes the stack executable.
  */
 function findStackEnd(pid: number): number {
-  const words = new BigUint64Array(Uint8Array.from(readFileSync(`/proc/${pid}/auxv`)).buffer);
-  const path = Number(words.find((_, at) => at % 2 === 1 && words[at - 1] === programPathEntry));
-  const stack = readMappings(pid).find(({ start, end }) => start <= path && path < end);
+  const stack = findMapping(pid, "programPath");
   if (stack === undefined) throw new Error("the process has no stack");
   return stack.end;
-}
-
-function readMappings(pid: number) {
-  const lines = readFileSync(`/proc/${pid}/maps`, "utf8").trim().split("\n");
-  return lines.map((line) => {
-    const [start, end, ...rest] = line.split(/[- ]+/);
-    return { start: Number(`0x${start}`), end: Number(`0x${end}`), name: rest.at(-1) };
-  });
-}
-
-/** The instruction `movabs rax, [address]`. */
-function loadOffset(address: number): Buffer {
-  return Buffer.concat([
-    Buffer.of(0x48, 0xa1),
-    Buffer.from(BigUint64Array.of(BigInt(address)).buffer),
-  ]);
 }
 
 /**

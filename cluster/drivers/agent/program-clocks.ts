@@ -1,6 +1,6 @@
 import type { ClockSkew } from "./clock-file.ts";
 import { ProcessClock } from "./process-clock.ts";
-import { TracerError } from "./write-code.ts";
+import { UnpatchableError } from "./write-code.ts";
 
 /** The interval for finding new programs. A clock rate is applied in steps of this length. */
 export const turnEveryMs = 20;
@@ -43,7 +43,7 @@ export function createProgramClocks(
       return clock.set(offsetMs);
     } catch (error) {
       // The process has exited or cannot be patched right now. The next scan retries it.
-      if (error instanceof TracerError) failures.set(pid, (failures.get(pid) ?? 0) + 1);
+      if (error instanceof UnpatchableError) failures.set(pid, (failures.get(pid) ?? 0) + 1);
       return false;
     }
   }

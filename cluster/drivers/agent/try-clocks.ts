@@ -8,9 +8,6 @@ const wrongByMs = 3_600_000;
 const clockProgram = "process.stdin.on('data', () => process.stdout.write(String(Date.now())))";
 
 async function tryClocks(): Promise<void> {
-  if (process.arch !== "x64") {
-    throw new Error(`the Docker host's processor is ${process.arch}, and only x86-64 is supported`);
-  }
   const program = spawn(process.execPath, ["-e", clockProgram], {
     stdio: ["pipe", "pipe", "ignore"],
   });

@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync } from "node:fs";
 import t from "tap";
+import { arm64Patches, divertCalls } from "./clock-code.ts";
 import { patchClock, readVdso } from "./process-clock.ts";
 import { findFunction } from "./vdso.ts";
 import { codeWriter } from "./write-code.ts";
@@ -66,6 +67,66 @@ t.test("code that may belong to another function is never overwritten", async (t
     /has no __vdso_time/,
     "a missing function",
   );
+});
+
+/** Two adjacent functions of `size` bytes, in a segment that ends at `end`. */
+function arm64Image(size: number, end = 0x800): Buffer {
+  const elf = image("");
+  elf.writeUInt32LE(1, 64);
+  elf.writeUInt32LE(end, 64 + 40);
+  for (const [nth, suffix] of ["clock_gettime", "gettimeofday"].entries()) {
+    elf.write(`__kernel_${suffix}`, 0x300 + nth * 32);
+    for (const [field, value] of [nth * 32, exported + nth * size, size].entries())
+      elf.writeUInt32LE(value, 0x200 + nth * 24 + field * 8);
+  }
+  return elf;
+}
+
+t.test(
+  "on arm64, each function jumps to spare bytes, after a landing pad if one fits",
+  async (t) => {
+    for (const size of [4, 8, 400]) {
+      const elf = arm64Image(size);
+      for (const { from, code } of arm64Patches(elf, 0xffff_0000_fff8)) code.copy(elf, from);
+
+      for (const [nth, systemCall] of [113, 169].entries()) {
+        const entry = exported + nth * size;
+        const hasPad = elf.readUInt32LE(entry) === 0xd503245f;
+        const jump = hasPad ? entry + 4 : entry;
+        const target = jump + (elf.readUInt32LE(jump) - 0x14000000) * 4;
+        t.same(
+          [hasPad, target >= 0x800, elf.readUInt16LE(target + 4) >> 5],
+          [size > 4, true, systemCall],
+        );
+      }
+    }
+    t.throws(() => arm64Patches(arm64Image(8, 0xf80), 0), /spare bytes/, "a full image");
+  },
+);
+
+t.test("on arm64, only the system call clock_gettime is diverted, and it returns", async (t) => {
+  const [select, selectOther, move, ret, svc] = [
+    0xd2800e28, 0xd2801528, 0xaa1303e1, 0xd65f03c0, 0xd4000001,
+  ];
+  const program = [[], [move], [selectOther], [ret]].flatMap((between) => [
+    select,
+    ...between,
+    svc,
+  ]);
+  const words = new Uint32Array(1024);
+  words.set(program);
+  const text = Buffer.from(words.buffer);
+  t.throws(() => divertCalls(text, 4000, 0), /no room/);
+
+  for (const { from, code } of divertCalls(text, program.length * 4, 0)) code.copy(text, from);
+
+  const follow = (at: number): number => at + ((text.readInt32LE(at * 4) << 6) >> 6);
+  const changed = [...program.keys()].filter((at) => words[at] !== program[at]);
+  t.same(changed, [1, 4]);
+  for (const site of changed) {
+    t.equal(words[follow(follow(site) + 5) + 2], svc);
+    t.equal(follow(follow(site) + 11), site + 1);
+  }
 });
 
 const isSupported = process.platform === "linux" && process.arch === "x64";

@@ -1,8 +1,9 @@
-// Finds functions in the vDSO of x86-64: an ELF image whose addresses equal its file offsets.
+// Finds functions in the vDSO: a 64-bit ELF image whose addresses equal its file offsets.
 
 type Range = { readonly from: number; readonly size: number };
 
 const dynamicSymbols = 11; // SHT_DYNSYM
+const loaded = 1; // PT_LOAD
 const unwindIndex = 0x6474e550; // PT_GNU_EH_FRAME
 /** Version 1, with 32-bit values and table entries that are relative to the index. */
 const unwindIndexFormat = 0x3b031b01;
@@ -10,7 +11,7 @@ const unwindIndexFormat = 0x3b031b01;
 const onlyJump = /^(?:f30f1efa)?(?:554889e55d)?(?:e9(?<near>.{8})|eb(?<short>..))/;
 
 /**
- * The offset of the code that implements an exported function. Throws unless `needed` bytes can be
+ * The offset of the code that implements an exported function on x86-64. Throws unless `needed` bytes can be
  * overwritten there. Some kernels, such as that of Ubuntu 22.04, export only a jump to the implementation.
  */
 export function findFunction(elf: Buffer, name: string, needed: number): number {
@@ -20,7 +21,29 @@ export function findFunction(elf: Buffer, name: string, needed: number): number 
   throw new Error(`${name} in the kernel's vDSO has ${size} bytes, and ${needed} are needed`);
 }
 
-function findSymbol(elf: Buffer, wanted: string): Range {
+/**
+ * The offset of the image's last `needed` bytes. They are executable, but belong to no segment. They are padding or, if the
+ * last page is nearly full, the last section headers, which loaders do not read.
+ */
+export function findSpareBytes(elf: Buffer, needed: number): number {
+  const from = elf.length - needed;
+  if (loadedSegments(elf).every((segment) => segment.from + segment.size <= from)) return from;
+  throw new Error(`the kernel's vDSO has fewer than ${needed} spare bytes`);
+}
+
+/** The addresses that any ELF image occupies in memory, in ascending order. */
+export function loadedSegments(elf: Buffer): Range[] {
+  const word = (at: number): number => Number(elf.readBigUInt64LE(at));
+  return findSegments(elf, loaded).map((at) => ({ from: word(at + 16), size: word(at + 40) }));
+}
+
+function findSegments(elf: Buffer, type: number): number[] {
+  const first = Number(elf.readBigUInt64LE(32));
+  const headers = Array.from({ length: elf.readUInt16LE(56) }, (_, at) => first + at * 56);
+  return headers.filter((header) => elf.readUInt32LE(header) === type);
+}
+
+export function findSymbol(elf: Buffer, wanted: string): Range {
   const word = (at: number): number => Number(elf.readBigUInt64LE(at));
   const sections = Array.from({ length: elf.readUInt16LE(60) }, (_, at) => word(40) + at * 64);
   const table = sections.find((header) => elf.readUInt32LE(header + 4) === dynamicSymbols);
@@ -45,9 +68,7 @@ function followJump(elf: Buffer, { from, size }: Range): Range | null {
 
 /** A local function has no symbol, but the unwind tables give its size. Null if no function starts there. */
 function functionAt(elf: Buffer, from: number): Range | null {
-  const first = Number(elf.readBigUInt64LE(32));
-  const segments = Array.from({ length: elf.readUInt16LE(56) }, (_, at) => first + at * 56);
-  const segment = segments.find((header) => elf.readUInt32LE(header) === unwindIndex);
+  const [segment] = findSegments(elf, unwindIndex);
   if (segment === undefined) return null;
   const index = Number(elf.readBigUInt64LE(segment + 8));
   if (elf.readUInt32LE(index) !== unwindIndexFormat) return null;

@@ -3,6 +3,7 @@ import type { Capability, Driver } from "../../interfaces/control.ts";
 import { interruptible } from "../../interfaces/errors.ts";
 import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
+import { supportedArchitectures } from "../agent/processors.ts";
 import { bootCluster } from "../real-cluster.ts";
 import { agentPod } from "./agents/start-agents.ts";
 import { kubernetesError, openKubectl } from "./api/kubectl.ts";
@@ -35,7 +36,7 @@ export function kubernetesDriver(
 ): Driver {
   const image = access.agentImage ?? defaultImage;
   const missing = new Map(whyNoAgent === null ? [] : ofAgents.map((one) => [one, whyNoAgent]));
-  if (!hasClocks) missing.set("clock", "it needs a cluster whose nodes are all x86-64");
+  if (!hasClocks) missing.set("clock", "it needs a cluster whose nodes are all x86-64 or arm64");
   const capabilities = new Set([...ofApi, ...ofAgents].filter((one) => !missing.has(one)));
   const usesAgents = (needs: ReadonlySet<string>): boolean =>
     whyNoAgent === null && ofAgents.some((one) => needs.has(one));
@@ -77,7 +78,8 @@ export function kubernetesDriver(
 }
 
 async function hasOtherArchitecture(context: string): Promise<boolean> {
-  const others = ["get", "nodes", "--selector=kubernetes.io/arch!=amd64", "--output=name"];
+  const selector = `kubernetes.io/arch notin (${supportedArchitectures.join(",")})`;
+  const others = ["get", "nodes", `--selector=${selector}`, "--output=name"];
   return (await openKubectl(context, "default").attempt(others)).stdout !== "";
 }
 

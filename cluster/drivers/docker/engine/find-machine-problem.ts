@@ -49,7 +49,7 @@ const trials: readonly Trial[] = [
     covers: ["foreign-clock"],
     question: "whether clock faults work for third-party systems",
     needs:
-      "clock faults for a system file need an x86-64 Docker host that allows ptrace, and the node image needs perl. If the kernel denies the write, boot it with proc_mem.force_override=ptrace",
+      "clock faults for a system file need an x86-64 or arm64 Docker host that allows ptrace, and the node image needs perl. If the kernel denies the write, boot it with proc_mem.force_override=ptrace",
     run: runModule("./agent/try-clocks", clockCapabilities),
   },
   {

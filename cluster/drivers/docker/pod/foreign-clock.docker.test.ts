@@ -3,7 +3,6 @@ import { join } from "node:path";
 import t from "tap";
 import type { BootOptions } from "../../../interfaces/control.ts";
 import { dockerDriver } from "../docker-driver.ts";
-import { openEngine } from "../engine/engine.ts";
 import { settled } from "../testing/boot-echo.ts";
 import { requireDocker } from "../testing/require-docker.ts";
 
@@ -51,8 +50,6 @@ t.test(
   "the clock of any program can be skewed, also after a kill, and its orphans are reaped",
   await requireDocker(),
   async (t) => {
-    const { Arch: architecture } = await openEngine().version();
-    if (architecture !== "amd64") return t.pass("needs an x86-64 Docker host", { skip: true });
     const cluster = await dockerDriver().boot(options);
     t.teardown(() => cluster.down());
     const { control } = cluster;

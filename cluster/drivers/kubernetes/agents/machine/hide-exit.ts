@@ -1,12 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { text } from "node:stream/consumers";
-
-/** The numbers of ptrace, waitid and prctl. */
-const systemCalls: Partial<Record<string, readonly string[]>> = {
-  x64: ["101", "247", "157"],
-  arm64: ["117", "95", "167"],
-};
+import { requireProcessor } from "../../../agent/processors.ts";
 
 /**
  * The kernel reports a traced process's exit to its parent only after the tracer has waited for it. This tracer waits only
@@ -28,9 +23,8 @@ while (syscall($waitid, $P_PID, $pid, $info, $WSTOPPED, 0) == 0) {
 
 /** Hides the coming exit of a process from its parent, until the returned function is called. */
 export async function hideExit(pid: number): Promise<() => Promise<void>> {
-  const numbers = systemCalls[process.arch];
-  if (numbers === undefined) throw new Error(`the processor ${process.arch} is not supported`);
-  const child = spawn("perl", ["-e", tracer, String(pid), ...numbers], {
+  const { ptrace, waitid, prctl } = requireProcessor();
+  const child = spawn("perl", ["-e", tracer, ...[pid, ptrace, waitid, prctl].map(String)], {
     stdio: ["pipe", "pipe", "inherit"],
   });
   const exited = once(child, "exit");

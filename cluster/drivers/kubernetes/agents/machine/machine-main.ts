@@ -1,4 +1,5 @@
 import { constants, openSync, statSync, writeFileSync } from "node:fs";
+import { isSupportedProcessor } from "../../../agent/processors.ts";
 import { allSettled } from "../../../all-settled.ts";
 import { serveLines } from "../../../rpc.ts";
 import {
@@ -82,9 +83,11 @@ const calls: MachineCalls = {
   release: async (id) => containerOf(id)?.release(),
   freeze: async (args) => containerOf(args, "freeze")?.setFrozen(args.isFrozen),
   async clock(args) {
-    if (process.arch === "x64") await containerOf(args, "clock")?.setClock(args);
+    if (isSupportedProcessor) await containerOf(args, "clock")?.setClock(args);
     else if (args.offsetMs !== 0 || args.rate !== 1)
-      throw new Error(`clock faults need x86-64, and the node's processor is ${process.arch}`);
+      throw new Error(
+        `clock faults need x86-64 or arm64, and the node's processor is ${process.arch}`,
+      );
   },
   offset: async (id) => containerOf(id)?.readOffset() ?? null,
   state: async (id) => containerOf(id)?.state() ?? "gone",
