@@ -103,7 +103,7 @@ t.test("on a real cluster, a new finding goes before further seeds by default", 
   const { start } = campaigns(t);
   const cases = [
     ["budget: 45m", "run 1, shrink 1 in 15, run 2, shrink 2 in 15, run 3"],
-    ["budget: 25m", "run 1, shrink 1 in 15, run 2, shrink 2 in 4, run 3"],
+    ["budget: 25m", "run 1, shrink 1 in 12.5, run 2, shrink 2 in 4, run 3"],
     ["budget: 12m", "run 1, run 2"],
     ["budget: 5h", "run 1, shrink 1 in 30, run 2, shrink 2 in 29, run 3"],
     ["budget: 5h, shrink: 10%", "run 1, run 2, run 3, shrink 1 in 15, shrink 2 in 29"],

@@ -89,7 +89,7 @@ function hasPriority({ campaign, driver, budgetMs }: Request, record: CampaignRe
 /** The findings that go before further seeds, once every cell has had a run. Without a budget, waiting costs them nothing. */
 function urgentFindings(request: Request, record: CampaignRecord): Pending[] {
   const { planned = [], runs, stopped } = record.result();
-  const leftMs = request.budgetMs - record.spentMs();
+  const leftMs = Math.min(request.budgetMs - record.spentMs(), halfLeftMs(request, record));
   const hasTime = Number.isFinite(leftMs) && leftMs >= leastMs(request);
   const isStopping = stopped !== undefined || request.drainSignal.aborted;
   if (!hasPriority(request, record) || !hasTime || isStopping) return [];
@@ -113,7 +113,7 @@ export async function shrinkFindings(
     const startMs = record.spentMs();
     const waiting = pending.length - at;
     const owedMs = isNew && hasPriority(request, record) ? waiting * budgetsMs.real : 0;
-    const allowedMs = Math.max(owedMs, shareLeftMs(request, record));
+    const allowedMs = Math.max(Math.min(owedMs, halfLeftMs(request, record)), shareLeftMs(request, record));
     const leftMs = Math.min(allowedMs, request.budgetMs - startMs);
     const turns = Math.min(waiting, Math.floor(leftMs / leastMs(request)));
     if (turns < 1) return waiting;
@@ -126,6 +126,7 @@ export async function shrinkFindings(
       (error: unknown) => ({ error: hideSecrets(messageOf(error)) }),
     );
     if (drainSignal.aborted && "error" in outcome) return 0;
+    if ("error" in outcome) onNote(`  could not shrink ${finding}: ${outcome.error}`);
     await record.addShrink({ finding, runDir, durationMs: record.spentMs() - startMs, ...outcome });
   }
   return 0;
@@ -139,10 +140,19 @@ function leastMs({ driver }: Request): number {
   return driver.isSimulated ? usefulMs.simulated : usefulMs.real;
 }
 
+function shrinkingMs(record: CampaignRecord): number {
+  return (record.result().shrinks ?? []).reduce((sum, one) => sum + one.durationMs, 0);
+}
+
+/** Otherwise two rare findings would leave a search of half an hour no time to search. */
+function halfLeftMs({ budgetMs }: Request, record: CampaignRecord): number {
+  return budgetMs / 2 - shrinkingMs(record);
+}
+
 /** Without a budget, a percentage refers to the time that the runs took. */
 function shareLeftMs({ campaign, budgetMs }: Request, record: CampaignRecord): number {
   const { shrink = { percent: 10 } } = campaign;
-  const usedMs = (record.result().shrinks ?? []).reduce((sum, one) => sum + one.durationMs, 0);
+  const usedMs = shrinkingMs(record);
   // At least half of the budget is for runs, even if --budget shortens it.
   if ("durationMs" in shrink) return Math.min(shrink.durationMs, budgetMs / 2) - usedMs;
   const runsMs = record.spentMs() - usedMs;
