@@ -113,7 +113,10 @@ export async function shrinkFindings(
     const startMs = record.spentMs();
     const waiting = pending.length - at;
     const owedMs = isNew && hasPriority(request, record) ? waiting * budgetsMs.real : 0;
-    const allowedMs = Math.max(Math.min(owedMs, halfLeftMs(request, record)), shareLeftMs(request, record));
+    const allowedMs = Math.max(
+      Math.min(owedMs, halfLeftMs(request, record)),
+      shareLeftMs(request, record),
+    );
     const leftMs = Math.min(allowedMs, request.budgetMs - startMs);
     const turns = Math.min(waiting, Math.floor(leftMs / leastMs(request)));
     if (turns < 1) return waiting;

@@ -6,6 +6,8 @@ export type ObservedEdge = Edge & {
   readonly perSecond: number;
   /** The id of the fault after which the traffic did not resume. */
   readonly silentAfter?: string;
+  /** The name of the edge whose calls a failover moved to this one. */
+  readonly replaces?: string;
 };
 
 /** The value of a `calls` line in the history. Each line replaces the previous one. */

@@ -31,6 +31,8 @@ export class CallGraph {
   #busy: readonly ObservedEdge[] = [];
   /** By the names of the edges whose calls a failover has moved. */
   readonly #moved = new Map<string, Edge>();
+  /** The reverse, including the moves that a later failover has undone. */
+  readonly #origins = new Map<string, Pick<ObservedEdge, "replaces">>();
   #latest: Sample = { atNs: 0, counts: {} };
   #timer: Timer | undefined;
 
@@ -104,8 +106,10 @@ export class CallGraph {
       const route = this.#afterFailover(edge, since).find(
         (one) => !known.includes(edgeName(one)) && this.#countOf(one, since) > count,
       );
-      if (route !== undefined) this.#moved.set(edgeName(edge), route);
-      else if (count > 0) this.#moved.delete(edgeName(edge));
+      if (route !== undefined) {
+        this.#moved.set(edgeName(edge), route);
+        this.#origins.set(edgeName(route), { replaces: edgeName(edge) });
+      } else if (count > 0) this.#moved.delete(edgeName(edge));
     }
   }
 
@@ -190,10 +194,9 @@ export class CallGraph {
     const known = this.edges.map(edgeName);
     const added = services
       .flatMap((caller) => services.map((callee) => ({ caller, callee })))
-      .filter(
-        (edge) => !known.includes(edgeName(edge)) && this.#countOf(edge, this.#warmUp[0]) > 0,
-      );
-    this.edges = [...this.edges, ...added.map((edge) => ({ ...edge, perSecond: rateOf(edge) }))];
+      .filter((edge) => !known.includes(edgeName(edge)) && this.#countOf(edge, this.#warmUp[0]) > 0)
+      .map((edge) => ({ ...edge, perSecond: rateOf(edge), ...this.#origins.get(edgeName(edge)) }));
+    this.edges = [...this.edges, ...added];
   }
 
   #countOf(edge: Edge, since: Sample | undefined): number {

@@ -5,7 +5,11 @@ import { poissonRateMin } from "../groups-and-phases.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { TimedLoad } from "./group-runner.ts";
 
-export type Episode = { readonly load: EpisodeLoad; readonly leader: NodeName | null };
+export type Episode = {
+  readonly load: EpisodeLoad;
+  readonly leader: NodeName | null;
+  readonly clients: number;
+};
 
 type Change = (own: TimedLoad, episode: Episode, nodes: readonly NodeName[]) => Partial<TimedLoad>;
 
@@ -22,9 +26,10 @@ const changes: Readonly<Record<EpisodeLoad, Change>> = {
     return { rate: { from: perSecond, to: perSecond } };
   },
   // A write to a deposed leader blocks its client, and may hold back the reads that would be stale.
-  split: ({ operations }, { leader }, nodes) => {
+  split: ({ operations }, { leader, clients }, nodes) => {
     const [reads, writes] = [operations.filter(isRead), operations.filter((one) => !isRead(one))];
-    if (reads.length === 0 || writes.length === 0 || nodes.length === 1) return {};
+    if (reads.length === 0 || writes.length === 0 || Math.min(nodes.length, clients) === 1)
+      return {};
     const writer = nodes.findIndex((node) => node !== leader);
     return {
       collisions: "0%",

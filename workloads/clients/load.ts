@@ -117,7 +117,7 @@ export class Load {
 
   enterEpisode(load: EpisodeLoad | undefined, leader: NodeName | null): void {
     this.#options.generator.renewKeys?.();
-    this.#setEpisode(load && { load, leader });
+    this.#setEpisode(load && { load, leader, clients: this.threads.length });
   }
 
   leaveEpisode(): void {
@@ -129,7 +129,7 @@ export class Load {
     if (episode?.load === this.#episode?.load) return;
     this.#episode = episode;
     // The other half keeps the system under load.
-    workers.setPatient(episode?.load === "patient" ? Math.floor(this.threads.length / 2) : 0);
+    workers.setPatient(episode?.load === "patient" ? Math.floor(episode.clients / 2) : 0);
     for (const team of this.#runners.keys()) this.#run(team, clock.now());
   }
 

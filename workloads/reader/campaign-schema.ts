@@ -66,7 +66,7 @@ const seeds: Schema = {
 const shrink: Schema = {
   title: "a percentage up to 50%, a duration such as 15m, or off",
   description:
-    "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Without a budget, a percentage refers to the time that the runs took. If this key is absent, each new finding on a real cluster may also take 15 minutes, before further seeds. Default: `10%`.",
+    "The time for shrinking new findings: a percentage of `budget`, a duration, or `off`. Without a budget, a percentage refers to the time that the runs took. If this key is absent, each new finding on a real cluster may also take 15 minutes, within half of the budget. Default: `10%`.",
   anyOf: [
     { type: "string", pattern: "^(50|[1-4]?[0-9](\\.[0-9]+)?) ?%$" },
     duration,

@@ -67,7 +67,7 @@ const inSequence = {
   ),
   load: key(
     oneOf(episodeLoads),
-    "With `episodes`: the load during this episode. Default: the workload's own load.",
+    "With `episodes`: the load until the next episode. `split` and `patient` end with their own. Default: the workload's own load.",
   ),
   // `checkNemesis` checks the steps, because their schema in each fault would make this one many times as large.
   script: key(

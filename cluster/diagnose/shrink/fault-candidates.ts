@@ -63,7 +63,7 @@ export function systematicFaults(run: FailingRun): Variation[] {
 /** The closest episodes of a search, each with only the first faults of its boot. Its steps keep the events that they wait for. */
 function episodesAlone({ workload }: FailingRun, suspects: readonly Injection[]): Variation[] {
   const episodes = mappingIn(workload["nemesis"])["episodes"]
-    ? entriesIn(workload).filter(({ optional }) => optional)
+    ? entriesIn(workload).filter(({ optional, until }) => optional || until === "end")
     : [];
   const closest = new Set(
     suspects.flatMap((one) => episodes.filter(({ situation }) => situation === one.situation)),

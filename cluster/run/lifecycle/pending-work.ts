@@ -48,6 +48,25 @@ export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
   }
 }
 
+/** After a final crash, waits until every replica serves a read, because the others are not compared. Returns the time that this took. */
+export function* untilReadable(
+  { actors: { replicas, nemesis }, clock, isOver }: StagesOptions,
+  withinMs: number,
+): Routine<number> {
+  if (!nemesis.records().at(-1)?.effect.down) return 0;
+  const startNs = clock.now();
+  const passedMs = (): number => (clock.now() - startNs) / 1e6;
+  const [read] = replicas?.reads() ?? [];
+  for (const client of replicas?.open() ?? []) {
+    while (read !== undefined && passedMs() < withinMs && !isOver()) {
+      if (isServed(yield* resultOf<Completion>((done) => client.invoke(read, done)))) break;
+      yield* sleep(pollMs);
+    }
+    client.close();
+  }
+  return passedMs();
+}
+
 /** Whether the replicas still differ after `withinMs` without any client's write, and no longer change. */
 export function* staysDiverged(options: StagesOptions, withinMs: number): Routine<boolean> {
   const { clock, isOver } = options;

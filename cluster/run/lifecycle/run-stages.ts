@@ -12,7 +12,7 @@ import { withTimestamps } from "./clients-and-nemesis.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import { fitRate } from "./fit-rate.ts";
-import { staysDiverged } from "./pending-work.ts";
+import { staysDiverged, untilReadable } from "./pending-work.ts";
 import { resumesWork } from "./resumed-work.ts";
 import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
 import { warmUp } from "./warm-up.ts";
@@ -57,6 +57,8 @@ export function runStages(given: StagesOptions, done: () => void): Stages {
   return { end, endLoad: () => current.endLoad() };
 }
 
+const beyondPromise = "the faults exceeded what it promises to survive";
+
 /** Only an application has a `probe`. */
 function runFromLoad(
   options: StagesOptions,
@@ -83,10 +85,9 @@ function runFromLoad(
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
     const isOwed = owesService({ ...options.terms, workload }, records);
-    const excuse = isOwed
-      ? (whatIsUnhealed(records) ?? undefined)
-      : "the faults exceeded what it promises to survive";
+    const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
     let service: Service = { isServing: null };
+    const waitedMs = isOwed && mayDiverge ? yield* untilReadable(options, recoveryMs) : 0;
     // The wait for service sends writes, which would repair what the last fault left. The final reads must see it first.
     const waits = isOwed && !(mayDiverge && (yield* staysDiverged(options, recoveryMs)));
     // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
@@ -94,7 +95,7 @@ function runFromLoad(
       onProgress?.("waiting until the system serves requests");
       service = probe
         ? { isServing: yield* probe.recover(excuse) }
-        : yield* resultOf<Service>((next) => untilServed(options, healedAt, next));
+        : yield* resultOf<Service>((next) => untilServed(options, { healedAt, waitedMs }, next));
     }
     const isDown = service.isServing === false;
     // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
@@ -173,8 +174,8 @@ type Service = Pick<EndOfRun, "isServing" | "unwritten">;
 
 /** Continues the load until the system, and each shard whose writes were failing, has served a write. */
 function untilServed(
-  { actors, clock, isOver }: StagesOptions,
-  healedAt: number,
+  { actors, workload, clock, isOver }: StagesOptions,
+  { healedAt, waitedMs }: { readonly healedAt: number; readonly waitedMs: number },
   done: (service: Service) => void,
 ): void {
   const { interpreter, nemesis, outages, recoveryMs } = actors;
@@ -195,7 +196,9 @@ function untilServed(
         unwritten: { shard: stuck.shard, last: stuck.last?.request.index },
       });
   }
-  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs: recoveryMs }, (isServing) =>
+  // The wait for the replicas counts, but a standby that serves no reads must leave the clients time to reconnect.
+  const withinMs = Math.max(recoveryMs - waitedMs, Math.min(recoveryMs, 3 * workload.timeoutMs));
+  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs }, (isServing) =>
     isServing ? awaitShards() : done({ isServing }),
   );
 }

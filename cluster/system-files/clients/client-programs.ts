@@ -180,6 +180,12 @@ export class ClientPrograms {
     });
   }
 
+  /** The user no longer waits for its request, which may still block a dedicated process. */
+  abandon(user: ProgramUser): void {
+    const program = this.#running.get(this.#slotOf(user));
+    if (program?.fate === null && !this.#client.isShared) this.#onSilence(program, user);
+  }
+
   /** The user has finished. Its dedicated process passes to the next user with the same name. */
   leave({ number }: ProgramUser): void {
     if (this.#client.isShared) this.#running.get("")?.close(number);

@@ -23,6 +23,7 @@ export function openProgramClient(options: {
 }): Client {
   const { programs, user, model, timeoutMs, versions, customOperations } = options;
   let isClosed = false;
+  let isPatient = false;
   /** Lookups may overlap the load, so they have their own processes and client numbers. */
   let reader: ProgramUser | undefined;
 
@@ -55,7 +56,9 @@ export function openProgramClient(options: {
         const call = { f: name, key: invocation.key, ...values };
         programs.ask(user, call, Math.max(untilMs - performance.now(), 0), resolve);
       });
+    isPatient = invocation.patientMs !== undefined;
     const end = await perform(invocation, { model, versions, ask });
+    isPatient = false;
     if (invocation.journey && end.value !== invocation.value)
       hideTokens(end.value, { [invocation.f]: end.value });
     return end;
@@ -75,6 +78,7 @@ export function openProgramClient(options: {
     },
     close() {
       isClosed = true;
+      if (isPatient) programs.abandon(user);
       programs.leave(reader ?? user);
     },
   };

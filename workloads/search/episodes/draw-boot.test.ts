@@ -151,3 +151,23 @@ t.test("a boot can end with a crash of the peers of a lagging node", async (t) =
     t.ok(Number(lagging?.healBeganAt) > Number(peers?.injectedAt));
   }
 });
+
+t.test("no write repairs replicas that start slowly after the last crash", async (t) => {
+  const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
+  const { records, evidence } = runVirtualSystem(
+    {
+      ...{ isLeaderless: true, reveals: "node", lacksReadyProbe: true, readyAfterMs: 8000 },
+      serves: ({ f }, ms, home) => ({
+        afterMs: 100,
+        value: f === "read" && ms > 30_000 ? home : "a",
+      }),
+    },
+    { promise: "eventual" },
+    { rate: "20/s", timeout: "500ms", nemesis: { sequential: true, faults } },
+  );
+  const later = evidence.load.ops.filter(
+    ({ type, time }) => type === "ok" && time > Number(records.at(-1)?.healBeganAt),
+  );
+
+  t.same(new Set(later.map(({ f }) => f)), new Set(["read"]));
+});

@@ -43,7 +43,9 @@ export function drawBoot(
       ...(endsWithCrash ? [crashWithLaggingNode] : table.filter(({ until }) => until === "end")),
     ],
   };
-  const sizes = rng.fork("sizes").chance(1, 3) && withLargeValues(shape, base);
+  // With other keys, models or checks, the values may be too large.
+  const isUsual = !["keys", "model", "check"].some((key) => key in given);
+  const sizes = isUsual && rng.fork("sizes").chance(1, 3) && withLargeValues(shape, base);
   return { value: { ...base, ...sizes, nemesis, ...keys }, episodeCount: plots.length };
 }
 
@@ -56,8 +58,12 @@ function mustAgreeAfterCrash(shape: Shape, { check }: Mapping): boolean {
 }
 
 /** Large values make batches and snapshots span several messages. Only a stated limit shows that the clients can send them. */
-function withLargeValues({ valueBytesMax = 0 }: Shape, { model, operations }: Mapping): Mapping {
-  if (valueBytesMax < largeValueBytes) return {};
+function withLargeValues(
+  { valueBytesMax = 0 }: Shape,
+  { model, operations, check }: Mapping,
+): Mapping {
+  const isCompacted = listIn(check).some((one) => mappingIn(one)["compaction"]);
+  if (valueBytesMax < largeValueBytes || isCompacted) return {};
   const takesSize = ({ f, shape }: Mapping) =>
     shape !== "read" && sizedOperations[String(model)]?.includes(String(f));
   const own = listIn(operations).map(mappingIn);

@@ -52,12 +52,13 @@ const noRestart: Entry = {
 /** The witnesses are the effective faults that `hits`. If there is none, `gap` applies to a required claim. */
 function hitEntry(
   claim: Omit<Entry, "source">,
-  hits: (record: FaultRecord) => boolean,
+  hits: (record: FaultRecord, run: ClaimRun) => boolean,
   gap: Gap,
   kind?: string,
 ): Entry {
-  const settle = ({ records, isWhole }: ClaimRun) => {
-    const witnesses = records.filter((record) => record.effective && hits(record)).length;
+  const settle = (run: ClaimRun) => {
+    const { records, isWhole } = run;
+    const witnesses = records.filter((record) => record.effective && hits(record, run)).length;
     const gaps = witnesses === 0 && isWhole && claim.need === "required" ? [gap] : [];
     const shown = `${plural(witnesses, "fault")} took effect`;
     return {
@@ -66,7 +67,7 @@ function hitEntry(
       lacking: claim.need === "required" ? gap.text : "no such fault took effect",
       gaps,
       excluded: whyExcluded(
-        records.filter((one) => one.fault === kind && (one.excluded || hits(one))),
+        records.filter((one) => one.fault === kind && (one.excluded || hits(one, run))),
       ),
     };
   };
@@ -122,14 +123,19 @@ function edgeEntries({ fault, parameters }: FaultSpec, plan: ClaimPlan): Entry[]
       caller: edge.caller ?? "any service",
       callee: edge.callee ?? "any service",
     });
+    let routes: Partial<Edge>[] | undefined;
     const [prefix, words] = kind === null ? ["", ""] : [`${kind}/`, `${kind} `];
     const text = `no ${words}fault affected a call ${name}. Add an operation that causes such calls, or set a longer \`for\``;
     return hitEntry(
       { id: `fault/${prefix}edge:${name}`, text: `${words}faults on ${name}`, need: "required" },
-      ({ fault, detail }) =>
-        fault === (kind ?? fault) &&
-        detail["caller"] === (edge.caller ?? detail["caller"]) &&
-        detail["callee"] === (edge.callee ?? detail["callee"]),
+      ({ fault, detail }, run) => {
+        // After a failover, the faults follow the calls.
+        routes ??= [edge, ...observedEdges(run.load).filter(({ replaces }) => replaces === name)];
+        const isOn = ({ caller, callee }: Partial<Edge>) =>
+          detail["caller"] === (caller ?? detail["caller"]) &&
+          detail["callee"] === (callee ?? detail["callee"]);
+        return fault === (kind ?? fault) && routes.some(isOn);
+      },
       { code: `no-effect:${fault}`, text, speed: "missed", isEcho: kind === null },
     );
   };

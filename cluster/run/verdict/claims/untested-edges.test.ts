@@ -54,3 +54,13 @@ t.test("an entry without a caller and a callee names every edge of the warm-up",
     ],
   );
 });
+
+t.test("a fault that followed a failover counts for the edge of the warm-up", async (t) => {
+  const edges = [
+    { caller: "api", callee: "db", perSecond: 9 },
+    { caller: "api", callee: "queue", perSecond: 0, replaces: "api → db" },
+  ];
+  const { load } = applicationRun([[1, fault, "api queue"]], { edges });
+  const ops = [{ ...(load.ops.at(-1) as Op), time: 0 }, ...load.ops];
+  t.equal(reasons({}, { ...load, ops }), "");
+});

@@ -82,7 +82,10 @@ export function applicationCoverage(topology: Topology, load: Load): Application
     const delays = own.filter(({ fault }) => fault === "delay-responses");
     const isExcluded = excluded.includes(caller) || excluded.includes(callee);
     const reason = isExcluded ? "excluded" : perSecond === 0 ? "seen-late" : "no-fault";
-    if (own.length === 0) notTested.push({ place, reason });
+    const isHitElsewhere = observed.some(
+      (one) => one.replaces === placeName(place) && faultsOn(one).length > 0,
+    );
+    if (own.length === 0 && !isHitElsewhere) notTested.push({ place, reason });
     if (delays.length > 0 && delays.every(({ looks }) => looks.after?.["abandoned"] === 0))
       notTested.push({ place, reason: "timeout-not-reached" });
     return { ...place, faults: tally(place), ...(silentAfter && { silentAfter }) };
