@@ -117,7 +117,8 @@ export async function openRecord(
     add: (run) => {
       runs.push(run);
       now.done();
-      return trySave("run");
+      // A search has just written the reports, so they would be throttled, and lack this run until the next one.
+      return trySave(searches === undefined ? "run" : "header");
     },
     replace: (run, by) => {
       runs[runs.indexOf(run)] = by;
