@@ -5,7 +5,7 @@ system: ../system.yaml
 clients: 9
 timeout: 60s
 keys: { count: 4 }
-# The snapshot must exceed one chunk of 64 kB.
+# A large snapshot takes longer to arrive.
 operations: [{ f: append, size: 1kB }]
 phases:
   - name: isolation
