@@ -38,4 +38,7 @@ for count, line in enumerate(sys.stdin):
         # 40001 is a serialization failure, after which the transaction is rolled back.
         is_undone = not is_committing or error.sqlstate == "40001"
         answer = {"type": "fail" if is_undone else "info", "error": str(error).partition("\n")[0]}
+        # A standby refuses the BEGIN, after which psycopg cannot start another transaction on this connection.
+        if error.sqlstate == "0A000":
+            link.close()
     print(json.dumps({"id": call["id"], **answer}), flush=True)

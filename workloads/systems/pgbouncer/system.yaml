@@ -7,7 +7,6 @@ summary: Serializable transactions through PgBouncer
 entry: pooler
 
 roles:
-  etcd: { nodes: 1 }
   pooler:
     nodes: 2
     needs: any
