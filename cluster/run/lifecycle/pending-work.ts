@@ -48,23 +48,33 @@ export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
   }
 }
 
-/** After a final crash, waits until every replica serves a read, because the others are not compared. Returns the time that this took. */
+/**
+ * After a final crash, waits until every replica serves a read, because the others are not compared. Returns the time that this took,
+ * or null if no replica served one within the limit.
+ */
 export function* untilReadable(
   { actors: { replicas, nemesis }, clock, isOver }: StagesOptions,
   withinMs: number,
-): Routine<number> {
-  if (!nemesis.records().at(-1)?.effect.down) return 0;
+): Routine<number | null> {
+  if (!replicas || !nemesis.records().at(-1)?.effect.down) return 0;
+  const [read] = replicas.reads();
+  if (read === undefined) return 0;
   const startNs = clock.now();
   const passedMs = (): number => (clock.now() - startNs) / 1e6;
-  const [read] = replicas?.reads() ?? [];
-  for (const client of replicas?.open() ?? []) {
-    while (read !== undefined && passedMs() < withinMs && !isOver()) {
-      if (isServed(yield* resultOf<Completion>((done) => client.invoke(read, done)))) break;
-      yield* sleep(pollMs);
-    }
-    client.close();
+  const clients = [...replicas.open()];
+  const silent = new Set(clients);
+  while (silent.size > 0 && passedMs() < withinMs && !isOver()) {
+    let open = silent.size;
+    for (const client of [...silent])
+      client.invoke(read, (completion) => {
+        if (isServed(completion)) silent.delete(client);
+        open -= 1;
+      });
+    do yield* sleep(pollMs);
+    while (open > 0);
   }
-  return passedMs();
+  for (const client of clients) client.close();
+  return silent.size === clients.length ? null : passedMs();
 }
 
 /** Whether the replicas still differ after `withinMs` without any client's write, and no longer change. */

@@ -86,12 +86,14 @@ function runFromLoad(
     const healedAt = Math.round(clock.now());
     const isOwed = owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
-    let service: Service = { isServing: null };
     const waitedMs = isOwed && mayDiverge ? yield* untilReadable(options, recoveryMs) : 0;
+    let service: Service = { isServing: waitedMs === null ? false : null };
     // The wait for service sends writes, which would repair what the last fault left. The final reads must see it first.
-    const waits = isOwed && !(mayDiverge && (yield* staysDiverged(options, recoveryMs)));
+    const waits =
+      isOwed && !(mayDiverge && waitedMs !== null && (yield* staysDiverged(options, recoveryMs)));
     // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
-    if (!isOver() && waits && (probe || !checksLiveness || actors.leadership.isDivided)) {
+    const isOpen = probe || !checksLiveness || actors.leadership.isDivided;
+    if (!isOver() && waits && waitedMs !== null && isOpen) {
       onProgress?.("waiting until the system serves requests");
       service = probe
         ? { isServing: yield* probe.recover(excuse) }
@@ -144,9 +146,7 @@ function runFromLoad(
   const { phases } = workload;
   if (phases !== undefined) endPhases = runWorkloadPhases({ actors, phases, clock, onProgress });
   return {
-    endLoad: () => {
-      if (isLoading) interpreter.stop();
-    },
+    endLoad: () => (isLoading ? interpreter.stop() : undefined),
     end: () => {
       interpreter.stop();
       endSettling?.();

@@ -171,3 +171,16 @@ t.test("no write repairs replicas that start slowly after the last crash", async
 
   t.same(new Set(later.map(({ f }) => f)), new Set(["read"]));
 });
+
+t.test("the wait for the replicas does not extend the recovery limit", async (t) => {
+  const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
+  const run = (readyAfterMs: number) =>
+    runVirtualSystem(
+      { isLeaderless: true, reveals: "node", lacksReadyProbe: true, readyAfterMs },
+      { promise: "eventual" },
+      { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
+    );
+
+  t.not(run(24_000).verdict, "invalid");
+  t.equal(run(38_000).verdict, "invalid");
+});
