@@ -31,7 +31,9 @@ function tryLock(file) {
 
 function isAbandoned(file) {
   try {
-    if (Date.now() - statSync(file).mtimeMs > holdMaxMs) return true;
+    const { mtimeMs, size } = statSync(file);
+    // A full disk leaves an empty lock.
+    if (Date.now() - mtimeMs > (size === 0 ? 5000 : holdMaxMs)) return true;
     const holder = Number(readFileSync(file, "utf8"));
     // Signal 0 only tests that the process exists. In a new container, this process can have the id of the last one.
     process.kill(holder, 0);

@@ -12,6 +12,7 @@ const cases: readonly (readonly [dockerfile: string, ...images: string[]])[] = [
   ["ARG A=a\n# FROM old\nFROM $A\nARG A=b\nFROM $A", "a"],
   ["FROM a\nCOPY --from=0 x y\nCOPY --from=shared x y\nCOPY --link --from=b:2 x y", "a", "b:2"],
   ["FROM a:$TARGETARCH\nRUN python <<END\nfrom os import path\nEND", "a:$TARGETARCH"],
+  ["\uFEFFFROM a\nRUN psql <<'END'\nselect 1\nfrom users\nEND\nFROM b", "a", "b"],
 ];
 
 t.test("the images of a Dockerfile are those that the builder would look up", async (t) => {

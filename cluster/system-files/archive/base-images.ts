@@ -9,6 +9,8 @@ export function baseImagesOf(source: ImageBuild): string[] | undefined {
   if (dockerfileInline === undefined && !statSync(file, { throwIfNoEntry: false })?.isFile())
     return undefined;
   const text = (dockerfileInline ?? readFileSync(file, "utf8"))
+    .replace(/^\uFEFF/, "")
+    .replace(/<<-?["']?(\w+)[\s\S]*?^\t*\1\r?$/gm, "")
     .replace(/^[ \t]*#.*\r?\n/gm, "")
     .replace(/\\\r?\n/g, "");
   const stages = [...text.matchAll(/^[ \t]*FROM\s+(?:--\S+\s+)*(\S+)(?:\s+AS\s+(\S+))?\s*$/gim)];

@@ -21,7 +21,7 @@ const failures: readonly (readonly [PullFailure, RegExp])[] = [
   // The classic image store keeps one variant under a digest, so only the tag can provide another.
   ["absent", /cannot overwrite digest/i],
   // A stale login. Some responses to a missing login have this word too, so it comes last.
-  ["refused", /unauthorized/i],
+  ["refused", /unauthorized: |: 401 Unauthorized/],
 ];
 
 /**

@@ -35,7 +35,7 @@ export async function ensureSlimBase(folder: string): Promise<string> {
   if ((await findImage(engine, `${repo}:${tag}`)) === null) {
     const run = execa({ cwd: folder });
     await writeFile(join(folder, "docker-entrypoint.sh"), entrypoint, { mode: 0o755 });
-    await run`micromamba create --yes --prefix ${join(folder, "node")} --channel conda-forge nodejs=22`;
+    await run`micromamba create --yes --prefix ${join(folder, "node")} --override-channels --channel conda-forge nodejs=22`;
     await run`mmdebstrap ${options} bookworm base.tar`;
     const archive = createReadStream(join(folder, "base.tar"));
     await untilFinished(engine, await engine.importImage(archive, { repo, tag, changes }));
