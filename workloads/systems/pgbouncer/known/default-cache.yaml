@@ -1,0 +1,3 @@
+extends: ./small-cache.yaml
+system: pgbouncer
+env: { CACHE: "200" }
