@@ -53,6 +53,8 @@ export type EndOfRun = {
   readonly isServing: boolean | null;
   /** Present if other requests were served, but no write of this shard, or of any. `last` is the index of the last one. */
   readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
+  /** Present if a write was served only after the limit: for how long the wait for the replicas had held writes back. */
+  readonly heldMs?: number;
   /** Null: the workload has no final reads. */
   readonly reads: FinalReadsOutcome | null;
 };

@@ -48,22 +48,28 @@ export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
   }
 }
 
+/** The part of the recovery limit that the clients need, after their writes were held back. */
+export function reconnectMs({ actors, workload }: StagesOptions): number {
+  return Math.min(actors.recoveryMs / 2, 3 * workload.timeoutMs);
+}
+
 /**
- * After a final crash, waits until every replica serves a read, because the others are not compared. Returns the time that this took,
- * or null if no replica served one within the limit.
+ * After a final crash, waits until every replica serves a read, because the others are not compared.
+ * Returns false if no replica served one within the recovery limit.
  */
-export function* untilReadable(
-  { actors: { replicas, nemesis }, clock, isOver }: StagesOptions,
-  withinMs: number,
-): Routine<number | null> {
-  if (!replicas || !nemesis.records().at(-1)?.effect.down) return 0;
+export function* untilReadable(options: StagesOptions): Routine<boolean> {
+  const { clock, isOver } = options;
+  const { replicas, nemesis, recoveryMs } = options.actors;
+  if (!replicas || !nemesis.records().at(-1)?.effect.down) return true;
   const [read] = replicas.reads();
-  if (read === undefined) return 0;
+  if (read === undefined) return true;
   const startNs = clock.now();
-  const passedMs = (): number => (clock.now() - startNs) / 1e6;
   const clients = [...replicas.open()];
   const silent = new Set(clients);
-  while (silent.size > 0 && passedMs() < withinMs && !isOver()) {
+  const isReadable = (): boolean => silent.size < clients.length;
+  // A standby may never serve reads, and must not use up the time of the writes.
+  const withinMs = (): number => recoveryMs - (isReadable() ? reconnectMs(options) : 0);
+  while (silent.size > 0 && clock.now() < startNs + withinMs() * 1e6 && !isOver()) {
     let open = silent.size;
     for (const client of [...silent])
       client.invoke(read, (completion) => {
@@ -74,7 +80,7 @@ export function* untilReadable(
     while (open > 0);
   }
   for (const client of clients) client.close();
-  return silent.size === clients.length ? null : passedMs();
+  return isReadable();
 }
 
 /** Whether the replicas still differ after `withinMs` without any client's write, and no longer change. */

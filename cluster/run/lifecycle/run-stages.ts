@@ -12,7 +12,7 @@ import { withTimestamps } from "./clients-and-nemesis.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
 import { fitRate } from "./fit-rate.ts";
-import { staysDiverged, untilReadable } from "./pending-work.ts";
+import { reconnectMs, staysDiverged, untilReadable } from "./pending-work.ts";
 import { resumesWork } from "./resumed-work.ts";
 import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
 import { warmUp } from "./warm-up.ts";
@@ -86,18 +86,18 @@ function runFromLoad(
     const healedAt = Math.round(clock.now());
     const isOwed = owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
-    const waitedMs = isOwed && mayDiverge ? yield* untilReadable(options, recoveryMs) : 0;
-    let service: Service = { isServing: waitedMs === null ? false : null };
+    const isReadable = !(isOwed && mayDiverge) || (yield* untilReadable(options));
+    let service: Service = { isServing: isReadable ? null : false };
     // The wait for service sends writes, which would repair what the last fault left. The final reads must see it first.
     const waits =
-      isOwed && !(mayDiverge && waitedMs !== null && (yield* staysDiverged(options, recoveryMs)));
+      isOwed && !(mayDiverge && isReadable && (yield* staysDiverged(options, recoveryMs)));
     // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
     const isOpen = probe || !checksLiveness || actors.leadership.isDivided;
-    if (!isOver() && waits && waitedMs !== null && isOpen) {
+    if (!isOver() && waits && isReadable && isOpen) {
       onProgress?.("waiting until the system serves requests");
       service = probe
         ? { isServing: yield* probe.recover(excuse) }
-        : yield* resultOf<Service>((next) => untilServed(options, { healedAt, waitedMs }, next));
+        : yield* resultOf<Service>((next) => untilServed(options, healedAt, next));
     }
     const isDown = service.isServing === false;
     // This comes after the wait for service, because checks of eventual consistency need a pause after the last write.
@@ -170,15 +170,18 @@ function* writeLast(options: StagesOptions): Routine {
     recorder.record(nemesisLine("last-write", { ...outcome, withinMs, excuse }));
 }
 
-type Service = Pick<EndOfRun, "isServing" | "unwritten">;
+type Service = Pick<EndOfRun, "isServing" | "unwritten" | "heldMs">;
 
 /** Continues the load until the system, and each shard whose writes were failing, has served a write. */
 function untilServed(
-  { actors, workload, clock, isOver }: StagesOptions,
-  { healedAt, waitedMs }: { readonly healedAt: number; readonly waitedMs: number },
+  options: StagesOptions,
+  healedAt: number,
   done: (service: Service) => void,
 ): void {
+  const { actors, clock, isOver } = options;
   const { interpreter, nemesis, outages, recoveryMs } = actors;
+  const heldMs = Math.round((clock.now() - healedAt) / 1e6);
+  const needsMoreTime = recoveryMs - heldMs < reconnectMs(options);
 
   function awaitShards(): void {
     const waiting = outages.unwrittenSince(healedAt);
@@ -196,11 +199,13 @@ function untilServed(
         unwritten: { shard: stuck.shard, last: stuck.last?.request.index },
       });
   }
-  // The wait for the replicas counts, but a standby that serves no reads must leave the clients time to reconnect.
-  const withinMs = Math.max(recoveryMs - waitedMs, Math.min(recoveryMs, 3 * workload.timeoutMs));
-  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs }, (isServing) =>
-    isServing ? awaitShards() : done({ isServing }),
-  );
+  // The wait for the replicas counts. If it left too little time, a late write neither meets the limit nor misses it.
+  const withinMs = needsMoreTime ? reconnectMs(options) : recoveryMs - heldMs;
+  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs }, (isServing) => {
+    const isLate = needsMoreTime && interpreter.servedNs() > healedAt + recoveryMs * 1e6;
+    if (isServing && !isLate) awaitShards();
+    else done({ isServing, ...(isServing && { heldMs }) });
+  });
 }
 
 /** Which replicas need not catch up, and whether the faults excuse the others. */

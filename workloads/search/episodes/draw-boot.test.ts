@@ -184,3 +184,22 @@ t.test("the wait for the replicas does not extend the recovery limit", async (t)
   t.not(run(24_000).verdict, "invalid");
   t.equal(run(38_000).verdict, "invalid");
 });
+
+t.test("a replica that serves no reads does not extend the limit for writes", async (t) => {
+  const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
+  const run = (writableMs: number) =>
+    runVirtualSystem(
+      {
+        ...{ isLeaderless: true, reveals: "node" },
+        hangs: ({ f }, ms, kills, home) =>
+          kills > 1 && (f === "read" ? home === "n5" : ms < writableMs),
+      },
+      { promise: "eventual" },
+      { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
+    );
+  const healedMs = Number(run(0).records.at(-1)?.healedAt) / 1e6;
+  const verdictAfter = (ms: number) =>
+    run(healedMs + ms).evidence.checks.find(({ checker }) => checker === "availability")?.verdict;
+
+  t.same([20_000, 31_000, 45_000].map(verdictAfter), ["valid", "unknown", "invalid"]);
+});

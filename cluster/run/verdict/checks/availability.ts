@@ -44,6 +44,10 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
     const summary = `the final reads are incomplete, because ${end.reads.undrained} of them kept getting responses, but never reached the end of the queue or partition`;
     return [{ ...result("unknown", summary), stats }];
   }
+  if (problem === null && end.heldMs !== undefined) {
+    const summary = `the system served writes only after the limit of ${formatDuration(end.withinMs)}, but the clients had waited ${formatDuration(end.heldMs)} for the replicas to agree; raise \`timeouts.recovery\``;
+    return [{ ...result("unknown", summary), stats }];
+  }
   if (problem === null) return [{ ...result("valid", successOf(end)), stats }];
   const served = load.ops.findLast((op) => op.process !== "nemesis" && isServed(op));
   // Without a single response, the client or its timeout is the likelier cause.
