@@ -199,7 +199,7 @@ t.test("a replica that serves no reads does not extend the limit for writes", as
     );
   const healedMs = Number(run(0).records.at(-1)?.healedAt) / 1e6;
   const verdictAfter = (ms: number) =>
-    run(healedMs + ms).evidence.checks.find(({ checker }) => checker === "availability")?.verdict;
+    run(healedMs + ms).evidence.checks?.find(({ checker }) => checker === "availability")?.verdict;
 
   t.same([20_000, 31_000, 45_000].map(verdictAfter), ["valid", "unknown", "invalid"]);
 });
