@@ -148,7 +148,7 @@ t.test("of several architectures, the native one is the default", needs, async (
 
   t.match(await get({ name }), { architecture: native, digest });
   t.match(await get({ name, platform }), { platform });
-  // In the classic image store, that pull has moved the local tag, which a run must not overwrite unasked.
+  // In the classic image store, that pull has moved the local tag, which a run must not overwrite by itself.
   const { architecture } = await get({ name });
   t.equal(/emulation.*docker pull/.test(lines.join()), architecture === foreign);
   t.match(
