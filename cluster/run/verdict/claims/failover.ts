@@ -6,7 +6,7 @@ import { isSubset } from "../../../../nemesis/targets/subsets.ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import { Leadership } from "../../../../nemesis/verdict/leadership.ts";
 import { hasQuorums } from "../../../../nemesis/verdict/quorums.ts";
-import type { Seat } from "../../../../nemesis/verdict/seat.ts";
+import type { Failover, Seat } from "../../../../nemesis/verdict/seat.ts";
 import { firstFew, plural } from "../../../../reports/wording/describe.ts";
 import { describeFailovers, tooShortNote } from "../../../../reports/wording/exercised.ts";
 import type { Workload } from "../../../../workloads/workload.ts";
@@ -64,14 +64,36 @@ function isAwaited(workload: Workload): boolean {
   return failoverLimitMs(workload.nemesis) !== null && tooShortForFailover(workload) === null;
 }
 
-function ofSystem(run: ClaimRun): Evidence {
-  const { workload, exercised, leadership, load } = run;
-  const { failovers, failoverNeedsMs } = exercised;
+/** The faults that lasted for the whole limit. */
+function heldFaults({ workload, load }: ClaimRun): FaultRecord[] {
   const limitMs = failoverLimitMs(workload.nemesis) ?? Number.POSITIVE_INFINITY;
-  const held = load.records.filter(
+  return load.records.filter(
     (record) =>
       record.effective === true && !record.effect.excused && heldNs(record) >= limitMs * 1e6,
   );
+}
+
+/** Whether a wait for a failover ran out, and each of these successors served writes only once its predecessor was back. */
+function areAllLate(failovers: readonly Failover[], run: ClaimRun): boolean {
+  const isTimely = ({ from, to, at }: Failover): boolean =>
+    run.load.records.some(
+      ({ targets, effect: { cut = [] }, injectedAt, healBeganAt }) =>
+        (injectedAt ?? Infinity) <= at &&
+        at <= (healBeganAt ?? Infinity) &&
+        ((targets.includes(from) && !targets.includes(to)) ||
+          cut.some((link) => link.from === from && link.to === to)),
+    );
+  return failovers.length > 0 && heldFaults(run).length > 0 && !failovers.some(isTimely);
+}
+
+function hasFailedOver({ wasForced, failovers }: Seat, run: ClaimRun): boolean {
+  return wasForced && !areAllLate(failovers, run);
+}
+
+function ofSystem(run: ClaimRun): Evidence {
+  const { workload, exercised, leadership, load } = run;
+  const { failovers, failoverNeedsMs } = exercised;
+  const held = heldFaults(run);
   // Without a known leader, only the writes during a long fault show that the other nodes took over.
   const survived = leadership.knowsLeader ? [] : held.filter((record) => wasWritten(load, record));
   const isOwed = isAwaited(workload) && load.nodes.length - (run.topology.spares?.length ?? 0) > 1;
@@ -82,7 +104,7 @@ function ofSystem(run: ClaimRun): Evidence {
   const text = unshown ?? (missed.length > 0 ? describeMissed(missed, run) : ofWhole);
   const idle = `no other node took over during a fault on the leader. ${workload.endsWithSchedule ? adviceOf(workload) : "Set a longer `duration`"}`;
   return {
-    witnesses: failovers.length + survived.length,
+    witnesses: (areAllLate(failovers, run) ? 0 : failovers.length) + survived.length,
     shown: leadership.knowsLeader
       ? describeFailovers(exercised, 2)
       : `writes succeeded during ${plural(survived.length, "long fault")}; the leader is not known`,
@@ -123,7 +145,7 @@ function seatEntry({ name, shard, nodes }: Seat): Entry {
 
 function ofSeat(name: string, run: ClaimRun): Evidence {
   const seat = run.leadership.seats().find((one) => one.name === name);
-  const witnesses = seat?.wasForced ? seat.failovers.length : 0;
+  const witnesses = seat && hasFailedOver(seat, run) ? seat.failovers.length : 0;
   const missed = missedSeats(run);
   const gaps = missed.some((one) => one.name === name)
     ? [noFailover(describeMissed(missed, run))]
@@ -155,13 +177,14 @@ function awaitsEach(workload: Workload): boolean {
 }
 
 /** The seats whose failover the schedule waited for, and did not see. */
-function missedSeats({ leadership, workload }: ClaimRun): Seat[] {
+function missedSeats(run: ClaimRun): Seat[] {
+  const { leadership, workload } = run;
   if (!isAwaited(workload)) return [];
   const due = [
     ...(awaitsEach(workload) ? leadership.targets() : []),
     ...namedSeats(leadership, workload),
   ];
-  return due.filter(({ canFailOver, wasForced }) => canFailOver && !wasForced);
+  return due.filter((seat) => seat.canFailOver && !hasFailedOver(seat, run));
 }
 
 function describeMissed(
@@ -208,15 +231,15 @@ function namedSeats(leadership: Leadership, { nemesis }: Workload): Seat[] {
   return leadership.seats().filter(({ name }) => names.includes(name));
 }
 
-/** `held` are the faults that lasted for the whole limit. */
 function missedFailover(
   held: readonly FaultRecord[],
   survived: readonly FaultRecord[],
-  { leadership, topology }: ClaimRun,
+  run: ClaimRun,
 ): string | null {
+  const { leadership, topology } = run;
   if (held.length === 0 || leadership.source === "several") return null;
   if (leadership.knowsLeader) {
-    if (leadership.failovers.length > 0) return null;
+    if (leadership.failovers.length > 0 && !areAllLate(leadership.failovers, run)) return null;
     return `no other node became the leader and served writes during ${held.map(describe).join(", ")}`;
   }
   // Nothing can replace a whole role, or more nodes than `needs` allows to lose. A missing `needs` is no such statement.

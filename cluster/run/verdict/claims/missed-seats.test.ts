@@ -119,3 +119,33 @@ t.test("each shard that a schedule names must fail over", async (t) => {
   t.match(reasons("b", "a"), [/^no failover happened in shard a:/]);
   t.same(reasons("b"), []);
 });
+
+t.test("a successor that serves only once the old leader is back is no failover", async (t) => {
+  const faults = [{ fault: "kill", nodes: "leader", until: "failover", for: "6s" }];
+  const divided = { shards, names: ["shards", "shard"] } as const;
+  for (const behavior of [{}, { reveals: "node" } as const, divided]) {
+    let isDown = false;
+    const run = runVirtualSystem(
+      {
+        ...behavior,
+        hangs: () => isDown,
+        driver: ({ kill, start }) => ({
+          kill: (...args) => {
+            isDown = true;
+            kill(...args);
+          },
+          start: (...args) => {
+            isDown = false;
+            start(...args);
+          },
+        }),
+      },
+      {},
+      { keys: { count: 20 }, nemesis: { sequential: true, faults } },
+    );
+
+    t.ok(run.exercised?.failovers.length, "the leader changed");
+    t.match(run, { verdict: "vacuous", vacuous: [/^no failover happened/] });
+    t.notOk(run.claims?.some(({ id, status }) => id.startsWith("failover") && status === "held"));
+  }
+});
