@@ -49,12 +49,12 @@ export type EndOfRun = {
   /** When the load had ended and every fault was healed, in nanoseconds. */
   readonly healedAt: number;
   readonly withinMs: number;
-  /** Whether the workload's operations were served after that. Null: the `liveness` check covers this. */
+  /** Whether the workload's operations were served after that. Null: the `liveness` check covers this, or none was sent. */
   readonly isServing: boolean | null;
   /** Present if other requests were served, but no write of this shard, or of any. `last` is the index of the last one. */
   readonly unwritten?: { readonly shard: string | undefined; readonly last: number | undefined };
-  /** Present if a write was served only after the limit: for how long the wait for the replicas had held writes back. */
-  readonly heldMs?: number;
+  /** The wait for the replicas left the clients too little of the limit to send writes. */
+  readonly heldWrites?: true;
   /** Null: the workload has no final reads. */
   readonly reads: FinalReadsOutcome | null;
 };

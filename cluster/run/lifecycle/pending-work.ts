@@ -19,7 +19,7 @@ export type CatchUp = {
   readonly of: "workers" | "replicas";
 };
 
-const pollMs = 100;
+export const pollMs = 100;
 const idleMs = 2000;
 const limitMs = 6000;
 
@@ -45,52 +45,6 @@ export function* watchCatchUp(options: StagesOptions): Routine<CatchUp> {
     if (ms >= limitMs) return { ...result, end: "late" };
     previousMs = nowMs;
     yield* sleep(pollMs);
-  }
-}
-
-/** The part of the recovery limit that the clients need, after their writes were held back. */
-export function reconnectMs({ actors, workload }: StagesOptions): number {
-  return Math.min(actors.recoveryMs / 2, 3 * workload.timeoutMs);
-}
-
-/**
- * After a final crash, waits until every replica serves a read, because the others are not compared.
- * Returns false if no replica served one within the recovery limit.
- */
-export function* untilReadable(options: StagesOptions): Routine<boolean> {
-  const { clock, isOver } = options;
-  const { replicas, nemesis, recoveryMs } = options.actors;
-  if (!replicas || !nemesis.records().at(-1)?.effect.down) return true;
-  const [read] = replicas.reads();
-  if (read === undefined) return true;
-  const startNs = clock.now();
-  const clients = [...replicas.open()];
-  const silent = new Set(clients);
-  const isReadable = (): boolean => silent.size < clients.length;
-  // A standby may never serve reads, and must not use up the time of the writes.
-  const withinMs = (): number => recoveryMs - (isReadable() ? reconnectMs(options) : 0);
-  while (silent.size > 0 && clock.now() < startNs + withinMs() * 1e6 && !isOver()) {
-    let open = silent.size;
-    for (const client of [...silent])
-      client.invoke(read, (completion) => {
-        if (isServed(completion)) silent.delete(client);
-        open -= 1;
-      });
-    do yield* sleep(pollMs);
-    while (open > 0);
-  }
-  for (const client of clients) client.close();
-  return isReadable();
-}
-
-/** Whether the replicas still differ after `withinMs` without any client's write, and no longer change. */
-export function* staysDiverged(options: StagesOptions, withinMs: number): Routine<boolean> {
-  const { clock, isOver } = options;
-  const endNs = clock.now() + withinMs * 1e6;
-  for (;;) {
-    const { end, of } = yield* watchCatchUp(options);
-    if (end === "done" || of !== "replicas" || isOver()) return false;
-    if (clock.now() >= endNs) return end === "idle";
   }
 }
 

@@ -11,8 +11,8 @@ import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
+import { holdWrites, type Service, untilServed } from "./final-service.ts";
 import { fitRate } from "./fit-rate.ts";
-import { reconnectMs, staysDiverged, untilReadable } from "./pending-work.ts";
 import { resumesWork } from "./resumed-work.ts";
 import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
 import { warmUp } from "./warm-up.ts";
@@ -86,14 +86,11 @@ function runFromLoad(
     const healedAt = Math.round(clock.now());
     const isOwed = owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
-    const isReadable = !(isOwed && mayDiverge) || (yield* untilReadable(options));
-    let service: Service = { isServing: isReadable ? null : false };
-    // The wait for service sends writes, which would repair what the last fault left. The final reads must see it first.
-    const waits =
-      isOwed && !(mayDiverge && isReadable && (yield* staysDiverged(options, recoveryMs)));
+    const held = isOwed && mayDiverge ? yield* holdWrites(options) : undefined;
+    let service = held ?? { isServing: null };
     // One write satisfies the `liveness` check, which says nothing about the other shards or operations.
     const isOpen = probe || !checksLiveness || actors.leadership.isDivided;
-    if (!isOver() && waits && isReadable && isOpen) {
+    if (!isOver() && isOwed && !held && isOpen) {
       onProgress?.("waiting until the system serves requests");
       service = probe
         ? { isServing: yield* probe.recover(excuse) }
@@ -125,7 +122,7 @@ function runFromLoad(
     const end: EndOfRun = { healedAt, withinMs: recoveryMs, ...service, reads };
     // The line `recovered` already says whether an application serves requests.
     const isKnown = probe !== undefined && (isDown || reads === null);
-    if (waits && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
+    if (isOwed && !isOver() && !isKnown) recorder.record(nemesisLine("availability", end));
     if (excuse === undefined && !isDown && !reads?.failed) yield* writeLast(options);
   }
 
@@ -168,44 +165,6 @@ function* writeLast(options: StagesOptions): Routine {
   const excuse = outcome.stuck.length > 0 ? stallExcuse(deadline) : undefined;
   if (!options.isOver())
     recorder.record(nemesisLine("last-write", { ...outcome, withinMs, excuse }));
-}
-
-type Service = Pick<EndOfRun, "isServing" | "unwritten" | "heldMs">;
-
-/** Continues the load until the system, and each shard whose writes were failing, has served a write. */
-function untilServed(
-  options: StagesOptions,
-  healedAt: number,
-  done: (service: Service) => void,
-): void {
-  const { actors, clock, isOver } = options;
-  const { interpreter, nemesis, outages, recoveryMs } = actors;
-  const heldMs = Math.round((clock.now() - healedAt) / 1e6);
-  const needsMoreTime = recoveryMs - heldMs < reconnectMs(options);
-
-  function awaitShards(): void {
-    const waiting = outages.unwrittenSince(healedAt);
-    const failedAfter = (ms: number) => waiting.find(({ toNs }) => toNs >= healedAt + ms * 1e6);
-    const stuck = failedAfter(recoveryMs);
-    // A rarely used shard may have recovered unnoticed, so its first request after the limit decides.
-    const limitMs = recoveryMs * (failedAfter(recoveryMs / 2) ? 1.5 : 1);
-    const withinMs = limitMs - (clock.now() - healedAt) / 1e6;
-    if (stuck === undefined && waiting.length > 0 && withinMs > 0 && !isOver())
-      interpreter.runUntilServed({ sinceNs: clock.now() + 1, withinMs }, awaitShards);
-    else if (stuck === undefined) done({ isServing: true });
-    else
-      done({
-        isServing: false,
-        unwritten: { shard: stuck.shard, last: stuck.last?.request.index },
-      });
-  }
-  // The wait for the replicas counts. If it left too little time, a late write neither meets the limit nor misses it.
-  const withinMs = needsMoreTime ? reconnectMs(options) : recoveryMs - heldMs;
-  interpreter.runUntilServed({ sinceNs: nemesis.healedNs(), withinMs }, (isServing) => {
-    const isLate = needsMoreTime && interpreter.servedNs() > healedAt + recoveryMs * 1e6;
-    if (isServing && !isLate) awaitShards();
-    else done({ isServing, ...(isServing && { heldMs }) });
-  });
 }
 
 /** Which replicas need not catch up, and whether the faults excuse the others. */

@@ -5,6 +5,8 @@ import { crashWithLaggingNode } from "./attacks.ts";
 
 const search = { search: true, duration: "60s" };
 const claimOf = ({ claims }: VirtualRun) => claims?.find(({ id }) => id === "situation/episodes");
+const availabilityOf = ({ evidence }: Pick<VirtualRun, "evidence">) =>
+  evidence.checks?.find(({ checker }) => checker === "availability");
 const firstFaults = ({ records }: VirtualRun) =>
   records.filter(({ situation = "", partOf }) => /^\d/.test(situation) && partOf === undefined);
 
@@ -170,6 +172,7 @@ t.test("no write repairs replicas that start slowly after the last crash", async
   );
 
   t.same(new Set(later.map(({ f }) => f)), new Set(["read"]));
+  t.match(availabilityOf({ evidence }), { verdict: "unknown", summary: /wait for the replicas/ });
 });
 
 t.test("the wait for the replicas does not extend the recovery limit", async (t) => {
@@ -182,7 +185,7 @@ t.test("the wait for the replicas does not extend the recovery limit", async (t)
     );
 
   t.not(run(24_000).verdict, "invalid");
-  t.equal(run(38_000).verdict, "invalid");
+  t.match(availabilityOf(run(38_000)), { verdict: "invalid", summary: /served no reads/ });
 });
 
 t.test("a replica that serves no reads does not extend the limit for writes", async (t) => {
@@ -198,8 +201,7 @@ t.test("a replica that serves no reads does not extend the limit for writes", as
       { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
     );
   const healedMs = Number(run(0).records.at(-1)?.healedAt) / 1e6;
-  const verdictAfter = (ms: number) =>
-    run(healedMs + ms).evidence.checks?.find(({ checker }) => checker === "availability")?.verdict;
+  const verdictAfter = (ms: number) => availabilityOf(run(healedMs + ms))?.verdict;
 
   t.same([20_000, 31_000, 45_000].map(verdictAfter), ["valid", "unknown", "invalid"]);
 });

@@ -44,8 +44,8 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
     const summary = `the final reads are incomplete, because ${end.reads.undrained} of them kept getting responses, but never reached the end of the queue or partition`;
     return [{ ...result("unknown", summary), stats }];
   }
-  if (problem === null && end.heldMs !== undefined) {
-    const summary = `the system served writes only after the limit of ${formatDuration(end.withinMs)}, but the clients had waited ${formatDuration(end.heldMs)} for the replicas to agree; raise \`timeouts.recovery\``;
+  if (problem === null && end.heldWrites) {
+    const summary = `the wait for the replicas to agree left too little of the ${formatDuration(end.withinMs)} of \`timeouts.recovery\` to test writes`;
     return [{ ...result("unknown", summary), stats }];
   }
   if (problem === null) return [{ ...result("valid", successOf(end)), stats }];
@@ -70,7 +70,8 @@ export function checkAvailability(workload: Workload, load: Load): CheckerResult
   return [{ ...result("invalid", summary), anomalies: [anomaly], stats }];
 }
 
-function problemOf({ healedAt, withinMs, isServing, reads, unwritten }: EndOfRun): string | null {
+function problemOf(end: EndOfRun): string | null {
+  const { healedAt, withinMs, isServing, reads, unwritten, heldWrites } = end;
   const limit = formatDuration(withinMs);
   const { total = 0, failed = 0 } = reads ?? {};
   const since = `the load had ended and no fault was active from ${formatMoment(healedAt)}`;
@@ -78,7 +79,7 @@ function problemOf({ healedAt, withinMs, isServing, reads, unwritten }: EndOfRun
   const unread = `${total - failed} of ${plural(total, "final read")} succeeded`;
   if (isServing !== false)
     return failed === 0 ? null : `${unread} within ${limit}, although ${since}`;
-  const what = total > failed || unwritten ? "writes" : "requests";
+  const what = heldWrites ? "reads" : total > failed || unwritten ? "writes" : "requests";
   const who = unwritten?.shard === undefined ? "the system" : `shard ${unwritten.shard}`;
   return `${who} served no ${what} for ${limit}, although ${since}${failed === 0 ? "" : `; ${unread}`}`;
 }

@@ -125,7 +125,11 @@ function withinLimit(served: number, outages: readonly LongestOutage[], run: Cla
   const shown =
     lengths.length === 0 ? "no outage" : `longest outage: ${lengths.join(", ")}${excuse}`;
   if (late === undefined)
-    return { witnesses: served, shown, lacking: "it is not known to have served a request" };
+    return run.checks.some(
+      ({ checker, verdict }) => checker === "recovery" && verdict === "invalid",
+    )
+      ? { witnesses: 0, shown, lacking: "the recovery check did not pass" }
+      : { witnesses: served, shown, lacking: "it is not known to have served a request" };
   const text = describeLateOutage(late);
   const gaps: Gap[] = run.isRealCluster ? [{ code: "outage", text, speed: "missed" }] : [];
   return { witnesses: 0, shown, lacking: text, gaps };
