@@ -2,7 +2,8 @@ import { isServed } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { countMissing } from "../../../workloads/clients/effects.ts";
 import { stateOf } from "../../../workloads/clients/replica-progress.ts";
-import type { Completion } from "../../interfaces/subject.ts";
+import { collect } from "../../interfaces/callbacks.ts";
+import type { Client } from "../../interfaces/subject.ts";
 import { holds } from "../verdict/checks/check-commands.ts";
 import { runAll } from "./drain.ts";
 import type { StagesOptions } from "./stages-options.ts";
@@ -64,15 +65,23 @@ function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
 
 /** A node whose read fails, such as a standby, is not asked for further keys. */
 function* differingKeys({ actors: { replicas } }: StagesOptions): Routine<string[][]> {
-  const reads = replicas?.reads() ?? [];
-  const states = reads.map((): string[] => []);
-  for (const client of replicas?.open() ?? []) {
-    for (const [at, read] of reads.entries()) {
-      const completion = yield* resultOf<Completion>((done) => client.invoke(read, done));
-      if (!isServed(completion)) break;
-      states[at]?.push(stateOf(completion.value));
-    }
-    client.close();
+  const clients = replicas?.open() ?? [];
+  const differing: string[][] = [];
+  let serving = clients;
+  for (const read of replicas?.reads() ?? []) {
+    if (serving.length < 2) break;
+    const states = yield* resultOf<readonly (string | null)[]>((done) =>
+      collect<Client, string | null>(
+        serving,
+        (client, next) =>
+          client.invoke(read, (end) => next(null, isServed(end) ? stateOf(end.value) : null)),
+        (_error, all) => done(all),
+      ),
+    );
+    serving = serving.filter((_, at) => states[at] !== null);
+    const served = states.filter((state) => state !== null);
+    if (new Set(served).size > 1) differing.push(served);
   }
-  return states.filter((ofKey) => new Set(ofKey).size > 1);
+  for (const client of clients) client.close();
+  return differing;
 }
