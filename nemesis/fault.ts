@@ -80,8 +80,8 @@ export type Admin = {
 export type FaultContext = {
   readonly control: Control;
   readonly clock: Clock;
-  /** Requests a node's status. Takes at most 500 ms. */
-  readonly status: (node: NodeName, done: (probe: StatusProbe) => void) => void;
+  /** Requests a node's status. Takes at most 500 ms, or `limitMs` if that is longer. */
+  readonly status: (node: NodeName, done: (probe: StatusProbe) => void, limitMs?: number) => void;
   /** Sends and records the admin commands of this instance. */
   readonly admin: Admin;
   /** If the load is a suite: how long it may take until a request comes again. */

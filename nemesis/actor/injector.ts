@@ -13,6 +13,7 @@ import type { SimulatorTiming } from "../plan/nemesis-spec.ts";
 import { CallGraph } from "../probes/call-graph.ts";
 import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
 import { provenByState } from "../probes/state-probe.ts";
+import { withPatience } from "../probes/status-probe.ts";
 import type { Known } from "../probes/view-cluster.ts";
 import { isHidden } from "../probes/visible-part.ts";
 import { hitsLeader } from "../verdict/excusing-faults.ts";
@@ -263,9 +264,9 @@ export class Injector {
   }
 
   #proofOptions(id: string, { fault, instance }: Target, own: Requests | undefined): ProofOptions {
-    const { clock, roster } = this.#options;
+    const { clock, roster, operationMs } = this.#options;
     const requests = own ?? this.#options;
-    const { status } = requests;
+    const status = operationMs ? withPatience(requests.status, operationMs) : requests.status;
     const admin = createAdmin(this.known, { status, clock }, requests);
     return {
       fault: this.calls?.needingTraffic(fault) ?? fault,

@@ -35,6 +35,26 @@ export function queryStatus(
 }
 
 /**
+ * Gives a node more time after each request that it missed, up to the clients' timeout. The first requests stay short, so that a
+ * pause shows quickly. The later ones tell a node that is slow after its restart from one that did not come back.
+ */
+export function withPatience(
+  status: FaultContext["status"],
+  operationMs: number,
+): FaultContext["status"] {
+  const misses = new Map<string, number>();
+  return (node, done) => {
+    const missed = (): number => misses.get(node) ?? 0;
+    const onProbe = (probe: StatusProbe): void => {
+      // A response keeps the limit, because all targets must respond in the same probe.
+      if (probe.kind === "silent") misses.set(node, missed() + 1);
+      done(probe);
+    };
+    status(node, onProbe, Math.min(operationMs, Math.round(100 * 1.25 ** missed())));
+  };
+}
+
+/**
  * The probe for faults that stop a process. It requests every target's status, as a client would. The result for each node is
  * `answers`, `refused` or `silent`.
  */

@@ -315,7 +315,8 @@ function requestsOf(
 ): Requests {
   const { timeoutScale = 1 } = env.clock;
   return {
-    status: (node, done) => subject.status(env, node, probeTimeoutMs * timeoutScale, done),
+    status: (node, done, limitMs = 0) =>
+      subject.status(env, node, Math.max(limitMs, probeTimeoutMs * timeoutScale), done),
     order: (node, order, done) => {
       if (subject.order !== null)
         subject.order(env, node, order, orderTimeoutMs * timeoutScale, done);

@@ -53,6 +53,8 @@ export type Behavior = {
   readonly readyAfterMs?: number;
   /** From the end of a pause until the node serves requests again. */
   readonly rejoinMs?: number;
+  /** After the first kill, a status request with a shorter limit gets no response. */
+  readonly coldStatusMs?: number;
   readonly lacksReadyProbe?: boolean;
   /** Whether this operation gets no response, at this time of the run and after this many kills. */
   readonly hangs?: (
@@ -325,8 +327,10 @@ function createStore(behavior: Behavior, file: Partial<System>) {
         else clock.setTimer(timeoutMs, () => done({ type: "info", error: "timeout" }));
       },
     }),
-    status: (_env, node, _timeoutMs, done) =>
+    status: (_env, node, timeoutMs, done) =>
       cluster.status(node, (probe) => {
+        if (probe.kind === "answers" && kills > 0 && timeoutMs < (behavior.coldStatusMs ?? 0))
+          return void clock.setTimer(timeoutMs, () => done({ kind: "silent" }));
         const own = shards.filter(({ nodes }) => nodes.includes(node));
         const named = behavior.names?.includes("shards") && {
           shards: Object.fromEntries(

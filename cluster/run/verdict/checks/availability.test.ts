@@ -165,3 +165,12 @@ t.test("no recovery is due over links that are slower than the clients' timeout"
   };
   t.same([recovery("1500ms"), recovery("50ms")], ["valid", "invalid"]);
 });
+
+t.test("restarted nodes may respond as slowly as the clients' timeout allows", async (t) => {
+  const faults = [{ at: "1s", fault: "kill", nodes: "all", for: "1s" }];
+  const keys = { duration: "10s", timeout: "4s", nemesis: { faults } };
+  const run = (coldStatusMs: number) => runVirtualSystem({ coldStatusMs }, {}, keys);
+
+  t.match(run(3000).records, [{ healed: true }]);
+  t.match(run(5000), { verdict: "invalid", sentence: /did not come back/ });
+});
