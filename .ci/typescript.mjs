@@ -1,6 +1,6 @@
 // Lets Node load TypeScript in tests (`node --import`). It strips the types and caches the result.
 //
 // tsx does more, and adds half a second to every test process.
-import { register } from "node:module";
+import { addHooks } from "./add-hooks.mjs";
 
-register("./typescript-hooks.mjs", import.meta.url);
+await addHooks(new URL("./typescript-hooks.mjs", import.meta.url));

@@ -71,7 +71,11 @@ function batchesOf(files) {
 }
 
 async function runBatch(files, reporter) {
-  const flags = ["--import=./.ci/typescript.mjs", "--conditions=porcupine-source"];
+  const flags = [
+    "--expose-internals",
+    "--import=./.ci/typescript.mjs",
+    "--conditions=porcupine-source",
+  ];
   const args = [...flags, ...v8Flags, ".ci/tests/batch.mjs", ...files];
   const child = spawn(process.execPath, args, {
     stdio: ["ignore", "pipe", "inherit"],
@@ -110,8 +114,14 @@ if (files.length === 0) {
 
 // Every Node process would parse these certificates as it starts, and tests connect only to their own servers.
 delete process.env.NODE_EXTRA_CA_CERTS;
-// These tests compare messages and expect short runs to be vacuous, whatever else the machine does.
-if (suite !== "slow") process.env.WHITEWATER_IGNORE_OVERLOAD = "1";
+if (suite !== "slow") {
+  // These tests compare messages and expect short runs to be vacuous, whatever else the machine does.
+  process.env.WHITEWATER_IGNORE_OVERLOAD = "1";
+  // `pretest` has built the sources.
+  process.env.WHITEWATER_BUILT = `${process.cwd()}/`;
+  // Go's linker spends much of its time on data for debuggers. Stack traces do not need it.
+  process.env.GOFLAGS ??= "-ldflags=-w";
+}
 
 const reporter = new Reporter((line) => process.stdout.write(`${line}\n`));
 const queue = batchesOf(files);

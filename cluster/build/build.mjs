@@ -30,7 +30,8 @@ const ignored = new Set(["dist", "node_modules", "runs", "testdata"]);
 
 /** Builds if a source has changed. Commands share one build, because a second one would replace the files that the first is loading. */
 export async function buildIfStale() {
-  if (!isStale()) return;
+  // Tests start hundreds of commands, so their runner names the checkout that it has just built.
+  if (process.env.WHITEWATER_BUILT === root || !isStale()) return;
   await withLock(lock, async () => {
     if (isStale()) await build();
   });
@@ -56,7 +57,7 @@ function sources() {
   const names = [...settings];
   const visit = (folder) => {
     for (const entry of readdirSync(join(root, folder), { withFileTypes: true })) {
-      if (ignored.has(entry.name)) continue;
+      if (ignored.has(entry.name) || entry.name.includes(".test.")) continue;
       const name = `${folder}/${entry.name}`;
       if (entry.isDirectory()) visit(name);
       else if (/\.(ts|tsx|mjs|css|json)$/.test(entry.name)) names.push(name);

@@ -6,5 +6,9 @@ export function startWorker(name: string, url: string, options: WorkerOptions): 
   const isSource = url.endsWith(".ts");
   const loader = new URL("../../.ci/typescript.mjs", import.meta.url);
   const main = new URL(`./${name}.${isSource ? "ts" : "js"}`, url);
-  return new Worker(main, { ...options, execArgv: isSource ? [`--import=${loader}`] : [] });
+  const internals = process.execArgv.filter((flag) => flag === "--expose-internals");
+  return new Worker(main, {
+    ...options,
+    execArgv: isSource ? [...internals, `--import=${loader}`] : [],
+  });
 }

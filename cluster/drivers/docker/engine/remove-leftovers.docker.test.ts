@@ -15,8 +15,7 @@ t.test(
     const orchestrator = spawn(
       process.execPath,
       [
-        "--import=tsx",
-        "--conditions=source",
+        ...process.execArgv,
         fileURLToPath(new URL("../testing/orchestrator-to-kill.ts", import.meta.url)),
         name("dead"),
       ],

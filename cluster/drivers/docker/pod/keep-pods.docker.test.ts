@@ -16,7 +16,7 @@ t.test(
   await requireDocker(),
   async (t) => {
     const script = fileURLToPath(new URL("../testing/orchestrator-that-keeps.ts", import.meta.url));
-    const args = ["--import=tsx", "--conditions=source", script, run];
+    const args = [...process.execArgv, script, run];
     const orchestrator = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
     t.teardown(() => orchestrator.kill("SIGKILL"));
     let output = "";

@@ -2,7 +2,6 @@
 
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
-import { register } from "node:module";
 import { join } from "node:path";
 import t from "tap";
 import { oneGroup } from "../../../interfaces/topology.ts";
@@ -16,7 +15,8 @@ const hook = `export async function load(url, context, next) {
   if (!url.endsWith("/checker/checkers.ts")) return module;
   return { ...module, source: String(module.source).replace("const list = [", ${JSON.stringify(entry)}) };
 }`;
-register(`data:text/javascript,${encodeURIComponent(hook)}`);
+const { addHooks } = await import(new URL("../../../../.ci/add-hooks.mjs", import.meta.url).href);
+await addHooks(`data:text/javascript,${encodeURIComponent(hook)}`);
 
 const { checkers, formatOp } = await import("porcupine-ts");
 const { readResult, writeReport, writeResult } = await import(
