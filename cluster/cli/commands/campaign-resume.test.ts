@@ -20,7 +20,7 @@ import { runCampaignCommand } from "./testing/run-campaign-command.ts";
 // Tests for simulated campaigns that are killed and resumed.
 
 /** Without faults, the verdict does not depend on the seed. */
-const calm = putsWorkload("5s").replace("nemesis: partitions\n", "");
+const calm = putsWorkload("2s").replace("nemesis: partitions\n", "");
 
 type Flags = Parameters<typeof runCampaignCommand>[2];
 
@@ -241,9 +241,9 @@ t.test("a finding wins over files that cannot be written, and --resume writes th
 
 t.test("an interrupted campaign does not pass or ping", async (t) => {
   const { keys, take } = await webhooks(t);
-  const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: 1..2000, ${keys} }`);
+  const folder = folderOf(t, `{ name: night, workloads: [puts], seeds: 1..300, ${keys} }`);
   const { child, ended, until } = startCli(typed, folder);
-  await until(/ 1\/2000\]/);
+  await until(/ 1\/300\]/);
   child.kill("SIGINT");
 
   t.equal((await ended).code, 130);

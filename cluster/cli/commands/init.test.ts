@@ -249,8 +249,7 @@ t.test(
         const launcher = join(projectRoot, "cluster/cli/whitewater.mjs");
         symlinkSync(launcher, join(cwd, "node_modules/.bin/whitewater"));
       }
-      const campaign =
-        "{ name: long, workloads: [kvsrv-unreliable], duration: 1s, seeds: 1..2000 }";
+      const campaign = "{ name: long, workloads: [kvsrv-unreliable], duration: 1s, seeds: 1..300 }";
       writeFileSync(join(cwd, "campaign.yaml"), campaign);
       await init([what, "template"], cwd);
       const command = commandIn(readFileSync(join(cwd, "template"), "utf8")).replace(/ -q$/, "");

@@ -58,7 +58,11 @@ t.test("a second Ctrl-C abandons a simulated run", async (t) => {
 });
 
 t.test("Ctrl-C ends a sweep with 130, and reports how much has run", async (t) => {
-  const text = workload.replace("DURATION", "200ms").replace(/nemesis:.*\n.*/, "");
+  // The first progress line takes 1,000 runs, so each is tiny.
+  const text = workload
+    .replace("raft-kv", "kvsrv\nnodes: 1\nclients: 1")
+    .replace("DURATION", "200ms")
+    .replace(/nemesis:.*\n.*/, "");
   const file = join(t.testdir({ "short.yaml": text }), "short.yaml");
   // Seeds for many hours.
   const sweep = startCli(["sim", file, "--seeds", "1..9999999", "--jobs", "1"]);

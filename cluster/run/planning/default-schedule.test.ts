@@ -86,9 +86,10 @@ t.test(
         .filter((_, at) => run.records[at]?.situation === "leader-cut-off-from-peers")
         .map(Math.floor);
     };
-    t.ok(isolations(1000).every((seconds) => seconds >= 10 && seconds < 14));
+    const quick = isolations(1000);
+    t.ok(quick.every((seconds) => seconds >= 10 && seconds < 14));
     t.ok(isolations(15_000).every((seconds) => seconds > 22));
-    t.equal(isolations(1000).length, 5);
+    t.equal(quick.length, 5);
   },
 );
 
