@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import t from "tap";
 import { callCli, callCliIn } from "../cli/testing/call-cli.ts";
@@ -218,11 +218,15 @@ t.test(
   async (t) => {
     const folder = t.testdir({ src: {} });
     const student = join(folder, "src");
+    const crashed = join(folder, "crashed");
     const crash = (file: string, after: RegExp, when: string) => {
       writeLab(student);
       const code = readFileSync(join(student, file), "utf8");
-      const planted = `$&\nif ${when} { panic("planted") }`;
-      writeFileSync(join(student, file), code.replace(after, planted));
+      const planted = `$&\nif ${when} { marks.Create(${JSON.stringify(crashed)}); panic("planted") }`;
+      writeFileSync(
+        join(student, file),
+        code.replace(after, planted).replace(/^package .*/m, '$&\nimport marks "os"'),
+      );
     };
     crash("kvraft1/server.go", /^func \(kv \*KVServer\) Put.*$/m, "true");
     t.match(await callCli("lab", student, ...shortly), {
@@ -231,15 +235,13 @@ t.test(
     });
 
     crash("kvsrv1/client.go", /^func \(ck \*Clerk\) Put.*$/m, "version == 9");
-    const { code, stdout } = await lab(
-      folder,
-      "src",
-      "--lab",
-      "kvsrv1",
-      ...shortly,
-      "--out",
-      "run",
-    );
+    rmSync(crashed);
+    // On a busy machine, a short run can end before that version. A run with a crash is never repeated.
+    const longer = everLonger();
+    const run = () => lab(folder, "src", "--lab", "kvsrv1", ...longer());
+    let ended = await run();
+    for (let runs = 1; runs < 4 && !existsSync(crashed); runs++) ended = await run();
+    const { code, stdout } = ended;
     t.equal(code, 1);
     t.match(stdout, /a clerk crashed: panic: planted[\s\S]*kvsrv1\/client\.go:\d+/);
     t.notMatch(stdout, "did not test enough");
