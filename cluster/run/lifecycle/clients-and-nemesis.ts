@@ -1,4 +1,4 @@
-import { isReadOnly, Outages } from "porcupine-ts";
+import { isReadOnly, type Op, Outages } from "porcupine-ts";
 import type { Recorded, Requests, Simulated } from "../../../nemesis/actor/exact-replay.ts";
 import { Nemesis } from "../../../nemesis/actor/nemesis.ts";
 import { Roster } from "../../../nemesis/admin/roster.ts";
@@ -147,7 +147,8 @@ export function createClientsAndNemesis(options: {
     onLog: followers.logTemplates?.add,
     onFailure,
   });
-  const observed = alsoTo(events, followed);
+  const replicas = replicasOf(context, env, entry, custom.generator);
+  const observed = alsoTo(events, replicas ? alsoTo(replicas, followed) : followed);
   const recorder: Recorder = createRecorder({
     clock: env.clock,
     originNs: 0,
@@ -193,7 +194,6 @@ export function createClientsAndNemesis(options: {
     record: ({ f, value }) => recorder.record(nemesisLine(f, value)),
     onProgress: context.onProgress && withTimestamps(env.clock, context.onProgress),
   });
-  const replicas = replicasOf(context, env, entry, custom.generator);
   const observers = { events, leadership, ...followers, replicas, lookups: custom.lookups };
   return { interpreter, suite, nemesis, recorder, ...observers, recoveryMs, failure };
 }
@@ -240,6 +240,9 @@ type Replicas = {
   reads(): Invocation[];
   /** Opens one client for each node. Their operations stay out of the history. */
   open(): Client[];
+  /** For each node, whether it may be a standby: other nodes have served reads in this run, and it has not. */
+  standbys(): boolean[];
+  push(op: Op): void;
 };
 
 function replicasOf(
@@ -250,7 +253,11 @@ function replicasOf(
 ): Replicas | undefined {
   if (nodes.length < 2 || awaitedBy(check).length === 0) return undefined;
   const place = { env, nodes, timeoutMs, route: "pinned", seed: "" } as const;
+  const readers = new Set<string | undefined>();
   return {
+    push: (op) => void (op.type === "ok" && isReadOnly(op) && readers.add(op.node)),
+    standbys: () =>
+      nodes.map((node) => !readers.has(node) && nodes.some((one) => readers.has(one))),
     reads: () => generator.finalReads().filter((read) => isReadOnly(read) && !read.custom),
     open: () =>
       nodes.map((home, thread) =>

@@ -66,9 +66,11 @@ function* untilReadable(options: StagesOptions): Routine<boolean> {
   const startNs = clock.now();
   const clients = [...replicas.open()];
   const silent = new Set(clients);
-  const isReadable = (): boolean => silent.size < clients.length;
-  // A standby may never serve reads, and must not use up the time of the writes.
-  const withinMs = (): number => recoveryMs - (isReadable() ? reconnectMs(options) : 0);
+  const standbys = replicas.standbys();
+  // A standby must not use up the time of the writes, even if its last read and the comparison both time out.
+  const shortMs = recoveryMs - reconnectMs(options) - options.workload.timeoutMs;
+  const withinMs = (): number =>
+    clients.every((client, at) => standbys[at] || !silent.has(client)) ? shortMs : recoveryMs;
   while (silent.size > 0 && clock.now() < startNs + withinMs() * 1e6 && !isOver()) {
     let open = silent.size;
     for (const client of [...silent])
@@ -80,7 +82,7 @@ function* untilReadable(options: StagesOptions): Routine<boolean> {
     while (open > 0);
   }
   for (const client of clients) client.close();
-  return isReadable();
+  return silent.size < clients.length;
 }
 
 /** Whether the replicas still differ after the recovery limit without any client's write, and no longer change. */

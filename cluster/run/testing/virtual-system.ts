@@ -314,7 +314,8 @@ function createStore(behavior: Behavior, file: Partial<System>) {
         const { leader = "", name: shard = "" } =
           busy[Number(operation.key?.replace(/\D/g, "") ?? 0) % busy.length] ?? {};
         const node = behavior.isLeaderless === true ? (fiveNodes[thread % 5] ?? "") : leader;
-        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills, home) !== true;
+        const asked = home ?? (behavior.isLeaderless === true ? node : undefined);
+        const isServed = isUp(node) && behavior.hangs?.(operation, nowMs(), kills, asked) !== true;
         const ok: Completion = {
           type: "ok",
           ...(reveals !== "nothing" && { node: home && !fiveNodes.includes(home) ? home : node }),

@@ -190,18 +190,37 @@ t.test("the wait for the replicas does not extend the recovery limit", async (t)
 
 t.test("a replica that serves no reads does not extend the limit for writes", async (t) => {
   const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
-  const run = (writableMs: number) =>
+  const run = (writableMs: number, timeout = "4s") =>
     runVirtualSystem(
       {
         ...{ isLeaderless: true, reveals: "node" },
         hangs: ({ f }, ms, kills, home) =>
-          kills > 1 && (f === "read" ? home === "n5" : ms < writableMs),
+          f === "read" ? home === "n5" : kills > 1 && ms < writableMs,
       },
       { promise: "eventual" },
-      { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
+      { rate: "20/s", timeout, nemesis: { sequential: true, faults } },
     );
   const healedMs = Number(run(0).records.at(-1)?.healedAt) / 1e6;
   const verdictAfter = (ms: number) => availabilityOf(run(healedMs + ms))?.verdict;
 
-  t.same([20_000, 31_000, 45_000].map(verdictAfter), ["valid", "unknown", "invalid"]);
+  t.same([20_000, 45_000].map(verdictAfter), ["valid", "invalid"]);
+  t.not(verdictAfter(31_000), "valid");
+  t.equal(availabilityOf(run(0, "10s"))?.verdict, "valid");
+});
+
+t.test("no write precedes the return of a replica that served reads before", async (t) => {
+  const faults = [{ fault: "pause", nodes: "random", for: "31s" }, crashWithLaggingNode];
+  const run = (backMs: number) =>
+    runVirtualSystem(
+      {
+        ...{ isLeaderless: true, reveals: "node" },
+        hangs: (_, ms, kills, home) => kills > 1 && home === "n5" && ms < backMs,
+      },
+      { promise: "eventual" },
+      { rate: "20/s", timeout: "4s", nemesis: { sequential: true, faults } },
+    );
+  const healedNs = Number(run(0).records.at(-1)?.healedAt);
+  const { ops } = run(healedNs / 1e6 + 27_000).evidence.load;
+
+  t.ok(Number(ops.find(({ f, time }) => f === "write" && time > healedNs)?.time) > healedNs + 27e9);
 });

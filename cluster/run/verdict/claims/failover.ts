@@ -83,7 +83,8 @@ function areAllLate(failovers: readonly Failover[], run: ClaimRun): boolean {
         ((targets.includes(from) && !targets.includes(to)) ||
           cut.some((link) => link.from === from && link.to === to)),
     );
-  return failovers.length > 0 && heldFaults(run).length > 0 && !failovers.some(isTimely);
+  const ranOut = heldFaults(run).length > 0 || tooShortForFailover(run.workload) !== null;
+  return failovers.length > 0 && ranOut && !failovers.some(isTimely);
 }
 
 function hasFailedOver({ wasForced, failovers }: Seat, run: ClaimRun): boolean {

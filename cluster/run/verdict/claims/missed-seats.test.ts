@@ -1,6 +1,6 @@
 import t from "tap";
 import { wordClaims } from "../../../../reports/claims/word-claims.ts";
-import { runVirtualSystem, type VirtualRun } from "../../testing/virtual-system.ts";
+import { type Behavior, runVirtualSystem, type VirtualRun } from "../../testing/virtual-system.ts";
 
 const shards = { a: ["n1", "n2"], b: ["n3", "n4", "n5"] };
 const firstTargets = ({ records }: VirtualRun, count: number) =>
@@ -123,9 +123,9 @@ t.test("each shard that a schedule names must fail over", async (t) => {
 t.test("a successor that serves only once the old leader is back is no failover", async (t) => {
   const faults = [{ fault: "kill", nodes: "leader", until: "failover", for: "6s" }];
   const divided = { shards, names: ["shards", "shard"] } as const;
-  for (const behavior of [{}, { reveals: "node" } as const, divided]) {
+  const runOn = (behavior: Behavior, keys = {}) => {
     let isDown = false;
-    const run = runVirtualSystem(
+    return runVirtualSystem(
       {
         ...behavior,
         hangs: () => isDown,
@@ -141,11 +141,17 @@ t.test("a successor that serves only once the old leader is back is no failover"
         }),
       },
       {},
-      { keys: { count: 20 }, nemesis: { sequential: true, faults } },
+      { ...keys, keys: { count: 20 }, nemesis: { sequential: true, faults } },
     );
+  };
+  const isHeld = ({ claims }: VirtualRun) =>
+    claims?.some(({ id, status }) => id.startsWith("failover") && status === "held");
 
+  t.notOk(isHeld(runOn({}, { duration: "8s" })));
+  for (const behavior of [{}, { reveals: "node" } as const, divided]) {
+    const run = runOn(behavior);
     t.ok(run.exercised?.failovers.length, "the leader changed");
     t.match(run, { verdict: "vacuous", vacuous: [/^no failover happened/] });
-    t.notOk(run.claims?.some(({ id, status }) => id.startsWith("failover") && status === "held"));
+    t.notOk(isHeld(run));
   }
 });
