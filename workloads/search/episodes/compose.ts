@@ -6,7 +6,6 @@ import type { Move, Moves } from "./moves.ts";
 import { activeIn, idOf, injectionsIn, type Step } from "./plot.ts";
 
 const [atOnce, soon, later] = ["1ms..50ms", "50ms..400ms", "500ms..2s"];
-const stopping = ["kill", "power-loss", "pause", "kill-caller"];
 const leaderShapes = ["isolate-leader", "deafen-leader", "leader-in-minority"];
 
 /** Writes an episode step by step. */
@@ -151,8 +150,12 @@ function isAlike(one: Step, other: Step): boolean {
   return one.fault === other.fault && one["kind"] === other["kind"];
 }
 
-function stops({ fault }: Step): boolean {
-  return stopping.includes(String(fault));
+export function restarts({ fault }: Step): boolean {
+  return ["kill", "power-loss", "kill-caller"].includes(String(fault));
+}
+
+function stops(step: Step): boolean {
+  return step.fault === "pause" || restarts(step);
 }
 
 function victimOf({ nodes, shape }: Step): unknown[] {

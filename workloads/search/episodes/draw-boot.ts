@@ -5,7 +5,7 @@ import { sizedOperations } from "../../value-size.ts";
 import { durationIn, formatDuration } from "../../yaml/units.ts";
 import { listIn, type Mapping, mappingIn } from "../../yaml/yaml-source.ts";
 import { crashWithLaggingNode } from "./attacks.ts";
-import { drawEpisodes } from "./draw-episodes.ts";
+import { drawEpisodes, drawWithoutRestarts } from "./draw-episodes.ts";
 import { movesOf } from "./moves.ts";
 import { entryOf } from "./plot.ts";
 
@@ -26,8 +26,11 @@ export function drawBoot(
   const { duration, ...keys } = given;
   const loadMs = Math.min(durationIn(duration) ?? bootLoadMs, bootLoadMsMax);
   const rng = createRng(seed);
-  const plots = drawEpisodes(shape, loadMs, rng.fork("episodes"));
-  const { table } = movesOf(shape);
+  const { table, attacks } = movesOf(shape);
+  // Without an agent, Kubernetes has no other faults than restarts.
+  const hasCalls = shape.application && !shape.kubernetes && attacks.length > 0;
+  const draw = hasCalls && rng.fork("restarts").chance(1, 3) ? drawWithoutRestarts : drawEpisodes;
+  const plots = draw(shape, loadMs, rng.fork("episodes"));
   const isLimited = !shape.allowsRestartAll && !shape.application && shape.nodes.length > 1;
   const episodes = plots.map((plot, at) => ({
     ...entryOf(plot, at + 1),

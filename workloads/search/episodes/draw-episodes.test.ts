@@ -107,6 +107,18 @@ t.test("an application's edge stays flaky for long enough to hit a reconnection"
   t.equal(flaky({ ...application, roles: { api: nodes } }), 0);
 });
 
+t.test("in some boots of an application, no restart repairs an earlier episode", async (t) => {
+  const calm = (shape: Shape) =>
+    Array.from({ length: 12 }, (_, seed) => drawBoot({ shape, workload: {} }, {}, seed)).filter(
+      ({ value }) => !/"situation".*"kill/.test(JSON.stringify(value)),
+    );
+  const counts = calm(application).map(({ episodeCount }) => episodeCount);
+
+  t.ok(counts.length > 0 && counts.length < 8);
+  t.ok(Math.min(...counts) > 50);
+  t.same(calm(cluster), []);
+});
+
 t.test("a data store is never killed, and an excluded service is spared", async (t) => {
   const faults = faultsIn(draw(application));
   const on = (role: string) =>

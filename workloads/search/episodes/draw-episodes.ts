@@ -2,7 +2,7 @@ import type { Rng } from "../../../cluster/interfaces/rng.ts";
 import type { Shape } from "../../../cluster/interfaces/shape.ts";
 import { traitsOf } from "../../../nemesis/known-faults.ts";
 import { lastingLoads } from "../../../nemesis/plan/nemesis-spec.ts";
-import { Composer } from "./compose.ts";
+import { Composer, restarts } from "./compose.ts";
 import { type Moves, movesOf } from "./moves.ts";
 import { type Plot, plotOf } from "./plot.ts";
 
@@ -25,6 +25,14 @@ export function drawEpisodes(shape: Shape, loadMs: number, rng: Rng): Plot[] {
     const load = own.pick([...lastingLoads, "reads", "own", "own"] as const);
     return plot === undefined ? [] : { load: load === "own" ? undefined : load, ...plot };
   }).flat();
+}
+
+/** A service that starts recovers its stuck jobs, leaked connections and stale caches, and so hides what earlier episodes did. */
+export function drawWithoutRestarts(shape: Shape, loadMs: number, rng: Rng): Plot[] {
+  // Most episodes have a restart.
+  return drawEpisodes(shape, 5 * loadMs, rng)
+    .filter(({ steps }) => !steps.some(restarts))
+    .slice(0, Math.ceil(loadMs / episodeMsMin));
 }
 
 const fromTable: Strategy = (shape, moves, rng) => {
