@@ -364,3 +364,18 @@ t.test("locks that a retired client may hold for ever are replaced by free ones"
   t.match(drawn("mutex", "acquire"), /^k\d-1$/);
   t.match(drawn("register", "write"), /^k\d$/, "others are written by anyone");
 });
+
+t.test("refused requests do not use up a key, but other outcomes do", async (t) => {
+  const keysAfter = (type: "ok" | "fail" | "info", keepsKeysInOutages = true) => {
+    const keys = { count: 1, choose: "uniform", rotateAfterOps: 20 } as const;
+    const load = { keys, operations: [{ f: "write", weight: 1 }], keepsKeysInOutages };
+    const generator = createGenerator(load, "register", createRng(1));
+    const caller = { process: 0, thread: 0 };
+    for (let count = 0; count < 60; count++)
+      generator.observe(caller, generator.next(caller), { type, error: "refused" } as Completion);
+    return generator.finalReads().length;
+  };
+
+  t.same([keysAfter("fail"), keysAfter("ok"), keysAfter("info")], [1, 3, 3]);
+  t.equal(keysAfter("fail", false), 3);
+});

@@ -55,12 +55,14 @@ export type Generator = {
   readonly finalTurn?: (caller: Caller) => Invocation | undefined;
 };
 
+type GeneratedLoad = Pick<Workload, "keys" | "operations"> &
+  Partial<Pick<Workload, "check">> & {
+    /** Refused requests do not use up a key, so that the first reads after an outage examine the last writes before it. */
+    readonly keepsKeysInOutages?: boolean;
+  };
+
 export function createGenerator(
-  {
-    keys,
-    operations,
-    check,
-  }: Pick<Workload, "keys" | "operations"> & Partial<Pick<Workload, "check">>,
+  { keys, operations, check, keepsKeysInOutages }: GeneratedLoad,
   model: string,
   rng: Rng,
   custom: CustomOperations = new Map(),
@@ -116,7 +118,10 @@ export function createGenerator(
     writeTo: (target, caller, mix) => modelGenerator.owed?.(caller) ?? writeTo(target, caller, mix),
     nextStep,
     objectsOf: (invocation) => objectsOf(invocation, custom),
-    observe: modelGenerator.observe ?? (() => undefined),
+    observe: (caller, invocation, completion) => {
+      if (keepsKeysInOutages) slots.observe(invocation.key, completion);
+      modelGenerator.observe?.(caller, invocation, completion);
+    },
     replaceBlocked: () => {
       if (models[model as ModelName]?.blocksKeys) slots.replace(() => true);
     },

@@ -1,4 +1,6 @@
+import { isServed } from "porcupine-ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
+import type { Completion } from "../../cluster/interfaces/subject.ts";
 import type { OperationSpec } from "../operation-spec.ts";
 import type { Workload } from "../workload.ts";
 import { createKeyChooser } from "./key-chooser.ts";
@@ -7,6 +9,8 @@ import { createKeyChooser } from "./key-chooser.ts";
 type Slot = { generation: number; operations: number; key: string };
 
 const recentPerSlot = 8;
+/** While other keys are served, a refused key must rotate, or the whole load would gather on unavailable keys. */
+const outageRequestsMin = 10;
 
 /** The keys of a load. */
 export class KeySlots {
@@ -16,6 +20,7 @@ export class KeySlots {
   readonly #slots: readonly Slot[];
   readonly #choosers: ReadonlyMap<number, () => number>;
   readonly #onRetired: (key: string) => void;
+  #unserved = 0;
 
   constructor(
     { keys, operations }: Pick<Workload, "keys" | "operations">,
@@ -54,6 +59,16 @@ export class KeySlots {
   count(key: string | undefined, index: number): void {
     const slot = this.#slots[index];
     if (slot !== undefined && slot.key === key) slot.operations += 1;
+  }
+
+  /** During an outage, takes back the use by a refused request, unless the key is already due for replacement. */
+  observe(key: string | undefined, completion: Completion): void {
+    this.#unserved = isServed(completion) ? 0 : this.#unserved + 1;
+    if (completion.type !== "fail" || this.#unserved < outageRequestsMin) return;
+    const slot = this.#slots[Number.parseInt(key?.slice(1) ?? "", 10)];
+    if (slot === undefined || slot.key !== key) return;
+    if (slot.operations > 1 && slot.operations < (this.#keys.rotateAfterOps ?? 0))
+      slot.operations -= 1;
   }
 
   /** Replaces these keys at once. */

@@ -35,7 +35,12 @@ export function createCustomCalls(
   const { workload, subject, model, seed } = context;
   const { customOperations: operations } = subject;
   const rng = createRng(seed);
-  const generator = createGenerator(workload, model, rng.fork("workload"), operations);
+  // A built-in system must repeat the run of a seed. With shards, the next keys may be available.
+  const load = {
+    ...workload,
+    keepsKeysInOutages: subject.source !== null && !context.terms.topology.shards,
+  };
+  const generator = createGenerator(load, model, rng.fork("workload"), operations);
   const { application, roles = {} } = context.terms.topology;
   const retiring = application && retireDuringFaults(generator, rng.fork("retire"));
   const timeoutMs = Math.max(workload.timeoutMs, lookupTimeoutMinMs);
