@@ -34,6 +34,13 @@ t.test("the times of injections do not include the warm-up", async (t) => {
   ]);
 });
 
+t.test("an entry has only keys that its fault accepts", async (t) => {
+  const entry = { fault: "slow-links", nodes: "leader", direction: "both", latency: "10ms" };
+  const detail = { direction: "both", delayMinMs: 10, delayMaxMs: 10, isOrdered: true };
+
+  t.same(entryOf({ fault: "slow-links", detail }, entry), entry);
+});
+
 t.test("a kill never becomes a graceful stop", async (t) => {
   const entries = [{ fault: "kill", signal: "SIGTERM" }, { fault: "kill" }];
 

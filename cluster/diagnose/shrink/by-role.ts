@@ -1,5 +1,5 @@
 import { basename } from "node:path";
-import { traitsOf } from "../../../nemesis/known-faults.ts";
+import { knownFaults, traitsOf } from "../../../nemesis/known-faults.ts";
 import { faultFilesIn } from "../../../workloads/fault-files.ts";
 import { sequenceKeys } from "../../../workloads/reader/nemesis-schema.ts";
 import { durationIn } from "../../../workloads/yaml/units.ts";
@@ -59,7 +59,10 @@ function entryFor(run: FailingRun, injection: Injection, naming: Naming): Mappin
   const { fault, targets, leader } = injection;
   const source = sourceOf(run, injection);
   const { from: _, others, point, ...detail } = injection.detail;
-  const words = Object.entries({ ...detail, [fault === "crash" ? "step" : "point"]: point });
+  // A detail can also be derived from the parameters, and an entry cannot have that key.
+  const words = Object.entries({ ...detail, [fault === "crash" ? "step" : "point"]: point }).filter(
+    ([name]) => name in (knownFaults.get(fault)?.parameters ?? {}),
+  );
   const entry: Mapping = {
     fault,
     // The detail of a plain kill has no signal, so its source may be mistaken for a graceful stop.
