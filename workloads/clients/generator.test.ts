@@ -365,17 +365,30 @@ t.test("locks that a retired client may hold for ever are replaced by free ones"
   t.match(drawn("register", "write"), /^k\d$/, "others are written by anyone");
 });
 
-t.test("refused requests do not use up a key, but other outcomes do", async (t) => {
-  const keysAfter = (type: "ok" | "fail" | "info", keepsKeysInOutages = true) => {
-    const keys = { count: 1, choose: "uniform", rotateAfterOps: 20 } as const;
+t.test("an outage that refuses requests uses up only the first key", async (t) => {
+  const rotated = (typeOf: (key: string) => string, keepsKeysInOutages = true) => {
+    const keys = { count: 2, choose: "uniform", rotateAfterOps: 20 } as const;
     const load = { keys, operations: [{ f: "write", weight: 1 }], keepsKeysInOutages };
     const generator = createGenerator(load, "register", createRng(1));
     const caller = { process: 0, thread: 0 };
-    for (let count = 0; count < 60; count++)
-      generator.observe(caller, generator.next(caller), { type, error: "refused" } as Completion);
-    return generator.finalReads().length;
+    for (let count = 0; count < 200; count++) {
+      const call = generator.next(caller);
+      generator.observe(caller, call, { type: typeOf(call.key ?? ""), error: "" } as Completion);
+    }
+    return generator.finalReads().filter(({ key }) => key?.endsWith("-1")).length;
   };
 
-  t.same([keysAfter("fail"), keysAfter("ok"), keysAfter("info")], [1, 3, 3]);
-  t.equal(keysAfter("fail", false), 3);
+  t.same(
+    ["fail", "ok", "info"].map((type) => rotated(() => type)),
+    [1, 2, 2],
+  );
+  t.equal(
+    rotated(() => "fail", false),
+    2,
+  );
+  t.equal(
+    rotated((key) => (key.includes("-") ? "ok" : "fail")),
+    2,
+    "other keys are available",
+  );
 });

@@ -66,7 +66,8 @@ export class KeySlots {
     this.#unserved = isServed(completion) ? 0 : this.#unserved + 1;
     if (completion.type !== "fail" || this.#unserved < outageRequestsMin) return;
     const slot = this.#slots[Number.parseInt(key?.slice(1) ?? "", 10)];
-    if (slot === undefined || slot.key !== key) return;
+    // The first slot keeps rotating, in case only the current keys are unavailable.
+    if (slot === undefined || slot.key !== key || slot === this.#slots[0]) return;
     if (slot.operations > 1 && slot.operations < (this.#keys.rotateAfterOps ?? 0))
       slot.operations -= 1;
   }

@@ -223,4 +223,5 @@ t.test("no write precedes the return of a replica that served reads before", asy
   const { ops } = run(healedNs / 1e6 + 27_000).evidence.load;
 
   t.ok(Number(ops.find(({ f, time }) => f === "write" && time > healedNs)?.time) > healedNs + 27e9);
+  t.equal(availabilityOf(run(Infinity))?.verdict, "unknown", "no time is left for writes");
 });
