@@ -112,6 +112,7 @@ t.test("a folder without a finished run is reported with the reason", async (t) 
   const cases = [
     { name: "cut short", folder: { "history.jsonl": "" }, reason: /run did not finish/ },
     { name: "something else", folder: { "notes.txt": "" }, reason: /no result\.json/ },
+    { name: "a bundle", folder: { run: { "result.json": "" } }, reason: /such as \S+\/run$/ },
     { name: "torn", folder: { "result.json": '{"whitewater":' }, reason: /not JSON/ },
     { name: "foreign", folder: { "result.json": '{"ok":true}' }, reason: /"whitewater": 1/ },
   ];

@@ -222,9 +222,12 @@ export async function readResult(folder: string): Promise<RunResult> {
 async function whatItIs(folder: string): Promise<string> {
   const entries = await readdir(folder).catch(() => null);
   if (entries === null) return "it does not exist or is not a folder";
-  return entries.includes("history.jsonl")
-    ? "it has no result.json: the run did not finish (`whitewater check` can still check its history)"
-    : "it has no result.json";
+  if (entries.includes("history.jsonl"))
+    return "it has no result.json: the run did not finish (`whitewater check` can still check its history)";
+  // An unpacked bundle and the folder of all runs have their runs one level down.
+  const inner = entries.find((name) => existsSync(join(folder, name, "result.json")));
+  const advice = inner === undefined ? "" : `. Name a run in it, such as ${join(folder, inner)}`;
+  return `it has no result.json${advice}`;
 }
 
 function notARun(folder: string, reason: string, cause?: unknown): ReportError {
