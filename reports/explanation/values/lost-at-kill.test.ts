@@ -99,13 +99,17 @@ t.test("if the serving node is not recorded, a kill of all nodes is named", asyn
   ]).map(({ node, ...op }) => op);
   const ops = [put, acknowledged, get, { ...absent, type: "fail", error: "ErrNoKey" }] as Op[];
   const checks = [check({ kind: "stale-read", key: "k1", related: [0], operation: 2 })];
-  const of = (nodes: string[], down: string[]): string => {
-    const faults = [{ ...kill, targets: down, effect: { down } }];
+  const of = (nodes: string[], down: string[], ...earlier: FaultResult[]): string => {
+    const faults = [...earlier, { ...kill, targets: down, effect: { down } }];
     return sentenceFor({ ...pieces, checks, faults, ops, nodes });
   };
   t.match(of(["n2"], ["n2"]), named);
   t.match(of(["n1", "n2"], ["n1", "n2"]), /; all nodes had been killed at 9\.2 s/);
   t.notMatch(of(["n1", "n2"], ["n2"]), /killed/);
+  const times = { injectedAt: 2 * second, healedAt: 5 * second };
+  const pause = { ...kill, ...times, id: "pause-1", fault: "pause", effect: { paused: ["n2"] } };
+  t.match(of(["n2"], ["n2"], pause), named, "a single node cannot fail over");
+  t.notMatch(of(["n1", "n2"], ["n1", "n2"], pause), /killed/);
 });
 
 t.test("long lists are not compared pair by pair", async (t) => {

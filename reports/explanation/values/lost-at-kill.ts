@@ -29,6 +29,7 @@ export function lostAtKill(
     .filter(knewMoreThan(culprit, onKey))
     .reduce((last, other) => Math.max(last, other.return ?? 0), Number.NEGATIVE_INFINITY);
   if (lastNs === Number.NEGATIVE_INFINITY) return null;
+  const mayLoseData = nodes.length === 1 ? mayRestart : mayCauseFailover;
   for (const band of bands) {
     const effects = (node === null ? nodes : [node]).map((asked) =>
       band.touched.find((one) => one.node === asked && one.state === "down"),
@@ -39,15 +40,22 @@ export function lostAtKill(
     if (lastNs > band.from + holdsWithinNs || call < band.to) continue;
     // The data may have been lost at an earlier failover, long before a read showed it.
     const isFirst = !bands.some(
-      (other) => other.from < band.from && other.to > lastNs && mayCauseFailover(other),
+      (other) => other.from < band.from && other.to > lastNs && mayLoseData(other),
     );
     return isFirst ? { band, effect } : null;
   }
   return null;
 }
 
-export function mayCauseFailover({ effective, touched }: FaultBand): boolean {
-  const states = ["cut", "paused", "down", "upgraded", "low memory"];
+export function mayCauseFailover(band: FaultBand): boolean {
+  return mayRestart(band) || causes(band, ["cut", "paused"]);
+}
+
+function mayRestart(band: FaultBand): boolean {
+  return causes(band, ["down", "upgraded", "low memory"]);
+}
+
+function causes({ effective, touched }: FaultBand, states: readonly string[]): boolean {
   return effective === true && touched.some(({ state }) => states.includes(state));
 }
 
