@@ -1,6 +1,6 @@
 import { type Exchange, isReadOnly, isServed } from "porcupine-ts";
 import { groupBy } from "../../../../reports/group-by.ts";
-import { firstFew, formatCount, plural } from "../../../../reports/wording/describe.ts";
+import { firstFew, formatCount, plural, printable } from "../../../../reports/wording/describe.ts";
 import { checkOption } from "../../../../workloads/check-option.ts";
 import { whileCalm } from "../evidence/outage-excuses.ts";
 import { isOk } from "../evidence/timeline.ts";
@@ -63,8 +63,12 @@ function ofLoad(run: ClaimRun): Evidence {
     else if (end?.type !== "fail") counts.unknown += 1;
     else counts[isServed(end) ? "rejected" : "failed"] += 1;
   }
+  const failed = exchanges.filter(({ end }) => end?.type === "fail" && !isServed(end));
+  // Some failures are expected under faults, but more failures than successes need an explanation.
+  const main = counts.failed > counts.ok ? mainError(failed) : null;
+  const cause = main === null ? "" : ` (mostly "${main.error}")`;
   const outcomes = Object.entries(counts).flatMap(([outcome, count]) =>
-    count > 0 ? `${formatCount(count)} ${outcome}` : [],
+    count > 0 ? `${formatCount(count)} ${outcome}${outcome === "failed" ? cause : ""}` : [],
   );
   const { droppedArrivals } = run.load;
   const unsent = droppedArrivals > 0 ? `; ${formatCount(droppedArrivals)} not sent` : "";
@@ -98,17 +102,22 @@ function tooFewOk({ workload, timeline: { exchanges, windows } }: ClaimRun): Gap
 
 /** Advice for getting more successful calls: run longer, unless most calls end with an error. */
 function moreOk(exchanges: readonly Exchange[]): string {
+  const main = mainError(exchanges);
+  if (main === null) return "Set a longer `duration`, or lower `okAtLeast` in the `stats` check";
+  const text = `${formatCount(main.count)} of ${formatCount(exchanges.length)} ended with "${main.error}"`;
+  return main.error === "timeout" ? `${text}. Set a longer \`timeout\`` : text;
+}
+
+/** The error of more than half of the calls. */
+function mainError(exchanges: readonly Exchange[]): { error: string; count: number } | null {
   const counts = new Map<string, number>();
   for (const { end } of exchanges) {
     if (end?.error !== undefined && end.type !== "ok")
       counts.set(end.error, (counts.get(end.error) ?? 0) + 1);
   }
   const [error = "", count = 0] = [...counts].sort(([, a], [, b]) => b - a)[0] ?? [];
-  if (count * 2 <= exchanges.length) {
-    return "Set a longer `duration`, or lower `okAtLeast` in the `stats` check";
-  }
-  const text = `${formatCount(count)} of ${formatCount(exchanges.length)} ended with "${error.slice(0, errorLengthMax)}"`;
-  return error === "timeout" ? `${text}. Set a longer \`timeout\`` : text;
+  if (count * 2 <= exchanges.length) return null;
+  return { error: printable(error.slice(0, errorLengthMax)), count };
 }
 
 function ofOperation(f: string, isCustom: boolean, run: ClaimRun): Evidence {
