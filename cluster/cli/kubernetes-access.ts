@@ -3,7 +3,12 @@ import { driverTraits } from "../../reports/drivers.ts";
 import type { ClusterAccess, RunResult } from "../../reports/result.ts";
 import { agentWarning, sharedAccess } from "../../reports/wording/access.ts";
 import { InputError } from "../interfaces/errors.ts";
-import { type KubernetesAccess, type Permission, permissions } from "../interfaces/kubernetes.ts";
+import {
+  defaultAgentImage,
+  type KubernetesAccess,
+  type Permission,
+  permissions,
+} from "../interfaces/kubernetes.ts";
 import { isTrustedRun } from "../system-files/archive/trusted-runs.ts";
 
 /** As the user typed them. No file and no stored run may supply them. */
@@ -30,7 +35,7 @@ export function addAccessFlags(command: Command): void {
     )
     .option(
       "--agent-image <name>",
-      "the image of Whitewater's own pods on Kubernetes (default: WHITEWATER_AGENT_IMAGE, or a Node.js image)",
+      `the image of Whitewater's own pods on Kubernetes (default: WHITEWATER_AGENT_IMAGE, or ${defaultAgentImage})`,
     );
 }
 

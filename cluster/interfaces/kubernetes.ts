@@ -1,6 +1,8 @@
 import type { ContainerPlan, NodeContainer } from "./container.ts";
 import type { NodeName } from "./node-env.ts";
 
+export const defaultAgentImage = "node:22-bookworm-slim";
+
 export type Labels = Readonly<Record<string, string>>;
 
 export function hasLabels(labels: Labels | undefined, wanted: Labels): boolean {

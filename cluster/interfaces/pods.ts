@@ -36,7 +36,7 @@ export type PodControl = {
   };
 };
 
-export const whyNoDiskFaults = "Whitewater cannot break the volumes of a pod";
+export const whyNoDiskFaults = "Whitewater cannot break the volumes of a pod, or cut their power";
 
 /** The capabilities that only Kubernetes has. */
 export const podNeeds: readonly string[] = ["replace-pod", "cut-api"];

@@ -3,7 +3,7 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { stringify } from "yaml";
 import { listIn, mappingIn } from "../../../workloads/yaml/yaml-source.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { hasLabels, type Manifest } from "../../interfaces/kubernetes.ts";
+import { defaultAgentImage, hasLabels, type Manifest } from "../../interfaces/kubernetes.ts";
 import { typedCommand } from "../../run/planning/repeat-command.ts";
 import {
   isChart,
@@ -111,6 +111,7 @@ export function commandsInContext(file: string): string[] {
     "# Replace CONTEXT with the kubectl context of a test cluster.",
     typedCommand("try", file, "--context", "CONTEXT"),
     "# Most faults need the agent, which is root on the cluster's nodes. To permit it, add --allow agent.",
+    `# If the cluster cannot pull ${defaultAgentImage}, name another image with --agent-image.`,
     typedCommand("run", file, "--context", "CONTEXT"),
   ];
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import type { Capability, Driver } from "../../interfaces/control.ts";
 import { interruptible } from "../../interfaces/errors.ts";
-import type { KubernetesAccess } from "../../interfaces/kubernetes.ts";
+import { defaultAgentImage, type KubernetesAccess } from "../../interfaces/kubernetes.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { supportedArchitectures } from "../agent/processors.ts";
 import { bootCluster } from "../real-cluster.ts";
@@ -10,8 +10,6 @@ import { kubernetesError, openKubectl } from "./api/kubectl.ts";
 import { deleteNamespace } from "./api/namespace.ts";
 import { bootPods } from "./boot-pods.ts";
 import { openNamespace } from "./run-namespace.ts";
-
-const defaultImage = "node:22-bookworm-slim";
 
 const ofApi: readonly Capability[] = ["replace-pod", "lose-messages", "exec"];
 const ofAgents: readonly Capability[] = [
@@ -34,7 +32,7 @@ export function kubernetesDriver(
   whyNoAgent: string | null = access.allow.includes("agent") ? null : notAllowed,
   hasClocks = true,
 ): Driver {
-  const image = access.agentImage ?? defaultImage;
+  const image = access.agentImage ?? defaultAgentImage;
   const missing = new Map(whyNoAgent === null ? [] : ofAgents.map((one) => [one, whyNoAgent]));
   if (!hasClocks) missing.set("clock", "it needs a cluster whose nodes are all x86-64 or arm64");
   const capabilities = new Set([...ofApi, ...ofAgents].filter((one) => !missing.has(one)));
