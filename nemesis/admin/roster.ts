@@ -66,8 +66,8 @@ export class Roster {
 
   /** A node outside the cluster may call itself a leader, so it counts as stopped. */
   ofMembers(status: FaultContext["status"]): FaultContext["status"] {
-    return (node, done) =>
-      this.outside.has(node) ? done({ kind: "refused" }) : status(node, done);
+    return (node, done, limitMs) =>
+      this.outside.has(node) ? done({ kind: "refused" }) : status(node, done, limitMs);
   }
 
   set(node: NodeName, state: "inside" | "outside" | "changing"): void {
