@@ -1,14 +1,14 @@
 import { collectByName } from "../../cluster/interfaces/callbacks.ts";
-import type { NodeName, Timer } from "../../cluster/interfaces/node-env.ts";
+import type { Timer } from "../../cluster/interfaces/node-env.ts";
 import type { Instance, Judgement, Observation } from "../fault.ts";
-import { type Cause, triggered } from "../plan/triggers.ts";
-import { EffectProof, type ProofOptions } from "../probes/effect-proof.ts";
+import { triggered } from "../plan/triggers.ts";
+import { EffectProof } from "../probes/effect-proof.ts";
 import { hasStateProof } from "../probes/state-probe.ts";
 import { isHidden, withoutGone } from "../probes/visible-part.ts";
-import type { FaultLine, FaultValues } from "../verdict/fault-records.ts";
-import { tooLate } from "../verdict/fault-records.ts";
+import { type FaultValues, tooLate } from "../verdict/fault-records.ts";
 import { whyNotWithStall } from "../verdict/survivable.ts";
-import { healLimitMs, isHealBlocked, missedLimit, type OtherHeals } from "./heal-limit.ts";
+import type { FaultRunOptions } from "./fault-run-options.ts";
+import { healLimitMs, isHealBlocked, missedLimit } from "./heal-limit.ts";
 import { atMoment, type Routine, resultOf } from "./interpreter.ts";
 
 /** The interval between probes, and between all other retries. */
@@ -22,44 +22,6 @@ const hiddenMs = 1;
  * is complete. `verifying`: until a probe confirms that the effect is gone.
  */
 export type Phase = "reserved" | "active" | "verifying" | "finished";
-
-/** When an instance is injected. */
-export type Timing =
-  /** At once. It brings its baseline, or is `direct`. */
-  | { readonly kind: "now" }
-  /** Right after its baseline probe. */
-  | { readonly kind: "probe" }
-  /** At a time of the clock. The replay of a `probe` timing is probed even while another fault hides its targets. */
-  | { readonly kind: "time"; readonly atNs: number; readonly replaysProbe: boolean }
-  /** When a script calls `step`. */
-  | { readonly kind: "step" };
-
-export type FaultRunOptions = ProofOptions &
-  OtherHeals & {
-    readonly id: string;
-    readonly timing: Timing;
-    /** The leader when the targets were chosen, if it should be recorded. */
-    readonly leader?: NodeName | null | undefined;
-    readonly cause?: Cause | undefined;
-    /** A clean baseline that was taken earlier. It replaces the probes before the injection. */
-    readonly before?: Observation | undefined;
-    /** Whether the baseline is taken at the injection itself, as only the simulator can. */
-    readonly direct?: boolean;
-    /** Whether other faults ignore this one until it is injected. */
-    readonly unreserved?: boolean;
-    /** When the heal begins. If infinite, only `end` or `step` starts it. */
-    readonly untilNs: number;
-    /** The `timeouts.restart` of a system file; absent for a built-in subject. */
-    readonly restartMs?: number | undefined;
-    /** Whether heals can no longer be expected to succeed. A failed heal is then not retried. */
-    readonly isGivenUp: () => boolean;
-    /** The time that the limits of the heal count. */
-    readonly limitNowNs: () => number;
-    readonly whyOutside?: () => string | undefined;
-    readonly emit: (line: FaultLine) => void;
-    /** Called after every change of `phase`. */
-    readonly onPhase: () => void;
-  };
 
 /** The life cycle of one fault instance: probe, inject, heal and verify. */
 export class FaultRun {

@@ -1,6 +1,7 @@
 import type { ScriptStep, SimulatorTiming } from "../../plan/nemesis-spec.ts";
 import { replaySchedule, type ScriptedFault } from "../../plan/replay-schedule.ts";
-import type { FaultRun, Timing } from "../fault-run.ts";
+import type { FaultRun } from "../fault-run.ts";
+import type { Timing } from "../fault-run-options.ts";
 import { type Routine, sleep, sleepUntil } from "../interpreter.ts";
 import type { Scope } from "../scope.ts";
 import type { Task } from "../tasks.ts";
