@@ -24,6 +24,7 @@ import {
   withTimestamps,
 } from "./clients-and-nemesis.ts";
 import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
+import { exitLine } from "./exit-line.ts";
 import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
@@ -214,19 +215,15 @@ async function runUntilEnd(
   const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
   let end = (): void => undefined;
   let endLoad = end;
-  let areOutOfReach = false;
   const watcher = setInterval(() => {
     actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
     actors.nemesis.notePods();
-    const seen = collectExits(options, actors);
-    exits.push(...seen);
-    for (const { node, reason, isOutOfReach } of seen) {
-      if (isOutOfReach !== true) onProgress(`${node} exited: ${reason}`);
-      // If one node is unreachable, all are, so report it once.
-      else if (!areOutOfReach) onProgress(`${node}: ${reason}`);
-      areOutOfReach ||= isOutOfReach === true;
+    for (const exit of collectExits(options, actors)) {
+      const line = exitLine(exit, exits);
+      exits.push(exit);
+      if (line !== null) onProgress(line);
     }
-    if (areOutOfReach) actors.nemesis.giveUpHealing();
+    if (exits.some(({ isOutOfReach }) => isOutOfReach)) actors.nemesis.giveUpHealing();
     if (!isOver() && areAllGone(cluster, exits)) {
       isDeserted = true;
       onProgress("all nodes have exited; stopping the load");
