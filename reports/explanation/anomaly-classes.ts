@@ -18,7 +18,7 @@ export const classes: Readonly<Record<AnomalyClass, AnomalyClassText>> = {
   },
   "lost-write": {
     title: "Lost write",
-    meaning: "An acknowledged write is missing from later operations.",
+    meaning: "A write that was acknowledged or read is missing from later operations.",
   },
   // Baselines know this lost write as a stale read, so it needs a class of its own.
   rollback: {

@@ -128,7 +128,8 @@ function missing(one: Case, list: readonly string[]): Explanation | null {
   const known = `${isOwn ? "the same client" : who(rival)} had already read it${fromNode(rival)} at ${momentOf(rival, culprit)}`;
   const kind = isOwn ? "non-monotonic-read" : later ? "stale-read" : "lost-write";
   const claim = `${readOf(culprit, rival)} lacks ${shown(element)}`;
-  return { class: kind, text: `${claim}, but ${known}`, rival };
+  const aside = source?.outcome === "info" ? ` (its ${source.f} was never acknowledged)` : "";
+  return { class: kind, text: `${claim}, but ${known}${aside}`, rival };
 }
 
 /** The acknowledgement of a write matters more to a store's operator than later reads of it. */

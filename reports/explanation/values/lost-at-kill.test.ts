@@ -112,6 +112,22 @@ t.test("if the serving node is not recorded, a kill of all nodes is named", asyn
   t.notMatch(of(["n1", "n2"], ["n1", "n2"], pause), /killed/);
 });
 
+t.test("a dirty read before a kill is not blamed on a later power loss alone", async (t) => {
+  const ops = history([
+    [1, "n2", "append", "v1"],
+    [2, "n2", "read", ["v1"]],
+    [40, "n2", "read", []],
+  ]).map((op) => (op.index === 1 ? { ...op, type: "info" as const } : op));
+  const times = { injectedAt: 20 * second, healedAt: 22 * second };
+  const faults = [kill, { ...kill, ...times, id: "power-loss-1", fault: "power-loss" }];
+  const checks = [check({ kind: "unordered", key: "k1", related: [2], operation: 4 })];
+
+  t.match(
+    sentenceFor({ ...pieces, checks, faults, ops, nodes: ["n2"] }),
+    /^Lost write on k1: .*never acknowledged.*kill n2 at 9\.2 s and the power loss/,
+  );
+});
+
 t.test("long lists are not compared pair by pair", async (t) => {
   const list = Array.from({ length: 200 }, (_, at) => `v${at}`);
   const { stringify } = JSON;

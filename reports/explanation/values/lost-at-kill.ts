@@ -29,7 +29,6 @@ export function lostAtKill(
     .filter(knewMoreThan(culprit, onKey))
     .reduce((last, other) => Math.max(last, other.return ?? 0), Number.NEGATIVE_INFINITY);
   if (lastNs === Number.NEGATIVE_INFINITY) return null;
-  const mayLoseData = nodes.length === 1 ? mayRestart : mayCauseFailover;
   for (const band of bands) {
     const effects = (node === null ? nodes : [node]).map((asked) =>
       band.touched.find((one) => one.node === asked && one.state === "down"),
@@ -40,22 +39,21 @@ export function lostAtKill(
     if (lastNs > band.from + holdsWithinNs || call < band.to) continue;
     // The data may have been lost at an earlier failover, long before a read showed it.
     const isFirst = !bands.some(
-      (other) => other.from < band.from && other.to > lastNs && mayLoseData(other),
+      (other) => other.from < band.from && other.to > lastNs && mayLoseState(other, nodes),
     );
     return isFirst ? { band, effect } : null;
   }
   return null;
 }
 
-export function mayCauseFailover(band: FaultBand): boolean {
-  return mayRestart(band) || causes(band, ["cut", "paused"]);
-}
-
-function mayRestart(band: FaultBand): boolean {
-  return causes(band, ["down", "upgraded", "low memory"]);
-}
-
-function causes({ effective, touched }: FaultBand, states: readonly string[]): boolean {
+/** State can be lost in a restart, or in a failover, which a single node does not have. */
+export function mayLoseState({ effective, touched }: FaultBand, nodes: readonly string[]): boolean {
+  const states = [
+    "down",
+    "upgraded",
+    "low memory",
+    ...(nodes.length === 1 ? [] : ["cut", "paused"]),
+  ];
   return effective === true && touched.some(({ state }) => states.includes(state));
 }
 

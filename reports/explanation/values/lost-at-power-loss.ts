@@ -6,7 +6,7 @@ import { type AnomalyAnalysis, endOf } from "../anomaly-analysis.ts";
 import type { AnomalyClass } from "../anomaly-classes.ts";
 import type { NearFault } from "../nodes/nearest-fault.ts";
 import type { RunFacts } from "../run-facts.ts";
-import { mayCauseFailover } from "./lost-at-kill.ts";
+import { mayLoseState } from "./lost-at-kill.ts";
 import { isSame } from "./versions.ts";
 
 /** A power loss between a response and a later one that contradicts it. */
@@ -87,11 +87,10 @@ function nodesOf({ targets }: FaultBand, nodes: readonly string[]): string {
 function lossClause({ unsyncedLostMs }: FaultBand, who: string): string {
   const span =
     unsyncedLostMs === undefined ? "" : ` of the last ${formatMoment(unsyncedLostMs * 1e6, 1)}`;
-  return `${who} lost the writes${span} that had not been synced to disk`;
+  return `${who} lost any writes${span} that had not been synced to disk`;
 }
 
-/** A single node has no failover, but a fault on its files can lose data too. */
 function mayLoseData(band: FaultBand, nodes: readonly string[]): boolean {
   const isOnFiles = band.kind === "wipe" || (band.kind === "disk" && band.shape !== "slow");
-  return isOnFiles ? band.effective === true : nodes.length !== 1 && mayCauseFailover(band);
+  return isOnFiles ? band.effective === true : mayLoseState(band, nodes);
 }

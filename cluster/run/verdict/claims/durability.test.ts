@@ -156,7 +156,7 @@ t.test("the headline names the power loss and counts the lost writes", async (t)
     );
     t.match(
       sentence,
-      /; all nodes lost the writes of the last 1\.5 s that had not been synced to disk\.$/,
+      /; all nodes lost any writes of the last 1\.5 s that had not been synced to disk\.$/,
     );
     t.notMatch(sentence, "pause");
   }

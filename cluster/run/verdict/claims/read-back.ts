@@ -105,7 +105,7 @@ function ofDurability(run: ClaimRun): Evidence | SettledClaim {
   const lost =
     lostMs.length === 0
       ? ""
-      : ` (up to ${formatMoment(Math.max(...lostMs) * 1e6, 1)} of unsynced writes lost)`;
+      : ` (an unsynced test file lost up to ${formatMoment(Math.max(...lostMs) * 1e6, 1)} of writes)`;
   const last = losses.at(-1);
   const isRead = last === undefined || isReadAfter(last, run);
   const shown = `data was read after ${plural(losses.length, "power loss", "power losses")} at ${times}${lost}`;
