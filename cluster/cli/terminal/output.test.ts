@@ -33,6 +33,7 @@ t.test("off a terminal there are plain lines and no colours", async (t) => {
   const output = createOutput({ json: false, stdout, stderr });
 
   output.progress("booting");
+  output.progress("booting");
   output.verdict("invalid", "a stale read");
   output.json({ ignored: true });
 

@@ -76,6 +76,7 @@ export function createOutput(options: OutputFlags & { stdout?: Stream; stderr?: 
   const { json = false, quiet = false, verbose = false } = options;
   const { stdout = process.stdout, stderr = process.stderr } = options;
   let isLineOpen = false;
+  let lastProgress: string | undefined;
   // A pipe is not wrapped, so that grep finds whole phrases.
   const width = (): number => (stdout.isTTY && stdout.columns) || Number.POSITIVE_INFINITY;
 
@@ -109,7 +110,9 @@ export function createOutput(options: OutputFlags & { stdout?: Stream; stderr?: 
     progress: (line) => {
       if (verbose) return detail(line);
       if (quiet) return;
-      if (stderr.isTTY !== true) return warn(line);
+      const isNew = line !== lastProgress;
+      lastProgress = line;
+      if (stderr.isTTY !== true) return isNew ? warn(line) : undefined;
       stderr.write(`${clearLine}${visible(line).slice(0, (stderr.columns ?? 80) - 1)}`);
       isLineOpen = true;
     },
