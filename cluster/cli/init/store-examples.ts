@@ -46,8 +46,8 @@ function commandsOf(store: Store): { check?: string; drained?: Command } {
       return { check: `mongosh --quiet ${login}${database} --eval '${query}'` };
     }
     case "redis": {
-      const run = `${password("REDISCLI_AUTH=", "(REDIS|VALKEY)")}redis-cli exists jobs in-flight`;
-      return { drained: { run, expect: "0" } };
+      const count = `${password("REDISCLI_AUTH=", "(REDIS|VALKEY)")}redis-cli llen`;
+      return { drained: { run: `(${count} jobs; ${count} in-flight) | sort -u`, expect: "0" } };
     }
     case "rabbitmq": {
       const host = shellWord(setting("RABBITMQ_DEFAULT_VHOST") ?? "/");
