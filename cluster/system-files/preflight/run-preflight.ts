@@ -110,7 +110,8 @@ function customSteps(options: FirstCheck, round: number) {
   let count = 0;
   const generator = withCustomOperations({ build: ({ f }) => ({ f }) }, system.customOperations, {
     rng: createRng(round),
-    uniqueValue: () => `first${round}-${++count}`,
+    // The form is that of a run, because a template may take the value apart.
+    uniqueValue: () => `v${9_000_000 + round * 100 + ++count}`,
   });
   const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);

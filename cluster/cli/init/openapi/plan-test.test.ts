@@ -97,17 +97,17 @@ t.test("a foreign key gets a new object, and an unknown or circular key is liste
 
 t.test("the unique value fits its field", async (t) => {
   for (const [limits, expected] of [
-    [{ minLength: 10 }, "xxfirst1-2"],
-    [{ maxLength: 6 }, "rst1-2"],
+    [{ minLength: 10 }, "xxv9000102"],
+    [{ maxLength: 6 }, "000102"],
     [{ maxLength: 2 }, "te"],
-    [{ pattern: "^[A-Z0-9]+$" }, "FIRST1X2"],
-    [{ format: "email" }, "first1-2@example.com"],
-    [{ format: "uuid" }, "00000000-0000-4000-8000-000000000012"],
+    [{ pattern: "^[A-Z0-9]+$" }, "V9000102"],
+    [{ format: "email" }, "v9000102@example.com"],
+    [{ format: "uuid" }, "00000000-0000-4000-8000-000009000102"],
     [{ enum: ["a"] }, "a"],
   ] as const) {
     const { name } = bodyOf({ name: { ...text, ...limits } });
 
-    t.equal(compileTemplate(name, ["value"])({ value: { name: "first1-2" } }), expected);
+    t.equal(compileTemplate(name, ["value"])({ value: { name: "v9000102" } }), expected);
   }
 });
 

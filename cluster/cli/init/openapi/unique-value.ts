@@ -4,7 +4,7 @@ import { embed } from "./quote.ts";
 import { type Field, plainName, type Schema, textIn } from "./schema.ts";
 
 /** A short and a long value of a `unique` argument in a run, and one in `try`. */
-const samples = ["v1", "v999999", "first1-1"];
+const samples = ["v1", "v999999", "v9000101"];
 
 /** Names of fields that usually take any text. */
 const freeText =
@@ -25,9 +25,9 @@ export function uniqueExpression({ name, schema }: Field, source: string): strin
   if (most < 6 || least > 1_000) return undefined;
   const fit = (text: string) =>
     text + (least > 2 ? `.padStart(${least}, 'x')` : "") + (most < 10 ? `.slice(-${most})` : "");
-  const word = fit(`${source}.replace('-', 'x')`);
+  const word = fit(source);
   const forms = new Map([
-    ["", [fit(source), word, `${word}.toUpperCase()`, `${digits}.padStart(${least}, '0')`]],
+    ["", [word, `${word}.toUpperCase()`, `${digits}.padStart(${least}, '0')`]],
     ["email", [`${source} + '@example.com'`]],
     ["uri", [`'https://example.invalid/' + ${source}`]],
     ["uuid", [uuidExpression(source)]],
