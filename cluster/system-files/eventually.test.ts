@@ -107,6 +107,10 @@ const cart = (part?: string) => ({
   clear: inCart("${body.length === 0}"),
 });
 const [adds, byItem] = ["add a ok, add b ok, add c ok", cart("${value.ref}")];
+const counted = "add a ok 1, add b ok 2, add c ok 3";
+const listOf = (source: string) => ({
+  add: { ...inCart(`\${body.includes(String(${source}.seats))}`), value: "${body}" },
+});
 // "a?" stands for an incomplete item, and "a+" for an edited one.
 const shop = {
   ...byItem,
@@ -247,6 +251,9 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
   ],
   ["all items", adds, { cart: ["a", "b", "c"] }, /^valid/, cart()],
   ["a missing item", adds, { cart: ["a", "c"] }, /^unknown.*Add `part`/, cart()],
+  ["a missing number", counted, { cart: ["1", "3"] }, /^unknown.*Add `part`/, listOf("value")],
+  ["a missing result", counted, { cart: ["1", "3"] }, /^unknown.*Add `part`/, listOf("result")],
+  ["one number twice", `${counted}, add d ok 3`, { cart: ["3"] }, /^valid/, listOf("result")],
   ["a lost item", `${adds}, drop a ok`, { cart: ["c"] }, /^wrong-final.*"ref":"b"/, byItem],
   [
     "a lost removal",
@@ -289,7 +296,7 @@ t.test("rounds record only changes, and a full round finds a late duplicate", as
   const state = { a: 2, b: 0 };
   const run = await open(t, state);
   run.make("book a ok, book b ok");
-  t.same(await run.poll(false), { unsettled: 1, failed: 0 });
+  t.same(await run.poll(false), { unsettled: 1, failed: 0, unmetCalls: 1 });
   await run.poll(false);
   t.equal(run.ops.length, 5);
   Object.assign(state, { a: 4, b: 2 });
@@ -311,7 +318,7 @@ t.test("a round gives up on a failing system, and earlier passes no longer count
   await run.poll(true);
   state["*"] = 500;
   run.asked.length = 0;
-  t.same(await run.poll(true), { unsettled: 40, failed: 40 });
+  t.same(await run.poll(true), { unsettled: 40, failed: 40, unmetCalls: 40 });
   t.ok(run.asked.length < 30);
   t.equal(run.drain().verdict, "unknown");
 });

@@ -26,7 +26,7 @@ export type CalledObject = {
   alike?: ReadonlySet<CalledObject>;
 };
 
-const unusedValue = "v899999999";
+export const unusedValue = "v899999999";
 
 /** Groups the completed calls of a run by the object that they concern. */
 export class CalledObjects {

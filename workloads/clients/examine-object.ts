@@ -7,6 +7,7 @@ import {
 } from "porcupine-ts";
 import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
 import { type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
+import { cumulativeOperations } from "./cumulative-operations.ts";
 
 /** The value of a condition, or what it did instead of returning a boolean. */
 export function evaluate(condition: () => unknown): boolean | string {
@@ -39,7 +40,11 @@ export function examine(
     if (value === true) held.push(call);
     else if (value !== false) problems[call.f] = value;
   }
-  const cumulative = cumulativeOperations(held, seen);
+  const cumulative = cumulativeOperations(
+    calls,
+    held,
+    ({ eventually }, changed) => evaluate(() => eventually.holds(changed, seen)) === true,
+  );
   const proven = appliedRejections(object, seen, rules);
   const rejected = (proven.length > 0 ? proven : appliedActions(object, seen)).map(indexOf);
   const partial = calls
@@ -107,14 +112,6 @@ export function areCopies(
   { invocation: other }: MadeCall,
 ): boolean {
   return one === other || (one.callId !== undefined && one.callId === other.callId);
-}
-
-function cumulativeOperations(held: readonly MadeCall[], seen: LookupResponse): string[] {
-  const shown = held.filter((call) => !call.eventually.partOf && showsOwnValue(call, seen));
-  const joined = shown.filter((call) =>
-    shown.some((one) => one.f === call.f && !areCopies(one, call)),
-  );
-  return [...new Set(joined.map(({ f }) => f))];
 }
 
 /** The calls that hold, and neither by chance nor because of another call of their operation. */

@@ -4,10 +4,8 @@ import type {
   Call,
   CustomOperations,
   Eventually,
-  LookupResponse,
 } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
-import type { Client, Invocation } from "../../cluster/interfaces/subject.ts";
 import { resultOf } from "../../nemesis/actor/interpreter.ts";
 import { type CalledObject, CalledObjects, type MadeCall, requestOf } from "./called-objects.ts";
 import {
@@ -21,6 +19,14 @@ import {
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
 import { isLaterStep } from "./generators/journeys.ts";
 import { Inferences } from "./inferences.ts";
+import {
+  type Job,
+  LookupSender,
+  notSent,
+  type OpenClient,
+  type Seen,
+  sessionLost,
+} from "./lookup-sender.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
@@ -28,26 +34,14 @@ import { ScopeEvidence } from "./scope-evidence.ts";
 type LookupsOptions = {
   readonly operations: CustomOperations;
   readonly rng: Rng;
-  /** Opens a client of the service that `node` belongs to. It must respond asynchronously. */
-  readonly openClient: (thread: number, node: string | undefined) => Client;
+  readonly openClient: OpenClient;
   readonly record: (line: JournalLine) => void;
 };
 
-/** Counts of all objects. `unsettled` includes those whose lookup `failed`. */
-type Round = { readonly unsettled: number; readonly failed: number };
-
-/** A string stands for a failure. */
-type Seen = LookupResponse | string;
-
-/** One request. `onSeen` may return a request to send next. */
-type Job = Pick<Invocation, "within"> & {
-  readonly call: Call;
-  readonly onSeen: (seen: Seen) => Job | undefined;
-};
+/** Counts of all objects. `unsettled` includes those whose lookup `failed`. Only `unmetCalls` shows the progress within one list. */
+export type Round = Readonly<Record<"unsettled" | "failed" | "unmetCalls", number>>;
 
 const threadCount = 8;
-/** A thread gives up its part of a round after this many failures in a row, because each may take a whole timeout. */
-const failuresMax = 3;
 const idleChecksMax = 5;
 const lookupsPerLine = 200;
 /** How many calls are generated to find one whose object is unused. */
@@ -55,8 +49,6 @@ const draftCount = 30;
 const caller = { process: 0, thread: 0 };
 /** A user who makes no calls. No run has this many clients. */
 const stranger = 100_000;
-const sessionLost = "the session was lost";
-const notSent = "the round ended before it was sent";
 
 function holdsIn(seen: Seen, call: MadeCall): boolean {
   return typeof seen !== "string" && evaluate(() => call.eventually.holds(call, seen)) === true;
@@ -71,17 +63,16 @@ export class Lookups {
   readonly #rules: Record<string, LookupRule> = {};
   readonly #recorded = new Map<CalledObject, Lookup>();
   readonly #applied = new Map<CalledObject, number[]>();
-  /** The first node that acknowledged each operation. Another entry service may not know its objects. */
-  readonly #servers: Record<string, string | undefined> = {};
   /** Generates calls that are never made. Their values have the usual form, but no run counts that far. */
   readonly #drafts: CustomGenerator;
   #unused = 900_000_000;
-  #isStopped = false;
+  readonly #sender: LookupSender;
   readonly #inferences: Inferences;
 
   constructor(options: LookupsOptions) {
     const { operations, rng } = options;
     this.#options = options;
+    this.#sender = new LookupSender(options.openClient);
     this.#objects = new CalledObjects(operations);
     this.#inferences = new Inferences(this.#rules);
     this.#scopes = new ScopeEvidence(this.#objects);
@@ -96,7 +87,7 @@ export class Lookups {
     if (op.type === "invoke") this.#pending.set(op.process, op);
     else if (invocation !== undefined) {
       this.#pending.delete(op.process);
-      if (op.type === "ok") this.#servers[op.f] ??= op.node;
+      if (op.type === "ok") this.#sender.servers[op.f] ??= op.node;
       this.#objects.add(invocation, op);
       this.#drafts.observe?.(caller, invocation, { ...op, type: op.type });
     }
@@ -107,7 +98,7 @@ export class Lookups {
     { all, including }: { readonly all: boolean; readonly including?: string },
     done: (round: Round) => void,
   ): void {
-    this.#isStopped = false;
+    this.#sender.isStopped = false;
     const objects = [...this.#objects.byRequest.values()];
     const controls = [...this.#options.operations].flatMap(([f, { eventually }]) =>
       eventually ? [this.#control(f, eventually)] : [],
@@ -134,14 +125,25 @@ export class Lookups {
     );
     const finish = (): void => {
       if (all || changes.length > 0) this.#record(changes);
-      const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined);
-      done({ unsettled: objects.filter((one) => this.#isDue(one)).length, failed: failed.length });
+      done(this.#count(objects));
     };
     const probeSessions = (): void => {
       const witnesses = this.#scopes.takeWitnesses();
-      this.#send([all ? witnesses.flatMap((calls) => this.#inNewSessions(calls)) : []], finish);
+      this.#sender.send(
+        [all ? witnesses.flatMap((calls) => this.#inNewSessions(calls)) : []],
+        finish,
+      );
     };
-    this.#send(controls, () => this.#send(queues, probeSessions));
+    this.#sender.send(controls, () => this.#sender.send(queues, probeSessions));
+  }
+
+  #count(objects: readonly CalledObject[]): Round {
+    const lookups = [...this.#recorded.values()];
+    return {
+      unsettled: objects.filter((one) => this.#isDue(one)).length,
+      failed: lookups.filter(({ error }) => error !== undefined).length,
+      unmetCalls: lookups.reduce((sum, { calls, holds }) => sum + calls.length - holds.length, 0),
+    };
   }
 
   #record(changes: Lookup[]): void {
@@ -162,7 +164,7 @@ export class Lookups {
         const within = call.eventually.scope === "session" && sentIn !== "new" ? "own" : "new";
         const onSeen = (seen: Seen) =>
           void done(typeof seen === "string" ? null : test(call, seen));
-        this.#send([[{ call, within, onSeen }]], () => undefined);
+        this.#sender.send([[{ call, within, onSeen }]], () => undefined);
       });
     return {
       missing: this.#missingCalls().map(indexOf),
@@ -225,7 +227,7 @@ export class Lookups {
           }),
         ),
       );
-      this.#send([jobs], () => done(open.size === 0));
+      this.#sender.send([jobs], () => done(open.size === 0));
     };
   }
 
@@ -243,7 +245,7 @@ export class Lookups {
 
   /** Ends the current round when the requests in flight have ended. The remaining lookups count as failed. */
   stop(): void {
-    this.#isStopped = true;
+    this.#sender.isStopped = true;
   }
 
   /** Whether the inferred `eventually` of this operation has not held so far. */
@@ -368,33 +370,5 @@ export class Lookups {
       this.#rules[f] = { ...rule, ...this.#rules[f], control };
     };
     return [{ call, onSeen }];
-  }
-
-  /** Each queue has its own clients, and the queues run in parallel. */
-  #send(queues: readonly Job[][], done: () => void): void {
-    let active = queues.length;
-    for (const [thread, jobs] of queues.entries()) {
-      const clients = new Map<string | undefined, Client>();
-      const next = (at: number, failures: number): void => {
-        const job = jobs[at];
-        if (job === undefined || failures === failuresMax || this.#isStopped) {
-          for (const rest of jobs.slice(at)) rest.onSeen(notSent);
-          for (const client of clients.values()) client.close();
-          if (--active === 0) done();
-          return;
-        }
-        const node = this.#servers[job.call.f];
-        const client = clients.get(node) ?? this.#options.openClient(thread, node);
-        clients.set(node, client);
-        const { call: lookup, within } = job;
-        client.invoke({ f: lookup.f, lookup, within }, ({ type, value, error = type, session }) => {
-          const failure = session === "lost" ? sessionLost : error;
-          const second = job.onSeen(type === "ok" ? (value as LookupResponse) : failure);
-          if (second !== undefined) jobs.splice(at + 1, 0, second);
-          next(at + 1, type === "ok" || session === "lost" ? 0 : failures + 1);
-        });
-      };
-      next(0, 0);
-    }
   }
 }

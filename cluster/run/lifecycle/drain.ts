@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { plural, printable, truncated } from "../../../reports/wording/describe.ts";
 import { countMissing } from "../../../workloads/clients/effects.ts";
+import type { Round } from "../../../workloads/clients/lookups.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { CommandRecord, DrainLine } from "../../../workloads/clients/run-lines.ts";
 import type { CommandCheck, CommandOutcome } from "../../interfaces/command-checks.ts";
@@ -121,10 +122,11 @@ function* untilDrained(
     const isLast = deadline.isDue();
     let drained = yield* runAll(options, commands);
     const all = isLast || (unsettled === 0 && drained.every(holds));
-    if (lookups !== undefined && !isOver())
-      unsettled = yield* resultOf<number>((done) =>
-        lookups.poll({ all }, (seen) => done(seen.unsettled)),
-      );
+    if (lookups !== undefined && !isOver()) {
+      const seen = yield* resultOf<Round>((done) => lookups.poll({ all }, done));
+      unsettled = seen.unsettled;
+      backlog.add("calls", seen.unmetCalls, deadline.used());
+    }
     let missing = 0;
     const isSettled = (): boolean => all && unsettled + missing === 0 && drained.every(holds);
     if (isSettled()) drained = yield* runAll(options, commands);

@@ -1,6 +1,7 @@
 import { isServed } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { countMissing } from "../../../workloads/clients/effects.ts";
+import type { Round } from "../../../workloads/clients/lookups.ts";
 import { stateOf } from "../../../workloads/clients/replica-progress.ts";
 import { collect } from "../../interfaces/callbacks.ts";
 import type { Client } from "../../interfaces/subject.ts";
@@ -57,10 +58,8 @@ function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
   const missing = countMissing(effects && (yield* effects.read()));
   if (missing > 0) outputs.push(String(missing));
   if (lookups === undefined) return outputs;
-  const unsettled = yield* resultOf<number>((done) =>
-    lookups.poll({ all: false }, (round) => done(round.unsettled)),
-  );
-  return unsettled === 0 ? outputs : [...outputs, unsettled];
+  const round = yield* resultOf<Round>((done) => lookups.poll({ all: false }, done));
+  return round.unsettled === 0 ? outputs : [...outputs, round.unsettled, round.unmetCalls];
 }
 
 /** A node whose read fails, such as a standby, is not asked for further keys. */
