@@ -28,13 +28,14 @@ t.test("Redis loses writes again from its archive alone", await requireDocker(),
   const words = ["run", "known/lost-writes.yaml", "--image", image, "--out", "run"];
   await startCli(words, join(folder, "project")).ended;
 
-  const { report, stdout } = await followBugReport(t, folder);
+  // The headline names the first contradiction, which may be a stale read on the old primary.
+  const names = ["redis-7.0.15, lost write", "redis-7.0.15, stale read"];
+  const { report, stdout } = await followBugReport(t, folder, {}, names);
 
   t.match(report, /partition the network.*\(the leader\).*Debian packages \| redis-sentinel \d/s);
   t.match(report, /\d acknowledged writes lost.*\| `[\d.]+` \| n2 \|/s);
   t.match(report, /Start command on n2:.*announce-ip n2\nreplicaof n1 6379/s);
   t.notMatch(report, "missing from the archive");
-  // The headline names the first contradiction, which may be a stale read on the old primary.
   t.match(stdout, /Lost write|acknowledged writes? lost/);
 });
 

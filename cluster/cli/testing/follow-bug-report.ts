@@ -11,12 +11,13 @@ import { callCliIn } from "./call-cli.ts";
 
 /**
  * Bundles `project/run`, deletes the project, and does what the bug report says in an empty folder. Asserts that the new run has
- * the same finding.
+ * the same finding. The findings in `sameBug` count as one.
  */
 export async function followBugReport(
   t: Test,
   folder: string,
   variables: Readonly<Record<string, string>> = {},
+  sameBug: readonly string[] = [],
 ): Promise<{ report: string; stdout: string; masked: string[] }> {
   const [project, bin] = [join(folder, "project"), join(folder, "bin")];
   // Outside the checkout, whose packages a client would find.
@@ -44,6 +45,7 @@ export async function followBugReport(
   assert.equal(exitCode, 1, stderr);
   const again = entriesIn(empty).find((name) => /whitewater-runs\/.*result\.json$/.test(name));
   assert(again !== undefined, stderr);
-  assert.equal((await openFailure(join(empty, again))).kind, kind);
+  const found = (await openFailure(join(empty, again))).kind;
+  if (![kind, found].every((one) => sameBug.includes(one))) assert.equal(found, kind);
   return { report, stdout, masked };
 }
