@@ -1,11 +1,13 @@
 // Runs in its own process, because it adds secrets to those that the process knows.
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync, rmSync, statSync } from "node:fs";
+import { execSync } from "node:child_process";
+import { cpSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
 import { rebuildReports } from "../campaign/rebuild-reports.ts";
+import { openFailure } from "../diagnose/failure.ts";
 import { maskResult } from "../interfaces/mask-data.ts";
 import { addSecret } from "../interfaces/secrets.ts";
 import { runCli } from "../testing/cli.ts";
@@ -100,6 +102,16 @@ t.test("only the history has a secret that the store echoes", async (t) => {
   );
   await command(0, "export", masked, "--out", join(out, "masked.edn"));
   t.same(files().filter(leaks).length, 2);
+
+  for (const name of ["ci", "nightly"]) {
+    const [cwd, workflow] = [join(folder, name), `cluster/cli/templates/${name}.yml`];
+    const uploaded = join(cwd, "whitewater-runs/ci");
+    cpSync(run, uploaded, { recursive: true });
+    const [step = ""] = /find whitewater-runs .*/.exec(readFileSync(workflow, "utf8")) ?? [];
+    execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
+    t.notMatch(readFileSync(join(uploaded, "history.jsonl"), "utf8"), secret);
+    t.equal((await openFailure(uploaded)).kind, (await openFailure(run)).kind);
+  }
 
   // A full disk leaves a run without its masked history.
   rmSync(masked);

@@ -142,7 +142,7 @@ t.test("init ci writes a workflow, and reports what GitHub would not find", asyn
   t.match(await init(["ci"]), /cp \S*whitewater-\S+\.tgz \.[^\n]*\n {2}npm install --save-dev/);
   const workflow = readFileSync(join(folder, ".github/workflows/whitewater.yml"), "utf8");
   t.match(parse(workflow).jobs.run.steps.at(3).run, /^exec \S+whitewater run workload\.yaml /);
-  t.equal(parse(workflow).jobs.run.steps.at(4).with["include-hidden-files"], true);
+  t.equal(parse(workflow).jobs.run.steps.at(5).with["include-hidden-files"], true);
 
   for (const [spec, says] of [
     ["file:../w-1.tgz", /cp \.\.\/w-1\.tgz \.[\s\S]* \.\/w-1\.tgz\n$/],
