@@ -39,6 +39,10 @@ export function exchangeText(
     exchangeHttp(sending, { timeoutMs, bytesMax: answerBytesMax }, (end) =>
       resolve(outcomeOf(end)),
     );
+    // Node.js frames no body of a GET or DELETE request by itself.
+    const isFramed = ["content-length", "transfer-encoding"].some((one) => sending.hasHeader(one));
+    if (body && !isFramed && !sending.headersSent)
+      sending.setHeader("Content-Length", Buffer.byteLength(body));
     sending.end(body ?? undefined);
   });
 }
