@@ -211,3 +211,15 @@ t.test("eventually suggests a longer wait only if work may be pending", async (t
   t.match(advice([{ expect: "0", output: "3" }]), "raise `timeouts.drain`");
   t.match(advice([]), "raise `timeouts.drain`", "nothing shows the queue");
 });
+
+t.test("a pass says if an earlier write won, which may hide a lost write", async (t) => {
+  const writes = range(2).map((given) => ({ f: "write", given }));
+  const endingAt = (value: number) => {
+    const ops = replicated(writes, { k: [value, value] }).map((op) =>
+      op.f === "write" ? { ...op, process: 100 + Math.floor(op.index / 2) } : op,
+    );
+    return check("convergence", ops, { model: "register" });
+  };
+  t.match(endingAt(0), { verdict: "valid", summary: "`order: real-time`" });
+  t.notMatch(endingAt(1).summary, "`order: real-time`");
+});

@@ -73,6 +73,8 @@ const dataTypes: Readonly<Record<string, DataType>> = {
   },
 };
 
+const earlierWon =
+  "; a write prevailed over a later one of another client, and the run cannot tell that from a lost write. If the later write must win, set `order: real-time` in this check";
 const lacking = "replicas were not compared";
 const parts: readonly CheckPart[] = [
   { name: "replicas-agree", text: "agreement of the replicas", lacking, required: "several-nodes" },
@@ -122,7 +124,9 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Shown
   const latest = lastReads(operations, rounds);
   const keys = latest.map(ofLastRound);
   const final = new Set(keys.flat().map(({ row }) => row));
-  const contents = type.check(operations, rules, budget, (row) => final.has(row));
+  const checkFinal = (order: unknown) =>
+    type.check(operations, { ...rules, order }, budget, (row) => final.has(row));
+  const contents = checkFinal(order);
   const compare = (reads: readonly ReplicaRead[]): Side[] => sidesOf(operations, reads, type);
   const lagOf = (some: ReplicaRead[][]) =>
     describeLag({ ops, operations, checkLoss, witnesses: type.witnesses }, some.map(compare));
@@ -166,7 +170,10 @@ function check(ops: readonly Op[], options: CheckOptions, budget: Budget): Shown
   if (gap !== undefined) return undecided(gap);
   if (contents.verdict !== "valid") return result;
   const agreement = describeAgreement(operations, { keys: latest, rounds, when });
-  return { ...result, ...agreement, stats: { ...stats, convergedMs: afterMs } };
+  const hasOrder = type.check === checkStaleness && order === "causal";
+  const caveat = hasOrder && checkFinal("real-time").verdict === "invalid" ? earlierWon : "";
+  const summary = agreement.summary + caveat;
+  return { ...result, ...agreement, summary, stats: { ...stats, convergedMs: afterMs } };
 }
 
 /** Why the reads do not show that all replicas agree, although those of the last rounds do. */
@@ -235,7 +242,7 @@ function describeAgreement(
   });
   if (compared.length === 0) {
     const why = nodes.length === 1 ? `${nodes[0]} served every read` : "one node served each key";
-    const summary = `nothing was missing from ${plural(keys.length, "key")}${when}`;
+    const summary = `${plural(keys.length, "key")} had a permitted value${when}`;
     const gap = `${[`${lacking}, because ${why}`, ...silent].join("; ")}. Let each node serve reads from its own replica`;
     return { summary, shown: { "replicas-agree": gap, "all-replicas": gap } };
   }
