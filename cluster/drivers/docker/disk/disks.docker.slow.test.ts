@@ -79,6 +79,9 @@ for (const [at, [need, step]] of ["plain", "fuse"]
 
     for (const leftover of await findLeftovers(engine))
       if (leftover.run === run) t.same(await leftover.remove(), []);
+    // A run that starts meanwhile cleans up too, and its container for thawing the disk has this run's label.
+    for (let polls = 0; polls < 50 && (await findLabelled(run)).length > 0; polls++)
+      await sleep(100);
     t.same(await findLabelled(run), []);
     t.same(disks.filter(deviceExists), []);
   });
