@@ -88,7 +88,7 @@ export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
 /** @internal */
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 /** @internal */
-export { failedCalls } from "./checkers/evidence/unsettled-objects.ts";
+export { failedCalls, leavesOf } from "./checkers/evidence/unsettled-objects.ts";
 /** @internal */
 export type { CheckedLog } from "./checkers/logs.ts";
 /** @internal `onlyLooks` is the former name. */

@@ -16,14 +16,8 @@ import {
   type Standing,
   standingOf,
 } from "./evidence/lookups.ts";
-import {
-  anomalyOf,
-  failedCalls,
-  findDoubt,
-  findReusedAcrossFaults,
-  findReusedId,
-  type LookedUp,
-} from "./evidence/unsettled-objects.ts";
+import { findReusedAcrossFaults, findReusedId, findReusedItems } from "./evidence/reused-ids.ts";
+import { anomalyOf, failedCalls, findDoubt, type LookedUp } from "./evidence/unsettled-objects.ts";
 
 const parts = [part("all-calls", "the final state of every call")];
 
@@ -149,6 +143,7 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
     reused: [
       ...objects.flatMap((one) => findReusedId(one) ?? []),
       ...findReusedAcrossFaults(objects, faults),
+      ...findReusedItems(objects, faults, cumulative),
     ],
     unsettled,
     reasons,

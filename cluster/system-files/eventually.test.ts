@@ -1,22 +1,13 @@
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { type CheckResult, checkers, type Op } from "porcupine-ts";
 import t, { type Test } from "tap";
 import { stringify } from "yaml";
-import { Lookups } from "../../workloads/clients/lookups.ts";
-import { type JournalLine, nemesisLine, newLine } from "../../workloads/clients/recorder.ts";
-import type { DrainLine } from "../../workloads/clients/run-lines.ts";
+import { nemesisLine } from "../../workloads/clients/recorder.ts";
 import { formatWorkload } from "../../workloads/reader/convert-workload.ts";
 import { loadWorkload } from "../../workloads/reader/load-workload.ts";
 import { registries } from "../../workloads/testing/small-workload.ts";
-import type { ClientEnv } from "../interfaces/node-env.ts";
-import { createRng } from "../interfaces/rng.ts";
 import { accountForWrites } from "../run/verdict/evidence/account-writes.ts";
-import { RunClients } from "./clients/run-clients.ts";
 import { defaultWorkload } from "./default-workload.ts";
-import { readSystem } from "./read-system.ts";
 import { systemSubject } from "./system-subject.ts";
+import { openLookups, read, type State } from "./testing/open-lookups.ts";
 
 const lookup = { http: "GET /${value.ref}", expect: "${body.tickets === value.seats}" };
 const book = { args: { ref: "unique", seats: "1..4" }, http: "POST /book", eventually: lookup };
@@ -25,73 +16,8 @@ const cancel = { ...bare, eventually: { ...lookup, expect: "${status === 404}" }
 const bookWith = (changes: object) => ({
   book: { ...book, value: "${body}", eventually: { ...lookup, ...changes } },
 });
-const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
-
-function read(t: Test, operations: object, more = {}) {
-  const text = stringify({ system: "s", image: "s", port: 1, nodes: 1, operations, ...more });
-  return readSystem(join(t.testdir({ "s.yaml": text }), "s.yaml"), registries.models);
-}
-
-/** The tickets of each path, a status, or a body. */
-type State = Record<string, number | string[]>;
-
-async function open(t: Test, state: State, operations: object = { book, cancel }) {
-  const asked: string[] = [];
-  const server = createServer(({ url = "" }, response) => {
-    asked.push(url);
-    const found = state[url.slice(1)] ?? state["*"] ?? 404;
-    if (typeof found !== "number") return void response.end(JSON.stringify(found));
-    response.statusCode = found < 100 ? 200 : found;
-    response.end(JSON.stringify(found < 100 ? { tickets: found } : { error: "no" }));
-  });
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  t.teardown(() => void server.close());
-  const system = read(t, operations, { fail: ["^404"] });
-  const addresses = { n1: { host: "127.0.0.1", port: (server.address() as AddressInfo).port } };
-  const clients = new RunClients(system, { addresses } as unknown as ClientEnv);
-  const openClient = () =>
-    clients.open({ name: "", number: 0, home: "n1", route: "pinned", timeoutMs: 30_000 });
-  const ops: Op[] = [];
-  const record = (line: JournalLine): void => {
-    ops.push(JSON.parse(JSON.stringify({ ...line, index: ops.length, time: ops.length })));
-    lookups.push(ops.at(-1) as Op);
-  };
-  const lookups = new Lookups({
-    operations: system.customOperations,
-    rng: createRng(1),
-    openClient,
-    record,
-  });
-  const check = () => checkers["eventually"]?.check(ops, {}, budget) as CheckResult;
-  return {
-    ...{ ops, asked, check, openClient },
-    /** Each call is `F REF OUTCOME SEATS COPY`. */
-    make(calls: string) {
-      for (const [f = "", ref, type, seats = 2, copy] of calls
-        .split(", ")
-        .map((one) => one.split(" "))) {
-        const [process, value] = [ops.length, { ref, seats: Number(seats) }];
-        record(
-          newLine(process, "invoke", f, "k0", {
-            value,
-            custom: "write",
-            ...(copy && { callId: 1 }),
-          }),
-        );
-        if (type === "rejected")
-          record(newLine(process, "fail", f, "k0", { rejected: true, error: "taken" }));
-        else record(newLine(process, type as Op["type"], f, "k0", type === "ok" ? { value } : {}));
-      }
-    },
-    poll: (all: boolean) => new Promise((resolve) => lookups.poll({ all }, resolve)),
-    drain(outcome: DrainLine["outcome"] = "stuck", stage: DrainLine["stage"] = "end") {
-      record(
-        nemesisLine("drain", { stage, outcome, limitMs: 60_000, drained: [], invariants: [] }),
-      );
-      return check();
-    },
-  };
-}
+const open = (t: Test, state: State, operations: object = { book, cancel }) =>
+  openLookups(t, state, operations);
 
 const elsewhere = {
   ...bare,
@@ -296,7 +222,7 @@ t.test("rounds record only changes, and a full round finds a late duplicate", as
   const state = { a: 2, b: 0 };
   const run = await open(t, state);
   run.make("book a ok, book b ok");
-  t.same(await run.poll(false), { unsettled: 1, failed: 0, unmetCalls: 1 });
+  t.has(await run.poll(false), { unsettled: 1, failed: 0 });
   await run.poll(false);
   t.equal(run.ops.length, 5);
   Object.assign(state, { a: 4, b: 2 });
@@ -318,7 +244,7 @@ t.test("a round gives up on a failing system, and earlier passes no longer count
   await run.poll(true);
   state["*"] = 500;
   run.asked.length = 0;
-  t.same(await run.poll(true), { unsettled: 40, failed: 40, unmetCalls: 40 });
+  t.has(await run.poll(true), { unsettled: 40, failed: 40 });
   t.ok(run.asked.length < 30);
   t.equal(run.drain().verdict, "unknown");
 });
@@ -371,4 +297,53 @@ t.test("an anomaly keeps a long response", async (t) => {
   run.make("book a ok");
   await run.poll(true);
   t.match(run.drain().anomalies, [{ observed: /the end/, reason: /x\.\.\./ }]);
+});
+
+t.test("only a new state of an object is progress", async (t) => {
+  const state = { a: 0 };
+  const run = await open(t, state);
+  run.make("book a ok 1, book a ok 2, book a ok 3, book a ok 4");
+  const advances = [];
+  for (state.a of [1, 2, 1, 2, 4, 3]) advances.push(Object(await run.poll(true)).advances);
+
+  t.same(advances, [1, 2, 2, 2, 3, 3]);
+});
+
+const addById = (part?: string) => ({
+  ...inCart("${body.includes(result.id)}", part),
+  value: "${body}",
+});
+
+t.test("an id that a list reuses after a fault hides a loss", async (t) => {
+  const judged = async (ids: string, part?: string) => {
+    const { acknowledge, record, poll, drain } = await open(
+      t,
+      { cart: ["1", "2", "3"] },
+      { add: addById(part) },
+    );
+    for (const [at, id] of ids.split(" ").entries()) {
+      if (id === "kill") record(nemesisLine("heal", { id }));
+      else acknowledge("add", { ref: `v${at}` }, { id, createdAt: at });
+    }
+    await poll(true);
+    return drain();
+  };
+  for (const part of [undefined, "${value.ref}"]) {
+    t.match(await judged("1 2 kill 2 3", part), { verdict: "unknown", summary: /item 2 of GET/ });
+    t.equal((await judged("1 2 kill 3", part)).verdict, "valid");
+    t.equal((await judged("1 1 2 kill 2", part)).verdict, "valid", "results that always repeat");
+  }
+});
+
+t.test("a removal by id with another part than its creation is no lost item", async (t) => {
+  const judged = async (items: string[]) => {
+    const drop = inCart("${!body.includes(value.id)}", "${value.id}");
+    const run = await open(t, { cart: items }, { add: addById("${value.ref}"), drop });
+    for (const id of ["1", "2"]) run.acknowledge("add", { ref: `v${id}` }, { id });
+    run.acknowledge("drop", { id: "1" });
+    await run.poll(true);
+    return run.drain();
+  };
+  t.match(await judged(["2"]), { verdict: "unknown", summary: "the same `part`" });
+  t.equal((await judged([])).verdict, "invalid");
 });

@@ -1,4 +1,4 @@
-import { isReadOnly, type Op, type RecordedCall } from "porcupine-ts";
+import { isReadOnly, leavesOf, type Op, type RecordedCall } from "porcupine-ts";
 import type {
   Call,
   CustomOperations,
@@ -123,10 +123,6 @@ function withUnused(call: Call, names: readonly string[]): Call {
   if (names.length === 0) return call;
   const unused = Object.fromEntries(names.map((name) => [name, unusedValue]));
   return { ...call, value: { ...Object(call.value), ...unused } };
-}
-
-function leavesOf(value: unknown): unknown[] {
-  return typeof value === "object" ? Object.values(value ?? {}).flatMap(leavesOf) : [value];
 }
 
 /** Null if the call lacks a value that the request needs. */

@@ -38,8 +38,8 @@ type LookupsOptions = {
   readonly record: (line: JournalLine) => void;
 };
 
-/** Counts of all objects. `unsettled` includes those whose lookup `failed`. Only `unmetCalls` shows the progress within one list. */
-export type Round = Readonly<Record<"unsettled" | "failed" | "unmetCalls", number>>;
+/** Counts of all objects. `unsettled` includes those whose lookup `failed`. `advances` grows with the progress within objects. */
+export type Round = Readonly<Record<"unsettled" | "failed" | "advances", number>>;
 
 const threadCount = 8;
 const idleChecksMax = 5;
@@ -65,6 +65,8 @@ export class Lookups {
   readonly #applied = new Map<CalledObject, number[]>();
   /** Generates calls that are never made. Their values have the usual form, but no run counts that far. */
   readonly #drafts: CustomGenerator;
+  readonly #states = new Set<string>();
+  #advances = 0;
   #unused = 900_000_000;
   readonly #sender: LookupSender;
   readonly #inferences: Inferences;
@@ -125,7 +127,9 @@ export class Lookups {
     );
     const finish = (): void => {
       if (all || changes.length > 0) this.#record(changes);
-      done(this.#count(objects));
+      const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined).length;
+      const unsettled = objects.filter((one) => this.#isDue(one)).length;
+      done({ unsettled, failed, advances: this.#advances });
     };
     const probeSessions = (): void => {
       const witnesses = this.#scopes.takeWitnesses();
@@ -135,15 +139,6 @@ export class Lookups {
       );
     };
     this.#sender.send(controls, () => this.#sender.send(queues, probeSessions));
-  }
-
-  #count(objects: readonly CalledObject[]): Round {
-    const lookups = [...this.#recorded.values()];
-    return {
-      unsettled: objects.filter((one) => this.#isDue(one)).length,
-      failed: lookups.filter(({ error }) => error !== undefined).length,
-      unmetCalls: lookups.reduce((sum, { calls, holds }) => sum + calls.length - holds.length, 0),
-    };
   }
 
   #record(changes: Lookup[]): void {
@@ -319,8 +314,18 @@ export class Lookups {
     }
     const textOf = (one?: Lookup) => JSON.stringify({ ...one, response: isExact && one?.response });
     if (textOf(lookup) === textOf(this.#recorded.get(object))) return [];
+    this.#noteState(object, lookup);
     this.#recorded.set(object, lookup);
     return [lookup];
+  }
+
+  /** A worker that is behind takes an object through new states. A stale cache only repeats states, or breaks a settled object. */
+  #noteState(object: CalledObject, { request, holds }: Lookup): void {
+    const state = `${holds} ${request}`;
+    const hasGrown = holds.length > (this.#recorded.get(object)?.holds.length ?? 0);
+    if (holds.length > 0 && !this.#states.has(state) && (hasGrown || this.#isDue(object)))
+      this.#advances += 1;
+    this.#states.add(state);
   }
 
   #inNewSessions(calls: readonly MadeCall[]): Job[] {

@@ -5,9 +5,7 @@ import {
   canBeLast,
   isAcknowledged,
   type Lookup,
-  type LookupRule,
   type LookupsLine,
-  precedes,
   type RecordedCall,
   unsettledParts,
 } from "./lookups.ts";
@@ -42,8 +40,8 @@ export function findDoubt(object: LookedUp, working: ReadonlySet<string>): strin
     );
   if (ignored !== undefined)
     return `${quote(lookup)}, but the run cannot tell whether the system acknowledged ${ignored.invocation.f} without a session, and ignored it. Describe the response to a lost session in \`users.loggedOut\``;
-  const ofScope = doubtOfScope(object);
-  if (ofScope !== null) return ofScope;
+  const doubt = doubtOfScope(object) ?? doubtOfParts(object);
+  if (doubt !== null) return doubt;
   const ignoring = isAbsent && adviceIfIgnored(object);
   if (ignoring) return `${quote(lookup)}. ${ignoring}. Otherwise add \`ignoredAfter: []\``;
   const other = canBeLast(calls, others)[0]?.invocation.f;
@@ -75,95 +73,42 @@ function doubtOfScope(object: LookedUp): string | null {
   return `${quote(lookup)}, but that state may have lived only in a session that was lost. ${advice("session")}, and without a login also \`users.loggedOut\`. Otherwise add \`scope: user\` or \`scope: shared\``;
 }
 
-/**
- * Why an object may have replaced another one, or undefined. Two calls that each create an object got the same result, and
- * nothing may have deleted the first. The lookup cannot tell a reused id from an operation that also updates.
- */
-export function findReusedId({ lookup, calls, others, rules }: LookedUp): string | undefined {
-  const ruleOf = ({ invocation }: RecordedCall) => rules[invocation.f];
-  const creations = calls.filter(
-    (call) =>
-      isAcknowledged(call) &&
-      ruleOf(call)?.needsResult === "request" &&
-      lookup.parts?.[call.invocation.index] === undefined,
-  );
-  // A call is no deletion if its `expect` is known to be false for an absent object.
-  const deletions = [...others, ...calls].filter(
-    (call) => ruleOf(call)?.needsResult !== "request" && ruleOf(call)?.control?.holds !== false,
-  );
-  for (const [at, later] of creations.entries()) {
-    const earlier = creations[at - 1];
-    if (earlier?.invocation.f !== later.invocation.f || describe(earlier) === describe(later))
+/** A removal that names its item by another `part` than the creation makes the item look lost. */
+function doubtOfParts(object: LookedUp): string | null {
+  const { lookup, calls } = object;
+  const { parts = {}, holds } = lookup;
+  const partOf = ({ invocation }: RecordedCall) => parts[invocation.index];
+  const failed = failedCalls(object);
+  const [first] = failed;
+  if (first === undefined || partOf(first) === undefined) return null;
+  const { f } = first.invocation;
+  const byOperation = groupBy(calls, ({ invocation }) => invocation.f);
+  const ownParts = new Set([undefined, ...(byOperation.get(f) ?? []).map(partOf)]);
+  for (const [other, theirs] of byOperation) {
+    if (object.rules[other]?.changesField || theirs.some((call) => ownParts.has(partOf(call))))
       continue;
-    const [from, to] = [earlier.invocation.index, later.completion?.index ?? Infinity];
-    const mayBeDeleted = deletions.some(
-      (one) => one.invocation.index < to && !precedes(one, earlier),
+    const applied = theirs.filter(({ invocation }) => holds.includes(invocation.index));
+    const named = new Set(
+      applied.flatMap(({ invocation: { value, journey } }) => leavesOf([value, journey?.results])),
     );
-    const showsBoth = [from, later.invocation.index].every((one) => lookup.holds.includes(one));
-    if (!mayBeDeleted && !showsBoth)
-      return `${describe(earlier)} and ${describe(later)} both lead to ${lookup.request}`;
+    if (failed.every((call) => chosenBySystem(call).some((id) => named.has(id))))
+      return `${quote(lookup)}, but ${other} used the result of each missing ${f}, and may have removed its item. Give both the same \`part\`: an argument of ${f} that ${other} takes with \`from\``;
   }
-  return undefined;
+  return null;
 }
 
-/**
- * The same for two passes of a journey, and for two users: both completed the same object, so the later one hides whether the
- * earlier one was lost. `faults` are indexes of lines.
- */
-export function findReusedAcrossFaults(
-  objects: readonly LookedUp[],
-  faults: readonly number[],
-): string[] {
-  const merged = [...groupBy(objects, ({ lookup }) => lookup.sharedRequest)].flatMap(
-    ([request, all]) => {
-      if (request === undefined || all[0] === undefined) return [];
-      const calls = all
-        .flatMap((one) => one.calls)
-        .sort((a, b) => a.invocation.index - b.invocation.index);
-      return { ...all[0], lookup: { ...all[0].lookup, request }, calls };
-    },
-  );
-  const ofPasses = findRepeats(objects, faults, (rule) => rule?.createdBy !== undefined);
-  if (ofPasses.length > 0) return ofPasses;
-  return findRepeats(
-    merged,
-    faults,
-    (rule) => rule?.createdBy !== undefined || rule?.needsResult === "request",
-  );
+/** The values in a call's result that are none of its arguments, such as an id. */
+export function chosenBySystem(
+  call: RecordedCall,
+  result: unknown = call.completion?.value,
+): unknown[] {
+  const sent = leavesOf(call.invocation.value);
+  return leavesOf(result).filter((value) => !sent.includes(value));
 }
 
-/** If an id also repeats without a fault in between, its step does not create objects, or each user has separate ids. */
-function findRepeats(
-  objects: readonly LookedUp[],
-  faults: readonly number[],
-  hasNewObject: (rule: LookupRule | undefined) => boolean,
-): string[] {
-  const passOf = ({ journey, callId, index }: RecordedCall["invocation"]) =>
-    journey?.id ?? callId ?? index;
-  const pairs = objects.flatMap(({ lookup, calls, rules }) => {
-    const ends = calls
-      .filter(isAcknowledged)
-      .map(({ invocation }) => invocation)
-      .filter(({ f }) => hasNewObject(rules[f]));
-    const latest = new Map<string, RecordedCall["invocation"]>();
-    return ends.flatMap((later) => {
-      const { f, index, journey } = later;
-      const earlier = latest.get(f);
-      latest.set(f, later);
-      if (earlier === undefined || passOf(earlier) === passOf(later)) return [];
-      const both = journey
-        ? `the ${rules[f]?.createdBy ?? f} steps of two ${journey.name} journeys`
-        : `two ${f} calls`;
-      const text = `${both} both lead to ${lookup.request}`;
-      return {
-        f,
-        text,
-        spansFault: faults.some((fault) => earlier.index < fault && fault < index),
-      };
-    });
-  });
-  const usual = new Set(pairs.flatMap(({ f, spansFault }) => (spansFault ? [] : f)));
-  return pairs.flatMap(({ f, text }) => (usual.has(f) ? [] : text));
+export function leavesOf(value: unknown): unknown[] {
+  if (value === undefined) return [];
+  return typeof value === "object" ? Object.values(value ?? {}).flatMap(leavesOf) : [value];
 }
 
 /** The calls that make an object unsettled. There is at least one. */
@@ -256,7 +201,7 @@ export function anomalyOf(
   };
 }
 
-function describe({ invocation: { f, key, value } }: RecordedCall): string {
+export function describe({ invocation: { f, key, value } }: RecordedCall): string {
   return [f, key, JSON.stringify(value)].filter((part) => part !== undefined).join(" ");
 }
 

@@ -14,7 +14,7 @@ type Scenario = {
   readonly drained?: Output;
   readonly invariant?: Output;
   readonly unsettled?: (second: number, all: boolean) => number;
-  readonly unmet?: (second: number) => number;
+  readonly advances?: (second: number) => number;
   readonly stalled?: (second: number) => number;
   readonly isBlind?: boolean;
   readonly stopAt?: number;
@@ -30,7 +30,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
   const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: t.error });
   const poll: Lookups["poll"] = ({ all }, done) =>
     clock.setTimer(1000, () =>
-      done({ unsettled: unsettled(now(), all), failed: 0, unmetCalls: given.unmet?.(now()) ?? 0 }),
+      done({ unsettled: unsettled(now(), all), failed: 0, advances: given.advances?.(now()) ?? 0 }),
     );
   const named = (name: string) => [
     { name, run: name, place: "s.yaml:3:1", nodes: ["a", "b"], expect: "0" },
@@ -85,7 +85,7 @@ const cases: [string, Scenario, string][] = [
   ["a queue that moved only early", { drained: (s) => Math.max(3, 30 - s) }, stuck],
   ["a constant output", { drained: () => 1 }, stuck],
   ["a constant output while objects settle", { drained: () => 1, unsettled: (s) => 399 - s }, slow],
-  ["one list that grows", { drained: () => 1, unsettled: () => 1, unmet: (s) => 399 - s }, slow],
+  ["one list that grows", { drained: () => 1, unsettled: () => 1, advances: (s) => s }, slow],
   ["a poison message", { drained: (s) => 3 - (s % 3) }, stuck],
   ["a changing timestamp", { drained: (s) => `v1 12:${99 - s}:00` }, stuck],
   ["a job that appears during the lookups", { drained: (s) => Number(s > 0) }, stuck],

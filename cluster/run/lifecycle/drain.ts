@@ -125,7 +125,7 @@ function* untilDrained(
     if (lookups !== undefined && !isOver()) {
       const seen = yield* resultOf<Round>((done) => lookups.poll({ all }, done));
       unsettled = seen.unsettled;
-      backlog.add("calls", seen.unmetCalls, deadline.used());
+      backlog.add("advances", -seen.advances, deadline.used());
     }
     let missing = 0;
     const isSettled = (): boolean => all && unsettled + missing === 0 && drained.every(holds);

@@ -59,7 +59,7 @@ function* pendingJobs(options: StagesOptions): Routine<unknown[]> {
   if (missing > 0) outputs.push(String(missing));
   if (lookups === undefined) return outputs;
   const round = yield* resultOf<Round>((done) => lookups.poll({ all: false }, done));
-  return round.unsettled === 0 ? outputs : [...outputs, round.unsettled, round.unmetCalls];
+  return round.unsettled === 0 ? outputs : [...outputs, round.unsettled, round.advances];
 }
 
 /** A node whose read fails, such as a standby, is not asked for further keys. */
