@@ -74,6 +74,8 @@ export { groupBy } from "./base/group-by.ts";
 /** @internal */
 export { decodeText } from "./base/to-utf8.ts";
 /** @internal */
+export { leavesOf, namedFields } from "./checkers/evidence/call-values.ts";
+/** @internal */
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 /** @internal */
 export {
@@ -88,7 +90,7 @@ export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
 /** @internal */
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
 /** @internal */
-export { failedCalls, leavesOf } from "./checkers/evidence/unsettled-objects.ts";
+export { failedCalls } from "./checkers/evidence/unsettled-objects.ts";
 /** @internal */
 export type { CheckedLog } from "./checkers/logs.ts";
 /** @internal `onlyLooks` is the former name. */

@@ -179,6 +179,20 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
   ["a missing item", adds, { cart: ["a", "c"] }, /^unknown.*Add `part`/, cart()],
   ["a missing number", counted, { cart: ["1", "3"] }, /^unknown.*Add `part`/, listOf("value")],
   ["a missing result", counted, { cart: ["1", "3"] }, /^unknown.*Add `part`/, listOf("result")],
+  [
+    "few survivors",
+    `${counted}, add d ok 4, add e ok 5`,
+    { cart: ["4", "5"] },
+    /^unknown/,
+    listOf("value"),
+  ],
+  [
+    "a bound",
+    "book a ok 4, book a ok 1, book a ok 2",
+    { a: 2 },
+    /^valid/,
+    bookWith({ expect: "${body.tickets >= value.seats}" }),
+  ],
   ["one number twice", `${counted}, add d ok 3`, { cart: ["3"] }, /^valid/, listOf("result")],
   ["a lost item", `${adds}, drop a ok`, { cart: ["c"] }, /^wrong-final.*"ref":"b"/, byItem],
   [
@@ -310,7 +324,7 @@ t.test("only a new state of an object is progress", async (t) => {
 });
 
 const addById = (part?: string) => ({
-  ...inCart("${body.includes(result.id)}", part),
+  ...inCart("${body.includes(result?.id)}", part),
   value: "${body}",
 });
 
@@ -339,8 +353,8 @@ t.test("a removal by id with another part than its creation is no lost item", as
   const judged = async (items: string[]) => {
     const drop = inCart("${!body.includes(value.id)}", "${value.id}");
     const run = await open(t, { cart: items }, { add: addById("${value.ref}"), drop });
-    for (const id of ["1", "2"]) run.acknowledge("add", { ref: `v${id}` }, { id });
-    run.acknowledge("drop", { id: "1" });
+    for (const id of ["1", "2"]) run.acknowledge("add", { ref: `v${id}` }, { id, version: 1 });
+    run.acknowledge("drop", { id: "1", count: 1 });
     await run.poll(true);
     return run.drain();
   };

@@ -41,7 +41,6 @@ export function examine(
     else if (value !== false) problems[call.f] = value;
   }
   const cumulative = cumulativeOperations(
-    calls,
     held,
     ({ eventually }, changed) => evaluate(() => eventually.holds(changed, seen)) === true,
   );

@@ -1,6 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
+import { leavesOf, namedFields } from "./call-values.ts";
 import { isAcknowledged, type LookupRule, precedes, type RecordedCall } from "./lookups.ts";
-import { chosenBySystem, describe, type LookedUp } from "./unsettled-objects.ts";
+import { describe, type LookedUp } from "./unsettled-objects.ts";
 
 /**
  * Why an object may have replaced another one, or undefined. Two calls that each create an object got the same result, and
@@ -69,8 +70,13 @@ export function findReusedItems(
     const adds = calls.filter(({ invocation: { f, index } }) =>
       lookup.parts?.[index] === undefined ? cumulative.has(f) : !object.rules[f]?.changesField,
     );
-    const byId = groupBy(adds, (call) => idOf(call, object.rules[call.invocation.f]?.expect ?? ""));
-    byId.delete("");
+    const idOf = ({ invocation, completion }: RecordedCall) =>
+      readBy(object.rules[invocation.f]?.expect ?? "", completion?.value);
+    const isEcho = (call: RecordedCall) =>
+      idOf(call).every((value) => leavesOf(call.invocation.value).includes(value));
+    // Random arguments repeat by chance.
+    if (adds.every(isEcho)) return [];
+    const byId = groupBy(adds, (call) => idOf(call).join(", "));
     return [...byId].map(([id, same]) => ({
       ...object,
       lookup: { ...lookup, request: `item ${id} of ${lookup.request}` },
@@ -80,20 +86,10 @@ export function findReusedItems(
   return findRepeats(items, faults, (rule) => rule?.needsResult === "expect");
 }
 
-/** What `expect` reads of a call's result, apart from the call's own arguments. In a journey, the step's name stands for its result. */
-function idOf(call: RecordedCall, expect: string): string {
-  return (expect.match(/[\w.]+/g) ?? [])
-    .map((path) => path.split("."))
-    .filter(([name]) => name === "result" || name === call.invocation.f)
-    .flatMap(([, ...fields]) =>
-      chosenBySystem(call, fields.reduce(fieldOf, call.completion?.value)),
-    )
-    .join(", ");
-}
-
-/** A name that is no field is a method of the value. */
-function fieldOf(value: unknown, name: string): unknown {
-  return Object.hasOwn(Object(value), name) ? Object(value)[name] : value;
+/** What `expect` reads of a result. */
+function readBy(expect: string, result: unknown): unknown[] {
+  const fields = namedFields(result, expect);
+  return fields.length === 0 ? leavesOf(result) : fields.flatMap(([, one]) => readBy(expect, one));
 }
 
 /** If an id also repeats without a fault in between, its step does not create objects, or each user has separate ids. */

@@ -1,6 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { storyOf } from "../../contracts/story.ts";
+import { leavesOf } from "./call-values.ts";
 import {
   canBeLast,
   isAcknowledged,
@@ -83,32 +84,30 @@ function doubtOfParts(object: LookedUp): string | null {
   if (first === undefined || partOf(first) === undefined) return null;
   const { f } = first.invocation;
   const byOperation = groupBy(calls, ({ invocation }) => invocation.f);
-  const ownParts = new Set([undefined, ...(byOperation.get(f) ?? []).map(partOf)]);
-  for (const [other, theirs] of byOperation) {
-    if (object.rules[other]?.changesField || theirs.some((call) => ownParts.has(partOf(call))))
-      continue;
-    const applied = theirs.filter(({ invocation }) => holds.includes(invocation.index));
-    const named = new Set(
-      applied.flatMap(({ invocation: { value, journey } }) => leavesOf([value, journey?.results])),
-    );
-    if (failed.every((call) => chosenBySystem(call).some((id) => named.has(id))))
-      return `${quote(lookup)}, but ${other} used the result of each missing ${f}, and may have removed its item. Give both the same \`part\`: an argument of ${f} that ${other} takes with \`from\``;
-  }
-  return null;
+  const own = byOperation.get(f) ?? [];
+  const ownParts = new Set([undefined, ...own.map(partOf)]);
+  const strangers = [...byOperation]
+    .filter(([other]) => !object.rules[other]?.changesField)
+    .flatMap(([, theirs]) => (theirs.some((call) => ownParts.has(partOf(call))) ? [] : theirs))
+    .map(({ invocation }) => invocation)
+    .filter(({ index }) => holds.includes(index));
+  const users = new Map(
+    strangers.flatMap((one) =>
+      leavesOf([one.value, one.journey?.results]).map((id) => [id, one.f]),
+    ),
+  );
+  // A value that several items got, such as a version, is no id.
+  const results = own.flatMap((call) => chosenBySystem(call).map((id) => ({ id, call })));
+  for (const [id, same] of groupBy(results, ({ id }) => id))
+    if (new Set(same.map(({ call }) => partOf(call))).size > 1) users.delete(id);
+  const others = failed.map((call) => chosenBySystem(call).flatMap((id) => users.get(id) ?? [])[0]);
+  if (others.includes(undefined)) return null;
+  return `${quote(lookup)}, but ${others[0]} used the result of the missing ${f}, and may have removed its item. Give both the same \`part\`: an argument of ${f} that ${others[0]} takes with \`from\``;
 }
 
-/** The values in a call's result that are none of its arguments, such as an id. */
-export function chosenBySystem(
-  call: RecordedCall,
-  result: unknown = call.completion?.value,
-): unknown[] {
-  const sent = leavesOf(call.invocation.value);
-  return leavesOf(result).filter((value) => !sent.includes(value));
-}
-
-export function leavesOf(value: unknown): unknown[] {
-  if (value === undefined) return [];
-  return typeof value === "object" ? Object.values(value ?? {}).flatMap(leavesOf) : [value];
+function chosenBySystem({ invocation, completion }: RecordedCall): unknown[] {
+  const sent = leavesOf(invocation.value);
+  return leavesOf(completion?.value).filter((value) => !sent.includes(value));
 }
 
 /** The calls that make an object unsettled. There is at least one. */
