@@ -47,7 +47,7 @@ function commandsOf(store: Store): { check?: string; drained?: Command } {
     }
     case "redis": {
       const count = `${password("REDISCLI_AUTH=", "(REDIS|VALKEY)")}redis-cli llen`;
-      return { drained: { run: `(${count} jobs; ${count} in-flight) | sort -u`, expect: "0" } };
+      return { drained: { run: `echo $(${count} jobs) $(${count} in-flight)`, expect: "0 0" } };
     }
     case "rabbitmq": {
       const host = shellWord(setting("RABBITMQ_DEFAULT_VHOST") ?? "/");
