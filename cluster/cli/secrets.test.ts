@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
+import { isHistoryMasked } from "../../reports/store/shown-history.ts";
 import { rebuildReports } from "../campaign/rebuild-reports.ts";
 import { openFailure } from "../diagnose/failure.ts";
 import { maskResult } from "../interfaces/mask-data.ts";
@@ -110,6 +111,7 @@ t.test("only the history has a secret that the store echoes", async (t) => {
     const [step = ""] = /find whitewater-runs .*/.exec(readFileSync(workflow, "utf8")) ?? [];
     execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
     t.notMatch(readFileSync(join(uploaded, "history.jsonl"), "utf8"), secret);
+    t.strictSame([run, uploaded].map(isHistoryMasked), [false, true]);
     t.equal((await openFailure(uploaded)).kind, (await openFailure(run)).kind);
   }
 

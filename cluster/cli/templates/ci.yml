@@ -28,7 +28,7 @@ jobs:
       - run: exec node_modules/.bin/whitewater run workload.yaml --driver docker --out whitewater-runs/ci
       # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
       - if: always()
-        run: find whitewater-runs -name history.masked.jsonl -execdir mv {} history.jsonl \;
+        run: mkdir -p whitewater-runs && find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

@@ -49,7 +49,7 @@ jobs:
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
       # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
       - if: always()
-        run: find whitewater-runs -name history.masked.jsonl -execdir mv {} history.jsonl \;
+        run: mkdir -p whitewater-runs && find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

@@ -6,6 +6,7 @@ import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { decodeText } from "porcupine-ts";
 import { parseDocument } from "yaml";
+import { isHistoryMasked } from "../../../reports/store/shown-history.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import { InputError } from "../../interfaces/errors.ts";
@@ -156,7 +157,7 @@ async function refuseUnknownSecrets(
   declared: readonly string[],
 ): Promise<void> {
   const ofCompose = Object.entries(contents?.variables ?? {}).filter(([, value]) => value === null);
-  const isNoted = notedSecrets(runDir) !== null;
+  const isNoted = notedSecrets(runDir) !== null || isHistoryMasked(runDir);
   const unknown = [...new Set([...declared, ...(isNoted ? [] : ofCompose.map(([name]) => name))])]
     .filter((name) => !(declared.includes(name) ? secretValue(name) : process.env[name]))
     .map((name) => `${name}: set this environment variable to the value that the run used`);
