@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { gunzipSync, inflateRawSync } from "node:zlib";
 import t from "tap";
 import type { CampaignRun } from "../../reports/campaign/campaign.ts";
-import { isHistoryMasked } from "../../reports/store/shown-history.ts";
 import { rebuildReports } from "../campaign/rebuild-reports.ts";
 import { openFailure } from "../diagnose/failure.ts";
+import { isHistoryMasked } from "../interfaces/history-secrets.ts";
 import { maskResult } from "../interfaces/mask-data.ts";
 import { addSecret } from "../interfaces/secrets.ts";
 import { runCli } from "../testing/cli.ts";
@@ -111,7 +111,10 @@ t.test("only the history has a secret that the store echoes", async (t) => {
     const [step = ""] = /find whitewater-runs .*/.exec(readFileSync(workflow, "utf8")) ?? [];
     execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
     t.notMatch(readFileSync(join(uploaded, "history.jsonl"), "utf8"), secret);
-    t.strictSame([run, uploaded].map(isHistoryMasked), [false, true]);
+    t.strictSame(
+      [run, uploaded].map((one) => isHistoryMasked(one, masked)),
+      [false, true],
+    );
     t.equal((await openFailure(uploaded)).kind, (await openFailure(run)).kind);
   }
 

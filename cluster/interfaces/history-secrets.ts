@@ -1,5 +1,5 @@
 import { readFileSync, statSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { hideSecretBytes, knowsSecrets, secretForms } from "./secrets.ts";
 
 // A history keeps what the store returned, so that checking it again gives the same verdict. The run therefore notes where its
@@ -44,4 +44,10 @@ export function notedSecrets(runDir: string): string[] | null {
   } catch {
     return null; // A damaged note says as little as a missing note.
   }
+}
+
+/** Whether the masked copy has replaced the history, as in the upload of a generated workflow. `shown` is the history that reports use. */
+export function isHistoryMasked(runDir: string, shown: string): boolean {
+  const file = join(runDir, "history.jsonl");
+  return basename(shown) !== basename(file) && readFileSync(shown).equals(readFileSync(file));
 }

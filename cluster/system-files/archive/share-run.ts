@@ -6,11 +6,10 @@ import { basename, dirname, isAbsolute, join, relative, sep } from "node:path";
 import { pipeline } from "node:stream/promises";
 import { decodeText } from "porcupine-ts";
 import { parseDocument } from "yaml";
-import { isHistoryMasked } from "../../../reports/store/shown-history.ts";
 import { parseYamlSource } from "../../../workloads/yaml/yaml-source.ts";
 import { mapValues } from "../../interfaces/callbacks.ts";
 import { InputError } from "../../interfaces/errors.ts";
-import { notedSecrets } from "../../interfaces/history-secrets.ts";
+import { isHistoryMasked, notedSecrets } from "../../interfaces/history-secrets.ts";
 import { hideSecretBytes, learnSecret } from "../../interfaces/secrets.ts";
 import type { SharedRun, ShareOptions } from "../../interfaces/shared-run.ts";
 import { learnManifestSecrets } from "../kubernetes/read-manifests.ts";
@@ -152,12 +151,12 @@ async function learnSecrets(shared: SharedFiles): Promise<void> {
 
 /** Throws an `InputError` if the run had a secret whose value is no longer available. */
 async function refuseUnknownSecrets(
-  { runDir, systemDir }: ShareOptions,
+  { runDir, systemDir, history }: ShareOptions,
   { contents, originals }: SharedFiles,
   declared: readonly string[],
 ): Promise<void> {
   const ofCompose = Object.entries(contents?.variables ?? {}).filter(([, value]) => value === null);
-  const isNoted = notedSecrets(runDir) !== null || isHistoryMasked(runDir);
+  const isNoted = notedSecrets(runDir) !== null || isHistoryMasked(runDir, history);
   const unknown = [...new Set([...declared, ...(isNoted ? [] : ofCompose.map(([name]) => name))])]
     .filter((name) => !(declared.includes(name) ? secretValue(name) : process.env[name]))
     .map((name) => `${name}: set this environment variable to the value that the run used`);
