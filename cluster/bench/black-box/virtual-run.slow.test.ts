@@ -55,7 +55,8 @@ t.test(
 t.test("the search finds bugs that need another variant or a script", async (t) => {
   const builtIn = builtInSystems.find(({ name }) => name === "raft-kv") as ProgramSubject;
   const planBoot = await planSearch(builtIn);
-  const settings = { budgetMs: 1_800_000, firstSeed: 1 } as const;
+  // This shows that the bugs are within reach. `npm run bench:black-box` measures how soon they are found.
+  const settings = { budgetMs: 3_600_000, firstSeed: 1 } as const;
 
   for (const id of ["M33", "M8", "M17"]) {
     const bug = builtIn.bugs.find((one) => one.id === id) ?? null;
