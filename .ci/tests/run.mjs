@@ -18,7 +18,7 @@ const isolatedMark = "// Runs in its own process";
 /** Unit tests that match the same pattern first share a process. The slowest come first, so that the jobs end together. */
 const sharedProcesses = [
   // These mostly wait for real nodes.
-  /^cluster\/(cli\/commands\/(run|running-nodes|start|queue)\.|labs\/)/,
+  /^cluster\/(cli\/commands\/(run|running-nodes|start)\.|labs\/)/,
   /^cluster\/cli\//,
   /^checker\/(?!node|mutation)/,
   /^cluster\/(simulator|built-in|bench)\//,
@@ -48,20 +48,22 @@ function findTests(folder) {
 
 function suiteOf(file) {
   if (file.includes(".slow.")) return "slow";
-  return /\.(docker|browser)\./.test(file) ? "integration" : "unit";
+  return /\.(docker|browser|e2e)\./.test(file) ? "integration" : "unit";
 }
 
 /** Files with the same key share a process. The key depends only on the file, so a failure can be reproduced. */
 function batchKey(file) {
   if (file.endsWith(".browser.test.ts")) return "browser";
-  if (suiteOf(file) !== "unit" || readFileSync(file, "utf8").includes(isolatedMark)) return file;
+  if (readFileSync(file, "utf8").includes(isolatedMark)) return file;
+  if (file.endsWith(".e2e.test.ts")) return "e2e";
+  if (suiteOf(file) !== "unit") return file;
   return sharedProcesses.find((pattern) => pattern.test(file));
 }
 
 function batchesOf(files) {
   // Tests of the command line that run alone are slow, so they must not start last.
   const slow = files.filter((file) => file.startsWith("cluster/cli/"));
-  const keys = ["browser", ...sharedProcesses.slice(0, 4), ...slow, ...sharedProcesses];
+  const keys = ["browser", "e2e", ...sharedProcesses.slice(0, 4), ...slow, ...sharedProcesses];
   const batches = new Map(keys.map((key) => [key, []]));
   for (const file of files) {
     const key = batchKey(file);
