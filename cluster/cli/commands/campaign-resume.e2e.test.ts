@@ -19,8 +19,8 @@ import { runCampaignCommand } from "./testing/run-campaign-command.ts";
 
 // Tests for simulated campaigns that are killed and resumed.
 
-/** Without faults, the verdict does not depend on the seed. */
-const calm = putsWorkload("2s").replace("nemesis: partitions\n", "");
+/** Some tests draw random seeds, so every seed must have time for enough writes. */
+const calm = putsWorkload("6s").replace("nemesis: partitions\n", "");
 
 type Flags = Parameters<typeof runCampaignCommand>[2];
 
