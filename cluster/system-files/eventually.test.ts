@@ -313,14 +313,18 @@ t.test("an anomaly keeps a long response", async (t) => {
   t.match(run.drain().anomalies, [{ observed: /the end/, reason: /x\.\.\./ }]);
 });
 
-t.test("only a new state of an object is progress", async (t) => {
-  const state = { a: 0 };
-  const run = await open(t, state);
-  run.make("book a ok 1, book a ok 2, book a ok 3, book a ok 4");
-  const advances = [];
-  for (state.a of [1, 2, 1, 2, 4, 3]) advances.push(Object(await run.poll(true)).advances);
+t.test("each call explains one change of an object as progress", async (t) => {
+  const advancesOf = async (written: number[], shown: number[]) => {
+    const state = { a: 0 };
+    const run = await open(t, state);
+    run.make(written.map((value) => `book a ok ${value}`).join(", "));
+    const advances = [];
+    for (state.a of shown) advances.push(Object(await run.poll(true)).advances);
+    return advances;
+  };
 
-  t.same(advances, [1, 2, 2, 2, 3, 3]);
+  t.same(await advancesOf([1, 2, 3, 4], [1, 2, 1, 2, 4, 3]), [1, 2, 2, 2, 3, 3]);
+  t.same(await advancesOf([1, 2, 1, 2, 1], [1, 2, 1, 2, 1, 2, 1]), [1, 2, 3, 4, 5, 5, 5]);
 });
 
 const addById = (part?: string) => ({
@@ -329,7 +333,7 @@ const addById = (part?: string) => ({
 });
 
 t.test("an id that a list reuses after a fault hides a loss", async (t) => {
-  const judged = async (ids: string, part?: string) => {
+  const checkOf = async (ids: string, part?: string) => {
     const { acknowledge, record, poll, drain } = await open(
       t,
       { cart: ["1", "2", "3"] },
@@ -343,14 +347,14 @@ t.test("an id that a list reuses after a fault hides a loss", async (t) => {
     return drain();
   };
   for (const part of [undefined, "${value.ref}"]) {
-    t.match(await judged("1 2 kill 2 3", part), { verdict: "unknown", summary: /item 2 of GET/ });
-    t.equal((await judged("1 2 kill 3", part)).verdict, "valid");
-    t.equal((await judged("1 1 2 kill 2", part)).verdict, "valid", "results that always repeat");
+    t.match(await checkOf("1 2 kill 2 3", part), { verdict: "unknown", summary: /item 2 of GET/ });
+    t.equal((await checkOf("1 2 kill 3", part)).verdict, "valid");
+    t.equal((await checkOf("1 1 2 kill 2", part)).verdict, "valid", "results that always repeat");
   }
 });
 
 t.test("a removal by id with another part than its creation is no lost item", async (t) => {
-  const judged = async (items: string[]) => {
+  const checkOf = async (items: string[]) => {
     const drop = inCart("${!body.includes(value.id)}", "${value.id}");
     const run = await open(t, { cart: items }, { add: addById("${value.ref}"), drop });
     for (const id of ["1", "2"]) run.acknowledge("add", { ref: `v${id}` }, { id, version: 1 });
@@ -358,6 +362,6 @@ t.test("a removal by id with another part than its creation is no lost item", as
     await run.poll(true);
     return run.drain();
   };
-  t.match(await judged(["2"]), { verdict: "unknown", summary: "the same `part`" });
-  t.equal((await judged([])).verdict, "invalid");
+  t.match(await checkOf(["2"]), { verdict: "unknown", summary: "the same `part`" });
+  t.equal((await checkOf([])).verdict, "invalid");
 });

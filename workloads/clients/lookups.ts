@@ -28,6 +28,7 @@ import {
   sessionLost,
 } from "./lookup-sender.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";
+import { ObjectProgress } from "./object-progress.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
 
@@ -65,8 +66,7 @@ export class Lookups {
   readonly #applied = new Map<CalledObject, number[]>();
   /** Generates calls that are never made. Their values have the usual form, but no run counts that far. */
   readonly #drafts: CustomGenerator;
-  readonly #states = new Set<string>();
-  #advances = 0;
+  readonly #progress = new ObjectProgress();
   #unused = 900_000_000;
   readonly #sender: LookupSender;
   readonly #inferences: Inferences;
@@ -129,7 +129,7 @@ export class Lookups {
       if (all || changes.length > 0) this.#record(changes);
       const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined).length;
       const unsettled = objects.filter((one) => this.#isDue(one)).length;
-      done({ unsettled, failed, advances: this.#advances });
+      done({ unsettled, failed, advances: this.#progress.advances });
     };
     const probeSessions = (): void => {
       const witnesses = this.#scopes.takeWitnesses();
@@ -314,18 +314,9 @@ export class Lookups {
     }
     const textOf = (one?: Lookup) => JSON.stringify({ ...one, response: isExact && one?.response });
     if (textOf(lookup) === textOf(this.#recorded.get(object))) return [];
-    this.#noteState(object, lookup);
+    this.#progress.note(lookup, !this.#isDue(object));
     this.#recorded.set(object, lookup);
     return [lookup];
-  }
-
-  /** A worker that is behind takes an object through new states. A stale cache only repeats states, or breaks a settled object. */
-  #noteState(object: CalledObject, { request, holds }: Lookup): void {
-    const state = `${holds} ${request}`;
-    const hasGrown = holds.length > (this.#recorded.get(object)?.holds.length ?? 0);
-    if (holds.length > 0 && !this.#states.has(state) && (hasGrown || this.#isDue(object)))
-      this.#advances += 1;
-    this.#states.add(state);
   }
 
   #inNewSessions(calls: readonly MadeCall[]): Job[] {
