@@ -108,8 +108,11 @@ t.test("only the history has a secret that the store echoes", async (t) => {
     const [cwd, workflow] = [join(folder, name), `cluster/cli/templates/${name}.yml`];
     const uploaded = join(cwd, "whitewater-runs/ci");
     cpSync(run, uploaded, { recursive: true });
-    const [step = ""] = /find whitewater-runs .*/.exec(readFileSync(workflow, "utf8")) ?? [];
-    execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
+    const killed = join(cwd, "whitewater-runs/killed");
+    cpSync(join(run, "history.jsonl"), join(killed, "history.jsonl"));
+    for (const [step] of readFileSync(workflow, "utf8").matchAll(/find whitewater-runs .*/g))
+      execSync(step, { cwd, env: { PATH: "/usr/bin:/bin" } });
+    t.same(readdirSync(killed), []);
     t.notMatch(readFileSync(join(uploaded, "history.jsonl"), "utf8"), secret);
     t.strictSame(
       [run, uploaded].map((one) => isHistoryMasked(one, masked)),

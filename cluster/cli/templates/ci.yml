@@ -27,8 +27,12 @@ jobs:
       # With exec and without npx, Whitewater receives the signal when the job is cancelled.
       - run: exec node_modules/.bin/whitewater run workload.yaml --driver docker --out whitewater-runs/ci
       # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
+      # A run that was killed has neither that copy nor a result.
       - if: always()
-        run: mkdir -p whitewater-runs && find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
+        run: |
+          mkdir -p whitewater-runs
+          find whitewater-runs -name history.jsonl ! -execdir test -e result.json \; -delete
+          find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:

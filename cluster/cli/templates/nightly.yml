@@ -48,8 +48,12 @@ jobs:
             whitewater-runs/*/search.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
       # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
+      # A run that was killed has neither that copy nor a result.
       - if: always()
-        run: mkdir -p whitewater-runs && find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
+        run: |
+          mkdir -p whitewater-runs
+          find whitewater-runs -name history.jsonl ! -execdir test -e result.json \; -delete
+          find whitewater-runs -name history.masked.jsonl -execdir cp {} history.jsonl \;
       - uses: actions/upload-artifact@043fb46d1a93c77aae656e7c1c64a875d1fc6a0a # v7.0.1
         if: always()
         with:
