@@ -39,9 +39,10 @@ t.test("a run without traces is compared by its history", async (t) => {
 });
 
 t.test("a difference late in a long run is found by its hash", async (t) => {
-  const history = Array.from({ length: 6000 }, (_, at) => at);
+  const history = Array.from({ length: 8000 }, (_, at) => at);
 
   t.doesNotThrow(() => compare({ history }, { history }));
+  t.throws(() => compare({ history }, { history: history.slice(0, -1) }), /line 8000 /);
   t.throws(
     () => compare({ history }, { history: history.map((time) => (time === 5500 ? 5501 : time)) }),
     /line 5501 of the history:\n.*hash.*\n.*"time":5501/,

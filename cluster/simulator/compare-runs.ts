@@ -27,10 +27,33 @@ type Difference = {
   readonly other: string | undefined;
 };
 
+/** The first lines of a file, followed by the hashes of the others. A typed array holds those in half the memory. */
+class KeptLines {
+  readonly #texts: string[] = [];
+  #hashes = new Int32Array(1024);
+  #hashCount = 0;
+
+  push(kept: string | number): void {
+    if (typeof kept === "string") return void this.#texts.push(kept);
+    if (this.#hashCount === this.#hashes.length) {
+      const full = this.#hashes;
+      this.#hashes = new Int32Array(2 * full.length);
+      this.#hashes.set(full);
+    }
+    this.#hashes[this.#hashCount++] = kept;
+  }
+
+  at(line: number): string | number | undefined {
+    const at = line - this.#texts.length;
+    if (at < 0) return this.#texts[line];
+    return at < this.#hashCount ? this.#hashes[at] : undefined;
+  }
+}
+
 /** Compares runs of one seed line by line while they run. The first run that writes a file sets what is expected in it. */
 export class Comparison {
   readonly #seed: number;
-  readonly #expected = new Map<string, (string | number)[]>();
+  readonly #expected = new Map<string, KeptLines>();
 
   constructor(seed: number) {
     this.#seed = seed;
@@ -43,12 +66,12 @@ export class Comparison {
     const add = (where: string, line: string): void => {
       const at = counts.get(where) ?? 0;
       counts.set(where, at + 1);
-      const expected = this.#expected.get(where) ?? [];
+      const expected = this.#expected.get(where) ?? new KeptLines();
       this.#expected.set(where, expected);
       const kept = at < textLinesMax ? line : hashOf(line);
       if (!known.has(where)) expected.push(kept);
-      else if (kept !== expected[at] && !differences.has(where)) {
-        differences.set(where, { where, line: at + 1, one: expected[at], other: line });
+      else if (kept !== expected.at(at) && !differences.has(where)) {
+        differences.set(where, { where, line: at + 1, one: expected.at(at), other: line });
       }
     };
     return {
@@ -57,7 +80,7 @@ export class Comparison {
       assertSame: () => {
         const missing = [...known].flatMap((where) => {
           const count = counts.get(where) ?? 0;
-          const one = this.#expected.get(where)?.[count];
+          const one = this.#expected.get(where)?.at(count);
           return one === undefined ? [] : { where, line: count + 1, one, other: undefined };
         });
         const [first] = [...differences.values(), ...missing].sort((a, b) => timeOf(a) - timeOf(b));
@@ -86,11 +109,11 @@ export function repeat(
   return run;
 }
 
-/** FNV-1a, cut to 31 bits so that an array holds it without a heap object. */
+/** FNV-1a. */
 function hashOf(line: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < line.length; at++) hash = Math.imul(hash ^ line.charCodeAt(at), 0x01000193);
-  return hash >> 1;
+  return hash | 0;
 }
 
 function timeOf({ one, other }: Difference): number {

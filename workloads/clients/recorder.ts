@@ -4,7 +4,7 @@ import type { Attempt, Completion } from "../../cluster/interfaces/subject.ts";
 import type { RunValues } from "./run-lines.ts";
 
 /**
- * A line of the history. All lines have the same fields in the same order, which speeds up code that reads millions of them.
+ * A line of the history. Lines have one of two fixed shapes, which speeds up code that reads millions of them.
  * Fields without a value are not written to the file.
  */
 export type JournalLine = {
@@ -18,17 +18,17 @@ export type JournalLine = {
   readonly value: unknown;
   readonly error: string | undefined;
   readonly node: string | undefined;
-  readonly shard: string | undefined;
+  readonly shard?: string | undefined;
   /** When an open loop wanted the operation to start, nanoseconds since the run's origin. */
   readonly intended: number | undefined;
   readonly wire: readonly Attempt[] | undefined;
-  readonly events: readonly unknown[] | undefined;
-  readonly custom: Op["custom"];
-  readonly rejected: Op["rejected"];
-  readonly callId: Op["callId"];
-  readonly user: Op["user"];
-  readonly session: Op["session"];
-  readonly journey: Op["journey"];
+  readonly events?: readonly unknown[] | undefined;
+  readonly custom?: Op["custom"];
+  readonly rejected?: Op["rejected"];
+  readonly callId?: Op["callId"];
+  readonly user?: Op["user"];
+  readonly session?: Op["session"];
+  readonly journey?: Op["journey"];
 };
 
 /** The fifth argument is a completion, or any other object with a value. */
@@ -53,6 +53,9 @@ export function newLine(
   }: Partial<Completion> = {},
   intended?: number,
 ): JournalLine {
+  // The short shape needs a third less memory, and a long simulation keeps every line.
+  if ((shard ?? events ?? custom ?? rejected ?? callId ?? user ?? session ?? journey) === undefined)
+    return { index: -1, time: -1, process, type, f, key, value, error, node, intended, wire };
   return {
     index: -1,
     time: -1,
