@@ -51,19 +51,24 @@ function commandsOf(store: Store): { check?: string; drained?: Command } {
     }
     case "rabbitmq": {
       const host = shellWord(setting("RABBITMQ_DEFAULT_VHOST") ?? "/");
-      const run = `rabbitmqctl -s list_queues -p ${host} messages | sort -u`;
+      const run = `rabbitmqctl -s list_queues -p ${host} messages | ${sumOf(1)}`;
       return { drained: { run, expect: "0" } };
     }
     case "kafka": {
       const groups =
         "kafka-consumer-groups.sh --bootstrap-server localhost:9092 --describe --all-groups";
       return {
-        drained: { run: `${groups} | awk '$6 ~ /^[0-9]/ { print $6 }' | sort -u`, expect: "0" },
+        drained: { run: `${groups} | ${sumOf(6)}`, expect: "0" },
       };
     }
     default:
       return { check: "COMMAND" };
   }
+}
+
+/** Prints nothing for empty input, so that a failed command does not look like an empty queue. */
+function sumOf(column: number): string {
+  return `awk '$${column} ~ /^[0-9]/ { sum += $${column} } END { print sum }'`;
 }
 
 /** Commented examples of `drained`, `check` and `services`. */
