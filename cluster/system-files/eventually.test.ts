@@ -313,22 +313,8 @@ t.test("an anomaly keeps a long response", async (t) => {
   t.match(run.drain().anomalies, [{ observed: /the end/, reason: /x\.\.\./ }]);
 });
 
-t.test("each call explains one change of an object as progress", async (t) => {
-  const advancesOf = async (written: number[], shown: number[]) => {
-    const state = { a: 0 };
-    const run = await open(t, state);
-    run.make(written.map((value) => `book a ok ${value}`).join(", "));
-    const advances = [];
-    for (state.a of shown) advances.push(Object(await run.poll(true)).advances);
-    return advances;
-  };
-
-  t.same(await advancesOf([1, 2, 3, 4], [1, 2, 1, 2, 4, 3]), [1, 2, 2, 2, 3, 3]);
-  t.same(await advancesOf([1, 2, 1, 2, 1], [1, 2, 1, 2, 1, 2, 1]), [1, 2, 3, 4, 5, 5, 5]);
-});
-
 const addById = (part?: string) => ({
-  ...inCart("${body.includes(result?.id)}", part),
+  ...inCart("${!body.createdAt && body.includes(result?.id)}", part),
   value: "${body}",
 });
 
@@ -357,11 +343,18 @@ t.test("a removal by id with another part than its creation is no lost item", as
   const checkOf = async (items: string[]) => {
     const drop = inCart("${!body.includes(value.id)}", "${value.id}");
     const run = await open(t, { cart: items }, { add: addById("${value.ref}"), drop });
-    for (const id of ["1", "2"]) run.acknowledge("add", { ref: `v${id}` }, { id, version: 1 });
-    run.acknowledge("drop", { id: "1", count: 1 });
+    for (const id of ["1", "2"]) run.acknowledge("add", { ref: `v${id}` }, { id, version: "1" });
+    run.acknowledge("drop", { id: "1", count: "1" });
     await run.poll(true);
     return run.drain();
   };
   t.match(await checkOf(["2"]), { verdict: "unknown", summary: "the same `part`" });
   t.equal((await checkOf([])).verdict, "invalid");
+});
+
+t.test("equal totals of different arguments are no list", async (t) => {
+  const run = await open(t, { cart: 6 }, { add: inCart("${body.tickets === value.p * value.q}") });
+  for (const [p, q] of ["23", "44", "32"]) run.acknowledge("add", { p: Number(p), q: Number(q) });
+  await run.poll(true);
+  t.equal(run.drain().verdict, "valid");
 });

@@ -2,6 +2,7 @@ import {
   type Lookup,
   type LookupsLine,
   messageOf,
+  namedFields,
   type RecordedCall,
   standingOf,
 } from "porcupine-ts";
@@ -41,7 +42,7 @@ export function examine(
     else if (value !== false) problems[call.f] = value;
   }
   const cumulative = cumulativeOperations(
-    held,
+    isOneNumber(held, seen) ? [] : held,
     ({ eventually }, changed) => evaluate(() => eventually.holds(changed, seen)) === true,
   );
   const proven = appliedRejections(object, seen, rules);
@@ -68,6 +69,16 @@ export function examine(
   return isAsked && standingOf(examined, calls, rules) !== "unsettled"
     ? examined
     : { ...lookup, error: seen.summary };
+}
+
+/** Different arguments can give the same total, but a single number is no list of calls. */
+function isOneNumber(held: readonly MadeCall[], seen: LookupResponse): boolean {
+  const fields = namedFields(Object(seen.values).body, held[1]?.eventually.expect ?? "");
+  return fields.some(([name, value]) => {
+    if (typeof value !== "number") return false;
+    const alone = { ...seen, values: { ...seen.values, body: { [name]: value } } };
+    return held.every((call) => evaluate(() => call.eventually.holds(call, alone)) === true);
+  });
 }
 
 export function indexOf({ invocation }: MadeCall): number {

@@ -1,6 +1,11 @@
 export function leavesOf(value: unknown): unknown[] {
+  return placedLeaves(value).map(({ leaf }) => leaf);
+}
+
+export function placedLeaves(value: unknown, path = ""): { path: string; leaf: unknown }[] {
   if (value === undefined) return [];
-  return typeof value === "object" ? Object.values(value ?? {}).flatMap(leavesOf) : [value];
+  if (typeof value !== "object") return [{ path, leaf: value }];
+  return Object.entries(value ?? {}).flatMap(([name, one]) => placedLeaves(one, `${path}.${name}`));
 }
 
 /** The fields of a value that an expression may read, because its source has their names. */

@@ -71,7 +71,7 @@ export function findReusedItems(
       lookup.parts?.[index] === undefined ? cumulative.has(f) : !object.rules[f]?.changesField,
     );
     const idOf = ({ invocation, completion }: RecordedCall) =>
-      readBy(object.rules[invocation.f]?.expect ?? "", completion?.value);
+      readBy(object.rules[invocation.f]?.expect ?? "", completion?.value, ["result", invocation.f]);
     const isEcho = (call: RecordedCall) =>
       idOf(call).every((value) => leavesOf(call.invocation.value).includes(value));
     // Random arguments repeat by chance.
@@ -86,10 +86,22 @@ export function findReusedItems(
   return findRepeats(items, faults, (rule) => rule?.needsResult === "expect");
 }
 
-/** What `expect` reads of a result. */
-function readBy(expect: string, result: unknown): unknown[] {
-  const fields = namedFields(result, expect);
-  return fields.length === 0 ? leavesOf(result) : fields.flatMap(([, one]) => readBy(expect, one));
+/** What `expect` reads of a value that has one of these names. In a journey, the step's name stands for its result. */
+function readBy(expect: string, value: unknown, names: readonly string[]): unknown[] {
+  const dotted = expect.replaceAll(/\??\.?\[['"]?|\?\./g, ".").replaceAll(/['"]?\]/g, "");
+  const named = namedFields(value, expect);
+  // The response often has fields of the same names. Only destructuring reads a field without its path.
+  const direct = named.filter(([field]) =>
+    names.some((name) => dotted.includes(`${name}.${field}`)),
+  );
+  if (named.length === 0) return leavesOf(value);
+  return (direct.length > 0 ? direct : named).flatMap(([field, one]) =>
+    readBy(
+      expect,
+      one,
+      names.map((name) => `${name}.${field}`),
+    ),
+  );
 }
 
 /** If an id also repeats without a fault in between, its step does not create objects, or each user has separate ids. */

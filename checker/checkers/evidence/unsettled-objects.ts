@@ -1,7 +1,7 @@
 import { groupBy } from "../../base/group-by.ts";
 import type { Anomaly } from "../../contracts/anomaly.ts";
 import { storyOf } from "../../contracts/story.ts";
-import { leavesOf } from "./call-values.ts";
+import { leavesOf, placedLeaves } from "./call-values.ts";
 import {
   canBeLast,
   isAcknowledged,
@@ -96,18 +96,24 @@ function doubtOfParts(object: LookedUp): string | null {
       leavesOf([one.value, one.journey?.results]).map((id) => [id, one.f]),
     ),
   );
-  // A value that several items got, such as a version, is no id.
-  const results = own.flatMap((call) => chosenBySystem(call).map((id) => ({ id, call })));
-  for (const [id, same] of groupBy(results, ({ id }) => id))
-    if (new Set(same.map(({ call }) => partOf(call))).size > 1) users.delete(id);
-  const others = failed.map((call) => chosenBySystem(call).flatMap((id) => users.get(id) ?? [])[0]);
+  // A value that several items got in the same field, such as a version, is no id.
+  const results = calls.flatMap((call) => chosenBySystem(call).map((one) => ({ ...one, call })));
+  const ids = [
+    ...groupBy(results, ({ call, path, leaf }) => `${call.invocation.f}${path} ${leaf}`).values(),
+  ]
+    .filter((same) => new Set(same.map(({ call }) => partOf(call))).size === 1)
+    .flat();
+  const userOf = new Map(
+    ids.filter(({ leaf }) => users.has(leaf)).map(({ call, leaf }) => [call, users.get(leaf)]),
+  );
+  const others = failed.map((call) => userOf.get(call));
   if (others.includes(undefined)) return null;
   return `${quote(lookup)}, but ${others[0]} used the result of the missing ${f}, and may have removed its item. Give both the same \`part\`: an argument of ${f} that ${others[0]} takes with \`from\``;
 }
 
-function chosenBySystem({ invocation, completion }: RecordedCall): unknown[] {
+function chosenBySystem({ invocation, completion }: RecordedCall) {
   const sent = leavesOf(invocation.value);
-  return leavesOf(completion?.value).filter((value) => !sent.includes(value));
+  return placedLeaves(completion?.value).filter(({ leaf }) => !sent.includes(leaf));
 }
 
 /** The calls that make an object unsettled. There is at least one. */
