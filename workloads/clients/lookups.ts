@@ -28,7 +28,7 @@ import {
   sessionLost,
 } from "./lookup-sender.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";
-import { ObjectProgress } from "./object-progress.ts";
+import { mayBeMidway, ObjectProgress } from "./object-progress.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
 
@@ -39,8 +39,8 @@ type LookupsOptions = {
   readonly record: (line: JournalLine) => void;
 };
 
-/** Counts of all objects. `unsettled` includes those whose lookup `failed`. `advances` grows with the progress within objects. */
-export type Round = Readonly<Record<"unsettled" | "failed" | "advances", number>>;
+/** Counts of all objects. `unsettled` includes those whose lookup `failed`. `ObjectProgress` has the other two. */
+export type Round = Readonly<Record<"unsettled" | "failed" | "advances" | "hints", number>>;
 
 const threadCount = 8;
 const idleChecksMax = 5;
@@ -95,7 +95,7 @@ export class Lookups {
     }
   }
 
-  /** Looks up all objects, or those that are unsettled or have new calls, and those of the operation `including`. No call may be in flight. */
+  /** Looks up all objects, or those that may be unsettled or have new calls, and those of the operation `including`. No call may be in flight. */
   poll(
     { all, including }: { readonly all: boolean; readonly including?: string },
     done: (round: Round) => void,
@@ -120,7 +120,7 @@ export class Lookups {
         .filter(
           (object, at) =>
             at % threadCount === thread &&
-            (all || this.#isDue(object) || object.calls.some(({ f }) => f === including)),
+            (all || this.#mayChange(object) || object.calls.some(({ f }) => f === including)),
         )
         .sort((a, b) => Number(this.#hasFailed(a)) - Number(this.#hasFailed(b)))
         .map(jobOf),
@@ -129,7 +129,8 @@ export class Lookups {
       if (all || changes.length > 0) this.#record(changes);
       const failed = [...this.#recorded.values()].filter(({ error }) => error !== undefined).length;
       const unsettled = objects.filter((one) => this.#isDue(one)).length;
-      done({ unsettled, failed, advances: this.#progress.advances });
+      const { advances, hints } = this.#progress;
+      done({ unsettled, failed, advances, hints });
     };
     const probeSessions = (): void => {
       const witnesses = this.#scopes.takeWitnesses();
@@ -248,6 +249,10 @@ export class Lookups {
     return this.#rules[f]?.unproven !== undefined;
   }
 
+  #mayChange(object: CalledObject): boolean {
+    return this.#isDue(object) || mayBeMidway(this.#recorded.get(object) as Lookup);
+  }
+
   #isDue(object: CalledObject): boolean {
     const lookup = this.#recorded.get(object);
     if (lookup?.calls.length !== object.calls.length) return true;
@@ -311,10 +316,11 @@ export class Lookups {
       lookup = { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
     if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {
       lookup = { ...lookup, others: this.#objects.othersOf(object), response: seen.summary };
+      if (this.#isDue(object)) this.#progress.noteAmounts(object, seen);
     }
     const textOf = (one?: Lookup) => JSON.stringify({ ...one, response: isExact && one?.response });
     if (textOf(lookup) === textOf(this.#recorded.get(object))) return [];
-    this.#progress.note(lookup, !this.#isDue(object));
+    this.#progress.noteCalls(lookup, !this.#isDue(object));
     this.#recorded.set(object, lookup);
     return [lookup];
   }

@@ -1,27 +1,59 @@
-import type { Lookup } from "porcupine-ts";
+import { type Lookup, namedFields } from "porcupine-ts";
+import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import type { CalledObject } from "./called-objects.ts";
 
-/**
- * Counts the changes of objects that a worker with a backlog can explain. A worker applies each call once, so each call explains
- * one change. A stale cache that alternates between states runs out of calls.
- */
+/** Counts the changes of objects that a worker with a backlog can explain. */
 export class ObjectProgress {
   readonly #shown = new Map<string, readonly number[]>();
   readonly #spent = new Set<number>();
+  readonly #amounts = new Set<string>();
+  /** How often an object showed a call for the first time. */
   advances = 0;
+  /** Changes that a stale cache or a failing job could also cause. */
+  hints = 0;
 
-  note({ request, holds }: Lookup, wasSettled: boolean): void {
+  /** A worker applies each call once, so each call explains one change. A cache that alternates between states runs out of calls. */
+  noteCalls({ request, holds }: Lookup, wasSettled: boolean): void {
     if (holds.length === 0) return;
     const before = this.#shown.get(request) ?? [];
     this.#shown.set(request, holds);
     const known = new Set(before);
     const added = holds.filter((call) => !known.has(call));
-    const hasGrown = before.length > 0 && holds.length === before.length + added.length;
+    const hasGrown = holds.length === before.length + added.length;
     const unspent = added.filter((call) => !this.#spent.has(call));
+    if (unspent.length === 0) return;
     // Calls with equal values hold together, although the worker has applied only one of them.
-    for (const call of hasGrown ? unspent : unspent.slice(0, 1)) this.#spent.add(call);
-    // An object also looks settled while it shows an earlier call with the same value as the last one.
-    const mayFollow = (call: number): boolean => before.some((other) => other < call);
-    if (unspent.some((call) => !wasSettled || hasGrown || before.length === 0 || mayFollow(call)))
-      this.advances += 1;
+    for (const call of hasGrown && before.length > 0 ? unspent : unspent.slice(0, 1))
+      this.#spent.add(call);
+    const isForward = !wasSettled || hasGrown;
+    if (isForward && unspent.length === added.length) this.advances += 1;
+    else if (isForward || followsAny(unspent, before)) this.hints += 1;
   }
+
+  /** The work of a single call can take many steps, as when it sends a message to each of its recipients. */
+  noteAmounts({ request, calls }: CalledObject, { values }: LookupResponse): void {
+    const state = `${amountsIn(values, calls.at(-1)?.eventually.expect ?? "")} ${request}`;
+    if (!this.#amounts.has(state)) this.hints += 1;
+    this.#amounts.add(state);
+  }
+}
+
+/** An object also looks settled while it shows an earlier call with the same value as the last one. */
+export function mayBeMidway({ calls, holds }: Lookup): boolean {
+  const held = new Set(holds);
+  const others = calls.filter((call) => !held.has(call));
+  return holds.length > 1 && followsAny(others, holds);
+}
+
+/** Both lists are in the order of the history. */
+function followsAny(calls: readonly number[], others: readonly number[]): boolean {
+  return (calls.at(-1) ?? -1) > (others[0] ?? Infinity);
+}
+
+/** The numbers and sizes that `expect` may read. The rest of a response may contain the time. */
+function amountsIn(value: unknown, expect: string): number[] {
+  if (typeof value === "number") return [value];
+  if (typeof value !== "object" || value === null) return [];
+  const inner = namedFields(value, expect).flatMap(([, one]) => amountsIn(one, expect));
+  return [Object.keys(value).length, ...inner];
 }

@@ -15,6 +15,7 @@ type Scenario = {
   readonly invariant?: Output;
   readonly unsettled?: (second: number, all: boolean) => number;
   readonly advances?: (second: number) => number;
+  readonly hints?: (second: number) => number;
   readonly stalled?: (second: number) => number;
   readonly isBlind?: boolean;
   readonly stopAt?: number;
@@ -30,7 +31,12 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
   const recorder = createRecorder({ clock, originNs: 0, journal, onFailure: t.error });
   const poll: Lookups["poll"] = ({ all }, done) =>
     clock.setTimer(1000, () =>
-      done({ unsettled: unsettled(now(), all), failed: 0, advances: given.advances?.(now()) ?? 0 }),
+      done({
+        unsettled: unsettled(now(), all),
+        failed: 0,
+        advances: given.advances?.(now()) ?? 0,
+        hints: given.hints?.(now()) ?? 0,
+      }),
     );
   const named = (name: string) => [
     { name, run: name, place: "s.yaml:3:1", nodes: ["a", "b"], expect: "0" },
@@ -86,6 +92,12 @@ const cases: [string, Scenario, string][] = [
   ["a constant output", { drained: () => 1 }, stuck],
   ["a constant output while objects settle", { drained: () => 1, unsettled: (s) => 399 - s }, slow],
   ["one list that grows", { drained: () => 1, unsettled: () => 1, advances: (s) => s }, slow],
+  [
+    "an object that keeps changing",
+    { isBlind: true, unsettled: () => 1, hints: (s) => s },
+    "progressing valid",
+  ],
+  ["the same without pending work", { unsettled: () => 1, hints: (s) => s }, "stuck valid valid"],
   ["a poison message", { drained: (s) => 3 - (s % 3) }, stuck],
   ["a changing timestamp", { drained: (s) => `v1 12:${99 - s}:00` }, stuck],
   ["a job that appears during the lookups", { drained: (s) => Number(s > 0) }, stuck],

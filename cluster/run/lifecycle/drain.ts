@@ -126,6 +126,8 @@ function* untilDrained(
       const seen = yield* resultOf<Round>((done) => lookups.poll({ all }, done));
       unsettled = seen.unsettled;
       backlog.add("advances", -seen.advances, deadline.used());
+      const isIdle = drained.length > 0 && drained.every(holds);
+      if (!isIdle) backlog.add("hints", -seen.hints, deadline.used());
     }
     let missing = 0;
     const isSettled = (): boolean => all && unsettled + missing === 0 && drained.every(holds);
