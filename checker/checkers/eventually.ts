@@ -10,6 +10,7 @@ import type { Op } from "../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../history/nemesis-lines.ts";
 import { Findings } from "./evidence/findings.ts";
 import {
+  hiddenByParts,
   isAcknowledged,
   type LookupsLine,
   type RecordedCall,
@@ -94,9 +95,12 @@ const withoutResult = "without-a-result";
 const inLostSession = "in-a-lost-session";
 const unproven = "inferred-and-unproven";
 const alwaysTrue = "true-without-the-call";
+const behindParts = "hidden-by-later-parts";
 const rejectedUnchecked = "rejected-and-unchecked";
 const notes: Readonly<Record<string, string>> = {
   [withoutControl]: "no lookup for a call that was never made met `eventually.absent`",
+  [behindParts]:
+    "the run cannot tell whether a call without `part` took effect: its `expect` is false after later calls, and earlier parts remain",
   [inLostSession]: "their state lived only in a session that was lost",
   [withoutResult]: "`eventually` uses `result`, and an outcome is unknown",
 };
@@ -130,6 +134,8 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
       if (isDropped) dropped.add(f);
       reasons.set(call, isDropped ? unproven : reason);
     }
+    const hidden = standing === "holds" && hiddenByParts(lookup, object.calls);
+    if (hidden) reasons.set(hidden, behindParts);
     for (const call of callsAt(lookup.unapplied)) reasons.set(call, "failed");
     for (const call of rejected) reasons.set(call, null);
   }
@@ -247,7 +253,9 @@ function whyVacuous(reasons: Evidence["reasons"]): string | null {
   const examined = new Set(functionsWith(null));
   const blind = functionsWith(alwaysTrue).find((f) => !examined.has(f));
   if (blind) return `\`eventually.expect\` of ${blind} is also true for a call that was never made`;
-  return examined.size === 0 ? "no acknowledged call was examined" : null;
+  if (examined.size === 0) return "no acknowledged call was examined";
+  const skipped = functionsWith(withoutResult).find((f) => !examined.has(f));
+  return skipped ? `no acknowledged ${skipped} was examined` : null;
 }
 
 function account(reasons: Evidence["reasons"]): Accounting {

@@ -31,6 +31,8 @@ export const unusedValue = "v899999999";
 /** Groups the completed calls of a run by the object that they concern. */
 export class CalledObjects {
   readonly byRequest: Map<string, CalledObject> = new Map();
+  /** The calls with an unknown outcome whose result would have named their object. */
+  readonly unplaced: Call[] = [];
   /** The objects that different users have behind one request, by that request. */
   readonly #alike = new Map<string | null, Set<CalledObject>>();
   /** Each user's latest session, for a call that was abandoned before its client named one. */
@@ -59,7 +61,11 @@ export class CalledObjects {
     const hasFailed = completion.type === "fail";
     if (isReadOnly(invocation)) return;
     if (eventually === undefined && !hasFailed) this.#addOther(sent, invocation);
-    if (!eventually || (completion.type !== "ok" && eventually.needsResult === "request")) return;
+    if (!eventually) return;
+    if (completion.type !== "ok" && eventually.needsResult === "request") {
+      if (!hasFailed) this.unplaced.push(sent);
+      return;
+    }
     const namesOf = (...kinds: string[]) =>
       Object.keys(args).filter((name) => kinds.includes(args[name]?.kind ?? ""));
     const unique = namesOf("unique");

@@ -77,7 +77,7 @@ function isOneNumber(held: readonly MadeCall[], seen: LookupResponse): boolean {
   return fields.some(([name, value]) => {
     if (typeof value !== "number") return false;
     const alone = { ...seen, values: { ...seen.values, body: { [name]: value } } };
-    return held.every((call) => evaluate(() => call.eventually.holds(call, alone)) === true);
+    return held.every((call) => holdsIn(alone, call));
   });
 }
 
@@ -85,7 +85,11 @@ export function indexOf({ invocation }: MadeCall): number {
   return invocation.index;
 }
 
-function isAbsent(call: MadeCall, seen: LookupResponse): boolean {
+export function holdsIn(seen: LookupResponse | string, call: MadeCall): boolean {
+  return typeof seen !== "string" && evaluate(() => call.eventually.holds(call, seen)) === true;
+}
+
+export function isAbsent(call: MadeCall, seen: LookupResponse): boolean {
   return evaluate(() => call.eventually.isAbsent(call, seen)) === true;
 }
 
@@ -99,7 +103,7 @@ function hasOwnItem(call: MadeCall, seen: LookupResponse): boolean {
 }
 
 /** Undefined for the whole object, and null if the template fails. */
-function partOf(call: MadeCall): string | null | undefined {
+export function partOf(call: MadeCall): string | null | undefined {
   try {
     return call.eventually.partOf && (JSON.stringify(call.eventually.partOf(call)) ?? null);
   } catch {
@@ -108,7 +112,7 @@ function partOf(call: MadeCall): string | null | undefined {
 }
 
 /** For a call that holds: whether it does so because of its unique values, and not by chance. */
-function showsOwnValue({ eventually, decoy }: MadeCall, seen: LookupResponse): boolean {
+export function showsOwnValue({ eventually, decoy }: MadeCall, seen: LookupResponse): boolean {
   return decoy !== undefined && evaluate(() => eventually.holds(decoy, seen)) !== true;
 }
 

@@ -13,6 +13,7 @@ import {
   areCopies,
   evaluate,
   examine,
+  holdsIn,
   indexOf,
   isPresent,
 } from "./examine-object.ts";
@@ -28,6 +29,7 @@ import {
   sessionLost,
 } from "./lookup-sender.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";
+import { weighMissingResults } from "./missing-results.ts";
 import { mayBeMidway, ObjectProgress } from "./object-progress.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
@@ -50,10 +52,6 @@ const draftCount = 30;
 const caller = { process: 0, thread: 0 };
 /** A user who makes no calls. No run has this many clients. */
 const stranger = 100_000;
-
-function holdsIn(seen: Seen, call: MadeCall): boolean {
-  return typeof seen !== "string" && evaluate(() => call.eventually.holds(call, seen)) === true;
-}
 
 /** Sends the `eventually` requests of a run's calls. Rounds repeat, so the history gets only the results that changed. */
 export class Lookups {
@@ -312,8 +310,11 @@ export class Lookups {
     this.#applied.set(object, applied);
     if (seen === sessionLost)
       lookup = { request: lookup.request, calls: lookup.calls, holds: [], isSessionLost: true };
-    else if (typeof seen !== "string")
+    else if (typeof seen !== "string") {
+      if (standingOf(lookup, object.calls, this.#rules) !== "holds" || lookup.parts)
+        lookup = { ...lookup, ...weighMissingResults(object, this.#objects, seen, this.#rules) };
       lookup = { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
+    }
     if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {
       lookup = { ...lookup, others: this.#objects.othersOf(object), response: seen.summary };
       if (this.#isDue(object)) this.#progress.noteAmounts(object, seen);

@@ -44,6 +44,10 @@ export type Lookup = {
   readonly cumulative?: readonly string[];
   /** The calls whose own item is neither complete nor absent. */
   readonly partial?: readonly number[];
+  /** Calls without a result that cannot have been the last, whatever their result. */
+  readonly ruledOut?: readonly number[];
+  /** After a deletion, a creation with an unknown outcome may have got the object's id. */
+  readonly isRecreated?: true;
   /** The rejected calls that the response shows. */
   readonly rejected?: readonly number[];
   /** They have no unique value in the response, so something else may have caused that state. */
@@ -148,6 +152,30 @@ function withoutIgnored(
   );
 }
 
+/** Whether the call may explain the response, although its `expect` cannot be evaluated. */
+function lacksResult(
+  call: RecordedCall,
+  { ruledOut }: Lookup,
+  rules: LookupsLine["rules"],
+): boolean {
+  const { f, index } = call.invocation;
+  return !isAcknowledged(call) && rules[f]?.needsResult !== undefined && !ruledOut?.includes(index);
+}
+
+/** The last call to the whole object, if neither its own `expect` nor the earlier parts show that it took effect. */
+export function hiddenByParts(
+  { parts = {}, holds }: Lookup,
+  calls: readonly RecordedCall[],
+): RecordedCall | undefined {
+  const isWhole = ({ invocation }: RecordedCall) => parts[invocation.index] === undefined;
+  const shows = ({ invocation }: RecordedCall) => holds.includes(invocation.index);
+  const last = calls.findLast((call) => isWhole(call) && isAcknowledged(call));
+  if (last === undefined || shows(last)) return undefined;
+  return calls.some((call) => !isWhole(call) && shows(call) && precedes(call, last))
+    ? last
+    : undefined;
+}
+
 /** For each part that fits none of its calls: the last call that is known to have happened. */
 export function unsettledParts(
   lookup: Lookup,
@@ -160,7 +188,7 @@ export function unsettledParts(
   const explains = (call: RecordedCall): boolean =>
     parts[call.invocation.index] === undefined ||
     holds.includes(call.invocation.index) ||
-    (!isAcknowledged(call) && rules[call.invocation.f]?.needsResult !== undefined);
+    lacksResult(call, lookup, rules);
   const doubted = calls.filter((call) => !explains(call));
   return [...new Set(doubted.map(({ invocation }) => parts[invocation.index]))].flatMap((part) => {
     const begun = doubted.find(
@@ -209,6 +237,7 @@ function standingAsSeen(
   if (lookup.isSessionLost) return "no-session";
   if (lookup.error !== undefined || lookup.rejected !== undefined) return "unsettled";
   if (calls.length === 0) return "holds";
+  if (lookup.isRecreated) return "no-result";
   if (unsettledParts(lookup, calls, rules).length > 0) return "unsettled";
   const holds = new Set(lookup.holds);
   const last = canPrevail(withoutIgnored(lookup, calls, rules), rules);
@@ -220,5 +249,5 @@ function standingAsSeen(
     if (lookup.isAbsent) return "holds";
     if (!open.some((rule) => rule?.control?.isAbsent)) return "no-control";
   }
-  return open.some((rule) => rule?.needsResult) ? "no-result" : "unsettled";
+  return calls.some((call) => lacksResult(call, lookup, rules)) ? "no-result" : "unsettled";
 }
