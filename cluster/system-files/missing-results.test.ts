@@ -10,6 +10,8 @@ const write = (http: string, expect: string, part?: string) => ({
 const operations = {
   put: write("GET /1", "${body[1] === String(result.seats) && body[0] === value.ref}"),
   create: write("GET /${result.seats}", "${body[0] === value.ref}"),
+  make: write("GET /${result.seats}", "${status === 200}"),
+  send: write("GET /1", "${body.includes(value.ref) && result.seats > 0}"),
   remove: write("GET /${value.seats}", "${status === 404}"),
   add: write("GET /1", "${body.includes(value.ref)}", "${value.ref}"),
   clear: write("GET /1", "${body.length === 0}"),
@@ -23,6 +25,7 @@ async function checkOf(t: Test, calls: string, body: string[] | number) {
 }
 
 const puts = "put a ok 1, put b info, put c ok 3";
+const made = "make a ok 1, remove a ok 1";
 const reuse = "create a ok 1, remove a ok 1, create b info";
 const cases: [string, string, string[] | number, string][] = [
   ["an unknown write does not excuse a stale value", puts, ["a", "1"], "invalid"],
@@ -35,6 +38,14 @@ const cases: [string, string, string[] | number, string][] = [
     "create a ok 1, create b info",
     ["b"],
     "invalid",
+  ],
+  ["without a unique value, ids must be seen to repeat", `${made}, make b info`, ["a"], "invalid"],
+  ["then the run cannot tell", `${made}, ${made}, make b info`, ["a"], "unknown"],
+  [
+    "an item does not rule out another",
+    "send a ok, clear a ok, send b info",
+    ["a", "b"],
+    "vacuous",
   ],
 ];
 for (const [name, calls, body, verdict] of cases)

@@ -32,7 +32,9 @@ export const unusedValue = "v899999999";
 export class CalledObjects {
   readonly byRequest: Map<string, CalledObject> = new Map();
   /** The calls with an unknown outcome whose result would have named their object. */
-  readonly unplaced: Call[] = [];
+  readonly unplaced: MadeCall[] = [];
+  /** Whether the results of two calls named the same object. */
+  reusesIds = false;
   /** The objects that different users have behind one request, by that request. */
   readonly #alike = new Map<string | null, Set<CalledObject>>();
   /** Each user's latest session, for a call that was abandoned before its client named one. */
@@ -62,10 +64,6 @@ export class CalledObjects {
     if (isReadOnly(invocation)) return;
     if (eventually === undefined && !hasFailed) this.#addOther(sent, invocation);
     if (!eventually) return;
-    if (completion.type !== "ok" && eventually.needsResult === "request") {
-      if (!hasFailed) this.unplaced.push(sent);
-      return;
-    }
     const namesOf = (...kinds: string[]) =>
       Object.keys(args).filter((name) => kinds.includes(args[name]?.kind ?? ""));
     const unique = namesOf("unique");
@@ -76,6 +74,9 @@ export class CalledObjects {
     // Any other rejected call may expect a state that the object has by chance.
     if (hasFailed && !(completion.rejected && (decoy || variant) && !eventually.needsResult))
       return;
+    const call = { ...sent, invocation, completion, eventually, decoy, variant };
+    const isCreation = eventually.needsResult === "request";
+    if (isCreation && completion.type !== "ok") return void this.unplaced.push(call);
     // If the template throws, it throws again in the lookup, which then reports the error.
     const request = requestOf(eventually, sent) ?? `for ${f}`;
     const object = this.byRequest.get(request) ?? { request, calls: [], rejected: [] };
@@ -89,7 +90,8 @@ export class CalledObjects {
       object.alike = this.alike(eventually, sent);
     const calls = hasFailed ? object.rejected : object.calls;
     const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
-    calls.splice(previous + 1, 0, { ...sent, invocation, completion, eventually, decoy, variant });
+    this.reusesIds ||= isCreation && calls.some((one) => one.f === f && !areCopies(one, call));
+    calls.splice(previous + 1, 0, call);
   }
 
   /** The objects of all users that have the same request as this call. */
@@ -138,4 +140,11 @@ export function requestOf(eventually: Eventually, call: Call, scope?: Scope): st
   } catch {
     return null;
   }
+}
+
+export function areCopies(
+  { invocation: one }: RecordedCall,
+  { invocation: other }: MadeCall,
+): boolean {
+  return one === other || (one.callId !== undefined && one.callId === other.callId);
 }

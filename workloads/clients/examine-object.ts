@@ -1,13 +1,6 @@
-import {
-  type Lookup,
-  type LookupsLine,
-  messageOf,
-  namedFields,
-  type RecordedCall,
-  standingOf,
-} from "porcupine-ts";
+import { type Lookup, type LookupsLine, messageOf, namedFields, standingOf } from "porcupine-ts";
 import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
-import { type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
+import { areCopies, type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
 import { cumulativeOperations } from "./cumulative-operations.ts";
 
 /** The value of a condition, or what it did instead of returning a boolean. */
@@ -103,7 +96,7 @@ function hasOwnItem(call: MadeCall, seen: LookupResponse): boolean {
 }
 
 /** Undefined for the whole object, and null if the template fails. */
-export function partOf(call: MadeCall): string | null | undefined {
+function partOf(call: MadeCall): string | null | undefined {
   try {
     return call.eventually.partOf && (JSON.stringify(call.eventually.partOf(call)) ?? null);
   } catch {
@@ -119,13 +112,6 @@ export function showsOwnValue({ eventually, decoy }: MadeCall, seen: LookupRespo
 /** Whether the lookup asks for one of the call's unique values. */
 function hasOwnRequest(call: MadeCall): boolean {
   return requestOf(call.eventually, call.decoy ?? call) !== requestOf(call.eventually, call);
-}
-
-export function areCopies(
-  { invocation: one }: RecordedCall,
-  { invocation: other }: MadeCall,
-): boolean {
-  return one === other || (one.callId !== undefined && one.callId === other.callId);
 }
 
 /** The calls that hold, and neither by chance nor because of another call of their operation. */

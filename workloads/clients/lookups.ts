@@ -7,16 +7,14 @@ import type {
 } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { resultOf } from "../../nemesis/actor/interpreter.ts";
-import { type CalledObject, CalledObjects, type MadeCall, requestOf } from "./called-objects.ts";
 import {
-  appliedCalls,
   areCopies,
-  evaluate,
-  examine,
-  holdsIn,
-  indexOf,
-  isPresent,
-} from "./examine-object.ts";
+  type CalledObject,
+  CalledObjects,
+  type MadeCall,
+  requestOf,
+} from "./called-objects.ts";
+import { appliedCalls, evaluate, examine, holdsIn, indexOf, isPresent } from "./examine-object.ts";
 import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
 import { isLaterStep } from "./generators/journeys.ts";
 import { Inferences } from "./inferences.ts";
@@ -29,7 +27,7 @@ import {
   sessionLost,
 } from "./lookup-sender.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";
-import { weighMissingResults } from "./missing-results.ts";
+import { findRecreation, ruleOutCalls } from "./missing-results.ts";
 import { mayBeMidway, ObjectProgress } from "./object-progress.ts";
 import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
@@ -248,7 +246,7 @@ export class Lookups {
   }
 
   #mayChange(object: CalledObject): boolean {
-    return this.#isDue(object) || mayBeMidway(this.#recorded.get(object) as Lookup);
+    return this.#isDue(object) || mayBeMidway(object, this.#recorded.get(object) as Lookup);
   }
 
   #isDue(object: CalledObject): boolean {
@@ -311,8 +309,12 @@ export class Lookups {
     if (seen === sessionLost)
       lookup = { request: lookup.request, calls: lookup.calls, holds: [], isSessionLost: true };
     else if (typeof seen !== "string") {
-      if (standingOf(lookup, object.calls, this.#rules) !== "holds" || lookup.parts)
-        lookup = { ...lookup, ...weighMissingResults(object, this.#objects, seen, this.#rules) };
+      lookup = { ...lookup, ...ruleOutCalls(object, lookup, seen) };
+      if (
+        this.#objects.unplaced.length > 0 &&
+        standingOf(lookup, object.calls, this.#rules) === "unsettled"
+      )
+        lookup = { ...lookup, ...findRecreation(object, this.#objects, seen, this.#rules) };
       lookup = { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
     }
     if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {

@@ -1,61 +1,53 @@
 // A call with an unknown outcome has no result, so an `eventually` that uses the result cannot be evaluated for it.
-import type { Lookup, LookupsLine } from "porcupine-ts";
+import { type Lookup, type LookupsLine, leavesOf } from "porcupine-ts";
 import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject, CalledObjects, MadeCall } from "./called-objects.ts";
-import { areCopies, holdsIn, indexOf, isAbsent, partOf, showsOwnValue } from "./examine-object.ts";
+import { holdsIn, indexOf, isAbsent, showsOwnValue } from "./examine-object.ts";
 
-/** What a response shows about such calls nevertheless. */
-export function weighMissingResults(
-  object: CalledObject,
-  objects: CalledObjects,
+/** Finds the calls that would have left their unique value in the response, or would have created the object that is absent. */
+export function ruleOutCalls(
+  { calls }: CalledObject,
+  { holds, parts = {} }: Lookup,
   seen: LookupResponse,
-  rules: LookupsLine["rules"],
-): Pick<Lookup, "ruledOut" | "isRecreated"> {
-  const ruledOut = notLast(object, seen).map(indexOf);
-  const gone = { ...seen, values: { ...seen.values, status: 404, body: null } };
-  const created = object.calls.findLast(isCreation);
-  const isRecreated =
-    created !== undefined &&
-    object.calls
-      .slice(object.calls.indexOf(created) + 1)
-      .some((call) => rules[call.f]?.control?.holds || holdsIn(gone, call)) &&
-    hasSuccessor(created, objects, seen);
-  return { ...(ruledOut.length > 0 && { ruledOut }), ...(isRecreated && { isRecreated }) };
-}
-
-/** These would have replaced the unique value that shows, or would have created the object that is absent. */
-function notLast({ calls }: CalledObject, seen: LookupResponse): MadeCall[] {
+): Pick<Lookup, "ruledOut"> {
   const open = calls.filter(
     (call) => call.eventually.needsResult && call.completion?.type !== "ok",
   );
-  if (open.length === 0) return [];
-  const acknowledged = calls.filter(({ completion }) => completion?.type === "ok");
-  const witnesses = acknowledged.filter((call) =>
-    holdsIn(seen, call)
-      ? showsOwnValue(call, seen)
-      : !call.eventually.declaresAbsent && isAbsent(call, seen),
-  );
-  return open.filter((call) =>
-    witnesses.some(
-      (one) => one.f === call.f && partOf(one) === partOf(call) && !areCopies(one, call),
-    ),
-  );
+  if (open.length === 0) return {};
+  const words = new Set<unknown>(JSON.stringify(seen.values).match(/[a-z\d]+/gi));
+  const isQuoted = ({ value, decoy }: MadeCall): boolean =>
+    leavesOf(value).some((one) => words.has(one) && !leavesOf(decoy?.value ?? value).includes(one));
+  const kindOf = (call: MadeCall): string => `${call.f} ${parts[indexOf(call)]}`;
+  const openKinds = new Set(open.map(kindOf));
+  const witnesses = calls
+    .filter((call) => call.completion?.type === "ok" && openKinds.has(kindOf(call)))
+    .filter((call) =>
+      holds.includes(indexOf(call))
+        ? isQuoted(call) && showsOwnValue(call, seen)
+        : !call.eventually.declaresAbsent && isAbsent(call, seen),
+    );
+  const kinds = new Set(witnesses.map(kindOf));
+  const ruledOut = open.filter((call) => kinds.has(kindOf(call)) && !isQuoted(call)).map(indexOf);
+  return ruledOut.length > 0 ? { ruledOut } : {};
 }
 
-/** Whether the object fits a creation that may have got its id. Some databases reuse the highest id after a deletion. */
-function hasSuccessor(created: MadeCall, objects: CalledObjects, seen: LookupResponse): boolean {
-  const reusesIds = () =>
-    [...objects.byRequest.values()].some(({ calls }) => {
-      const [first, ...later] = calls.filter(isCreation);
-      return first && later.some((one) => one.f === first.f && !areCopies(one, first));
-    });
-  if (holdsIn(seen, created) && (showsOwnValue(created, seen) || !reusesIds())) return false;
-  return objects.unplaced.some(
-    (call) =>
-      call.f === created.f && holdsIn(seen, { ...created, ...call, result: created.result }),
-  );
-}
-
-function isCreation({ eventually }: MadeCall): boolean {
-  return eventually.needsResult === "request";
+/** Finds a creation that may have got the id of a deleted object. Some databases reuse the highest id. */
+export function findRecreation(
+  { calls }: CalledObject,
+  { unplaced, reusesIds }: CalledObjects,
+  seen: LookupResponse,
+  rules: LookupsLine["rules"],
+): Pick<Lookup, "recreated"> {
+  const at = calls.findLastIndex(({ eventually }) => eventually.needsResult === "request");
+  const created = calls[at];
+  if (created === undefined || (holdsIn(seen, created) && showsOwnValue(created, seen))) return {};
+  const gone = { ...seen, values: { ...seen.values, status: 404, body: null } };
+  const isDeletion = (call: MadeCall) => rules[call.f]?.control?.holds || holdsIn(gone, call);
+  if (!(reusesIds || created.decoy) || !calls.slice(at + 1).some(isDeletion)) return {};
+  const { f, result } = created;
+  const successor = unplaced.find((call) => call.f === f && holdsIn(seen, { ...call, result }));
+  if (successor === undefined) return {};
+  const decoy = successor.decoy && { ...successor.decoy, result };
+  if (showsOwnValue({ ...successor, decoy }, seen)) return { recreated: "shown" };
+  return reusesIds ? { recreated: "possible" } : {};
 }

@@ -1,4 +1,4 @@
-import { type Lookup, namedFields } from "porcupine-ts";
+import { groupBy, type Lookup, namedFields } from "porcupine-ts";
 import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject } from "./called-objects.ts";
 
@@ -39,10 +39,16 @@ export class ObjectProgress {
 }
 
 /** An object also looks settled while it shows an earlier call with the same value as the last one. */
-export function mayBeMidway({ calls, holds }: Lookup): boolean {
+export function mayBeMidway({ calls }: CalledObject, { holds, parts = {} }: Lookup): boolean {
   const held = new Set(holds);
-  const others = calls.filter((call) => !held.has(call));
-  return holds.length > 1 && followsAny(others, holds);
+  const byPart = groupBy(calls, ({ invocation }) => parts[invocation.index]);
+  return [...byPart.values()].some((own) => {
+    const lastMissing = own.findLastIndex(({ invocation }) => !held.has(invocation.index));
+    return own.some(
+      ({ f, invocation }, at) =>
+        at < lastMissing && f === own.at(-1)?.f && held.has(invocation.index),
+    );
+  });
 }
 
 /** Both lists are in the order of the history. */
@@ -54,6 +60,6 @@ function followsAny(calls: readonly number[], others: readonly number[]): boolea
 function amountsIn(value: unknown, expect: string): number[] {
   if (typeof value === "number") return [value];
   if (typeof value !== "object" || value === null) return [];
-  const inner = namedFields(value, expect).flatMap(([, one]) => amountsIn(one, expect));
-  return [Object.keys(value).length, ...inner];
+  const inner = Array.isArray(value) ? value : namedFields(value, expect).map(([, one]) => one);
+  return [Object.keys(value).length, ...inner.flatMap((one) => amountsIn(one, expect)).sort()];
 }

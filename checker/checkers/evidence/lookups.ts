@@ -46,8 +46,8 @@ export type Lookup = {
   readonly partial?: readonly number[];
   /** Calls without a result that cannot have been the last, whatever their result. */
   readonly ruledOut?: readonly number[];
-  /** After a deletion, a creation with an unknown outcome may have got the object's id. */
-  readonly isRecreated?: true;
+  /** After a deletion, a creation with an unknown outcome got the object's id. Only its unique value shows that. */
+  readonly recreated?: "shown" | "possible";
   /** The rejected calls that the response shows. */
   readonly rejected?: readonly number[];
   /** They have no unique value in the response, so something else may have caused that state. */
@@ -237,7 +237,7 @@ function standingAsSeen(
   if (lookup.isSessionLost) return "no-session";
   if (lookup.error !== undefined || lookup.rejected !== undefined) return "unsettled";
   if (calls.length === 0) return "holds";
-  if (lookup.isRecreated) return "no-result";
+  if (lookup.recreated === "shown") return "no-result";
   if (unsettledParts(lookup, calls, rules).length > 0) return "unsettled";
   const holds = new Set(lookup.holds);
   const last = canPrevail(withoutIgnored(lookup, calls, rules), rules);

@@ -27,7 +27,7 @@ jobs:
       # With exec and without npx, Whitewater receives the signal when the job is cancelled.
       - run: exec node_modules/.bin/whitewater run workload.yaml --driver docker --out whitewater-runs/ci
       # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
-      # A run that was killed has neither that copy nor a result.
+      # A run without a result may have been killed before it wrote that copy.
       - if: always()
         run: |
           mkdir -p whitewater-runs

@@ -48,7 +48,7 @@ jobs:
             whitewater-runs/*/search.json
           key: whitewater-${{ strategy.job-index }}-${{ github.run_id }}-${{ github.run_attempt }}
       # A history keeps any secret that the system returned, so its masked copy is uploaded instead.
-      # A run that was killed has neither that copy nor a result.
+      # A run without a result may have been killed before it wrote that copy.
       - if: always()
         run: |
           mkdir -p whitewater-runs
