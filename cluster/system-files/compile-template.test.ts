@@ -31,7 +31,7 @@ t.test("a mistake is reported with its location", async (t) => {
     [
       "cd ${D}",
       5,
-      /^unknown variable `D`; expected one of node, nodes, body\. For a shell variable, write \$D$/,
+      /^unknown variable `D`; expected one of node, nodes, body\. If it is a shell variable, write \$D$/,
     ],
     ["${nodes.map((n) => m)}", 19, /^unknown variable `m`/],
     ["${node", 6, /^expected \} to close the expression/],

@@ -169,7 +169,7 @@ function compileExpression(
   for (const { name, offset } of freeNames(tree, new Set([...names, ...globalNames]))) {
     const known = names.join(", ");
     throw new TemplateError(
-      `unknown variable \`${name}\`; expected one of ${known}. For a shell variable, write $${name}`,
+      `unknown variable \`${name}\`; expected one of ${known}. If it is a shell variable, write $${name}`,
       offset,
     );
   }
