@@ -178,7 +178,7 @@ function appliedRejections(
   return rejected.filter((call) => {
     const { f, eventually, decoy = call } = call;
     if (isAbsent(call, seen) || calls.some((one) => areCopies(one, call))) return false;
-    const holds = evaluate(() => eventually.holds(call, seen)) === true;
+    const holds = holdsIn(seen, call);
     if (requestOf(eventually, decoy) === request)
       return hasOwnItem(call, seen) || (holds && showsOwnValue(call, seen));
     // A lookup may echo the value that it was asked for, so the control must tell the difference.

@@ -4,6 +4,7 @@ import type {
   Call,
   CustomOperations,
   Eventually,
+  LookupResponse,
 } from "../../cluster/interfaces/custom-operations.ts";
 import type { Rng } from "../../cluster/interfaces/rng.ts";
 import { resultOf } from "../../nemesis/actor/interpreter.ts";
@@ -308,15 +309,7 @@ export class Lookups {
     this.#applied.set(object, applied);
     if (seen === sessionLost)
       lookup = { request: lookup.request, calls: lookup.calls, holds: [], isSessionLost: true };
-    else if (typeof seen !== "string") {
-      lookup = { ...lookup, ...ruleOutCalls(object, lookup, seen) };
-      if (
-        this.#objects.unplaced.length > 0 &&
-        standingOf(lookup, object.calls, this.#rules) === "unsettled"
-      )
-        lookup = { ...lookup, ...findRecreation(object, this.#objects, seen, this.#rules) };
-      lookup = { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
-    }
+    else if (typeof seen !== "string") lookup = this.#withEvidence(object, lookup, seen);
     if (typeof seen !== "string" && standingOf(lookup, object.calls, this.#rules) !== "holds") {
       lookup = { ...lookup, others: this.#objects.othersOf(object), response: seen.summary };
       if (this.#isDue(object)) this.#progress.noteAmounts(object, seen);
@@ -326,6 +319,15 @@ export class Lookups {
     this.#progress.noteCalls(lookup, !this.#isDue(object));
     this.#recorded.set(object, lookup);
     return [lookup];
+  }
+
+  /** Adds what the response shows about calls without a result, and about whose object it is. */
+  #withEvidence(object: CalledObject, examined: Lookup, seen: LookupResponse): Lookup {
+    let lookup = { ...examined, ...ruleOutCalls(object, examined, seen) };
+    const hasUnplaced = this.#objects.unplaced.length > 0;
+    if (hasUnplaced && standingOf(lookup, object.calls, this.#rules) === "unsettled")
+      lookup = { ...lookup, ...findRecreation(object, this.#objects, seen, this.#rules) };
+    return { ...lookup, ...this.#scopes.weigh(object, lookup, seen, this.#rules) };
   }
 
   #inNewSessions(calls: readonly MadeCall[]): Job[] {

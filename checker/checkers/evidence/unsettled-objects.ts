@@ -34,7 +34,7 @@ export function findDoubt(object: LookedUp, working: ReadonlySet<string>): strin
     return `${describe(rejected[0])} ${outcomeOf(rejected[0])}, but ${quote(lookup)}, as if it had taken effect. Either that is a bug, or the response means that it was already done, and belongs in \`ok\``;
   if (rejected.length > 0) return null;
   if (lookup.recreated)
-    return `${quote(lookup)}, but the system reuses ids, and a creation with an unknown outcome may have got this one. Use a \`unique\` argument in the creation's \`expect\``;
+    return `${quote(lookup)}, but a creation with an unknown outcome may have reused this id. Use a \`unique\` argument in the creation's \`expect\``;
   const ignored = failedCalls(object)
     .filter(isAcknowledged)
     .find(
