@@ -102,7 +102,8 @@ const notes: Readonly<Record<string, string>> = {
   [behindParts]:
     "the run cannot tell whether a call without `part` took effect: its `expect` is false after later calls, and earlier parts remain",
   [inLostSession]: "their state lived only in a session that was lost",
-  [withoutResult]: "`eventually` uses `result`, and an outcome is unknown",
+  [withoutResult]:
+    "`eventually` uses `result`, and an outcome is unknown, so the run cannot tell what to expect",
 };
 
 function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>): Evidence {

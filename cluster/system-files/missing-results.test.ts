@@ -27,15 +27,12 @@ async function checkOf(t: Test, calls: string, body: string[] | number) {
 }
 
 const puts = "put a ok 1, put b info, put c ok 3";
-const pads = "pad v7 ok, pad v8 info, pad v9 ok";
 const picks = "pick a ok 1, remove a ok 1, pick a info, pick b info";
 const made = "make a ok 1, remove a ok 1";
 const reuse = "create a ok 1, remove a ok 1, create b info";
 const cases: [string, string, string[] | number, string][] = [
   ["an unknown write does not excuse a stale value", puts, ["a", "1"], "invalid"],
   ["an unknown write does not excuse a lost object", puts, 404, "invalid"],
-  ["a stale value may be in another format", pads, ["x007"], "invalid"],
-  ["so may the value of the unknown write", pads, ["x007", "x008"], "vacuous"],
   ["a lost deletion does not explain a new value", picks, ["b"], "unknown"],
   ["a lost deletion explains the old value", picks, ["a"], "invalid"],
   ["an operation whose only object is skipped", puts, ["b", "4"], "vacuous"],
@@ -65,4 +62,10 @@ t.test("a call to the whole object is not examined if nothing shows its effect",
 
   t.same(await skippedFor(["a", "b"]), { "hidden-by-later-parts": 1 });
   t.same(await skippedFor(["b"]), {});
+});
+
+t.test("the check says that it cannot tell if a value is stored in another format", async (t) => {
+  const { summary } = await checkOf(t, "pad v7 ok, pad v8 info, pad v9 ok", ["x007"]);
+
+  t.match(summary, /skipped 3 calls, because .* the run cannot tell/);
 });

@@ -14,36 +14,22 @@ export function ruleOutCalls(
     (call) => call.eventually.needsResult && call.completion?.type !== "ok",
   );
   if (open.length === 0) return {};
+  // Only a whole word counts, because the number of a value can match an id or a time by chance.
+  const words = new Set<unknown>(JSON.stringify(seen.values).match(/[a-z\d]+/gi));
+  const isQuoted = ({ value, decoy }: MadeCall): boolean =>
+    leavesOf(value).some((one) => words.has(one) && !leavesOf(decoy?.value ?? value).includes(one));
   const kindOf = (call: MadeCall): string => `${call.f} ${parts[indexOf(call)]}`;
   const openKinds = new Set(open.map(kindOf));
-  const peers = calls.filter(
-    (call) => call.completion?.type === "ok" && openKinds.has(kindOf(call)),
-  );
-  const asWord = quotedIn(seen.values, /[a-z\d]+/gi);
-  // A UUID or a padded name keeps only the value's number. Headers have too many other numbers.
-  const asNumber = quotedIn(Object(seen.values).body, /[1-9]\d*/g);
-  for (const isQuoted of [asWord, asNumber]) {
-    const witnesses = peers.filter((call) =>
+  const witnesses = calls
+    .filter((call) => call.completion?.type === "ok" && openKinds.has(kindOf(call)))
+    .filter((call) =>
       holds.includes(indexOf(call))
         ? isQuoted(call) && showsOwnValue(call, seen)
         : !call.eventually.declaresAbsent && isAbsent(call, seen),
     );
-    if (witnesses.length === 0) continue;
-    const kinds = new Set(witnesses.map(kindOf));
-    const ruledOut = open.filter((call) => kinds.has(kindOf(call)) && !isQuoted(call)).map(indexOf);
-    return ruledOut.length > 0 ? { ruledOut } : {};
-  }
-  return {};
-}
-
-/** Returns a test whether `response` has the token of one of a call's unique values. */
-function quotedIn(response: unknown, token: RegExp): (call: MadeCall) => boolean {
-  const tokens = new Set<unknown>(JSON.stringify(response)?.match(token));
-  return ({ value, decoy }) =>
-    leavesOf(value).some(
-      (one) =>
-        tokens.has(String(one).match(token)?.[0]) && !leavesOf(decoy?.value ?? value).includes(one),
-    );
+  const kinds = new Set(witnesses.map(kindOf));
+  const ruledOut = open.filter((call) => kinds.has(kindOf(call)) && !isQuoted(call)).map(indexOf);
+  return ruledOut.length > 0 ? { ruledOut } : {};
 }
 
 /** Finds a creation that may have got the id of a deleted object. Some databases reuse the highest id. */
