@@ -70,6 +70,7 @@ t.test("init system writes a valid file for each store", async (t) => {
   t.equal(readSystem(join(folder, "own.yaml"), known).name, "our-store");
   t.match(readFileSync(join(folder, "own.yaml"), "utf8"), /whitewater try own\.yaml/);
 
+  t.match(await init(["system", "own/system.yaml", "http"]), /Next:\n {2}# First edit .*\n.* try /);
   t.match(await init(["system", "db/system.yaml", "postgres"]), /and \S*client\.py\. Next:\n/);
   t.match(readSystem(join(folder, "db/system.yaml"), known).client, { kind: "program" });
 

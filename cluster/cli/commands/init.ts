@@ -295,8 +295,10 @@ export async function writeTemplate(
     });
   }
   const written = targets.map(visiblePath).join(" and ");
-  // A newcomer must know before the first run whether `invalid` is the product's known behavior.
-  const expected = /^# Expected verdict:.*(?:\n# .*)*/m.exec(await readFile(file, "utf8"));
-  const lines = [...next(file), ...(expected?.[0].split("\n") ?? [])];
+  // A newcomer must know whether the file runs as it is, and whether `invalid` is the product's known behavior.
+  const content = await readFile(file, "utf8");
+  const edits = /^# First edit .*/m.exec(content) ?? [];
+  const expected = /^# Expected verdict:.*(?:\n# .*)*/m.exec(content);
+  const lines = [...edits, ...next(file), ...(expected?.[0].split("\n") ?? [])];
   return [`Wrote ${written}. Next:`, ...lines.map((line) => `  ${line}`)];
 }
