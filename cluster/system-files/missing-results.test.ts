@@ -10,7 +10,6 @@ const write = (http: string, expect: string, part?: string) => ({
 const operations = {
   put: write("GET /1", "${body[1] === String(result.seats) && body[0] === value.ref}"),
   pad: write("GET /1", "${body[0] === value.ref.replace('v', 'x00') && result.seats > 0}"),
-  pick: { ...write("GET /${result.seats}", "${body[0] === value.ref}"), args: { ref: ["a", "b"] } },
   create: write("GET /${result.seats}", "${body[0] === value.ref}"),
   make: write("GET /${result.seats}", "${status === 200}"),
   send: write("GET /1", "${body.includes(value.ref) && result.seats > 0}"),
@@ -27,14 +26,12 @@ async function checkOf(t: Test, calls: string, body: string[] | number) {
 }
 
 const puts = "put a ok 1, put b info, put c ok 3";
-const picks = "pick a ok 1, remove a ok 1, pick a info, pick b info";
 const made = "make a ok 1, remove a ok 1";
+const updated = "make a ok 1, put c ok 3, remove a ok 1, make b info";
 const reuse = "create a ok 1, remove a ok 1, create b info";
 const cases: [string, string, string[] | number, string][] = [
   ["an unknown write does not excuse a stale value", puts, ["a", "1"], "invalid"],
   ["an unknown write does not excuse a lost object", puts, 404, "invalid"],
-  ["a lost deletion does not explain a new value", picks, ["b"], "unknown"],
-  ["a lost deletion explains the old value", picks, ["a"], "invalid"],
   ["an operation whose only object is skipped", puts, ["b", "4"], "vacuous"],
   ["an unknown creation may get a deleted id", reuse, ["b"], "valid"],
   ["an unknown creation does not excuse a lost deletion", reuse, ["a"], "invalid"],
@@ -44,8 +41,9 @@ const cases: [string, string, string[] | number, string][] = [
     ["b"],
     "invalid",
   ],
-  ["without a unique value, ids must be seen to repeat", `${made}, make b info`, ["a"], "invalid"],
-  ["then the run cannot tell", `${made}, ${made}, make b info`, ["a"], "unknown"],
+  ["without a unique value, a new object looks the same", `${made}, make b info`, ["a"], "unknown"],
+  ["without an unknown creation, the deletion is lost", made, ["a"], "invalid"],
+  ["the unique value of an update shows the old object", updated, ["c", "3"], "invalid"],
   [
     "an item does not rule out another",
     "send a ok, clear a ok, send b info",

@@ -33,8 +33,6 @@ export class CalledObjects {
   readonly byRequest: Map<string, CalledObject> = new Map();
   /** The calls with an unknown outcome whose result would have named their object. */
   readonly unplaced: MadeCall[] = [];
-  /** Whether the results of two calls named the same object. */
-  reusesIds = false;
   /** The objects that different users have behind one request, by that request. */
   readonly #alike = new Map<string | null, Set<CalledObject>>();
   /** Each user's latest session, for a call that was abandoned before its client named one. */
@@ -90,7 +88,6 @@ export class CalledObjects {
       object.alike = this.alike(eventually, sent);
     const calls = hasFailed ? object.rejected : object.calls;
     const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
-    this.reusesIds ||= isCreation && calls.some((one) => one.f === f && !areCopies(one, call));
     calls.splice(previous + 1, 0, call);
   }
 

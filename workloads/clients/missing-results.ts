@@ -35,23 +35,23 @@ export function ruleOutCalls(
 /** Finds a creation that may have got the id of a deleted object. Some databases reuse the highest id. */
 export function findRecreation(
   { calls }: CalledObject,
-  { unplaced, reusesIds }: CalledObjects,
+  { unplaced }: CalledObjects,
   seen: LookupResponse,
   rules: LookupsLine["rules"],
 ): Pick<Lookup, "recreated"> {
   const at = calls.findLastIndex(({ eventually }) => eventually.needsResult === "request");
   const created = calls[at];
-  if (created === undefined || (holdsIn(seen, created) && showsOwnValue(created, seen))) return {};
+  const isShown = (call: MadeCall) => holdsIn(seen, call) && showsOwnValue(call, seen);
+  if (created === undefined || isShown(created)) return {};
   const gone = { ...seen, values: { ...seen.values, status: 404, body: null } };
   const isDeletion = (call: MadeCall) => rules[call.f]?.control?.holds || holdsIn(gone, call);
   if (!calls.slice(at + 1).some(isDeletion)) return {};
-  // A lost deletion would leave the state of one of the object's own calls.
-  const isPlausible = reusesIds || !calls.some((call) => holdsIn(seen, call));
-  if (!isPlausible && !created.decoy) return {};
   const { f, result } = created;
   const successor = unplaced.find((call) => call.f === f && holdsIn(seen, { ...call, result }));
   if (successor === undefined) return {};
   const decoy = successor.decoy && { ...successor.decoy, result };
   if (showsOwnValue({ ...successor, decoy }, seen)) return { recreated: "shown" };
-  return isPlausible ? { recreated: "possible" } : {};
+  // Only a unique value from before the deletion tells the old object from a new one.
+  const isOld = calls.slice(0, calls.findLastIndex(isDeletion)).some(isShown);
+  return isOld ? {} : { recreated: "possible" };
 }
