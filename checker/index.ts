@@ -74,9 +74,7 @@ export { groupBy } from "./base/group-by.ts";
 /** @internal */
 export { decodeText } from "./base/to-utf8.ts";
 /** @internal */
-export { leavesOf, namedFields } from "./checkers/evidence/call-values.ts";
-/** @internal */
-export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
+export { leavesOf, namedFields } from "./checkers/evidence/application/call-values.ts";
 /** @internal */
 export {
   type Lookup,
@@ -84,13 +82,15 @@ export {
   type LookupsLine,
   type RecordedCall,
   standingOf,
-} from "./checkers/evidence/lookups.ts";
+} from "./checkers/evidence/application/lookups.ts";
+/** @internal */
+export { failedCalls } from "./checkers/evidence/application/unsettled-objects.ts";
+/** @internal */
+export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 /** @internal */
 export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
 /** @internal */
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";
-/** @internal */
-export { failedCalls } from "./checkers/evidence/unsettled-objects.ts";
 /** @internal */
 export type { CheckedLog } from "./checkers/logs.ts";
 /** @internal `onlyLooks` is the former name. */

@@ -8,7 +8,6 @@ import { worstFirst } from "../contracts/ranking.ts";
 import { exchangesOf } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../history/nemesis-lines.ts";
-import { Findings } from "./evidence/findings.ts";
 import {
   hiddenByParts,
   isAcknowledged,
@@ -16,9 +15,19 @@ import {
   type RecordedCall,
   type Standing,
   standingOf,
-} from "./evidence/lookups.ts";
-import { findReusedAcrossFaults, findReusedId, findReusedItems } from "./evidence/reused-ids.ts";
-import { anomalyOf, failedCalls, findDoubt, type LookedUp } from "./evidence/unsettled-objects.ts";
+} from "./evidence/application/lookups.ts";
+import {
+  findReusedAcrossFaults,
+  findReusedId,
+  findReusedItems,
+} from "./evidence/application/reused-ids.ts";
+import {
+  anomalyOf,
+  failedCalls,
+  findDoubt,
+  type LookedUp,
+} from "./evidence/application/unsettled-objects.ts";
+import { Findings } from "./evidence/findings.ts";
 
 const parts = [part("all-calls", "the final state of every call")];
 

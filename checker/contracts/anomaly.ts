@@ -153,6 +153,17 @@ export type AnomalyDetail =
       readonly signature: string;
       readonly count: number;
     }
+  /** For the classes of `eventually`. `headline` and each of the `notes` is one sentence. */
+  | {
+      readonly kind: "lookup";
+      readonly headline: string;
+      readonly call: string;
+      readonly request: string;
+      readonly mismatch?: Mismatch;
+      /** The status and the body, which may be cut. */
+      readonly response?: string;
+      readonly notes: readonly string[];
+    }
   /** For `failed-assertion`. `details` is the JSON that the assertion reported. */
   | { readonly kind: "assertion"; readonly message: string; readonly details?: string }
   /** For `gave-up`. `gap` is the first and last index of the entries that are missing from the node's disk. */
@@ -170,4 +181,10 @@ export type AnsweredCopy = {
   readonly error?: string;
   /** Why the copy was never sent. */
   readonly notSent?: string;
+};
+
+/** The part of an expression that was false, and the values that it read as JSON. Those of the response come first. */
+export type Mismatch = {
+  readonly condition: string;
+  readonly values: readonly { readonly source: string; readonly value: string }[];
 };

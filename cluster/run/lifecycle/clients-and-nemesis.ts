@@ -6,7 +6,9 @@ import type { Fault } from "../../../nemesis/fault.ts";
 import { hasSequence } from "../../../nemesis/plan/sequence.ts";
 import type { WorldState } from "../../../nemesis/probes/state-probe.ts";
 import { Leadership } from "../../../nemesis/verdict/leadership.ts";
-import { type Effects, followEffects } from "../../../workloads/clients/effects.ts";
+import { type Effects, followEffects } from "../../../workloads/clients/application/effects.ts";
+import type { Lookups } from "../../../workloads/clients/application/lookups.ts";
+import type { LostSessions } from "../../../workloads/clients/application/lost-sessions.ts";
 import type { Generator } from "../../../workloads/clients/generator.ts";
 import {
   createInterpreter,
@@ -17,8 +19,6 @@ import {
   followInterruptedWrites,
   type InterruptedWrites,
 } from "../../../workloads/clients/interrupted-writes.ts";
-import type { Lookups } from "../../../workloads/clients/lookups.ts";
-import type { LostSessions } from "../../../workloads/clients/lost-sessions.ts";
 import { awaitedBy } from "../../../workloads/clients/read-rounds.ts";
 import {
   createRecorder,

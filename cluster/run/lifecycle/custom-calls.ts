@@ -1,7 +1,7 @@
 import type { Op } from "porcupine-ts";
+import { Lookups } from "../../../workloads/clients/application/lookups.ts";
+import { LostSessions } from "../../../workloads/clients/application/lost-sessions.ts";
 import { createGenerator, type Generator } from "../../../workloads/clients/generator.ts";
-import { Lookups } from "../../../workloads/clients/lookups.ts";
-import { LostSessions } from "../../../workloads/clients/lost-sessions.ts";
 import type { Recorder } from "../../../workloads/clients/recorder.ts";
 import { withRetries } from "../../../workloads/clients/repeated-calls.ts";
 import { retireDuringFaults } from "../../../workloads/clients/retire-keys.ts";

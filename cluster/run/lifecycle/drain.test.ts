@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import t from "tap";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
-import type { Lookups } from "../../../workloads/clients/lookups.ts";
+import type { Lookups } from "../../../workloads/clients/application/lookups.ts";
 import { createRecorder } from "../../../workloads/clients/recorder.ts";
 import type { DrainLine } from "../../../workloads/clients/run-lines.ts";
 import { checkCommands, commandErrors } from "../verdict/checks/check-commands.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
 import { plural, printable, truncated } from "../../../reports/wording/describe.ts";
-import { countMissing } from "../../../workloads/clients/effects.ts";
-import type { Round } from "../../../workloads/clients/lookups.ts";
+import { countMissing } from "../../../workloads/clients/application/effects.ts";
+import type { Round } from "../../../workloads/clients/application/lookups.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { CommandRecord, DrainLine } from "../../../workloads/clients/run-lines.ts";
 import type { CommandCheck, CommandOutcome } from "../../interfaces/command-checks.ts";

@@ -1,7 +1,7 @@
 import { isServed } from "porcupine-ts";
 import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
-import { countMissing } from "../../../workloads/clients/effects.ts";
-import type { Round } from "../../../workloads/clients/lookups.ts";
+import { countMissing } from "../../../workloads/clients/application/effects.ts";
+import type { Round } from "../../../workloads/clients/application/lookups.ts";
 import { stateOf } from "../../../workloads/clients/replica-progress.ts";
 import { collect } from "../../interfaces/callbacks.ts";
 import type { Client } from "../../interfaces/subject.ts";

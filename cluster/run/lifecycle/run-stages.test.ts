@@ -2,7 +2,7 @@ import type { Op } from "porcupine-ts";
 import t from "tap";
 import { Interpreter, resultOf } from "../../../nemesis/actor/interpreter.ts";
 import { createFakeCluster } from "../../../nemesis/testing/fake-cluster.ts";
-import { LostSessions } from "../../../workloads/clients/lost-sessions.ts";
+import { LostSessions } from "../../../workloads/clients/application/lost-sessions.ts";
 import type { JournalLine } from "../../../workloads/clients/recorder.ts";
 import { runStages } from "./run-stages.ts";
 

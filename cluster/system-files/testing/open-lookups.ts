@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { type CheckResult, checkers, type Op } from "porcupine-ts";
 import type { Test } from "tap";
 import { stringify } from "yaml";
-import { Lookups } from "../../../workloads/clients/lookups.ts";
+import { Lookups } from "../../../workloads/clients/application/lookups.ts";
 import { type JournalLine, nemesisLine, newLine } from "../../../workloads/clients/recorder.ts";
 import type { DrainLine } from "../../../workloads/clients/run-lines.ts";
 import { registries } from "../../../workloads/testing/small-workload.ts";

@@ -1,6 +1,6 @@
-import { groupBy } from "../../base/group-by.ts";
-import type { Anomaly } from "../../contracts/anomaly.ts";
-import { storyOf } from "../../contracts/story.ts";
+import { groupBy } from "../../../base/group-by.ts";
+import type { Anomaly } from "../../../contracts/anomaly.ts";
+import { storyOf } from "../../../contracts/story.ts";
 import { leavesOf, placedLeaves } from "./call-values.ts";
 import {
   canBeLast,

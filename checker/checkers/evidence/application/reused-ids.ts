@@ -1,4 +1,4 @@
-import { groupBy } from "../../base/group-by.ts";
+import { groupBy } from "../../../base/group-by.ts";
 import { leavesOf, namedFields } from "./call-values.ts";
 import { isAcknowledged, type LookupRule, precedes, type RecordedCall } from "./lookups.ts";
 import { describe, type LookedUp } from "./unsettled-objects.ts";

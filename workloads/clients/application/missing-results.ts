@@ -1,6 +1,6 @@
 // A call with an unknown outcome has no result, so an `eventually` that uses the result cannot be evaluated for it.
 import { type Lookup, type LookupsLine, leavesOf } from "porcupine-ts";
-import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject, CalledObjects, MadeCall } from "./called-objects.ts";
 import { holdsIn, indexOf, isAbsent, showsOwnValue } from "./examine-object.ts";
 

@@ -1,5 +1,5 @@
 import { groupBy, type Lookup, namedFields } from "porcupine-ts";
-import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject } from "./called-objects.ts";
 
 /** Counts the changes of objects that a worker with a backlog can explain. */

@@ -1,6 +1,6 @@
 import type { Lookup, LookupRule, Op } from "porcupine-ts";
+import { runLines } from "../run-lines.ts";
 import type { CalledObject } from "./called-objects.ts";
-import { runLines } from "./run-lines.ts";
 
 /** Learns in the warm-up which inferred expectations fit the system, and keeps `unproven` in their rules up to date. */
 export class Inferences {

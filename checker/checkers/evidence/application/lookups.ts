@@ -1,4 +1,4 @@
-import type { Op } from "../../history/history.ts";
+import type { Op } from "../../../history/history.ts";
 
 export type RecordedCall = { readonly invocation: Op; readonly completion: Op | null };
 

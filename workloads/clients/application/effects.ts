@@ -1,10 +1,14 @@
 import { messageOf, type Op } from "porcupine-ts";
-import type { CallControl } from "../../cluster/interfaces/control.ts";
-import { plainText } from "../../cluster/interfaces/plain-text.ts";
-import { type EffectRoute, effectName, type Ledger } from "../../cluster/interfaces/stand-ins.ts";
-import { type Routine, resultOf } from "../../nemesis/actor/interpreter.ts";
+import type { CallControl } from "../../../cluster/interfaces/control.ts";
+import { plainText } from "../../../cluster/interfaces/plain-text.ts";
+import {
+  type EffectRoute,
+  effectName,
+  type Ledger,
+} from "../../../cluster/interfaces/stand-ins.ts";
+import { type Routine, resultOf } from "../../../nemesis/actor/interpreter.ts";
+import type { EffectsRecord } from "../run-lines.ts";
 import type { WriteEvidence } from "./lost-sessions.ts";
-import type { EffectsRecord } from "./run-lines.ts";
 
 /** The calls that declare one value. The copies of an idempotent call count as one `acknowledged` call. */
 type Declared = { readonly calls: number[]; readonly acknowledged: Map<number | Op, Op> };

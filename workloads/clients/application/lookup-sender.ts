@@ -1,5 +1,5 @@
-import type { Call, LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
-import type { Client, Invocation } from "../../cluster/interfaces/subject.ts";
+import type { Call, LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
+import type { Client, Invocation } from "../../../cluster/interfaces/subject.ts";
 
 /** Opens a client of the service that `node` belongs to. It must respond asynchronously. */
 export type OpenClient = (thread: number, node: string | undefined) => Client;

@@ -4,9 +4,9 @@ import type {
   Completion,
   Invocation,
   ProbeResponse,
-} from "../../cluster/interfaces/subject.ts";
-import { type Routine, resultOf, sleep } from "../../nemesis/actor/interpreter.ts";
-import { type JournalLine, newLine } from "./recorder.ts";
+} from "../../../cluster/interfaces/subject.ts";
+import { type Routine, resultOf, sleep } from "../../../nemesis/actor/interpreter.ts";
+import { type JournalLine, newLine } from "../recorder.ts";
 
 type Within = NonNullable<Invocation["within"]>;
 

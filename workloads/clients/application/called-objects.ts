@@ -4,9 +4,9 @@ import type {
   CustomOperations,
   Eventually,
   Scope,
-} from "../../cluster/interfaces/custom-operations.ts";
-import { isLaterStep } from "./generators/journeys.ts";
-import { takenValues } from "./objects.ts";
+} from "../../../cluster/interfaces/custom-operations.ts";
+import { isLaterStep } from "../generators/journeys.ts";
+import { takenValues } from "../objects.ts";
 
 export type MadeCall = RecordedCall &
   Call & {

@@ -1,13 +1,16 @@
 import { failedCalls, type Lookup, type LookupRule, type Op, standingOf } from "porcupine-ts";
-import { mapValues } from "../../cluster/interfaces/callbacks.ts";
+import { mapValues } from "../../../cluster/interfaces/callbacks.ts";
 import type {
   Call,
   CustomOperations,
   Eventually,
   LookupResponse,
-} from "../../cluster/interfaces/custom-operations.ts";
-import type { Rng } from "../../cluster/interfaces/rng.ts";
-import { resultOf } from "../../nemesis/actor/interpreter.ts";
+} from "../../../cluster/interfaces/custom-operations.ts";
+import type { Rng } from "../../../cluster/interfaces/rng.ts";
+import { resultOf } from "../../../nemesis/actor/interpreter.ts";
+import { type CustomGenerator, withCustomOperations } from "../generators/custom.ts";
+import { isLaterStep } from "../generators/journeys.ts";
+import { type JournalLine, nemesisLine } from "../recorder.ts";
 import {
   areCopies,
   type CalledObject,
@@ -16,8 +19,6 @@ import {
   requestOf,
 } from "./called-objects.ts";
 import { appliedCalls, evaluate, examine, holdsIn, indexOf, isPresent } from "./examine-object.ts";
-import { type CustomGenerator, withCustomOperations } from "./generators/custom.ts";
-import { isLaterStep } from "./generators/journeys.ts";
 import { Inferences } from "./inferences.ts";
 import {
   type Job,
@@ -30,7 +31,6 @@ import {
 import type { WriteEvidence } from "./lost-sessions.ts";
 import { findRecreation, ruleOutCalls } from "./missing-results.ts";
 import { mayBeMidway, ObjectProgress } from "./object-progress.ts";
-import { type JournalLine, nemesisLine } from "./recorder.ts";
 import { ScopeEvidence } from "./scope-evidence.ts";
 
 type LookupsOptions = {

@@ -1,5 +1,5 @@
 import { namedFields } from "porcupine-ts";
-import type { Call } from "../../cluster/interfaces/custom-operations.ts";
+import type { Call } from "../../../cluster/interfaces/custom-operations.ts";
 import { type MadeCall, unusedValue } from "./called-objects.ts";
 
 /** Each call costs some evaluations for each of its values, and a list shows in any two calls. */

@@ -1,5 +1,5 @@
 import { type Lookup, type LookupsLine, messageOf, namedFields, standingOf } from "porcupine-ts";
-import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import { areCopies, type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
 import { cumulativeOperations } from "./cumulative-operations.ts";
 

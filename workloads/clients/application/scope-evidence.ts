@@ -1,5 +1,5 @@
 import { type Lookup, type LookupRule, type LookupsLine, standingOf } from "porcupine-ts";
-import type { LookupResponse } from "../../cluster/interfaces/custom-operations.ts";
+import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import {
   type CalledObject,
   type CalledObjects,

@@ -1,11 +1,11 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: These strings are templates of a system file.
 
 import t, { type Test } from "tap";
-import { proveInferences } from "../../cluster/run/lifecycle/prove-inferences.ts";
-import { openRun, WebApplication } from "../../cluster/system-files/testing/web-application.ts";
-import { Interpreter } from "../../nemesis/actor/interpreter.ts";
-import { nemesisLine } from "./recorder.ts";
-import { serveEach } from "./serve-each.ts";
+import { proveInferences } from "../../../cluster/run/lifecycle/prove-inferences.ts";
+import { openRun, WebApplication } from "../../../cluster/system-files/testing/web-application.ts";
+import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
+import { nemesisLine } from "../recorder.ts";
+import { serveEach } from "../serve-each.ts";
 
 const lookup = (id: string, expect: string, more = {}) => ({
   http: `GET /notes/\${${id}}`,
