@@ -17,7 +17,7 @@ import {
   shapeOf,
   unpromisedFaults,
 } from "./default-workload.ts";
-import type { Answered, FirstCheck } from "./preflight/first-check.ts";
+import type { Answered, FirstCheck, Numbering } from "./preflight/first-check.ts";
 import { operationLimitMs, runPreflight } from "./preflight/run-preflight.ts";
 import { openSuite } from "./suite/open-suite.ts";
 import { operationsOf, type System } from "./system.ts";
@@ -175,6 +175,7 @@ export async function checkSystem(options: {
   readonly clients?: RunClients | undefined;
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
   readonly sendsCustomWrites?: boolean;
+  readonly numbering?: Numbering;
 }): Promise<void> {
   const { system, env } = options;
   const nodes = system.topology(options.nodes).entry ?? options.nodes;
@@ -191,7 +192,7 @@ export async function checkSystem(options: {
   const kept = new Map<NodeName, ProgramUser>();
   const ask: FirstCheck["ask"] = (home, invocation) =>
     new Promise<Answered>((resolve, reject) => {
-      let said = "";
+      let last: Pick<Answered, "said" | "outcome"> = { said: "" };
       const user = kept.get(home) ?? userAt(home);
       if (models[system.model as ModelName]?.hasConsumers) kept.set(home, user);
       const startMs = clients.programs?.isStarting(user) ? startedByMs - performance.now() : 0;
@@ -200,7 +201,7 @@ export async function checkSystem(options: {
         route: "pinned",
         timeoutMs: Math.max(operationLimitMs(system), startMs),
         onAnswer: (outcome) => {
-          said = outcome.kind === "answer" ? summaryOf(outcome) : outcome.error;
+          last = { outcome, said: outcome.kind === "answer" ? summaryOf(outcome) : outcome.error };
         },
       });
       client.invoke(invocation, ({ error, ...rest }) => {
@@ -209,7 +210,7 @@ export async function checkSystem(options: {
         const { problem } = clients;
         const isTimeout = error?.startsWith("timeout") === true;
         if (rest.session === "refused") reject(new InputError(String(completion.error)));
-        else if (problem === null) resolve({ completion, said, isTimeout });
+        else if (problem === null) resolve({ completion, ...last, isTimeout });
         else reject(new InputError(`${system.placeOf(["client"])}: client: ${plainText(problem)}`));
       });
     });

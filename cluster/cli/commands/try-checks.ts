@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import { checkers, type Op } from "porcupine-ts";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
-import { printable, truncated } from "../../../reports/wording/describe.ts";
 import { requestOf } from "../../../workloads/clients/application/called-objects.ts";
 import { followEffects } from "../../../workloads/clients/application/effects.ts";
 import { Lookups } from "../../../workloads/clients/application/lookups.ts";
@@ -11,7 +10,6 @@ import type { Cluster } from "../../interfaces/control.ts";
 import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
-import { plainText } from "../../interfaces/plain-text.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Client, Completion, Invocation, Subject } from "../../interfaces/subject.ts";
 import { type DrainOptions, drainAndCheck } from "../../run/lifecycle/drain.ts";
@@ -21,6 +19,7 @@ import { checkEffects } from "../../run/verdict/checks/check-effects.ts";
 import { operationLimitMs } from "../../system-files/preflight/run-preflight.ts";
 import type { System } from "../../system-files/system.ts";
 import type { Output } from "../terminal/output.ts";
+import { createLookupLog } from "./try-responses.ts";
 
 type Trial = {
   system: System;
@@ -38,8 +37,10 @@ type TrialChecks = {
 };
 
 const dropped = "does not hold. It is inferred, so a run drops it";
-const responseCharsMax = 200;
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
+
+/** Most background work is done sooner. */
+const pendingMs = 1000;
 
 /** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
 export function createTrialChecks({
@@ -54,6 +55,7 @@ export function createTrialChecks({
   const { entry: nodes = cluster.control.nodes } = system.topology(cluster.control.nodes);
   const ops: Op[] = [];
   const responses = new Map<string | null, string | undefined>();
+  const log = createLookupLog(output.say);
   let isSettled = true;
   const lookupOf = (call: Call): string | null => {
     const { eventually } = operations.get(call.f) ?? {};
@@ -80,12 +82,8 @@ export function createTrialChecks({
     lookups.push(op);
     effects?.push(op);
   };
-  const recorder = createRecorder({
-    ...env,
-    originNs: 0,
-    journal: { append },
-    onFailure: assert.ifError,
-  });
+  const journal = { append };
+  const recorder = createRecorder({ ...env, originNs: 0, journal, onFailure: assert.ifError });
   const lookups = new Lookups({ operations, rng: createRng(0), openClient, ...recorder });
 
   async function drain(
@@ -113,16 +111,16 @@ export function createTrialChecks({
       recorder.record(newLine(process, "invoke", f, key, invocation));
       recorder.record(newLine(process, completion.type, f, key, completion));
       if (!isSettled || completion.type !== "ok" || !operations.get(f)?.eventually) return;
-      await drain({}, { lookups }, f);
-      const request = lookupOf({
-        ...invocation,
-        result: completion.value,
-        session: completion.session,
-      });
+      const { value: result, session } = completion;
+      const request = lookupOf({ ...invocation, result, session });
+      const print = (result: string): void => {
+        const response = responses.get(request) ?? "no response";
+        log({ f, request: `eventually ${request}`, response, result });
+      };
+      const timer = setInterval(() => print("does not hold yet"), pendingMs);
+      await drain({}, { lookups }, f).finally(() => clearInterval(timer));
       const ifSettled = lookups.isUnproven(f) ? dropped : "holds";
-      const response = truncated(String(responses.get(request)), responseCharsMax);
-      const seen = `${request}: ${response}  ->  ${isSettled ? ifSettled : "does not hold"}`;
-      output.say(`    eventually ${printable(plainText(seen))}`);
+      print(isSettled ? ifSettled : "does not hold");
     },
     async finish() {
       const checker = "eventually";

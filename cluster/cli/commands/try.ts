@@ -1,6 +1,6 @@
 import { rmdir } from "node:fs/promises";
-import { join } from "node:path";
 import { type Command, Option } from "commander";
+import { isServed } from "porcupine-ts";
 import { driverTraits } from "../../../reports/drivers.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
@@ -11,10 +11,9 @@ import { customModel } from "../../../workloads/workload-model.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
 import { processDriver } from "../../drivers/process/process-driver.ts";
 import type { Driver } from "../../interfaces/control.ts";
-import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import type { Subject } from "../../interfaces/subject.ts";
-import { nodeNames, type Topology } from "../../interfaces/topology.ts";
+import type { Topology } from "../../interfaces/topology.ts";
 import { loadRegistries } from "../../registry/registry.ts";
 import { untilHealthy } from "../../run/lifecycle/await-health.ts";
 import { whileAllLive } from "../../run/lifecycle/ended-early.ts";
@@ -37,21 +36,21 @@ import type { Row } from "../terminal/layout.ts";
 import { createOutput, type Output, verboseFlag } from "../terminal/output.ts";
 import { RequestLog } from "../terminal/request-log.ts";
 import { createTrialChecks } from "./try-checks.ts";
+import { type Booted, bootSystem, type Trial } from "./try-cluster.ts";
+import { gistOf } from "./try-responses.ts";
 import { trySuite } from "./try-suite.ts";
+import { watchSystem } from "./try-watch.ts";
 
 type TryFlags = AccessFlags & {
   readonly driver?: string;
   readonly out?: string;
   readonly verbose?: boolean;
   readonly variant?: string;
+  readonly watch?: boolean;
 };
 
-type Trial = {
-  readonly run: string;
-  readonly runDir: string;
-  readonly output: Output;
-  readonly signal: AbortSignal;
-};
+/** The names of the operations that were sent, and the results of the checks. */
+type Tried = { readonly sent: ReadonlySet<string>; readonly checks: readonly CheckerResult[] };
 
 export function declareTry(command: Command): void {
   command
@@ -64,6 +63,7 @@ export function declareTry(command: Command): void {
     )
     .option(...variantFlag)
     .option("--out <folder>", `where the logs are saved (default: ${runsFolder()}/try-TIME)`)
+    .option("--watch", "keep the system running, and try again whenever its files change")
     .option(...verboseFlag)
     .addHelpText(
       "after",
@@ -72,7 +72,8 @@ Starts the system, runs each operation of its model, prints the requests and res
 the model. For an application, it also prints the services, the lookups and the invariants. No fault is injected.
 The nodes are removed afterwards, and their logs are saved.
 
-Example:
+Examples:
+  whitewater try system.yaml --watch
   whitewater try system.yaml --verbose`,
     )
     .action(async (file: string, flags: TryFlags) => {
@@ -84,10 +85,71 @@ Example:
 async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<number> {
   const output = createOutput({ json: false, verbose: flags.verbose === true, ...process });
   const { models } = await loadRegistries();
-  const system = readSystem(file, models, output.note, undefined, parseVariant(flags.variant));
-  const variant = formatVariant(system.variants?.chosen);
-  if (variant !== "") output.note(`trying variant ${variant}`);
-  const driver = await driverOf(system, flags, output);
+  const asked = parseVariant(flags.variant);
+  let access: Driver["access"];
+
+  function read(): System {
+    const system = readSystem(file, models, output.note, undefined, asked);
+    const variant = formatVariant(system.variants?.chosen);
+    if (variant !== "") output.note(`trying variant ${variant}`);
+    return system;
+  }
+
+  async function chooseDriver(system: System): Promise<Driver> {
+    const driver = await driverOf(system, flags, output);
+    access = driver.access;
+    return driver;
+  }
+
+  function conclude(system: System, { sent, checks }: Tried): number {
+    const code = worstExitCode([
+      exitCodes.valid,
+      ...checks.map(({ verdict }) => exitCodes[verdict]),
+      ...commandErrors(checks, "input").map(() => exitCodes.badInput),
+      ...commandErrors(checks, "environment").map(() => exitCodes.environment),
+    ]);
+    const chosen =
+      flags.variant === undefined ? [] : ["--variant", formatVariant(system.variants?.chosen)];
+    const next = typedCommand("run", file, ...chosen, ...accessWords(access));
+    output.say(
+      code === exitCodes.valid
+        ? `${describeTrial(system, sent)} Next: ${next}`
+        : "A check did not pass. Either it is wrong, or it has found a bug that needs no fault.",
+    );
+    return code;
+  }
+
+  if (flags.watch) {
+    return withTrial(out, output, async (trial) => {
+      await watchSystem({
+        ...trial,
+        file,
+        read,
+        boot: async (system, own) => bootSystem(system, await chooseDriver(system), own),
+        async attempt(system, booted, signal) {
+          conclude(system, await trySystem(system, booted, { ...trial, signal }));
+        },
+      });
+      return exitCodes.interrupted;
+    });
+  }
+  const system = read();
+  const driver = await chooseDriver(system);
+  return withTrial(out, output, async (trial) => {
+    const booted = await bootSystem(system, driver, trial);
+    const tried = await trySystem(system, booted, trial).finally(booted.close);
+    const logs = findSavedLogs(trial.runDir);
+    if (logs !== null) output.say(logsLine(logs));
+    return conclude(system, tried);
+  });
+}
+
+/** Gives `work` a folder for the logs, and a signal that Ctrl-C aborts. Returns the exit code. */
+async function withTrial(
+  out: string | undefined,
+  output: Output,
+  work: (trial: Trial) => Promise<number>,
+): Promise<number> {
   const run = `try-${timestamp(new Date())}`;
   const runDir = await createRunDir({ run, ...(out !== undefined && { out }) });
   const interrupt = watchInterrupts(output.warn, {
@@ -96,33 +158,7 @@ async function tryCommand(file: string, { out, ...flags }: TryFlags): Promise<nu
     further: "still removing the nodes",
   });
   try {
-    const trial = { run, runDir, output, signal: interrupt.drainSignal };
-    const { sent, checks } = await trySystem(system, driver, trial);
-    output.rows(
-      checks.map(({ verdict, checker, summary }) => ({
-        mark: verdict,
-        label: checker,
-        text: summary,
-      })),
-    );
-    const logs = findSavedLogs(runDir);
-    if (logs !== null) output.say(logsLine(logs));
-    const code = worstExitCode([
-      exitCodes.valid,
-      ...checks.map(({ verdict }) => exitCodes[verdict]),
-      ...commandErrors(checks, "input").map(() => exitCodes.badInput),
-      ...commandErrors(checks, "environment").map(() => exitCodes.environment),
-    ]);
-    if (code !== exitCodes.valid) {
-      output.say(
-        "A check did not pass. Either it is wrong, or it has found a bug that needs no fault.",
-      );
-      return code;
-    }
-    const chosen = flags.variant === undefined ? [] : ["--variant", variant];
-    chosen.push(...accessWords(driver.access));
-    output.say(`${describeTrial(system, sent)} Next: ${typedCommand("run", file, ...chosen)}`);
-    return exitCodes.valid;
+    return await work({ run, runDir, output, signal: interrupt.drainSignal });
   } catch (error) {
     if (!interrupt.drainSignal.aborted) throw withSavedLogs(error, runDir);
     output.warn(formatError(withSavedLogs(error, runDir)));
@@ -169,40 +205,15 @@ async function driverOf(
   return driverTraits(given.driver ?? "docker").usesDocker ? dockerDriver() : processDriver();
 }
 
-/** Returns the names of the operations that were sent, and the results of the checks. */
-async function trySystem(system: System, driver: Driver, trial: Trial) {
-  const { run, runDir, output, signal } = trial;
-  const { deployment, timeouts, ready } = system;
+/** Sends the requests and runs the checks, with new clients, and prints both. */
+async function trySystem(
+  system: System,
+  { cluster, env, numbering }: Booted,
+  { output, signal }: Trial,
+): Promise<Tried> {
+  const { control, addresses } = cluster;
   const runs = new Map<ClientEnv["addresses"], RunClients>();
   const subject = systemSubject(system, runs);
-  const originNs = Number(process.hrtime.bigint());
-  const cluster = await driver.boot({
-    run,
-    runDir,
-    originNs,
-    signal,
-    timeouts,
-    deployment,
-    ...(ready !== null && { ready }),
-    ...(output.detail !== undefined && { onDetail: output.detail }),
-    subject: system.name,
-    nodes: nodeNames(system.nodesDefault, system),
-    needs: new Set(system.effectRoutes?.length ? ["calls"] : []),
-    seed: 0,
-    onProgress: output.progress,
-  });
-  const { requester, addresses, clientLauncher, probeProcess, hasLeaderLabels, control } = cluster;
-  const logFolder = join(runDir, "logs");
-  const clock = createHostClock(originNs);
-  const env = {
-    clock,
-    requester,
-    addresses,
-    clientLauncher,
-    probeProcess,
-    hasLeaderLabels,
-    logFolder,
-  };
   const requests = new RequestLog(output.say);
   const sent = new Set<string>();
   const checks: CheckerResult[] = [];
@@ -219,23 +230,30 @@ async function trySystem(system: System, driver: Driver, trial: Trial) {
         // The lookups need the sessions of the calls.
         clients: system.logIn ? runs.get(addresses) : undefined,
         sendsCustomWrites: true,
-        onStep: (...step) => {
-          const [, , invocation, { completion }] = step;
+        numbering,
+        onStep: (question, node, invocation, answered) => {
+          const { completion } = answered;
+          const error = isServed(completion) ? "" : gistOf(completion.error ?? completion.type);
           sent.add(invocation.f);
-          requests.hear(...step);
-          if (invocation.custom && completion.type === "ok") requests.end();
+          requests.hear(question + error, node, invocation, answered);
+          // Only a built-in model may repeat a request that was served, until it has the right result.
+          if (invocation.custom || error !== "") requests.end();
           return afterCall(invocation, completion);
         },
       }).finally(() => requests.end());
       checks.push(...(await trySuite(trial)));
       if (checks.every(({ verdict }) => verdict === "valid")) checks.push(...(await finish()));
     });
+    output.rows(
+      checks.map(({ verdict, checker, summary }) => ({
+        mark: verdict,
+        label: checker,
+        text: summary,
+      })),
+    );
     return { sent, checks };
   } finally {
     subject.endClients?.(env);
-    output.progress("saving the logs and removing the cluster");
-    await cluster.collect(runDir);
-    await cluster.down();
   }
 }
 

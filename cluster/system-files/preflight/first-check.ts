@@ -1,5 +1,6 @@
 import type { NodeName } from "../../interfaces/node-env.ts";
 import type { Completion, Invocation } from "../../interfaces/subject.ts";
+import type { TextOutcome } from "../clients/exchange-text.ts";
 import type { System } from "../system.ts";
 
 /** Runs one operation through one node, with no concurrency. */
@@ -9,9 +10,14 @@ export type Answered = {
   readonly completion: Completion;
   /** The store's last raw response; empty if there was none. */
   readonly said: string;
+  /** The same response as data. Absent for a client program, and if no request could be built. */
+  readonly outcome?: TextOutcome | undefined;
   /** No response came within the limit of one operation. */
   readonly isTimeout?: boolean;
 };
+
+/** How many rounds of keys and how many unique values have been used. */
+export type Numbering = { rounds: number; values: number };
 
 export type FirstCheck = {
   readonly system: System;
@@ -20,6 +26,8 @@ export type FirstCheck = {
   readonly signal: AbortSignal;
   /** Not in a run: a custom write may change data that the load reads, and the history would not show that write. */
   readonly sendsCustomWrites?: boolean;
+  /** Shared by the checks of one running system, so that none meets the data of another. */
+  readonly numbering?: Numbering;
   /** Called when each operation ends. Repeats of an operation, also on other keys, have the same `question`. A custom operation awaits it. */
   readonly onStep?: (
     question: string,

@@ -10,9 +10,9 @@ import type { NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import { scaled } from "../../interfaces/timeout-scale.ts";
 import { durationText, raiseTimeout } from "../../interfaces/timeouts.ts";
-import { watchMistakes } from "../clients/mistakes.ts";
 import { operationsOf, type System } from "../system.ts";
-import type { Answered, FirstCheck, SendOperation } from "./first-check.ts";
+import type { Answered, FirstCheck, Numbering, SendOperation } from "./first-check.ts";
+import { Rejections } from "./rejections.ts";
 import { tryConsumers } from "./try-consumers.ts";
 
 /** How long a store may take to show a write on every node, unless `timeouts.operation` is longer. */
@@ -35,45 +35,36 @@ export function operationLimitMs({ client, timeouts }: System): number {
  * if no write is served in time.
  */
 export async function runPreflight(options: FirstCheck): Promise<void> {
-  const { system, signal } = options;
+  const { system, signal, numbering = { rounds: 0, values: 0 } } = options;
   const untilMs = performance.now() + system.timeouts.startMs;
   const unserved = new Map<string, number>();
-  const noteErrors = watchMistakes(system);
-  const errors: string[] = [];
+  const rejections = options.sendsCustomWrites ? new Rejections(options) : undefined;
   let hasTimeouts = false;
   let isInDoubt = false;
   let excuses = 0;
   const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);
-    const { error = "" } = answered.completion;
-    // A store may refuse the operations of its model until its cluster has formed.
-    if (!isServed(answered.completion) && (invocation.custom || error.startsWith("login failed")))
-      errors.push(error);
+    rejections?.note(invocation, answered);
     hasTimeouts ||= answered.isTimeout === true;
     isInDoubt ||= answered.completion.type === "info" && !isReadOnly(invocation);
     return answered;
   };
-  for (let round = 1; ; round += 1) {
+  for (;;) {
+    numbering.rounds += 1;
     signal.throwIfAborted();
     isInDoubt = false;
-    const reason = await runScript({ ...options, ask }, round).catch((error: unknown) => {
+    const reason = await runScript({ ...options, ask }, numbering).catch((error: unknown) => {
       // A write with an unknown outcome goes to the next node too, so it may have run twice. The next round has new keys.
       if (error instanceof InputError && isInDoubt && ++excuses <= excusesMax) return excused;
       throw error;
     });
     if (reason === null) return;
     if (reason === excused) continue;
-    if (options.sendsCustomWrites && isWebApplication(system))
-      noteErrors(errors.splice(0), `${system.placeOf(["operations"])}: ${reason}`);
+    rejections?.endRound(reason);
     for (const one of reason.split("\n")) unserved.set(one, (unserved.get(one) ?? 0) + 1);
     if (performance.now() > untilMs) throw notServed(system, unserved, hasTimeouts);
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
   }
-}
-
-/** Other system files may rely on `timeouts.start` to outlast any error. */
-function isWebApplication({ logIn, customOperations }: System): boolean {
-  return logIn?.hasUsers || [...customOperations.values()].some(({ journey }) => journey);
 }
 
 /** A step of a script, with the write that precedes it on its key, and the nodes to try in order. */
@@ -88,8 +79,9 @@ type PlannedStep = {
 };
 
 /** Null if everything matched the model. Otherwise the reason why the store did not serve. */
-async function runScript(options: FirstCheck, round: number): Promise<string | null> {
-  const { ask, run } = customSteps(options, round);
+async function runScript(options: FirstCheck, numbering: Numbering): Promise<string | null> {
+  const round = numbering.rounds;
+  const { ask, run } = customSteps(options, numbering);
   if (models[options.system.model as ModelName]?.hasConsumers)
     return (await tryConsumers({ ...options, ask }, round)) ?? run();
   for (const planned of options.system.model === customModel ? [] : planSteps(options, round)) {
@@ -105,13 +97,13 @@ const caller = { process: 0, thread: 0 };
  * Sends each custom operation once, after those that provide its arguments. Any result is accepted, because no model predicts
  * it. `ask` is for the steps of a built-in model, which may provide arguments too.
  */
-function customSteps(options: FirstCheck, round: number) {
+function customSteps(options: FirstCheck, numbering: Numbering) {
   const { system, nodes, signal, onStep, sendsCustomWrites = false } = options;
-  let count = 0;
+  const round = numbering.rounds;
   const generator = withCustomOperations({ build: ({ f }) => ({ f }) }, system.customOperations, {
     rng: createRng(round),
     // The form is that of a run, because a template may take the value apart.
-    uniqueValue: () => `v${9_000_000 + round * 100 + ++count}`,
+    uniqueValue: () => `v${9_000_100 + ++numbering.values}`,
   });
   const ask: SendOperation = async (node, invocation) => {
     const answered = await options.ask(node, invocation);

@@ -1,0 +1,63 @@
+import { join } from "node:path";
+import type { Cluster, Driver } from "../../interfaces/control.ts";
+import { createHostClock } from "../../interfaces/host-clock.ts";
+import type { ClientEnv } from "../../interfaces/node-env.ts";
+import { nodeNames } from "../../interfaces/topology.ts";
+import type { Numbering } from "../../system-files/preflight/first-check.ts";
+import type { System } from "../../system-files/system.ts";
+import type { Output } from "../terminal/output.ts";
+
+export type Trial = {
+  readonly run: string;
+  readonly runDir: string;
+  readonly output: Output;
+  readonly signal: AbortSignal;
+};
+
+/** A system that `try` has started. */
+export type Booted = {
+  readonly cluster: Cluster;
+  readonly env: ClientEnv;
+  readonly numbering: Numbering;
+  /** Saves the logs and removes the nodes. */
+  close(): Promise<void>;
+};
+
+export async function bootSystem(system: System, driver: Driver, trial: Trial): Promise<Booted> {
+  const { run, runDir, output, signal } = trial;
+  const { deployment, timeouts, ready } = system;
+  const originNs = Number(process.hrtime.bigint());
+  const cluster = await driver.boot({
+    run,
+    runDir,
+    originNs,
+    signal,
+    timeouts,
+    deployment,
+    ...(ready !== null && { ready }),
+    ...(output.detail !== undefined && { onDetail: output.detail }),
+    subject: system.name,
+    nodes: nodeNames(system.nodesDefault, system),
+    needs: new Set(system.effectRoutes?.length ? ["calls"] : []),
+    seed: 0,
+    onProgress: output.progress,
+  });
+  const { requester, addresses, clientLauncher, probeProcess, hasLeaderLabels } = cluster;
+  const logFolder = join(runDir, "logs");
+  const clock = createHostClock(originNs);
+  const env = {
+    clock,
+    requester,
+    addresses,
+    clientLauncher,
+    probeProcess,
+    hasLeaderLabels,
+    logFolder,
+  };
+  async function close(): Promise<void> {
+    output.progress("saving the logs and removing the cluster");
+    await cluster.collect(runDir);
+    await cluster.down();
+  }
+  return { cluster, env, numbering: { rounds: 0, values: 0 }, close };
+}

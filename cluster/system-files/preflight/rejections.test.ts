@@ -1,0 +1,44 @@
+import { join } from "node:path";
+import { models } from "porcupine-ts";
+import t from "tap";
+import { readSystem } from "../read-system.ts";
+import { checkSystem } from "../system-subject.ts";
+import { listen } from "../testing/etag-store.ts";
+
+const head = "system: s\nimage: s\nport: 1\nnodes: 1\ntimeouts: { start: 10s, operation: 60s }\n";
+const note = (more = "") => `operations:\n  note: { weight: 1, http: POST /notes${more} }\n`;
+const register = `model: register\noperations:\n  read: { http: "GET /\${key}", value: "\${body}" }\n  write: { http: "PUT /\${key}", body: "\${value}" }\n`;
+const ready = "ready: { log: up }\n";
+const [stops, waits] = [/s\.yaml:[78]:3: .*\n {2}Check the request/, /raise timeouts\.start/];
+
+const cases: [string, string, number, RegExp][] = [
+  ["a malformed request", note(), 400, stops],
+  ["a malformed request of a model", register, 400, stops],
+  ["a wrong path", note() + ready, 404, stops],
+  ["a wrong `ok`", note(', ok: "${status === 200}"') + ready, 201, stops],
+  ["a store that may be starting", register, 404, waits],
+  ["an unavailable system", note() + ready, 503, waits],
+  ["a response in `tryNextNode`", `${note()}tryNextNode: ["^400"]\n`, 400, waits],
+];
+
+for (const [name, keys, status, message] of cases) {
+  t.test(`try ${message === stops ? "stops at" : "waits for"} ${name}`, async (t) => {
+    let nowMs = 0;
+    t.capture(performance, "now", () => nowMs);
+    const port = await listen(t, (_, response) => {
+      nowMs += 6000;
+      response.writeHead(status).end("no");
+    });
+    const file = join(t.testdir({ "s.yaml": head + keys }), "s.yaml");
+
+    const checking = checkSystem({
+      system: readSystem(file, new Map(Object.entries(models))),
+      env: { addresses: { n1: { host: "127.0.0.1", port } } } as never,
+      nodes: ["n1"],
+      signal: new AbortController().signal,
+      sendsCustomWrites: true,
+    });
+
+    await t.rejects(checking, { message });
+  });
+}

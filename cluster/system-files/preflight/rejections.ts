@@ -1,0 +1,71 @@
+import { isReadOnly, isServed } from "porcupine-ts";
+import { InputError } from "../../interfaces/errors.ts";
+import type { Invocation } from "../../interfaces/subject.ts";
+import { scaled } from "../../interfaces/timeout-scale.ts";
+import { isTransient } from "../clients/http-messages.ts";
+import { watchMistakes } from "../clients/mistakes.ts";
+import type { Answered, FirstCheck } from "./first-check.ts";
+
+/** A proxy responds with status 404 until it has learned its routes. */
+const graceMs = scaled(5_000);
+/** These statuses blame the form of a request, and not the state of the system. */
+const malformed = [400, 405, 415, 422];
+const tooEarly = 425;
+
+/** Tells a wrong request from a system that is still starting, so that `try` need not wait for `timeouts.start`. */
+export class Rejections {
+  readonly #system: FirstCheck["system"];
+  readonly #noteLogins: ReturnType<typeof watchMistakes>;
+  /** The failures of this round, by operation. */
+  readonly #unserved = new Map<string, Answered[]>();
+  /** Without such a sign, a store may refuse any request until its cluster has formed. */
+  #isHealthy: boolean;
+  #sinceMs = Infinity;
+
+  constructor({ system, nodes }: FirstCheck) {
+    const { ready, leader, logIn, customOperations } = system;
+    const hasJourney = [...customOperations.values()].some(({ journey }) => journey);
+    const isApplication = system.topology(nodes).application || logIn?.hasUsers || hasJourney;
+    this.#system = system;
+    this.#noteLogins = watchMistakes(system);
+    this.#isHealthy = Boolean(isApplication || ready || leader);
+  }
+
+  note(invocation: Invocation, answered: Answered): void {
+    const { f } = invocation;
+    this.#isHealthy ||= answered.completion.type === "ok" && !isReadOnly(invocation);
+    if (isServed(answered.completion)) this.#unserved.delete(f);
+    else this.#unserved.set(f, [...(this.#unserved.get(f) ?? []), answered]);
+  }
+
+  /** Throws an `InputError` once all failures have been rejections for a while. `reason` describes those of this round. */
+  endRound(reason: string): void {
+    const [f = ""] = this.#unserved.keys();
+    const failures = [...this.#unserved.values()].flat();
+    this.#unserved.clear();
+    const { placeOf } = this.#system;
+    const isRejected = failures.length > 0 && failures.every((one) => this.#isRejection(one));
+    this.#sinceMs = isRejected ? Math.min(this.#sinceMs, performance.now()) : Infinity;
+    if (performance.now() - this.#sinceMs >= graceMs) {
+      const advice =
+        "Check the request and its expressions. If the system responds like this while it starts, add a `ready` probe or a health check.";
+      const lines = [...reason.split("\n"), advice].join("\n  ");
+      throw new InputError(`${placeOf(["operations", f])}: ${lines}`);
+    }
+    const unsent = failures.flatMap(({ outcome }) =>
+      outcome?.kind === "not-sent" ? outcome.error : [],
+    );
+    if (this.#isHealthy) this.#noteLogins(unsent, `${placeOf(["operations"])}: ${reason}`);
+  }
+
+  #isRejection({ outcome }: Answered): boolean {
+    const { client, tryNextNode } = this.#system;
+    // A template threw. The errors of a client program could mean anything.
+    if (outcome === undefined) return client.kind === "http";
+    if (outcome.kind !== "answer" || isTransient(outcome)) return false;
+    const { status, text } = outcome;
+    if (status === null || status === tooEarly) return false;
+    if (tryNextNode.some((pattern) => pattern.test(`${status} ${text}`))) return false;
+    return this.#isHealthy || malformed.includes(status);
+  }
+}
