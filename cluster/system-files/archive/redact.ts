@@ -68,8 +68,8 @@ const anywhere = [
 ];
 /** In a program, these would match variables. */
 const outsidePrograms = [
-  // In a comment, a first line without a key is a sample.
-  /()(-----BEGIN [A-Z ]*PRIVATE KEY-----(?:(?<!#.{0,120})|(?=[^-]*[A-Za-z\d+/]{40}))[^-]*(?:-----END [A-Z ]*-----)?)/g,
+  // In a comment, a first line without a key is a sample. In a log, each line may start with a negative time.
+  /()(-----BEGIN [A-Z ]*PRIVATE KEY-----(?:(?<!#.{0,120})|(?=[^-]*[A-Za-z\d+/]{40}))[^-]*(?:(?<=\n)-\d[^-]*)*(?:-----END [A-Z ]*-----)?)/g,
   new RegExp(
     String.raw`(${names}[ \t]*[:=][ \t]*${scheme})(?!Basic |Bearer |Token )${value}`,
     "gi",

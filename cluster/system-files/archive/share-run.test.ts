@@ -1,4 +1,5 @@
 // Runs in its own process, because it adds secrets to those that the process knows.
+
 import { existsSync, readFileSync, readlinkSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { models } from "porcupine-ts";
@@ -6,6 +7,7 @@ import t, { type Test } from "tap";
 import { installCommand } from "../../diagnose/bundle/bug-report.ts";
 import { readSystem } from "../read-system.ts";
 import { keepSystem } from "./archived-system.ts";
+import { redactFile } from "./redact.ts";
 import { shareRun } from "./share-run.ts";
 import { entriesIn } from "./shared-files.ts";
 
@@ -232,3 +234,8 @@ for (const [client, files, dependencies, commands] of [
     t.same([sent.dependencies, sent.commands], [dependencies, commands]);
   });
 }
+
+t.test("a private key is masked in a log whose lines start with their times", async (t) => {
+  const log = `-1.500 ${keyLine}\n-1.500 AAAA\n-1.500 -----END PRIVATE KEY-----\n-1.000 up`;
+  t.equal(redactFile("api.log", log), "-1.500 ***\n-1.000 up");
+});

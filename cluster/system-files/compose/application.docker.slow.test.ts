@@ -76,7 +76,7 @@ ENTRYPOINT ["node", "/main.cjs"]
       restarted?.map(({ service }) => service),
       ["worker"],
     );
-    t.equal(read("logs/redis.log"), "checked\nSIGINT\nchecked\n");
+    t.match(read("logs/redis.log"), /^[-\d.]+ checked\n[-\d.]+ SIGINT\n[-\d.]+ checked\n$/);
     t.match(read("logs/api-2.log"), "SIGHUP");
   },
 );

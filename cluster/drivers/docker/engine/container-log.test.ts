@@ -23,3 +23,12 @@ t.test("a truncated last frame yields the bytes that are present", async (t) => 
   t.equal(joinLogFrames(frames.subarray(0, -2)).toString("utf8"), "one\ntw");
   t.equal(joinLogFrames(frames.subarray(0, 15)).toString("utf8"), "one\n");
 });
+
+t.test("each line gets its time once, even if it spans several frames", async (t) => {
+  const frames = Buffer.concat([
+    frame(1, "1970-01-01T00:00:02.500000001Z a lo"),
+    frame(1, "1970-01-01T00:00:02.500000001Z ng line\n"),
+    frame(2, "1970-01-01T00:00:03.000000000Z   at main\n"),
+  ]);
+  t.equal(joinLogFrames(frames, 1000).toString(), "1.500 a long line\n2.000   at main\n");
+});

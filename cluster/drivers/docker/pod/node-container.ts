@@ -20,7 +20,7 @@ import { followContainer } from "./follow-container.ts";
 import { freezeContainer } from "./freeze-container.ts";
 import type { Pod } from "./pod.ts";
 import { processState } from "./process-state.ts";
-import { readLogs } from "./read-logs.ts";
+import { readPodLogs } from "./read-logs.ts";
 import { nextRestart, noRestarts, type Restarts } from "./restart-policy.ts";
 import { createHealthCheck } from "./service-health.ts";
 
@@ -199,7 +199,7 @@ async function howToReach({ container }: Pod): ReturnType<NodeContainer["leave"]
 
 async function readNodeFile(pod: Pod, file: NodeFile, bytesMax: number): Promise<Buffer> {
   // Docker limits the log's size, and the caller clips it when saving.
-  if (file === "log") return readLogs(pod.container, pod.logs);
+  if (file === "log") return readPodLogs(pod);
   // Read through the agent, which runs while its node is down. A long trace takes a while on a busy machine.
   const path = nodeFiles(podFiles.node)[file];
   const packed = await pod.agent.ask("read", { file: path, bytesMax }, readWithinMs);

@@ -7,7 +7,7 @@ import { runScript } from "../engine/run-script.ts";
 import type { NodeContainer } from "./node-container.ts";
 import type { Pod } from "./pod.ts";
 import type { Container } from "./pod-software.ts";
-import { readLogs } from "./read-logs.ts";
+import { readPodLogs } from "./read-logs.ts";
 
 export const versionLabel = "whitewater.version";
 /** A hash of the files that were copied into the container, which the engine does not describe. */
@@ -49,7 +49,7 @@ export class NodeVersions {
     const isUpgrade = version !== (pod.version ?? initialVersion);
     if (!(isUpgrade || pod.joinCommand) || (await old.inspect()).State.Running) return;
     try {
-      const log = await readLogs(old, pod.logs);
+      const log = await readPodLogs(pod);
       pod.container = await this.#means.create(version);
       pod.joinCommand = undefined;
       if (isUpgrade) pod.version = version;

@@ -6,6 +6,7 @@ import { readContainerLog } from "../engine/container-log.ts";
 import { statusOf } from "../engine/engine-error.ts";
 import { globToRegExp } from "../engine/glob.ts";
 import { runScript } from "../engine/run-script.ts";
+import type { Pod } from "./pod.ts";
 import type { Container } from "./pod-software.ts";
 
 type Files = { readonly bytes: Buffer; readonly isClipped: boolean };
@@ -23,9 +24,19 @@ exit $code`;
 /** Docker starts a new log file at 8 MB and keeps one older file. It stores about 70 bytes with each line. */
 const rotation = { bytes: 8_000_000, bytesPerLine: 70 } as const;
 
+/** The log of a node. The lines of an application's service get their times, because many services print none. */
+export function readPodLogs({ container, logs, service, originNs }: Pod): Promise<Buffer> {
+  const originMs = Date.now() - (Number(process.hrtime.bigint()) - originNs) / 1e6;
+  return readLogs(container, logs, service && originMs);
+}
+
 /** What a container printed, followed by the ends of the files that match `patterns`. */
-export async function readLogs(container: Container, patterns: readonly string[]): Promise<Buffer> {
-  const printed = await readContainerLog(container);
+export async function readLogs(
+  container: Container,
+  patterns: readonly string[],
+  originMs?: number,
+): Promise<Buffer> {
+  const printed = await readContainerLog(container, { originMs });
   const files = await Promise.all(patterns.map((pattern) => readFiles(container, pattern)));
   const reasons = [
     ...(hasRotated(printed)
