@@ -88,6 +88,8 @@ export { failedCalls } from "./checkers/evidence/application/unsettled-objects.t
 /** @internal */
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 /** @internal */
+export { signatureOf } from "./checkers/evidence/log-patterns.ts";
+/** @internal */
 export { owedBetween, owedNs } from "./checkers/evidence/owed-stretches.ts";
 /** @internal */
 export { type UnservedTimes, unservedTimes } from "./checkers/evidence/unserved-times.ts";

@@ -49,15 +49,25 @@ export type FailedCall = {
   readonly omittedLines: number;
 };
 
+/** A line that a service logged. `count` includes similar lines. */
+export type ServiceError = {
+  readonly node: string;
+  /** In nanoseconds. */
+  readonly at: number;
+  readonly text: string;
+  readonly count: number;
+};
+
 /** The faults that coincide with the failures of a check. That does not prove that they are the cause. */
 export type Attribution = {
   /** Null if no fault was active, or if the time of the failures is unknown. */
   readonly suspect: Place | null;
   /**
    * `calls`: the times of all failed calls. `onset`: the first of them, because the failures never stopped. `silence`: traffic
-   * that did not resume. `event`: the time of a crash or an error. `none`: nothing has a time.
+   * that did not resume. `event`: the time of a crash or an error. `backlog`: the next fault after the calls, whose background
+   * work may have waited until then. `none`: nothing has a time.
    */
-  readonly basis: "calls" | "onset" | "silence" | "event" | "none";
+  readonly basis: "calls" | "onset" | "silence" | "event" | "backlog" | "none";
   /** The ids of the suspect's faults that coincide with failures. */
   readonly faults: readonly string[];
   /** The number of failed calls. */
@@ -70,4 +80,10 @@ export type Attribution = {
   readonly together?: number;
   /** Up to five examples. The first is the call that the check's headline is about. */
   readonly calls: readonly FailedCall[];
+  /** The nodes that never recovered from the suspect's faults. Older files lack this field and the following ones. */
+  readonly unrecovered?: readonly string[];
+  /** The id of the fault that coincides with each failed call, by the history index of the invocation. */
+  readonly faultsByCall?: Readonly<Record<string, string>>;
+  /** Up to five kinds of errors that services logged during the failed calls. Without calls, during the suspect's fault. */
+  readonly errors?: readonly ServiceError[];
 };

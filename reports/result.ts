@@ -119,6 +119,8 @@ export type CheckerResult = {
   readonly class?: AnomalyClass;
   /** For a failed check of an application: the suspect edge or service, and the failed calls. */
   readonly attribution?: Attribution;
+  /** For a system that is tested over HTTP or TCP: the responses to the operations of the anomalies. */
+  readonly responses?: readonly KeptResponse[];
   /** For an `unknown` verdict caused by a limit: how far the check got, and what was still open. */
   readonly progress?: Progress;
   /** Quantities over time, such as the lag of consumers. */
@@ -314,4 +316,11 @@ export type FittedRate = {
     readonly of: "requests" | "workers" | "replicas";
     readonly perSecond: number;
   };
+};
+
+export type KeptResponse = {
+  /** The history index of the invocation. */
+  readonly operation: number;
+  /** The status and the body, masked and cut at 4,000 characters. */
+  readonly text: string;
 };

@@ -179,4 +179,16 @@ export type ClientEnv = {
   readonly programEnv?: (() => Readonly<Record<string, string>>) | undefined;
   /** The folder in which client programs log any output other than their responses. */
   readonly logFolder?: string;
+  /** Receives each response to an operation of a system file. */
+  readonly onResponse?: (response: RawResponse) => void;
+};
+
+/** A response as a client received it, with its secrets. */
+export type RawResponse = {
+  readonly process: number;
+  /** Nanoseconds on the client's clock. */
+  readonly at: number;
+  /** Null for a line over TCP. */
+  readonly status: number | null;
+  readonly text: string;
 };

@@ -6,7 +6,7 @@ import type { CheckerResult, CpuShortage } from "../../reports/result.ts";
 import type { Workload } from "../../workloads/workload.ts";
 import type { Capability, Driver, KeptNode } from "../interfaces/control.ts";
 import type { ProcessExit } from "../interfaces/exits.ts";
-import type { NodeName } from "../interfaces/node-env.ts";
+import type { NodeName, RawResponse } from "../interfaces/node-env.ts";
 import type { BugInfo, Subject } from "../interfaces/subject.ts";
 import { suiteMethods } from "../interfaces/suite.ts";
 import type { SimOptions, SimSummary } from "./execute/sim-summary.ts";
@@ -103,6 +103,8 @@ export type Load = {
   readonly exits: readonly ProcessExit[];
   /** Present if the live check stopped the load: when, and for which anomaly. */
   readonly stoppedEarly?: { readonly atNs: number; readonly anomaly: string } | undefined;
+  /** The latest responses of a system that is tested over HTTP or TCP. */
+  readonly responses?: readonly RawResponse[];
   /** Present in a search. */
   readonly logTemplates?: readonly string[] | undefined;
   /** Whether the live check has proven an anomaly. */

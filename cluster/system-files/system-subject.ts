@@ -3,13 +3,13 @@ import { InputError } from "../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../interfaces/node-env.ts";
 import { plainText } from "../interfaces/plain-text.ts";
 import { adminCommandsAmong } from "../interfaces/running.ts";
-import type { StatusProbe, Subject } from "../interfaces/subject.ts";
+import type { ClientContext, StatusProbe, Subject } from "../interfaces/subject.ts";
 import { keepSystem } from "./archive/archived-system.ts";
 import { trustRun } from "./archive/trusted-runs.ts";
 import type { ProgramUser } from "./clients/client-programs.ts";
 import { summaryOf } from "./clients/http-messages.ts";
 import { ShardsError } from "./clients/read-shards.ts";
-import { RunClients } from "./clients/run-clients.ts";
+import { type ClientPlace, RunClients } from "./clients/run-clients.ts";
 import {
   defaultSchedules,
   defaultWorkload,
@@ -70,19 +70,7 @@ export function systemSubject(
     bugs: [],
     options: {},
     findOptionProblem: () => null,
-    openClient: (
-      _model,
-      { env, nodes, thread, home, process: number, route, timeoutMs, seed, serving },
-    ) =>
-      clientsOf(env).open({
-        ...userOf(system, nodes, thread, home, serving),
-        ...(serving && { nodes: serving }),
-        number,
-        user: thread,
-        route,
-        timeoutMs,
-        seed,
-      }),
+    openClient: (_model, context) => clientsOf(context.env).open(clientPlaceOf(system, context)),
     openSuite: system.suite && ((env) => openSuite(system, env)),
     startClients: async (env, nodes, count, homes = []) => {
       const { entry = nodes } = system.topology(nodes);
@@ -104,6 +92,24 @@ export function systemSubject(
         .then(done, (error) => done(failedProbe(error)));
     },
     order: null,
+  };
+}
+
+function clientPlaceOf(system: System, context: ClientContext): ClientPlace {
+  const { env, nodes, thread, home, process, route, timeoutMs, seed, serving } = context;
+  return {
+    ...userOf(system, nodes, thread, home, serving),
+    ...(serving && { nodes: serving }),
+    number: process,
+    user: thread,
+    route,
+    timeoutMs,
+    seed,
+    onAnswer: (outcome) => {
+      if (outcome.kind !== "answer") return;
+      const { status, text } = outcome;
+      env.onResponse?.({ process, at: env.clock.now(), status, text });
+    },
   };
 }
 

@@ -13,6 +13,7 @@ import {
   describeState,
   formatMoment,
   isRead,
+  printable,
   withClients,
   writtenVersion,
 } from "../wording/describe.ts";
@@ -22,6 +23,7 @@ import type { AnomalyClass } from "./anomaly-classes.ts";
 import { inWords } from "./anomaly-detail.ts";
 import { describeAnomaly, keyOf } from "./anomaly-sentence.ts";
 import { headOf, isDescribedByChecker } from "./by-checker/explain-by-checker.ts";
+import { lookupComparison, responsesOf, type ShownResponse } from "./by-checker/lookup-view.ts";
 import { answerComparison, type Comparison, comparisonOf } from "./core/comparison.ts";
 import { coreLabel } from "./core/core-labels.ts";
 import { type CoreLine, coreLines } from "./core/core-lines.ts";
@@ -34,6 +36,7 @@ import { assertionDetails } from "./nodes/failed-assertion.ts";
 import { lastWordsOf } from "./nodes/last-output.ts";
 import { type LoggedError, loggedErrorOf } from "./nodes/logged-error.ts";
 import type { Serving } from "./nodes/serving-role.ts";
+import { suspectedFault } from "./nodes/suspected-fault.ts";
 import { type ContextRecord, recordsUpTo } from "./raft/context-records.ts";
 import type { Rule } from "./raft/rules.ts";
 import { shownAnomalies } from "./ranking.ts";
@@ -102,6 +105,9 @@ export type Focus = {
   readonly logged: LoggedError | null;
   /** For a failed assertion, the JSON that it reported. */
   readonly details: string | null;
+  /** Present for a lookup: the checker's further sentences. */
+  readonly notes?: readonly string[];
+  readonly responses: readonly ShownResponse[];
   /** The time range shown, in nanoseconds. */
   readonly from: number;
   readonly to: number;
@@ -142,26 +148,21 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
     (a, b) => momentOf(a) - momentOf(b),
   );
   // The checks of an application run long after the calls that failed.
-  const firstCall = check.attribution?.calls[0];
+  const sentAt = check.attribution && (explained.culprit?.call ?? check.attribution.calls[0]?.at);
   const lettered = shown.filter((one) => named.includes(one));
   return {
     checker: checkName(check),
     class: explained.class,
     ...headOf(explained.class, anomaly.isolation, anomaly.nodes),
-    cycle: anomaly.isolation?.cycle ?? [],
-    forced: anomaly.isolation?.forced ?? [],
-    cases: anomaly.isolation?.cases ?? [],
-    story: anomaly.story ?? null,
-    lastLines: lastWordsOf(check, anomaly),
-    logged: loggedErrorOf(anomaly),
-    details: assertionDetails(anomaly),
+    ...quotedFrom(check, anomaly),
+    responses: responsesOf(check, anomaly, lettered),
     sentence: explained.sentence,
     ...(explained.cause !== undefined && { cause: explained.cause }),
     ...(explained.after !== undefined && { after: explained.after }),
     rule: explained.rule,
     gap: explained.gap === undefined ? null : `${capitalized(explained.gap)}.`,
     serving: explained.serving,
-    fault: explained.fault?.band.id ?? null,
+    fault: explained.fault?.band.id ?? suspectedFault(check.attribution, anomaly),
     ...(check.attribution && { suspect: suspectView(check.attribution, facts.bands) }),
     rival: explained.rival?.index ?? null,
     key,
@@ -173,25 +174,38 @@ function focusOn(check: CheckerResult, anomaly: Anomaly, facts: RunFacts): Focus
         ? null
         : `No valid linearization: ${withClients(anomaly.reason)}.`,
     operation: operation ?? null,
-    at:
-      explained.at ??
-      (firstCall && (explained.culprit?.call ?? firstCall.at)) ??
-      anomaly.time ??
-      null,
+    at: explained.at ?? sentAt ?? anomaly.time ?? null,
     operations: shown.map((one) => {
       const part =
         one.index === operation ? "culprit" : named.includes(one) ? "related" : "context";
       return focusOperation(one, part, explained, { ...facts, changes });
     }),
     comparison:
+      lookupComparison(anomaly) ??
       (explained.culprit === null ? null : answerComparison(anomaly, explained.culprit)) ??
       (isDescribedByChecker(anomaly) ? null : comparisonOf(explained)),
     writer: writerOf(explained.culprit, named, lookup),
     // For a lock, the clients' requests explain more than the failed orderings do.
     orders: explained.mistake === undefined ? struckOrders(anomaly, lettered) : null,
     omitted: Math.max(0, context.length - contextMax),
-    records: recordsUpTo(check, anomaly, facts),
+    // An application has no traces, and its suspect already names the fault.
+    records: check.attribution ? [] : recordsUpTo(check, anomaly, facts),
     ...windowOf(shown),
+  };
+}
+
+/** The evidence that the checker itself provides. */
+function quotedFrom(check: CheckerResult, anomaly: Anomaly) {
+  const { isolation, story = null, detail } = anomaly;
+  return {
+    cycle: isolation?.cycle ?? [],
+    forced: isolation?.forced ?? [],
+    cases: isolation?.cases ?? [],
+    story,
+    lastLines: lastWordsOf(check, anomaly),
+    logged: loggedErrorOf(anomaly),
+    details: assertionDetails(anomaly),
+    ...(detail?.kind === "lookup" && { notes: detail.notes.map((note) => `${printable(note)}.`) }),
   };
 }
 

@@ -139,7 +139,7 @@ function unknownReason(pieces: ResultPieces): string {
 }
 
 /** The anomaly's name, its extent, one example, then the rest of the finding. No length limit drops a crash. */
-function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): string {
+function invalidSentence({ checks, faults }: ResultPieces, facts: () => RunFacts): string {
   const check = worstCheck(checks);
   if (check === undefined) return "A check failed.";
   const phase = phaseOf(check);
@@ -148,7 +148,7 @@ function invalidSentence({ checks }: ResultPieces, facts: () => RunFacts): strin
     (phase === null ? "" : `In phase ${phase}: `) + withoutStop(exampleOf(check, extent, facts)),
     checks.some(({ checker }) => checker === "warm-up")
       ? "this happened in the warm-up, so either the check is wrong or the bug needs no fault"
-      : suspectClause(check.attribution),
+      : suspectClause(check.attribution, faultBands(faults, 0)),
     others,
     keysClause(checks),
     otherCrashes(checks).map(describeCrash).join(", "),

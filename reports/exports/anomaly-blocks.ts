@@ -61,6 +61,9 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
     ...(again === "" ? [] : [paragraph(text(again))]),
     ...(facts.length === 0 ? [] : [list(facts)]),
     ...(focus.details === null ? [] : [verbatim(`Details: ${focus.details}`)]),
+    ...(focus.notes?.length
+      ? [paragraph(...prose(short(focus.notes.join(" "), sentenceMax)))]
+      : []),
     ...suspectBlocks(focus),
     ...logExcerpt(focus),
     ...storyBlocks(focus),
@@ -72,11 +75,13 @@ export function anomalyBlocks(focus: Focus, { bands, headline, again }: Context)
 
 function suspectBlocks({ suspect }: Focus): Block[] {
   if (suspect === undefined) return [];
+  const { title, lines } = suspect.errors;
   return [
     paragraph(strong(`${suspect.title}.`), ...prose(` ${suspect.reason}`)),
     ...suspect.calls
       .slice(0, 1)
       .map((one) => verbatim([one.text, one.fault, ...one.logs].join("\n"))),
+    ...(lines.length === 0 ? [] : [paragraph(text(`${title}:`)), verbatim(lines.join("\n"))]),
   ];
 }
 

@@ -14,6 +14,7 @@ import { type Diagnosis, nextSteps } from "../wording/next-steps.ts";
 import { describeTargets } from "../wording/node-list.ts";
 import { phaseCells, phaseColumns } from "../wording/phase-table.ts";
 import { reproduceCommands } from "../wording/reproduce.ts";
+import { uncheckedAside, uncheckedReason } from "../wording/unchecked.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { anomalyBlocks } from "./anomaly-blocks.ts";
@@ -72,7 +73,7 @@ export function runBlocks(
   const more = `${plural(left, "more anomaly", "more anomalies")}: see report.html.`;
   const context = { bands, headline: result.sentence };
   return {
-    verdict: verdict(result),
+    verdict: verdict(result, claims),
     limits: [
       ...troubles(result),
       ...gaps(evidence),
@@ -125,7 +126,8 @@ function next(diagnosis: Diagnosis): Block[] {
   ];
 }
 
-function verdict(result: RunResult): Block[] {
+function verdict(result: RunResult, claims: WordedClaims): Block[] {
+  const unchecked = uncheckedReason(result, claims.lines);
   const { ok, fail, info } = result.operations;
   const planted = result.bug === null ? "" : ` with planted bug ${result.bug}`;
   const facts = [
@@ -138,10 +140,11 @@ function verdict(result: RunResult): Block[] {
   return [
     heading(
       1,
-      text(`${verdictMarks[result.verdict]} ${result.verdict}: `),
+      text(`${verdictMarks[result.verdict]} ${result.verdict}${uncheckedAside(result)}: `),
       code(short(result.workload)),
     ),
     quote(text(short(result.sentence, 1200))),
+    ...(unchecked === "" ? [] : [paragraph(...prose(`Unchecked: ${unchecked}.`))]),
     paragraph(text(facts.join(" · "))),
   ];
 }

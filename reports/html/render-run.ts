@@ -6,7 +6,8 @@ import type { RunResult } from "../result.ts";
 import type { RunFiles } from "../run-files.ts";
 import { type ViewModel, viewModel } from "../view-model.ts";
 import { formatCount, plural, printable } from "../wording/describe.ts";
-import { escapeHtml } from "../wording/escape-html.ts";
+import { escapeHtml, withCode } from "../wording/escape-html.ts";
+import { uncheckedReason } from "../wording/unchecked.ts";
 import { withVariantName } from "../wording/variant.ts";
 import { plainPage } from "./plain-page.ts";
 import { reportPage, verdictHeader } from "./report-page.ts";
@@ -43,7 +44,7 @@ function crashLines({ checks }: RunResult): string {
     .join("");
 }
 
-function header(result: RunResult, { evidence }: ViewModel): string {
+function header(result: RunResult, { evidence, claims }: ViewModel): string {
   const { ok, fail, info } = result.operations;
   const facts = [
     `workload ${result.workload}`,
@@ -55,5 +56,7 @@ function header(result: RunResult, { evidence }: ViewModel): string {
   ];
   const gap = evidence.history;
   const below = gap === null ? "" : `\n<p class="incomplete">${escapeHtml(gap)}</p>`;
-  return verdictHeader(result, { facts, above: crashLines(result), below });
+  const reason = uncheckedReason(result, claims.lines);
+  const unchecked = reason && `\n<p class="hint">Unchecked: ${withCode(reason)}.</p>`;
+  return verdictHeader(result, { facts, above: crashLines(result) + unchecked, below });
 }

@@ -9,6 +9,7 @@ import type { ViewModel } from "../view-model.ts";
 import { asSentence, printable } from "../wording/describe.ts";
 import { embedJson, escapeHtml, withCode } from "../wording/escape-html.ts";
 import { splitHeadline } from "../wording/split-headline.ts";
+import { uncheckedAside } from "../wording/unchecked.ts";
 import { verdictMarks } from "../wording/verdict-mark.ts";
 import { bundlePage } from "./bundle-page.ts";
 import { pageFrame } from "./page-frame.ts";
@@ -55,7 +56,7 @@ async function embedParts({ files, orders }: Page): Promise<string> {
   return (await Promise.all(elements)).join("\n");
 }
 
-type Headline = Pick<RunResult, "verdict" | "sentence">;
+type Headline = Pick<RunResult, "verdict" | "sentence"> & Partial<Pick<RunResult, "checks">>;
 
 /** The verdict, its summary and a line of facts. `above` and `below` are HTML around the facts. */
 export function verdictHeader(
@@ -65,7 +66,7 @@ export function verdictHeader(
   const { facts, above = "", below = "" } = parts;
   const mark = `<span class="mark" aria-hidden="true">${verdictMarks[result.verdict]}</span>`;
   return `<header class="verdict ${result.verdict}">
-<p class="badge">${mark} ${result.verdict}</p>
+<p class="badge">${mark} ${result.verdict}${uncheckedAside(result)}</p>
 ${headline(result)}${above}
 <ul class="facts">${facts.map((fact) => `<li>${escapeHtml(fact)}</li>`).join("")}</ul>${below}
 </header>`;

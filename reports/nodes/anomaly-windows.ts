@@ -1,3 +1,4 @@
+import { suspectedFault } from "../explanation/nodes/suspected-fault.ts";
 import { shownAnomalies } from "../explanation/ranking.ts";
 import type { OperationTable } from "../operations/operation-table.ts";
 import type { RunResult } from "../result.ts";
@@ -13,13 +14,16 @@ const joinedNs = 10e9;
 
 /** The times of a run's anomalies, padded by two seconds, disjoint and in time order. Empty if no anomaly has a time. */
 export function anomalyWindows(
-  { checks }: Pick<RunResult, "checks">,
+  { checks, faults = [] }: Pick<RunResult, "checks"> & Partial<Pick<RunResult, "faults">>,
   table: OperationTable,
 ): TimeWindow[] {
   const anomalies = shownAnomalies(checks).slice(0, anomaliesMax);
-  const moments = anomalies.flatMap(({ anomaly: { operation, related, time } }) => {
+  const moments = anomalies.flatMap(({ check, anomaly }) => {
+    const { operation, related, time } = anomaly;
     const named = [operation, ...related].flatMap((index) => intervalOf(table, index));
-    const spans = time === undefined ? named : [...named, { from: time, to: time }];
+    const cause = faults.find(({ id }) => id === suspectedFault(check.attribution, anomaly));
+    const times = [time, cause?.injectedAt].filter((at) => typeof at === "number");
+    const spans = [...named, ...times.map((at) => ({ from: at, to: at }))];
     if (spans.length === 0) return [];
     const from = Math.min(...spans.map((span) => span.from));
     const to = Math.max(...spans.map((span) => span.to));
@@ -44,7 +48,7 @@ function intervalOf(table: OperationTable, index: number | undefined): TimeWindo
 }
 
 /** Merges windows that touch or overlap. */
-function merged(windows: readonly TimeWindow[]): TimeWindow[] {
+export function merged(windows: readonly TimeWindow[]): TimeWindow[] {
   const joined: TimeWindow[] = [];
   for (const window of [...windows].sort((a, b) => a.from - b.from)) {
     const last = joined.at(-1);

@@ -9,6 +9,8 @@ import { compareNodes } from "./node-order.ts";
 export type FaultBand = {
   readonly id: string;
   readonly kind: string;
+  /** Kind and shape: `kill SIGTERM`. */
+  readonly name?: string;
   /** Kind, shape and targets in a few words. */
   readonly label: string;
   /** The partition shape, crash point, disk fault or admin command: `isolate-leader`, `after-replace`, `full`. */
@@ -98,6 +100,7 @@ export function faultBands(
     bands.push({
       id: fault.id,
       kind: fault.fault,
+      name: nameOf(fault),
       label: labelOf(fault, cluster),
       shape: shapeOf(fault),
       targets: fault.targets,
@@ -113,12 +116,13 @@ export function faultBands(
   return bands.sort((a, b) => a.from - b.from);
 }
 
+function nameOf(fault: FaultResult): string {
+  const [name, shape] = [fault.display?.name ?? fault.fault, shapeOf(fault)];
+  return shape === null || shape === fault.fault ? name : `${name} ${shape}`;
+}
+
 function labelOf(fault: FaultResult, cluster: ClusterShape): string {
-  const shape = shapeOf(fault);
-  const words = [fault.display?.name ?? fault.fault];
-  if (shape !== null && shape !== fault.fault) words.push(shape);
-  if (fault.targets.length > 0) words.push(describeTargets(fault, cluster));
-  return words.join(" ");
+  return nameOf(fault) + (fault.targets.length > 0 ? ` ${describeTargets(fault, cluster)}` : "");
 }
 
 type Wording = NonNullable<FaultResult["display"]> &

@@ -1,3 +1,4 @@
+import { isOfRestarts } from "../explanation/nodes/node-checks.ts";
 import type { CheckerResult, TraceLine } from "../result.ts";
 import { formatKey } from "../wording/describe.ts";
 import type { TimeWindow } from "./anomaly-windows.ts";
@@ -62,11 +63,20 @@ export function nodeLanes(
     const goneFrom = exitAt ?? retiredAt;
     // Faults on a node that is gone have no effect.
     const states = goneFrom === null ? known : known.filter(({ from }) => from <= goneFrom);
-    const ended = exitAt === null ? states : endedAt(exitAt, states, endNs);
+    const stayedDown = exitAt === lastExitOf(node, checks.filter(isOfRestarts), seenAt);
+    const ended =
+      exitAt === null ? states : (stayedDown ? downSince : endedAt)(exitAt, states, endNs);
     const traced = rolesOf(lines, ended, endNs);
     const roles = traced.length > 0 ? traced : reportedSpans(merged(reports), ended, endNs);
     return { node, roles, states: ended, goneFrom, commits: commitsOf(lines) };
   });
+}
+
+/** A node whose restart failed did not crash. It stayed down from the fault that stopped it. */
+function downSince(failedAt: number, states: readonly StateSpan[], endNs: number): StateSpan[] {
+  const stop = states.findLast(({ state }) => state === "down");
+  if (stop === undefined) return endedAt(failedAt, states, endNs);
+  return states.map((span) => (span === stop ? { ...span, to: endNs } : span));
 }
 
 /** When a node exited unexpectedly, if it showed no sign of life afterwards. */

@@ -3,6 +3,7 @@ import { useEffect, useLayoutEffect, useMemo, useState } from "preact/hooks";
 import type { Phase } from "../operations/load-structure.ts";
 import { followAddress } from "./address/address.ts";
 import { stateOfHash } from "./address/hash.ts";
+import { AffectedCalls } from "./application/affected-calls.tsx";
 import { Services } from "./application/service-graph.tsx";
 import { AnomalySection } from "./core/anomaly.tsx";
 import { Inconclusive, Levels, Reading, UndrawnCore } from "./history/history-sections.tsx";
@@ -82,6 +83,7 @@ export function App({ data }: { data: PageData }): VNode {
   return (
     <main>
       {anomaly}
+      <AffectedCalls data={data} onSelect={moves.select} />
       {view.diagnosis && <DiagnosisResults diagnosis={view.diagnosis} />}
       <Claims view={view} />
       {view.hasTraffic && <TrafficSection view={view} focus={view.focuses[position]} />}

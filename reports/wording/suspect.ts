@@ -15,8 +15,17 @@ export function suspectedCalls({ suspect, places, together = 1 }: Tally): number
   return suspect === null ? 0 : places.slice(0, together).reduce((sum, one) => sum + one.calls, 0);
 }
 
+/** `lose-responses, kill-caller on worker → db`. */
+function suspectName(attribution: Attribution, bands: readonly FaultBand[]): string {
+  const kinds = attribution.faults
+    .flatMap((id) => bands.find((band) => band.id === id) ?? [])
+    .map(({ name, kind }) => name ?? kind);
+  const where = placesName(attribution);
+  return kinds.length === 0 ? where : `${firstFew([...new Set(kinds)])} on ${where}`;
+}
+
 /** `worker → db`, `api and worker → db`, or `db` if the service's own faults are among them. */
-function suspectName(attribution: Attribution): string {
+function placesName(attribution: Attribution): string {
   const places = suspectedPlaces(attribution);
   const list = (names: string[]) => [...new Set(names)].sort().join(" and ");
   const callees = list(places.map((one) => ("service" in one ? one.service : one.callee)));
@@ -25,16 +34,21 @@ function suspectName(attribution: Attribution): string {
 }
 
 /** Faults are so frequent that a few calls, or a minority, can coincide with those of one place by chance. */
-export function suspectKind(attribution: Attribution): "suspect" | "weak suspect" {
+export function suspectKind(attribution: Omit<Attribution, "calls">): "suspect" | "weak suspect" {
   const isFew = suspectedCalls(attribution) < Math.max(3, attribution.failed / 2);
-  return attribution.basis === "calls" && isFew ? "weak suspect" : "suspect";
+  const { basis } = attribution;
+  return basis === "backlog" || (basis === "calls" && isFew) ? "weak suspect" : "suspect";
 }
 
 /** The attribution in a few words, for the summary of a run. */
-export function suspectClause(attribution: Attribution | undefined): string {
+export function suspectClause(
+  attribution: Attribution | undefined,
+  bands: readonly FaultBand[] = [],
+): string {
   if (attribution === undefined || attribution.basis === "none") return "";
   const { suspect, basis } = attribution;
-  if (suspect !== null) return `the ${suspectKind(attribution)} is ${suspectName(attribution)}`;
+  if (suspect !== null)
+    return `the ${suspectKind(attribution)} is ${suspectName(attribution, bands)}`;
   return `no fault was active${basis === "calls" ? " during most of the affected calls" : ""}`;
 }
 
@@ -42,15 +56,23 @@ export function suspectClause(attribution: Attribution | undefined): string {
 export type SuspectView = {
   readonly title: string;
   readonly reason: string;
+  readonly errors: { readonly title: string; readonly lines: readonly string[] };
   readonly calls: readonly { index: number; text: string; fault: string; logs: string[] }[];
 };
 
 export function suspectView(attribution: Attribution, bands: readonly FaultBand[]): SuspectView {
-  const { suspect, calls } = attribution;
+  const { suspect, calls, failed, errors = [] } = attribution;
   const kind = capitalized(suspectKind(attribution));
   return {
-    title: suspect === null ? "No suspect" : `${kind}: ${printable(suspectName(attribution))}`,
+    title:
+      suspect === null ? "No suspect" : `${kind}: ${printable(suspectName(attribution, bands))}`,
     reason: printable(reasonOf(attribution, bands.length > 0)),
+    errors: {
+      title: `Errors logged during the ${failed > 0 ? "affected calls" : "fault and its recovery"}`,
+      lines: errors.map(({ node, at, text, count }) =>
+        printable(`${formatMoment(at)} ${node}${count > 1 ? ` (${count} times)` : ""} | ${text}`),
+      ),
+    },
     calls: calls.map((call) => {
       const band = bands.find(({ id }) => id === call.fault);
       return {
@@ -64,7 +86,7 @@ export function suspectView(attribution: Attribution, bands: readonly FaultBand[
 }
 
 function reasonOf(attribution: Attribution, hasFaults: boolean): string {
-  const { suspect, basis, faults, failed, places, together = 1 } = attribution;
+  const { suspect, basis, faults, failed, places, together = 1, unrecovered = [] } = attribution;
   if (basis === "none")
     return "The check's output has no `unique` argument, so the affected calls are unknown. If your operations have such arguments, print them. `shrink` finds the faults that the failure needs.";
   const noun = attribution.isSample ? "sampled call" : "affected call";
@@ -80,12 +102,15 @@ function reasonOf(attribution: Attribution, hasFaults: boolean): string {
   if (quiet > 0) others.push(`${quiet} while no fault was active`);
   const rest = others.length === 0 ? "" : ` (others: ${firstFew(others)})`;
   const fact = {
-    calls: `${of(suspectedCalls(attribution))} ran during or close to ${ids}${rest}`,
+    calls: `${of(suspectedCalls(attribution))} ran, or had background work, during or close to ${ids}${rest}`,
+    backlog: `${of(suspectedCalls(attribution))} came before ${ids}, and their background work may still have been pending${rest}`,
     onset: `Calls began to fail around ${ids}, and kept failing`,
     silence: `Some traffic did not resume after ${ids}`,
-    event: `The failure happened during or shortly after ${ids}`,
+    event: `The failure happened during ${ids} or the recovery from it`,
   }[basis];
-  return `${fact}. Timing alone does not prove the cause.`;
+  const lasting =
+    unrecovered.length === 0 ? "" : ` The run never saw ${firstFew(unrecovered)} recover.`;
+  return `${fact}.${lasting} Timing alone does not prove the cause.`;
 }
 
 function logLinesOf({ logs, omittedLines }: FailedCall): string[] {

@@ -2,7 +2,8 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import t from "tap";
-import { readResult } from "../../../reports/store/run-folder.ts";
+import { readResult, readRun, writeResult } from "../../../reports/store/run-folder.ts";
+import { withWrongLookup } from "../../../reports/testing/lookup-run.ts";
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { callCli } from "../testing/call-cli.ts";
 import { announceRun } from "./announce-run.ts";
@@ -125,4 +126,18 @@ t.test("a vacuous run has its own mark, and says what to change", async (t) => {
     stdout,
     /\n {2}○ check +stats: .*\n {2}○ load +too few writes .*VACUOUS \(exit code 3\): \d+ of .*workload\.yaml/s,
   );
+});
+
+t.test("a lookup prints its wrong value, the errors and the unchecked calls", async (t) => {
+  const runDir = join(folder, "lookup");
+  await simulate("lookup", puts);
+  await writeResult(runDir, withWrongLookup(await readRun(runDir)).result);
+
+  const text = await onTerminal(runDir);
+
+  t.match(text, "Observed: body.categories was [1] (GET /posts/7).");
+  t.match(text, "Expected: body.categories[0] === 2 (after publish).");
+  t.match(text, /Suspect: kill on db.*api \(2 times\) \| Error/s);
+  t.match(text, /INVALID .* 537 calls unchecked\n +Unchecked +their ids are unknown/);
+  t.notMatch(text, /raw text|title/);
 });

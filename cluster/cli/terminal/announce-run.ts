@@ -5,6 +5,7 @@ import { endOf, fromNode } from "../../../reports/explanation/anomaly-analysis.t
 import { headlineOf } from "../../../reports/explanation/anomaly-classes.ts";
 import type { Focus } from "../../../reports/explanation/anomaly-view.ts";
 import { describeCounts } from "../../../reports/explanation/class-counts.ts";
+import type { Side } from "../../../reports/explanation/core/comparison.ts";
 import { lastWords } from "../../../reports/explanation/nodes/last-output.ts";
 import {
   aboutLoggedError,
@@ -26,6 +27,7 @@ import { describeBottleneck, describeOverload } from "../../../reports/wording/e
 import { nextSteps } from "../../../reports/wording/next-steps.ts";
 import { overloadFirst } from "../../../reports/wording/overload.ts";
 import type { SuspectView } from "../../../reports/wording/suspect.ts";
+import { uncheckedAside, uncheckedReason } from "../../../reports/wording/unchecked.ts";
 import { withVariantName } from "../../../reports/wording/variant.ts";
 import { findSavedLogs } from "../../run/lifecycle/saved-logs.ts";
 import { type Row, verbatimRow } from "./layout.ts";
@@ -42,7 +44,8 @@ export async function announceRun(
   result: RunResult,
   verdict: Row,
 ): Promise<void> {
-  if (output.isTerse) return output.verdict(result.verdict, result.sentence);
+  if (output.isTerse)
+    return output.verdict(result.verdict, result.sentence + uncheckedAside(result));
   const { workload, subject, bug, nodes, driver, seed, checks } = result;
   const system =
     bug === null ? withVariantName(subject, result.variant) : `${subject} with planted bug ${bug}`;
@@ -54,17 +57,21 @@ export async function announceRun(
   const focus = await firstAnomaly(runDir, result).catch(() => undefined);
   const { lines, tally, excluded } = wordClaims(claimsOf(result));
   output.say("");
-  output.rows(lines.map((line) => claimRow(line, checks, focus)));
+  const claimRows = lines.map((line) => claimRow(line, checks, focus));
+  output.rows(claimRows);
   if (focus !== undefined) printAnomaly(output, focus, checks);
   else if (result.verdict === "invalid") output.paragraph(`\n${result.sentence}`, "  ");
   for (const { node, lines } of lastWords(checks).slice(0, 1)) {
     output.say([`\n  Last log lines of ${node}`, ...lines].join("\n    "));
   }
   const settings = visiblePath(join(runDir, "workload.yaml"));
+  const held = result.verdict === "invalid" ? "" : `: ${tally}`;
+  const unchecked = uncheckedReason(result, claimRows);
   const [page, logs] = [writtenPage(runDir), findSavedLogs(runDir)];
   output.say("");
   output.rows([
-    result.verdict === "invalid" ? verdict : { ...verdict, text: `${verdict.text}: ${tally}` },
+    { ...verdict, text: verdict.text + held + uncheckedAside(result) },
+    ...(unchecked === "" ? [] : [{ label: "Unchecked", text: unchecked }]),
     ...(excluded === null ? [] : [{ label: "Excluded", text: excluded }]),
     ...[...describeBottleneck(result), ...describeOverload(result)].map(([label, text]) => ({
       label,
@@ -143,10 +150,7 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
       return { label, text: `${one.asked} → ${one.answered}${fromNode(one)}` };
     }),
   );
-  const { title: lead, pieces = [], by } = comparison?.expected ?? {};
-  const expected = `${lead} ${pieces.map(({ text }) => text).join(" ")} (${by}).`;
-  // The sentence repeats the operations, so it is only for anomalies that a comparison cannot show.
-  const lines = comparison === null ? [focus.sentence] : [expected, asSentence(focus.cause ?? "")];
+  const lines = explanationOf(focus);
   const certainty = rule?.certainty === "proven" ? "Violated" : "Likely violated";
   if (comparison !== null && rule !== null) lines.push(`${certainty} rule: ${rule.text}.`);
   for (const line of lines.filter(Boolean)) output.paragraph(line, "    ");
@@ -155,12 +159,25 @@ function printAnomaly(output: Output, focus: Focus, checks: readonly CheckerResu
   if (focus.suspect !== undefined) printSuspect(output, focus.suspect);
 }
 
-/** The report shows more calls. */
-function printSuspect(output: Output, { title, reason, calls }: SuspectView): void {
+/** The sentence repeats the operations, so it is only for anomalies that a comparison cannot show. */
+function explanationOf({ comparison, sentence, cause = "", notes }: Focus): string[] {
+  if (comparison === null) return [sentence];
+  const worded = ({ title, pieces, by }: Side): string =>
+    `${title}${notes ? ":" : ""} ${pieces.map(({ text }) => text).join(" ")} (${by}).`;
+  const { expected, observed } = comparison;
+  // The operations show the observed value, unless it comes from a lookup.
+  if (notes === undefined) return [worded(expected), asSentence(cause)];
+  return [worded(observed), worded(expected), ...notes];
+}
+
+/** The report shows more calls and errors. */
+function printSuspect(output: Output, { title, reason, calls, errors }: SuspectView): void {
   output.say(`\n  ${title}`);
   output.paragraph(reason, "    ");
   for (const { text, fault, logs } of calls.slice(0, 1))
     output.say([`    For example, at ${text}`, fault, ...logs].join("\n      "));
+  if (errors.lines.length > 0)
+    output.say([`    ${errors.title}`, ...errors.lines.slice(0, 3)].join("\n      "));
 }
 
 /** The report shows more lines. */

@@ -17,6 +17,7 @@ import { type Load, loadOf, type RunRequest } from "../run-request.ts";
 import { isOfWarmUp } from "../verdict/checks/check-phases.ts";
 import { damagedNodes, failedRestarts, withPowerLoss } from "../verdict/checks/failed-restarts.ts";
 import { isCrash, lackedDependency } from "../verdict/checks/node-exits.ts";
+import { RecentResponses } from "../verdict/explain/kept-responses.ts";
 import { isStarved } from "../verdict/explain/overload.ts";
 import {
   type ClientsAndNemesis,
@@ -57,11 +58,12 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
   const journal = openJournalFile(join(request.runDir, "history.jsonl"), header);
   const stopper = stopOnAnomaly(request, options.env.clock, () => actors.nemesis);
   const live = watchJournal({ workload: request.workload, journal, onAnomaly: stopper.onAnomaly });
+  const responses = new RecentResponses();
   const actors: ClientsAndNemesis = createClientsAndNemesis({
     context: request,
     control: cluster.control,
     ...(cluster.runOrder !== undefined && { runOrder: cluster.runOrder }),
-    env: options.env,
+    env: { ...options.env, onResponse: responses.add },
     journal: live.journal,
   });
   const stalled = { ms: 0, untilMs: 0 };
@@ -112,6 +114,7 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     exits: [...exits, ...lastExits],
     hasLiveAnomaly: stopper.hasAnomaly(),
     logTemplates: actors.logTemplates?.list(),
+    responses: responses.list(),
     ...extension,
     hasBackedOff: actors.interpreter.hasBackedOff(),
     ...host,

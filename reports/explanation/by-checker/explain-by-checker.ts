@@ -29,12 +29,13 @@ export function classByChecker({ class: declared, isolation, kind }: Anomaly): A
 
 /** Builds a finding from the anomaly's time and the checker's reason. */
 export function explainByChecker(anomaly: Anomaly, lookup: Lookup): AnomalyAnalysis {
-  const { isolation, operation = -1, related, reason = "" } = anomaly;
+  const { isolation, operation = -1, related, reason = "", detail } = anomaly;
   const found = classByChecker(anomaly);
   const [culprit = null, rival = null] = [lookup.at(operation), lookup.at(related[0] ?? -1)];
   const when = culprit === null || isByPosition() ? "" : `at ${formatMoment(endOf(culprit))}, `;
   const why = (isolation && abridged(isolation)) ?? withClients(reason).replaceAll("; ", ", and ");
-  return { class: found, text: when + why, culprit, rival, isByChecker: true };
+  const text = detail?.kind === "lookup" ? detail.headline : when + why;
+  return { class: found, text, culprit, rival, isByChecker: true };
 }
 
 export function describeByChecker(anomaly: Anomaly, { lookup, bands }: RunFacts): Explained {

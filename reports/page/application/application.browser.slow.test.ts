@@ -1,6 +1,7 @@
 import t from "tap";
 import { findings } from "../../testing/axe.ts";
 import { launchBrowser, skip } from "../../testing/browser.ts";
+import { withWrongLookup } from "../../testing/lookup-run.ts";
 import { syntheticRun } from "../../testing/synthetic-run.ts";
 
 t.test("the page of an application shows its graph, suspect and log lines", { skip }, async (t) => {
@@ -50,5 +51,27 @@ t.test("the page of an application shows its graph, suspect and log lines", { sk
   t.same(await findings(page), []);
   await page.emulateMedia({ colorScheme: "dark" });
   t.same(await findings(page, ["color-contrast"]), [], "in dark mode");
+  t.same(troubles, []);
+});
+
+t.test("a lookup leads with its wrong value, and folds its response", { skip }, async (t) => {
+  const run = withWrongLookup(syntheticRun({ verdict: "invalid", operations: 300 }));
+  const browser = await launchBrowser();
+  t.teardown(() => browser.close());
+
+  const { page, troubles } = await browser.openRun(run);
+
+  const textOf = (selector: string) => page.locator(selector).textContent();
+  t.match(await textOf(".badge"), "invalid · 537 calls unchecked");
+  t.equal(await textOf(".observed mark"), "[1]");
+  t.match(await textOf(".expected p"), "body.categories[0] === 2");
+  t.match(await textOf(".service-errors pre"), "Error: <b>gone</b>");
+  t.same(await page.locator(".response:not([open]) pre").allTextContents(), [
+    '200 {\n  "title": "<img src=x>",\n  "categories": [1]\n}',
+    "201 created",
+  ]);
+  await page.getByText("Wrong final state: 1 call").click();
+  t.match(await textOf("#affected td:last-child"), /-\d+$/, "the fault of each call");
+  t.same(await findings(page), []);
   t.same(troubles, []);
 });

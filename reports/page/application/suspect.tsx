@@ -1,19 +1,43 @@
 import type { VNode } from "preact";
+import type { Focus } from "../../explanation/anomaly-view.ts";
+import { type FaultBand, formatTimes } from "../../nodes/fault-bands.ts";
 import type { SuspectView } from "../../wording/suspect.ts";
 import { prose } from "../shared/prose.tsx";
 
-type Props = { readonly suspect: SuspectView; readonly onSelect: (index: number) => void };
+type Props = { readonly suspect: SuspectView; readonly fault: FaultBand | undefined };
 
-/** The suspect of a check, and examples of the failed calls with their faults and log lines. */
-export function Suspect({ suspect: { title, reason, calls }, onSelect }: Props): VNode {
+/** The suspect of a check, the fault behind the anomaly that is shown, and the services' errors. */
+export function Suspect({ suspect: { title, reason, errors }, fault }: Props): VNode {
   return (
     <>
       <p class="rule">
         <b>{title}</b>
         <small>{prose(reason)}</small>
+        {fault && (
+          <small>
+            The fault in this case: {fault.label}, {formatTimes(fault)} ({fault.id}).
+          </small>
+        )}
       </p>
-      {calls.map(({ index, text, fault, logs }, position) => (
-        <details key={index} class="failed-call" open={position === 0}>
+      {errors.lines.length > 0 && (
+        <details class="service-errors" open>
+          <summary>{errors.title}</summary>
+          <pre>{errors.lines.join("\n")}</pre>
+        </details>
+      )}
+    </>
+  );
+}
+
+type CallsProps = { readonly focus: Focus; readonly onSelect: (index: number) => void };
+
+/** Examples of the failed calls with their faults and log lines. Only the anomaly's own call is open. */
+export function FailedCalls({ focus: { suspect, operation }, onSelect }: CallsProps): VNode {
+  const own = operation ?? suspect?.calls[0]?.index;
+  return (
+    <>
+      {suspect?.calls.map(({ index, text, fault, logs }) => (
+        <details key={index} class="failed-call" open={index === own && logs.length > 0}>
           <summary>
             {text} <small>{fault}</small>
           </summary>

@@ -8,7 +8,7 @@ import type { FaultBand } from "../../nodes/fault-bands.ts";
 import type { NodeLane } from "../../nodes/node-lanes.ts";
 import { asSentence, formatKey, formatMoment, plural } from "../../wording/describe.ts";
 import { clientName } from "../../wording/notation.ts";
-import { Suspect } from "../application/suspect.tsx";
+import { FailedCalls, Suspect } from "../application/suspect.tsx";
 import { LogExcerpt } from "../sections/log-excerpt.tsx";
 import { prose } from "../shared/prose.tsx";
 import { numeric, Table } from "../shared/table.tsx";
@@ -62,19 +62,14 @@ export function AnomalySection(props: Props): VNode | null {
         </p>
       )}
       {!isDescribedByRule(focus) && <Against focus={focus} />}
+      {focus.suspect && (
+        <Suspect suspect={focus.suspect} fault={bands.find(({ id }) => id === focus.fault)} />
+      )}
       {focus.details !== null && <pre class="last-lines">Details: {focus.details}</pre>}
       {focus.logged !== null && <LogExcerpt logged={focus.logged} />}
-      {focus.lastLines.length > 0 && (
-        <>
-          <p class="hint">
-            The last {plural(focus.lastLines.length, "line")} of the node's log. The whole file is
-            in logs/ in the run's folder.
-          </p>
-          <pre class="last-lines">{focus.lastLines.join("\n")}</pre>
-        </>
-      )}
+      <LastLines lines={focus.lastLines} />
+      {focus.notes && <p class="hint">{prose(focus.notes.join(" "))}</p>}
       {focus.story !== null && <StoryTable story={focus.story} />}
-      {focus.suspect && <Suspect suspect={focus.suspect} onSelect={onSelect} />}
       {focus.cycle.length <= timedCycleMax && !(focus.suspect && focus.story) && (
         <CoreDrawing
           focus={focus}
@@ -87,10 +82,34 @@ export function AnomalySection(props: Props): VNode | null {
       <Argument key={position} steps={focus} onSelect={onSelect} />
       <Writer focus={focus} onSelect={onSelect} />
       {focus.orders !== null && <Struck orders={focus.orders} />}
+      <Responses focus={focus} />
+      <FailedCalls focus={focus} onSelect={onSelect} />
       <Sidecar focus={focus} onSelect={onSelect} />
       {focus.records.length > 0 && <Records focus={focus} />}
     </section>
   );
+}
+
+function LastLines({ lines }: { readonly lines: readonly string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <>
+      <p class="hint">
+        The last {plural(lines.length, "line")} of the node's log. The whole file is in logs/ in the
+        run's folder.
+      </p>
+      <pre class="last-lines">{lines.join("\n")}</pre>
+    </>
+  );
+}
+
+function Responses({ focus }: { readonly focus: Focus }) {
+  return focus.responses.map(({ title, text }, position) => (
+    <details key={position} class="response">
+      <summary>{title}</summary>
+      <pre>{text}</pre>
+    </details>
+  ));
 }
 
 function RuleLine({ rule }: Pick<Focus, "rule">) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Anomaly, CheckedLog } from "porcupine-ts";
+import type { Anomaly, CheckedLog, Op } from "porcupine-ts";
 import t from "tap";
 import { symptomsOf } from "../../../../reports/campaign/files/digest.ts";
 import { findingId, nameFinding } from "../../../../reports/campaign/findings/name-finding.ts";
@@ -69,7 +69,7 @@ t.test("the suspect has the faults that coincide best with all failed calls", as
   }
   t.equal(
     suspectView(attribute(plain.failed([10, 52, 64, 129])), []).reason,
-    "2 of 4 affected calls ran during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
+    "2 of 4 affected calls ran, or had background work, during or close to kill-caller-2, lose-responses-4 (others: 1 near api → db, " +
       "1 while no fault was active). Timing alone does not prove the cause.",
   );
 });
@@ -204,7 +204,7 @@ t.test("replicas count together, and so do the callers of one service", async (t
     const run = applicationRun(places.map((on, at) => [5 * (at + 1), "lose-responses", on]));
     const numbers = counts.flatMap((count, at) => range(50 * (at + 1), 50 * (at + 1) + count));
     const { title, reason } = suspectView(attribute(run.failed(numbers), run), []);
-    return `${title}. ${reason.replace(/ ran .* to lose[^(.]*|. Timing.*/g, "")}`;
+    return `${title}. ${reason.replace(/ ran, .* to lose[^(.]*|. Timing.*/g, "")}`;
   };
 
   t.equal(
@@ -254,4 +254,87 @@ t.test("the first failure includes the later steps of its journey", async (t) =>
   const run = { ...plain, load: { ...plain.load, ops } } as typeof plain;
 
   t.same(attribute(plain.failed(range(1, 300)), run).faults, ["refuse-requests-1"]);
+});
+
+t.test("a fault is a suspect until its target has recovered", async (t) => {
+  const dead = applicationRun([[5, "kill", "worker", { healed: false }]]);
+  const expected = { faults: ["kill-1"], unrecovered: ["worker"] };
+  const restart: Anomaly = { kind: "gave-up", time: 29e9, nodes: ["worker"], related: [] };
+  t.match(attribute(restart, dead), expected, "a failed restart");
+  t.match(attribute(dead.failed([200, 250]), dead), expected, "much later calls");
+  t.match(attribute({ kind: "custom", related: [] }, dead), expected, "a check without calls");
+
+  const revived = applicationRun([
+    [5, "kill", "worker", { healed: false }],
+    [9, "kill", "worker", { healed: true }],
+  ]);
+  t.equal(attribute(revived.failed([200, 250]), revived).suspect, null, "after another restart");
+
+  const entry = applicationRun([[5, "kill", "api-1"]], { downFrom: 5 });
+  const ops = entry.load.ops.map((op) => ({ ...op, node: "api-1" }));
+  const silent = attribute(entry.failed([200]), { ...entry, load: { ...entry.load, ops } });
+  t.match(suspectView(silent, []).reason, "never saw api-1 recover", "despite its probe");
+});
+
+/** Replaces the lines of the call `v20` and its successors with these lines of the run. */
+function withLines(run: typeof plain, lines: [second: number, f: string, value: object][]) {
+  const ops = run.load.ops.map((op): Op => {
+    const [second, f, value] = lines[op.index - 38] ?? [];
+    return f
+      ? { ...op, process: "nemesis", type: "info", time: Number(second) * 1e9, f, value }
+      : op;
+  });
+  return { ...run, load: { ...run.load, ops } };
+}
+
+t.test("a call is exposed for as long as background work took in the warm-up", async (t) => {
+  const run = applicationRun([
+    [9.3, "lose-responses", "api db"],
+    [14, "kill", "worker"],
+  ]);
+  const seen = (holds: number[]) => ({ lookups: [{ request: "GET /v1", calls: [0], holds }] });
+  const suspectIf = (holdsAtFirst: number[]) => {
+    const observed = withLines(run, [
+      [1, "lookups", seen(holdsAtFirst)],
+      [5, "lookups", seen([0])],
+      [5, "drain", {}],
+      [5, "warm-up", {}],
+    ]);
+    return suspectClause(attribute(run.failed(range(102, 108)), observed));
+  };
+
+  t.equal(suspectIf([]), "the suspect is worker");
+  t.equal(suspectIf([0]), "the suspect is api → db", "without background work");
+});
+
+t.test("calls that may have waited in a queue make the next fault a weak suspect", async (t) => {
+  const run = applicationRun([[20, "kill", "worker"]]);
+  const queued = withLines(run, [
+    [2, "drain", { drained: [{}] }],
+    [2, "warm-up", {}],
+  ]);
+  const early = run.failed(range(100, 106));
+
+  t.equal(suspectClause(attribute(early, queued)), "the weak suspect is worker");
+  t.equal(attribute(early, run).suspect, null, "without a queue");
+  t.equal(attribute(run.failed([100]), queued).suspect, null, "one call is no evidence");
+});
+
+t.test("errors during the affected calls are shown without a unique value", async (t) => {
+  const lines = Object.entries({
+    "warning: slow start 1": 1,
+    "warning: slow start 2": 5.2,
+    'ok {"error":null}': 5.2,
+    "DbError: connection 7 lost, password=hunter2x": 5.21,
+    "    at onError (db.js)": 5.21,
+    "DbError: connection 8 lost, password=hunter2x": 5.31,
+    "Error: unrelated": 9,
+  }).map(([text, second]) => ({ text, time: second * 1e9 }));
+
+  const found = attribute(plain.failed([52, 53]), plain, [{ node: "api-1", lines }]);
+
+  t.same(suspectView(found, []).errors.lines, [
+    "5.21 s api-1 (2 times) | DbError: connection 7 lost, password=***",
+  ]);
+  t.same(Object.values(found.faultsByCall ?? {}), Array(2).fill("refuse-requests-1"));
 });

@@ -6,10 +6,17 @@ import type { OperationTable } from "../../../../reports/operations/operation-ta
 import type { CheckerResult } from "../../../../reports/result.ts";
 import { describeCall, describeResult } from "../../../../reports/wording/describe.ts";
 import { placeName } from "../../../../reports/wording/node-list.ts";
-import { suspectedCalls } from "../../../../reports/wording/suspect.ts";
+import { suspectedCalls, suspectKind } from "../../../../reports/wording/suspect.ts";
+import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
-import { observedEdges, placesOf } from "../evidence/coverage.ts";
-import { type ApplicationRun, type LogSearch, logSearch } from "./call-logs.ts";
+import { type ApplicationRun, errorsDuring, type LogSearch, logSearch } from "./call-logs.ts";
+import {
+  exposureOf,
+  faultWindows,
+  untilNextFault,
+  type Window,
+  withBackgroundWork,
+} from "./exposure.ts";
 import {
   type Call,
   callOf,
@@ -20,13 +27,12 @@ import {
   isSample,
   objectOf,
   outageAt,
+  type Period,
 } from "./failed-calls.ts";
 
 // Finds the edge or service whose faults coincide best with the failures of a check. Each failure votes for the faults near
 // it, and a closer fault gets more weight.
 
-type Period = { readonly from: number; readonly to: number };
-type Window = Period & { readonly id: string; readonly place: Place; readonly silences: boolean };
 type Vote = { readonly call: Call; readonly window?: Window | undefined };
 type Blame = Omit<Attribution, "calls" | "failed"> & { readonly votes: readonly Vote[] };
 
@@ -46,31 +52,60 @@ export function attributed(
 ): readonly CheckerResult[] {
   const { topology, load } = run;
   if (topology.application === undefined) return checks;
-  const [calls, edges] = [callsIn(load.ops), observedEdges(load)];
-  const windows = load.records.flatMap((record): Window[] => {
-    const { id, injectedAt: from, healedAt, effective, missed } = record;
-    if (from === null || effective === false || missed !== undefined) return [];
-    const silences = edges.some(({ silentAfter }) => silentAfter === id);
-    const window = { id, from, to: healedAt ?? Number.POSITIVE_INFINITY, silences };
-    return placesOf(record, topology, edges).map((place) => ({ ...window, place }));
-  });
-  const logsOf = logSearch(run);
+  const calls = withBackgroundWork(callsIn(load.ops), load.ops);
+  const windows = faultWindows(run, calls);
+  const hasQueue = runLines.named(load.ops, "drain").some(({ value }) => value.drained?.length);
+  const queued = calls.map((call) => untilNextFault(call, windows, hasQueue));
+  const logs = run.logs?.(Infinity) ?? [];
+  const logsOf = logSearch(run, logs);
   return checks.map((check) => {
     if (check.verdict !== "invalid" || check.anomalies.length === 0) return check;
     // A partition acts on several places at once, so the service with the anomaly breaks the tie.
     const service = labelOf(topology.roles, worstAnomaly(check)?.nodes?.[0] ?? "") ?? "";
     const own = windows.filter(({ place }) => Object.values(place).includes(service));
-    const { votes, ...found } = blame(check, calls, [...new Set([...own, ...windows])]);
+    const ordered = [...new Set([...own, ...windows])];
+    const near = blame(check, calls, ordered);
+    const { votes, ...found } = blameBacklog(near, () => blame(check, queued, ordered));
     const typical = votes.slice(0, suspectedCalls(found) || votes.length);
     const shared = sharedExample(check, typical, calls);
     const call = shared?.call;
-    const vote = call && (voteOn(call, votes) ?? { call, window: closest(call, windows) });
+    const vote =
+      call && (voteOn(call, votes) ?? { call, window: closest(exposureOf(call), windows) });
     const examples = [...new Set(vote ? [vote, ...votes] : votes)].slice(0, examplesMax);
     const shown = examples.map((one) => example(one, calls, table, logsOf));
-    const sample = isSample(check) && { isSample: true as const };
-    const attribution = { ...found, ...sample, failed: votes.length, calls: shown };
+    const suspected = windows.filter(({ id }) => found.faults.includes(id));
+    // A crash or a silence has no calls.
+    const periods = votes.length > 0 ? typical.map((one) => exposureOf(one.call)) : suspected;
+    const attribution: Attribution = {
+      ...found,
+      ...(isSample(check) && { isSample: true }),
+      failed: votes.length,
+      calls: shown,
+      unrecovered: [...new Set(suspected.flatMap(({ unrecovered }) => unrecovered))],
+      faultsByCall: faultsByCall(check, [...votes, ...examples], calls),
+      errors: errorsDuring(periods, logs, windows[0]?.from),
+    };
     return { ...check, anomalies: leadingItsClass(shared?.anomaly, check.anomalies), attribution };
   });
+}
+
+/** If no fault was near the calls, their work may have waited for a later one. That counts only if most calls agree on it. */
+function blameBacklog(near: Blame, ifQueued: () => Blame): Blame {
+  if (near.suspect !== null || near.basis !== "calls") return near;
+  const later = ifQueued();
+  const agree = suspectKind({ ...later, failed: later.votes.length }) === "suspect";
+  return agree ? { ...later, basis: "backlog" } : near;
+}
+
+function faultsByCall(check: CheckerResult, votes: readonly Vote[], calls: readonly Call[]) {
+  const faults = new Map(votes.map(({ call, window }) => [objectOf(call), window?.id]));
+  const affected = failuresIn(check, calls).flat();
+  return Object.fromEntries(
+    affected.flatMap((call) => {
+      const id = faults.get(objectOf(call));
+      return id === undefined ? [] : [[call.op.index, id]];
+    }),
+  );
 }
 
 /** The incident that both the headline and the suspect show: of the worst class, and if possible one of the `typical` votes. */
@@ -94,7 +129,7 @@ function leadingItsClass(chosen: Anomaly | undefined, all: readonly Anomaly[]): 
 }
 
 function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]): Blame {
-  const { kind, since, time, detail, nodes } = worstAnomaly(check) ?? {};
+  const { kind = "", since, time, nodes } = worstAnomaly(check) ?? {};
   const single = (basis: Blame["basis"], window?: Window, failures: Failure[] = []): Blame => ({
     basis,
     suspect: window?.place ?? null,
@@ -103,13 +138,13 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
     votes: failures.map(([call]) => ({ call, window })),
   });
   const begunBy = (ns: number) => windows.filter(({ from }) => from <= ns);
-  if (time !== undefined && ["exit", "log", "assertion"].includes(detail?.kind ?? ""))
+  if (time !== undefined && ["gave-up", "logged-error", "failed-assertion"].includes(kind))
     return single("event", closest({ from: time, to: time }, begunBy(time)));
   const isOutage = kind === "stuck" && since !== undefined;
   const atNodes = calls.filter(({ node }) => node === undefined || (nodes?.includes(node) ?? true));
   const failures = isOutage ? outageAt(since, atNodes) : failuresIn(check, calls);
   const streak = isOutage ? failures : finalStreak(failures, calls);
-  const silencing = windows.filter(({ silences }) => silences);
+  const silencing = windows.filter((one) => one.silences || one.unrecovered.length > 0);
   const first = isOutage ? streak[0]?.[0] : firstIncident(streak);
   if (first !== undefined) {
     // A request that failed cannot have been hit by a later fault, but the work after an acknowledgement can.
@@ -127,7 +162,7 @@ function firstIncident(failures: readonly Failure[]): Period | undefined {
   const [first, ...later] = failures.flat();
   const journey = first?.op.journey;
   const last = journey && later.findLast(({ op }) => op.journey?.id === journey.id);
-  return first && { from: first.from, to: (last ?? first).to };
+  return first && { from: first.from, to: exposureOf(last ?? first).to };
 }
 
 /** A later fault can hit the work that a call left in a queue. An earlier one is less likely, but can leave a broken connection. */
@@ -173,11 +208,17 @@ function rank(failures: readonly Failure[], windows: readonly Window[]): Blame {
   return {
     basis: "calls",
     suspect: suspects[0]?.place ?? null,
-    faults: [...new Set(top.flatMap(({ window }) => window?.id ?? []))],
+    faults: commonestFirst(top.flatMap(({ window }) => window?.id ?? [])),
     places: [...suspects, ...tally(others)],
     ...(suspects.length > 1 && { together: suspects.length }),
     votes: [...top, ...others],
   };
+}
+
+function commonestFirst(ids: readonly string[]): string[] {
+  return groupBy(ids, (id) => id)
+    .sort((a, b) => b.length - a.length)
+    .map(([id]) => id);
 }
 
 function tally(votes: readonly Vote[]): { place: Place; calls: number }[] {
@@ -198,7 +239,8 @@ function calleeOf({ window }: Vote): string | undefined {
 function optionsOf(failure: Failure, windows: readonly Window[]) {
   const options = failure.flatMap((call, position) =>
     windows.flatMap((window) => {
-      const weight = weightOf(call, window) * (position === 0 || call.op.journey ? 1 : 0.5);
+      const weight =
+        weightOf(exposureOf(call), window) * (position === 0 || call.op.journey ? 1 : 0.5);
       return weight > 0 ? { call, window, weight, name: nameOf(window) } : [];
     }),
   );

@@ -1,20 +1,31 @@
-import type { FailedCall } from "../../../../reports/application-result.ts";
+import { type CheckedLog, signatureOf } from "porcupine-ts";
+import type { FailedCall, ServiceError } from "../../../../reports/application-result.ts";
+import { groupBy } from "../../../../reports/group-by.ts";
+import { isWithin, merged } from "../../../../reports/nodes/anomaly-windows.ts";
 import { truncated } from "../../../../reports/wording/describe.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { hideSecrets } from "../../../interfaces/secrets.ts";
 import { nodesBehind } from "../../../interfaces/topology.ts";
+import { redactFile } from "../../../system-files/archive/redact.ts";
 import type { RunEvidence } from "../run-evidence.ts";
-import { type Call, uniqueValue } from "./failed-calls.ts";
+import { type Call, type Period, uniqueValue } from "./failed-calls.ts";
 
 export type ApplicationRun = Pick<RunEvidence, "topology" | "load" | "logs">;
 export type LogSearch = (call: Call) => Pick<FailedCall, "logs" | "omittedLines">;
 
 const linesPerNodeMax = 6;
 const lineCharsMax = 300;
+const errorsMax = 5;
+/** A service may log an error just after its response. */
+const logDelayNs = 0.1e9;
+const errorWord =
+  /(?:error|exception)\b(?!"?[:=] ?(?:null|nil|false|""))|\b(?:fatal|panic|fail(?:ed|ure)|warn(?:ing)?|refused|timed out|econn\w+)\b|\[E\]/i;
 
 /** Finds the log lines that mention a call, except for those that Whitewater's own lookups caused. */
-export function logSearch({ topology, load: { ops }, logs }: ApplicationRun): LogSearch {
-  const all = logs?.(Number.POSITIVE_INFINITY) ?? [];
+export function logSearch(
+  { topology, load: { ops } }: ApplicationRun,
+  all: readonly CheckedLog[],
+): LogSearch {
   const endNs = ops.findLast(({ process }) => process !== "nemesis")?.time ?? 0;
   const lookups = runLines.named(ops, "lookups").flatMap(({ value }) => value.lookups);
   return ({ values }) => {
@@ -35,12 +46,46 @@ export function logSearch({ topology, load: { ops }, logs }: ApplicationRun): Lo
   };
 }
 
+/**
+ * The errors that services logged in these periods, one line of each kind. Those that are most typical of the periods come
+ * first. An error that the load also caused before the first fault is routine.
+ */
+export function errorsDuring(
+  periods: readonly Period[],
+  logs: readonly CheckedLog[],
+  firstFaultNs = 0,
+): ServiceError[] {
+  const windows = merged(periods.map(({ from, to }) => ({ from, to: to + logDelayNs })));
+  const quietUntil = Math.min(firstFaultNs, windows[0]?.from ?? 0);
+  const errors = logs.flatMap(({ node, lines }) =>
+    // An indented line continues a stack trace.
+    lines.flatMap(({ text, time: at = -1 }) =>
+      at >= 0 && /^\S/.test(text) && errorWord.test(text) ? { node, text, at } : [],
+    ),
+  );
+  const kinds = groupBy(errors, ({ text }) => signatureOf(text, errorWord)).flatMap((all) => {
+    const during = all.filter(({ at }) => isWithin(windows, at));
+    if (during[0] === undefined || all.some(({ at }) => at < quietUntil)) return [];
+    return { ...during[0], count: during.length, score: during.length ** 2 / all.length };
+  });
+  return kinds
+    .sort((a, b) => b.score - a.score)
+    .slice(0, errorsMax)
+    .map(({ node, at, count, text }) => {
+      const masked = redactFile("", text);
+      return { node, at, count, text: around(masked, masked.search(errorWord)) };
+    });
+}
+
 /** The part of a line around one of the values. Secrets are masked first, because a cut could split one. */
 function excerpt(line: string, values: readonly string[]): string | null {
   if (!values.some((value) => line.includes(value))) return null;
   const text = hideSecrets(line);
   const match = [...text.matchAll(uniqueValue)].find(([value]) => values.includes(value));
-  if (match === undefined) return null;
-  const start = Math.min(match.index - lineCharsMax / 2, text.length - lineCharsMax + 1);
+  return match === undefined ? null : around(text, match.index);
+}
+
+function around(text: string, position: number): string {
+  const start = Math.min(position - lineCharsMax / 2, text.length - lineCharsMax + 1);
   return truncated(start > 1 ? `…${text.slice(start)}` : text, lineCharsMax);
 }

@@ -25,6 +25,7 @@ import type { Evaluation } from "../evaluate-run.ts";
 import { unsyncedLostIn } from "../evidence/power-losses.ts";
 import { attributed } from "./attribute.ts";
 import type { Judged } from "./judged.ts";
+import { withResponses } from "./kept-responses.ts";
 import { leftOut } from "./left-out.ts";
 import { overloadOf } from "./overload.ts";
 import { describeWhichCameFirst } from "./which-came-first.ts";
@@ -69,7 +70,7 @@ export function explainRun(evaluation: Evaluation, options: Circumstances): Judg
       known === null
         ? checks
         : classified(
-            attributed(checks, run, known.table),
+            withResponses(attributed(checks, run, known.table), ops, load.responses),
             lookupOf(known.table, locatorFor(ops, { roles, nodes: load.nodes })),
             options.traces,
             known.copies,

@@ -2,11 +2,13 @@ import { type Anomaly, exchangesIn, isReadOnly, isServed, type Op } from "porcup
 import { groupBy } from "../../../../reports/group-by.ts";
 import type { CheckerResult } from "../../../../reports/result.ts";
 
+export type Period = { readonly from: number; readonly to: number };
+
 /** What the attribution needs of an operation. `values` are the unique values in its request, and in the earlier results of its journey. */
-export type Call = {
+export type Call = Period & {
   readonly op: Op;
-  readonly from: number;
-  readonly to: number;
+  /** How long its background work may last after the response. */
+  readonly workNs?: number;
   readonly isServed: boolean;
   readonly node: string | undefined;
   readonly values: readonly string[];
@@ -70,8 +72,8 @@ export function callOf(anomaly: Anomaly, calls: readonly Call[]): Call | undefin
 }
 
 /** Equal for the calls that have the same unique values. */
-export function objectOf(call: Call): string | Call {
-  return call.values.join() || call;
+export function objectOf(call: Call): string | Op {
+  return call.values.join() || call.op;
 }
 
 /** The longest series of unserved calls of one operation around `sinceNs`. Other operations may not need the broken service. */

@@ -2,21 +2,29 @@ import type { ViewModel } from "../../../view-model.ts";
 import { isByPosition, nsPerPosition } from "../../../wording/notation.ts";
 import { frame, type Viewport, zoom } from "./viewport.ts";
 
-export type Run = Pick<ViewModel, "endNs" | "focuses">;
+export type Run = Pick<ViewModel, "endNs" | "focuses"> & Partial<Pick<ViewModel, "bands">>;
 
 /** The minimum initial range around an anomaly, which is enough to show the nearby faults and elections. */
 const homeSpanNs = 3e9;
 const homePositions = 40;
 
-/** The timeline's initial range: around an anomaly, or the whole run if no anomaly has a time. */
-export function homeOf({ endNs, focuses }: Run, anomaly: number): Viewport {
-  const core = coreStretch(focuses[anomaly]);
+/** The timeline's initial range: around an anomaly and its suspect, or the whole run if no anomaly has a time. */
+export function homeOf({ endNs, focuses, bands = [] }: Run, anomaly: number): Viewport {
+  const focus = focuses[anomaly];
+  const cause = focus?.suspect && bands.find(({ id }) => id === focus.fault);
+  const core = cause ? withCause(focus, cause) : coreStretch(focus);
   if (core === null) return { from: 0, to: endNs };
   const near = frame(core.from, core.to, endNs);
   const span = near.to - near.from;
   const middle = (core.from + core.to) / 2;
   const spanMin = isByPosition() ? homePositions * nsPerPosition : homeSpanNs;
   return span >= spanMin ? near : zoom(near, spanMin / span, middle, endNs);
+}
+
+/** From the start of the fault, or from an earlier call that it harmed. A failure that was noticed much later is left out. */
+function withCause({ at }: Run["focuses"][number], fault: Viewport): Viewport {
+  const moment = at === null || at > fault.to + homeSpanNs ? fault.to : at;
+  return { from: Math.min(fault.from, moment), to: Math.max(fault.from, moment) };
 }
 
 /** From the first call to the last return of the contradicting operations. Null if nothing has a time. */

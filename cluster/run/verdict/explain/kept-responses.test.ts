@@ -1,0 +1,42 @@
+import t from "tap";
+import { addSecret } from "../../../interfaces/secrets.ts";
+import { applicationRun } from "../../testing/application-run.ts";
+import { RecentResponses, withResponses } from "./kept-responses.ts";
+
+t.test("a check keeps only the responses to its anomalies' operations, masked", async (t) => {
+  addSecret("kept-response-secret");
+  const { load, failed } = applicationRun([]);
+  const anomaly = failed([7]);
+  const check = {
+    checker: "c",
+    verdict: "invalid",
+    summary: "",
+    anomalies: [anomaly],
+    tookMs: 0,
+  } as const;
+  const text = '{"n":"kept-response-secret","access_token":"undeclared1"}';
+
+  const [found] = withResponses([check], load.ops, [
+    { process: 7, at: 0.6e9, status: 200, text: "an earlier call" },
+    { process: 7, at: 0.705e9, status: 201, text },
+    { process: 8, at: 0.705e9, status: 200, text: "another client" },
+    { process: 7, at: 0.8e9, status: 200, text: "a later call" },
+  ]);
+
+  t.same(found?.responses, [
+    { operation: anomaly.related[0], text: '201 {"n":"***","access_token":"***"}' },
+  ]);
+});
+
+t.test("long responses are cut, and the oldest are dropped", async (t) => {
+  const recent = new RecentResponses(40_000);
+
+  for (let at = 0; at < 10; at++)
+    recent.add({ process: 0, at, status: 200, text: "x".repeat(1e5) });
+
+  t.same(
+    recent.list().map(({ at }) => at),
+    [6, 7, 8, 9],
+  );
+  t.ok(recent.list().every(({ text }) => text.length <= 8000));
+});
