@@ -17,6 +17,9 @@ type Scenario = {
   readonly advances?: (second: number) => number;
   readonly hints?: (second: number) => number;
   readonly stalled?: (second: number) => number;
+  /** The nodes that are down for good. The entry is `api`. */
+  readonly gone?: readonly string[];
+  readonly failed?: number;
   readonly isBlind?: boolean;
   readonly stopAt?: number;
   readonly stage?: DrainLine["stage"];
@@ -33,7 +36,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
     clock.setTimer(1000, () =>
       done({
         unsettled: unsettled(now(), all),
-        failed: 0,
+        failed: given.failed ?? 0,
         advances: given.advances?.(now()) ?? 0,
         hints: given.hints?.(now()) ?? 0,
       }),
@@ -54,6 +57,8 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
       lookups: { poll } as Lookups,
       recoveryMs: 30_000,
     },
+    terms: { topology: { entry: ["api"] } } as never,
+    isGone: (node) => given.gone?.includes(node) === true,
     onProgress: null,
     isOver: () => now() >= stopAt,
     stalledMs: () => 1000 * stalled(now()),
@@ -129,6 +134,27 @@ const cases: [string, Scenario, string][] = [
 
 t.test("the outcome of the drain, and the verdicts of `drained` and an invariant", async (t) => {
   for (const [name, scenario, verdicts] of cases) t.equal(drain(scenario).verdicts, verdicts, name);
+});
+
+t.test("an entry that is down for good ends only the waits that decide nothing", async (t) => {
+  const down: Scenario = { gone: ["api"], unsettled: () => 3, failed: 3 };
+  const allDown = { gone: ["api", "a", "b"], drained: () => null, invariant: () => null };
+  const table: [string, Scenario, number][] = [
+    ["no pending work", {}, 0],
+    ["commands in services that are down", allDown, 0],
+    ["the same without `drained`", { ...allDown, isBlind: true }, 0],
+    ["a queue that still drains", { drained: (s) => Number(s < 30) }, 30],
+    ["an invariant that a job repairs", { invariant: (s) => Number(s < 30) }, 30],
+    ["a late retry", { isBlind: true, invariant: (s) => Number(s > 50) }, 60],
+    ["an entry that responds after all", { failed: 2 }, 60],
+    ["another service that is down", { gone: ["a"] }, 60],
+  ];
+  for (const [name, scenario, waited] of table) {
+    const { seconds, verdicts } = drain({ ...down, ...scenario });
+
+    t.equal(seconds - (seconds % 10), waited, name);
+    t.equal(verdicts, drain({ ...down, ...scenario, gone: [] }).verdicts, name);
+  }
 });
 
 t.test("a stuck queue names the limit, and long output is capped and escaped", async (t) => {

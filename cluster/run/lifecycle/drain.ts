@@ -16,12 +16,14 @@ import {
 import { describeCommand, holds } from "../verdict/checks/check-commands.ts";
 import { Backlog } from "./backlog.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
+import { isEntryGone } from "./gone-nodes.ts";
 import type { StagesOptions } from "./stages-options.ts";
 
 export type DrainOptions = Pick<
   StagesOptions,
-  "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs"
+  "clock" | "isOver" | "onProgress" | "runCheck" | "stalledMs" | "isGone"
 > & {
+  readonly terms?: StagesOptions["terms"];
   readonly subject: Pick<StagesOptions["subject"], "commandChecks" | "timeouts">;
   readonly actors: Pick<
     StagesOptions["actors"],
@@ -51,7 +53,9 @@ export function* drainAndCheck(
   const invariants: CommandRecord[] = [];
   const retries = startDeadline(options, stage === "end" ? actors.recoveryMs : warmUpRetryMs);
   const mustRetry = (records: readonly CommandRecord[]): boolean =>
-    records.every((one) => one.error || holds(one)) && !records.every(holds) && !retries.isDue();
+    records.every((one) => one.error || holds(one)) &&
+    records.some(({ error, node }) => error && !options.isGone?.(node)) &&
+    !retries.isDue();
   for (const check of checks) {
     if (!isOver()) onProgress?.(`checking ${printable(check.name)}`);
     let records = yield* runAll(options, [check]);
@@ -117,14 +121,14 @@ function* untilDrained(
   const isBlind = stage === "end" && subject.commandChecks?.drained.length === 0;
   const backlog = new Backlog();
   let retries = startDeadline(options, warmUpRetryMs);
-  let unsettled = 0;
+  let [unsettled, failed] = [0, 0];
   for (let round = 0; ; round++) {
     const isLast = deadline.isDue();
     let drained = yield* runAll(options, commands);
     const all = isLast || (unsettled === 0 && drained.every(holds));
     if (lookups !== undefined && !isOver()) {
       const seen = yield* resultOf<Round>((done) => lookups.poll({ all }, done));
-      unsettled = seen.unsettled;
+      ({ unsettled, failed } = seen);
       backlog.add("advances", -seen.advances, deadline.used());
       const isIdle = drained.length > 0 && drained.every(holds);
       if (!isIdle) backlog.add("hints", -seen.hints, deadline.used());
@@ -135,7 +139,9 @@ function* untilDrained(
     const effects = actors.effects && (yield* actors.effects.read());
     missing = countMissing(effects);
     const line = { stage, limitMs, drained, ...(effects && { effects }) };
-    if (isSettled() && isBlind && !isLast && !isOver()) {
+    const isUnreachable = isEntryGone(options) && failed >= unsettled && missing === 0;
+    const isFinal = isUnreachable && (yield* areOtherChecksFinal(options, drained));
+    if (isSettled() && isBlind && !isLast && !isFinal && !isOver()) {
       onProgress?.(
         `waiting ${durationText(limitMs)} for late retries. To finish sooner, add \`drained\` or lower \`timeouts.drain\``,
       );
@@ -143,6 +149,10 @@ function* untilDrained(
       continue;
     }
     if (isSettled() || isOver()) return { ...line, outcome: "drained" };
+    if (isFinal) {
+      onProgress?.("not waiting for background work, because the entry is down for good");
+      return { ...line, excuse: given, outcome: given ? "progressing" : "stuck" };
+    }
 
     backlog.add("lookups", unsettled, deadline.used());
     backlog.add("effects", missing, deadline.used());
@@ -164,6 +174,22 @@ function* untilDrained(
     }
     yield* sleep(pollMs);
   }
+}
+
+/** Whether more time cannot change the commands and the effects, which do not need the entry. */
+function* areOtherChecksFinal(
+  options: DrainOptions,
+  drained: readonly CommandRecord[],
+): Routine<boolean> {
+  const { actors, subject, isGone = () => false } = options;
+  const { invariants = [] } = subject.commandChecks ?? {};
+  const isFinal = (one: CommandRecord): boolean => (one.error ? isGone(one.node) : holds(one));
+  if (!drained.every(isFinal)) return false;
+  // Unless `drained` rules it out, a job in another service may still do damage.
+  const isIdle = drained.length > 0 && drained.every(holds);
+  const seesJobs = actors.effects || invariants.some(({ nodes }) => !nodes.every(isGone));
+  if (seesJobs && !isIdle) return false;
+  return (yield* runAll(options, invariants)).every(isFinal);
 }
 
 export function* runAll(

@@ -27,6 +27,7 @@ import {
 import { demandLiveness, livenessTerms } from "./demand-liveness.ts";
 import { exitLine } from "./exit-line.ts";
 import { type Extension, extendIfStarved, mustBackOff } from "./extend-load.ts";
+import { findExited } from "./gone-nodes.ts";
 import { openJournalFile } from "./journal-file.ts";
 import { stopOnAnomaly, watchJournal } from "./live-check.ts";
 import { writeMaskedHistory } from "./masked-history.ts";
@@ -218,7 +219,8 @@ async function runUntilEnd(
   const ticker = setInterval(() => printOutcomes(options, actors), tickMs);
   let end = (): void => undefined;
   let endLoad = end;
-  const watcher = setInterval(() => {
+  let exited: readonly NodeName[] = [];
+  const watcher = setInterval(async () => {
     actors.interpreter.backOff(mustBackOff(request, observed.shortage()));
     actors.nemesis.notePods();
     for (const exit of collectExits(options, actors)) {
@@ -233,6 +235,7 @@ async function runUntilEnd(
     }
     if (isOver()) end();
     else if (mustEnd()) endLoad();
+    if (request.terms.topology.application) exited = await findExited(exits, env);
   }, 500);
   let extension: Extension = {};
   const phases: StagesOptions = {
@@ -250,6 +253,7 @@ async function runUntilEnd(
     onProgress: request.onProgress,
     runCheck: cluster.runCheck,
     stalledMs: observed.stalledMs,
+    isGone: (node) => exited.includes(node),
     checkWarmUp: (done) => passesSoFar(options, exits).then(done),
     demandLiveness: (done) => demandOfIntactNodes({ request, env }, actors, isOver, done),
   };

@@ -8,6 +8,7 @@ import type { ReadBackContext } from "../../../workloads/clients/read-back.ts";
 import { nemesisLine } from "../../../workloads/clients/recorder.ts";
 import type { EndOfRun, FinalReadsOutcome } from "../../../workloads/clients/run-lines.ts";
 import { owesService, whatIsUnhealed } from "../verdict/checks/availability.ts";
+import { failedRestarts } from "../verdict/checks/failed-restarts.ts";
 import { withTimestamps } from "./clients-and-nemesis.ts";
 import { stallExcuse, startDeadline } from "./deadline.ts";
 import { drainAndCheck } from "./drain.ts";
@@ -84,6 +85,7 @@ function runFromLoad(
     actors.events.stop();
     const records = nemesis.records();
     const healedAt = Math.round(clock.now());
+    const recovery = startDeadline(options, recoveryMs);
     const isOwed = owesService({ ...options.terms, workload }, records);
     const excuse = isOwed ? (whatIsUnhealed(records) ?? undefined) : beyondPromise;
     const held = isOwed && mayDiverge ? yield* holdWrites(options) : undefined;
@@ -103,7 +105,8 @@ function runFromLoad(
       onProgress?.("checking liveness");
       yield* resultOf((next) => options.demandLiveness(next));
     }
-    yield* drainAndCheck(options, "end", excuse);
+    const hasFailed = isDown && (excuse ?? stallExcuse(recovery)) === undefined;
+    yield* drainAndCheck(hasFailed ? withoutUnready(options, records) : options, "end", excuse);
     let reads: FinalReadsOutcome | null = null;
     if (!isOver() && workload.after.readEveryKey) {
       onProgress?.("running the final reads");
@@ -148,6 +151,15 @@ function runFromLoad(
       interpreter.stop();
       endSettling?.();
     },
+  };
+}
+
+/** A node that never became ready is also gone, once the system has missed its limit for the recovery too. */
+function withoutUnready(options: StagesOptions, records: readonly FaultRecord[]): StagesOptions {
+  const unready = failedRestarts({ records, exits: [] }).map(({ node }) => node);
+  return {
+    ...options,
+    isGone: (node) => unready.includes(node) || options.isGone?.(node) === true,
   };
 }
 

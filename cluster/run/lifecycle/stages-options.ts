@@ -1,7 +1,7 @@
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import type { RunCheck } from "../../interfaces/command-checks.ts";
-import type { Clock } from "../../interfaces/node-env.ts";
+import type { Clock, NodeName } from "../../interfaces/node-env.ts";
 import type { Subject } from "../../interfaces/subject.ts";
 import type { PlanTerms } from "../verdict/run-terms.ts";
 import type { ClientsAndNemesis } from "./clients-and-nemesis.ts";
@@ -33,6 +33,8 @@ export type StagesOptions = {
   readonly checkWarmUp?: (done: (hasPassed: boolean) => void) => void;
   /** How long the machine has stalled in total. */
   readonly stalledMs?: () => number;
+  /** After the last heal: whether a service is down for good. That is a finding already, and nothing waits for the service. */
+  readonly isGone?: (node: NodeName) => boolean;
   /** Whether the run is ending early. */
   readonly isOver: () => boolean;
   /** Null if progress is not displayed. */

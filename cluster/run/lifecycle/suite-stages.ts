@@ -3,6 +3,7 @@ import { formatMoment, plural } from "../../../reports/wording/describe.ts";
 import type { RoundLine } from "../../../workloads/clients/run-lines.ts";
 import type { SuiteLoad } from "../../../workloads/clients/suite-load.ts";
 import { startDeadline } from "./deadline.ts";
+import { isEntryGone } from "./gone-nodes.ts";
 import type { ServiceProbe, StagesOptions } from "./stages-options.ts";
 
 type Options = Pick<StagesOptions, "isOver" | "onProgress">;
@@ -22,7 +23,7 @@ export function probeSuite(suite: SuiteLoad, options: StagesOptions): ServicePro
     *recover() {
       const deadline = startDeadline(options, options.actors.recoveryMs);
       for (let left = suite.turns; left > 0; ) {
-        const isLast = deadline.isDue();
+        const isLast = deadline.isDue() || isEntryGone(options);
         if (yield* passes(suite, "end", options)) left -= 1;
         else if (isLast || options.isOver()) return false;
       }

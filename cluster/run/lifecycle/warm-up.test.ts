@@ -18,6 +18,7 @@ const run = (behavior: Behavior, keys = {}) =>
       topology: (nodes) => ({
         groups: nodes.map((name) => ({ name, nodes: [name], quorum: "all", isDefault: true })),
         roles: { api: nodes },
+        entry: nodes,
         application,
       }),
       commandChecks,
@@ -87,6 +88,32 @@ t.test("every entry node must serve every operation again within the limit", asy
     until(Infinity).sentence,
     /^No recovery: read has failed since 1\d.*serve read at n3 within .*30s.*"timeout"/,
   );
+});
+
+t.test("the limit of a replica that has exited overlaps with the load", async (t) => {
+  const isGone = (node: string | undefined, nowMs: number) => node === "n3" && nowMs > 8000;
+  const hangs: Behavior["hangs"] = (_, nowMs, _kills, home) => isGone(home, nowMs);
+
+  const long = { duration: "45s", rate: "5/s" };
+  const [silent, gone] = [run({ hangs }, long), run({ hangs, isGone }, long)];
+
+  t.match(gone.sentence, /^No recovery: .* at n3/);
+  t.ok(silent.durationMs - gone.durationMs > 25_000);
+  t.ok(run({ hangs, isGone }).durationMs > 8000 + 30_000, "but is never shorter");
+});
+
+t.test("nothing waits for the background work of services that never came back", async (t) => {
+  const faults = [{ fault: "kill", nodes: "all", at: "3s", for: "1s" }];
+  const down = { error: "could not be run", hasExited: false };
+
+  const { verdict, evidence } = run(
+    { readyAfterMs: 1e9, command: (_, nowMs) => (nowMs > 7000 ? down : { output: "" }) },
+    { nemesis: { faults } },
+  );
+
+  const timeOf = (name: string) => Number(evidence.load.ops.findLast(({ f }) => f === name)?.time);
+  t.equal(verdict, "invalid");
+  t.ok(timeOf("drain") - timeOf("recovered") < 1e9);
 });
 
 t.test("no restart follows a fault that broke one operation at one replica", async (t) => {

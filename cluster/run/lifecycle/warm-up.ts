@@ -129,13 +129,20 @@ function* untilServed(
   options: StagesOptions,
   isWanted: ServeEachPlan["isOwed"],
 ): Routine<ServedLine & { served: Demand[] }> {
-  const { interpreter, recoveryMs: withinMs } = options.actors;
+  const { interpreter, nemesis, recoveryMs: withinMs } = options.actors;
   const deadline = startDeadline(options, withinMs);
   const isOwed: typeof isWanted = (one, all) => !options.isOver() && isWanted(one, all);
+  // For a node that is gone, the limit counts from the last heal. The `recovery` check needs failed requests for that long.
+  const hasFailed = ({ node, error }: Demand): boolean =>
+    error !== undefined &&
+    options.isGone?.(node) === true &&
+    options.clock.now() > nemesis.healedNs() + (withinMs + options.workload.timeoutMs) * 1e6;
+  const isAwaited: typeof isWanted = (one, all) =>
+    isOwed(one, all) && !all.some((other) => other.node === one.node && hasFailed(other));
   const all = yield* resultOf<readonly Demand[]>((onEnd) =>
-    interpreter.serveEach({ ...deadline, isOwed, onEnd }),
+    interpreter.serveEach({ ...deadline, isOwed: isAwaited, onEnd }),
   );
   const unserved = all.filter((one) => !one.isServed && isOwed(one, all));
-  const excuse = unserved.length === 0 ? undefined : stallExcuse(deadline);
+  const excuse = unserved.some((one) => isAwaited(one, all)) ? stallExcuse(deadline) : undefined;
   return { withinMs, unserved, excuse, served: all.filter(({ isServed }) => isServed) };
 }

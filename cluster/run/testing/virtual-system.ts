@@ -71,6 +71,8 @@ export type Behavior = {
   ) => { readonly afterMs: number; readonly value?: unknown };
   /** The outcome of a `drained` or `check` command. */
   readonly command?: (run: unknown, nowMs: number) => CommandOutcome;
+  /** Whether this node has exited for good. */
+  readonly isGone?: (node: NodeName, nowMs: number) => boolean;
   readonly openSuite?: Subject["openSuite"];
   /** The clients reach the nodes without passing the proxy. */
   readonly bypassesProxy?: boolean;
@@ -188,6 +190,7 @@ function createHost(
     isStarved = false,
     isDurationFixed,
     stalledPercent = 0,
+    isGone = () => false,
     command = () => ({ output: "" }),
   }: Behavior,
   ops: readonly Op[],
@@ -208,7 +211,12 @@ function createHost(
       done();
     });
   const runCheck: RunCheck = (_node, script, done) => done(command(script, run.clock.now() / 1e6));
-  return { figures, extendLoad, runCheck };
+  return {
+    figures,
+    extendLoad,
+    runCheck,
+    isGone: (node: NodeName) => isGone(node, run.clock.now() / 1e6),
+  };
 }
 
 function plantAnomaly({ anomalyAtMs }: Behavior, clock: ClientEnv["clock"], nemesis: Nemesis) {
