@@ -9,8 +9,10 @@ import { bootHealthy } from "../testing/raft-kv-cluster.ts";
 import { readProjectSystem } from "./compare-writes.ts";
 import { check } from "./soak/requirements.ts";
 import { timeDefaultRun } from "./time-default-run.ts";
+import { timeWaits } from "./time-waits.ts";
 
-// Measures the cost of observing the call graph with two copies of the example application, and then its default run.
+// Measures the cost of observing the call graph with two copies of the example application, and then its default run and
+// its waits. With the arguments `SYSTEM_FILE [OTHER_CHECKOUT]`, it measures only the waits of that application.
 
 const rounds = 21;
 const sliceMs = 1000;
@@ -20,19 +22,23 @@ const clientsPerReplica = 8;
 // A cache miss calls both Redis and PostgreSQL. Unlike a write, it leaves no background work that would slow the other copy.
 const cacheMiss = { method: "GET", path: "/shows/absent", headers: {}, body: null };
 
+const [file, baseline] = process.argv.slice(2);
 const system = readProjectSystem("workloads/systems/tickets/system.yaml");
 const connections = new Connections();
 const booted: Cluster[] = [];
-try {
-  await compare({
-    plain: await boot("bench-plain", []),
-    observed: await boot("bench-calls", ["calls"]),
-  });
-} finally {
-  connections.close();
-  await Promise.all(booted.map((cluster) => cluster.down()));
+if (file === undefined) {
+  try {
+    await compare({
+      plain: await boot("bench-plain", []),
+      observed: await boot("bench-calls", ["calls"]),
+    });
+  } finally {
+    connections.close();
+    await Promise.all(booted.map((cluster) => cluster.down()));
+  }
+  await timeDefaultRun("tickets", "valid");
 }
-await timeDefaultRun("tickets", "valid");
+await timeWaits(file ?? system.file, baseline);
 
 async function boot(run: string, needs: readonly Capability[]): Promise<Cluster> {
   const nodes = nodeNames(system.nodesDefault, system);
