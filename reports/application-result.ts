@@ -64,8 +64,8 @@ export type Attribution = {
   readonly suspect: Place | null;
   /**
    * `calls`: the times of all failed calls. `onset`: the first of them, because the failures never stopped. `silence`: traffic
-   * that did not resume. `event`: the time of a crash or an error. `backlog`: the next fault after the calls, whose background
-   * work may have waited until then. `none`: nothing has a time.
+   * that did not resume. `event`: the time of a crash or an error. `backlog`: the times of the calls and of the log
+   * lines that mention them. `none`: nothing has a time.
    */
   readonly basis: "calls" | "onset" | "silence" | "event" | "backlog" | "none";
   /** The ids of the suspect's faults that coincide with failures. */

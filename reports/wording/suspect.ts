@@ -15,13 +15,13 @@ export function suspectedCalls({ suspect, places, together = 1 }: Tally): number
   return suspect === null ? 0 : places.slice(0, together).reduce((sum, one) => sum + one.calls, 0);
 }
 
-/** `lose-responses, kill-caller on worker → db`. */
+/** `lose-responses or kill-caller on worker → db`. */
 function suspectName(attribution: Attribution, bands: readonly FaultBand[]): string {
   const kinds = attribution.faults
     .flatMap((id) => bands.find((band) => band.id === id) ?? [])
     .map(({ name, kind }) => name ?? kind);
   const where = placesName(attribution);
-  return kinds.length === 0 ? where : `${firstFew([...new Set(kinds)])} on ${where}`;
+  return kinds.length === 0 ? where : `${[...new Set(kinds)].join(" or ")} on ${where}`;
 }
 
 /** `worker → db`, `api and worker → db`, or `db` if the service's own faults are among them. */
@@ -103,7 +103,7 @@ function reasonOf(attribution: Attribution, hasFaults: boolean): string {
   const rest = others.length === 0 ? "" : ` (others: ${firstFew(others)})`;
   const fact = {
     calls: `${of(suspectedCalls(attribution))} ran, or had background work, during or close to ${ids}${rest}`,
-    backlog: `${of(suspectedCalls(attribution))} came before ${ids}, and their background work may still have been pending${rest}`,
+    backlog: `${of(suspectedCalls(attribution))} came before ${ids}, but the logs show that their work lasted until then${rest}`,
     onset: `Calls began to fail around ${ids}, and kept failing`,
     silence: `Some traffic did not resume after ${ids}`,
     event: `The failure happened during ${ids} or the recovery from it`,

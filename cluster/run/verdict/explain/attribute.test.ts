@@ -307,17 +307,17 @@ t.test("a call is exposed for as long as background work took in the warm-up", a
   t.equal(suspectIf([0]), "the suspect is api → db", "without background work");
 });
 
-t.test("calls that may have waited in a queue make the next fault a weak suspect", async (t) => {
+t.test("a fault is a weak suspect if the logs show that the calls' work met it", async (t) => {
   const run = applicationRun([[20, "kill", "worker"]]);
-  const queued = withLines(run, [
-    [2, "drain", { drained: [{}] }],
-    [2, "warm-up", {}],
-  ]);
-  const early = run.failed(range(100, 106));
+  const numbers = range(100, 106);
+  const loggedAt = (second: number) => {
+    const lines = numbers.map((n) => ({ text: `job v${n}`, time: second * 1e9 }));
+    return attribute(run.failed(numbers), run, [{ node: "worker", lines }]);
+  };
 
-  t.equal(suspectClause(attribute(early, queued)), "the weak suspect is worker");
-  t.equal(attribute(early, run).suspect, null, "without a queue");
-  t.equal(attribute(run.failed([100]), queued).suspect, null, "one call is no evidence");
+  t.equal(suspectClause(loggedAt(20)), "the weak suspect is worker");
+  t.equal(loggedAt(12).suspect, null, "the work was done earlier");
+  t.equal(loggedAt(40).suspect, null, "the lines of the final lookups");
 });
 
 t.test("errors during the affected calls are shown without a unique value", async (t) => {

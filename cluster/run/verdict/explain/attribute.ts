@@ -7,15 +7,14 @@ import type { CheckerResult } from "../../../../reports/result.ts";
 import { describeCall, describeResult } from "../../../../reports/wording/describe.ts";
 import { placeName } from "../../../../reports/wording/node-list.ts";
 import { suspectedCalls, suspectKind } from "../../../../reports/wording/suspect.ts";
-import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { labelOf } from "../../../interfaces/topology.ts";
 import { type ApplicationRun, errorsDuring, type LogSearch, logSearch } from "./call-logs.ts";
 import {
   exposureOf,
   faultWindows,
-  untilNextFault,
   type Window,
   withBackgroundWork,
+  withLoggedWork,
 } from "./exposure.ts";
 import {
   type Call,
@@ -54,8 +53,6 @@ export function attributed(
   if (topology.application === undefined) return checks;
   const calls = withBackgroundWork(callsIn(load.ops), load.ops);
   const windows = faultWindows(run, calls);
-  const hasQueue = runLines.named(load.ops, "drain").some(({ value }) => value.drained?.length);
-  const queued = calls.map((call) => untilNextFault(call, windows, hasQueue));
   const logs = run.logs?.(Infinity) ?? [];
   const logsOf = logSearch(run, logs);
   return checks.map((check) => {
@@ -65,7 +62,9 @@ export function attributed(
     const own = windows.filter(({ place }) => Object.values(place).includes(service));
     const ordered = [...new Set([...own, ...windows])];
     const near = blame(check, calls, ordered);
-    const { votes, ...found } = blameBacklog(near, () => blame(check, queued, ordered));
+    const { votes, ...found } = blameBacklog(near, () =>
+      blame(check, withLoggedWork(calls, logs), ordered),
+    );
     const typical = votes.slice(0, suspectedCalls(found) || votes.length);
     const shared = sharedExample(check, typical, calls);
     const call = shared?.call;
@@ -89,7 +88,7 @@ export function attributed(
   });
 }
 
-/** If no fault was near the calls, their work may have waited for a later one. That counts only if most calls agree on it. */
+/** If no fault was near the calls, the logs may show that their work lasted until a later one. That counts only if most calls agree on it. */
 function blameBacklog(near: Blame, ifQueued: () => Blame): Blame {
   if (near.suspect !== null || near.basis !== "calls") return near;
   const later = ifQueued();

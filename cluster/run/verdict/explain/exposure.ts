@@ -1,10 +1,10 @@
-import type { Op } from "porcupine-ts";
+import type { CheckedLog, Op } from "porcupine-ts";
 import type { FaultRecord } from "../../../../nemesis/verdict/fault-records.ts";
 import type { Place } from "../../../../reports/application-result.ts";
 import { runLines } from "../../../../workloads/clients/run-lines.ts";
 import { observedEdges, placesOf } from "../evidence/coverage.ts";
 import type { ApplicationRun } from "./call-logs.ts";
-import type { Call, Period } from "./failed-calls.ts";
+import { type Call, type Period, uniqueValue } from "./failed-calls.ts";
 
 // A fault can do harm until its targets have recovered, and a call can be harmed until its background work is done.
 
@@ -89,12 +89,18 @@ export function exposureOf({ from, to, isServed, workNs = 0 }: Call): Period {
   return { from, to: isServed ? to + workNs : to };
 }
 
-/**
- * Extends a call's background work to the next fault. Nothing shows that the work of an affected call was ever done, and
- * a queue can be much longer than in the warm-up.
- */
-export function untilNextFault(call: Call, windows: readonly Window[], hasQueue: boolean): Call {
-  const next = windows.find(({ from }) => from > call.to);
-  if (next === undefined || !(hasQueue || call.workNs)) return call;
-  return { ...call, workNs: Math.max(call.workNs ?? 0, next.from - call.to) };
+/** Extends each call to the last log line that mentions it, because a queue can be much longer than in the warm-up. */
+export function withLoggedWork(calls: readonly Call[], logs: readonly CheckedLog[]): Call[] {
+  // The final lookups make services mention every call.
+  const endNs = calls.at(-1)?.to ?? 0;
+  const lastSeen = new Map<string, number>();
+  for (const { text, time = Infinity } of logs.flatMap(({ lines }) => lines)) {
+    if (time > endNs) continue;
+    for (const value of text.match(uniqueValue) ?? [])
+      lastSeen.set(value, Math.max(time, lastSeen.get(value) ?? 0));
+  }
+  return calls.map((call) => {
+    const logged = call.values.map((value) => (lastSeen.get(value) ?? 0) - call.to);
+    return { ...call, workNs: Math.max(call.workNs ?? 0, ...logged) };
+  });
 }

@@ -53,8 +53,11 @@ export function withResponses(
     const indexes = new Set(
       shown
         .filter((one) => one.check === check)
-        .flatMap(({ anomaly: { operation, related } }) =>
-          [operation, ...related].slice(0, operationsPerAnomalyMax),
+        .flatMap(({ anomaly: { operation, related, core = [] } }) =>
+          [...new Set([operation, ...core.map(({ index }) => index), ...related])].slice(
+            0,
+            operationsPerAnomalyMax,
+          ),
         ),
     );
     const responses = exchanges.flatMap(({ call, end }): KeptResponse[] => {
