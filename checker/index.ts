@@ -10,6 +10,7 @@ export type {
   CoreOperation,
   CoreOrders,
   DeadEnd,
+  Mismatch,
 } from "./contracts/anomaly.ts";
 export { beginWith } from "./contracts/begin-with.ts";
 export type {
@@ -74,17 +75,22 @@ export { groupBy } from "./base/group-by.ts";
 /** @internal */
 export { decodeText } from "./base/to-utf8.ts";
 /** @internal */
-export { leavesOf, namedFields } from "./checkers/evidence/application/call-values.ts";
-/** @internal */
 export {
-  type Lookup,
-  type LookupRule,
-  type LookupsLine,
-  type RecordedCall,
-  standingOf,
+  leavesOf,
+  namedFields,
+  placedLeaves,
+} from "./checkers/evidence/application/call-values.ts";
+/** @internal */
+export { failedCalls } from "./checkers/evidence/application/decide.ts";
+/** @internal */
+export type {
+  Lookup,
+  LookupRule,
+  LookupsLine,
+  RecordedCall,
 } from "./checkers/evidence/application/lookups.ts";
 /** @internal */
-export { failedCalls } from "./checkers/evidence/application/unsettled-objects.ts";
+export { standingOf } from "./checkers/evidence/application/weigh.ts";
 /** @internal */
 export { quorumLossesIn, stallsIn } from "./checkers/evidence/excuses.ts";
 /** @internal */

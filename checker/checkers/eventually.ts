@@ -8,25 +8,18 @@ import { worstFirst } from "../contracts/ranking.ts";
 import { exchangesOf } from "../history/exchanges.ts";
 import type { Op } from "../history/history.ts";
 import { type CheckedValues, checkedLines, type LineOf } from "../history/nemesis-lines.ts";
+import type { RunFacts } from "./evidence/application/doubts.ts";
 import {
-  hiddenByParts,
+  indexOf,
   isAcknowledged,
+  isIn,
+  type LookedUp,
   type LookupsLine,
   type RecordedCall,
-  type Standing,
-  standingOf,
 } from "./evidence/application/lookups.ts";
-import {
-  findReusedAcrossFaults,
-  findReusedId,
-  findReusedItems,
-} from "./evidence/application/reused-ids.ts";
-import {
-  anomalyOf,
-  failedCalls,
-  findDoubt,
-  type LookedUp,
-} from "./evidence/application/unsettled-objects.ts";
+import { anomaliesOf } from "./evidence/application/object-anomalies.ts";
+import { findReusedIds } from "./evidence/application/reused-ids.ts";
+import { weigh } from "./evidence/application/weigh.ts";
 import { Findings } from "./evidence/findings.ts";
 
 const parts = [part("all-calls", "the final state of every call")];
@@ -56,6 +49,15 @@ export const checker: Checker = {
       title: "Rejected call applied",
       meaning: "The system rejected a call, but the call took effect.",
     },
+    "duplicate-call": {
+      title: "Duplicated call",
+      meaning: "A client sent a call once, and the system created several objects for it.",
+    },
+    "missing-result": {
+      title: "Acknowledgement without a result",
+      meaning:
+        "The system acknowledged a call, but its response lacked the id that other calls got.",
+    },
     "wrong-final-state": {
       title: "Wrong final state",
       meaning:
@@ -84,137 +86,114 @@ function check(ops: readonly Op[]): ShownResult {
   return { verdict: "unknown", summary, anomalies: [], accounting };
 }
 
+/** Why a call was not examined. With `advice`, the user could change that, and the call counts as unchecked. */
+type Skip = { readonly code: string; readonly advice?: string | undefined };
+
 type Evidence = {
-  readonly unsettled: readonly LookedUp[];
-  /** The operations whose `expect` was true at least once. */
-  readonly working: ReadonlySet<string>;
-  /** An operation without `part` whose calls add up, and of which one is missing. */
-  readonly needsPart: string | undefined;
-  /** For each object that may have replaced another one: the evidence. */
-  readonly reused: readonly string[];
-  /** The operations whose inferred `eventually` did not count against an object. */
-  readonly dropped: ReadonlySet<string>;
-  /** Why each call was skipped, or null if it was examined. */
-  readonly reasons: ReadonlyMap<RecordedCall, string | null>;
+  /** The objects that no legal order explains, under any doubt. */
+  readonly wrong: readonly LookedUp[];
+  /** The doubts that make the verdict unknown. */
+  readonly undecided: readonly Skip[];
+  /** Null for a call that was examined. */
+  readonly skips: ReadonlyMap<RecordedCall, Skip | null>;
+  readonly rules: LookupsLine["rules"];
 };
 
 const notLookedUp = "not-looked-up";
-const withoutControl = "unknown-and-never-absent";
 const withoutResult = "without-a-result";
-const inLostSession = "in-a-lost-session";
-const unproven = "inferred-and-unproven";
-const alwaysTrue = "true-without-the-call";
-const behindParts = "hidden-by-later-parts";
-const rejectedUnchecked = "rejected-and-unchecked";
-const notes: Readonly<Record<string, string>> = {
-  [withoutControl]: "no lookup for a call that was never made met `eventually.absent`",
-  [behindParts]:
-    "the run cannot tell whether a call without `part` took effect: its `expect` is false after later calls, and earlier parts remain",
-  [inLostSession]: "their state lived only in a session that was lost",
-  [withoutResult]:
-    "`eventually` uses `result`, and an outcome is unknown, so the run cannot tell what to expect",
-};
 
 function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>): Evidence {
   const lines = checkedLines.named(ops, "lookups").map(({ value }) => value);
   const rules = lines.at(-1)?.rules ?? {};
   const lookups = lines.flatMap((line) => line.lookups);
   const callsAt = (indexes: readonly number[] = []) => indexes.flatMap((at) => all.get(at) ?? []);
-  const reasons = new Map<RecordedCall, string | null>();
-  for (const call of all.values()) reasons.set(call, whyNoLookup(call, rules, ops.length));
-  const unsettled: LookedUp[] = [];
-  const objects: LookedUp[] = [];
-  const dropped = new Set<string>();
-  const cumulative = new Set(lookups.flatMap((one) => one.cumulative ?? []));
-  let needsPart: string | undefined;
-  for (const lookup of new Map(lookups.map((one) => [one.request, one])).values()) {
-    const [others, rejected] = [callsAt(lookup.others), callsAt(lookup.rejected)];
-    const object = { lookup, calls: callsAt(lookup.calls), others, rejected, rules };
-    needsPart ??= object.calls
-      .filter(isAcknowledged)
-      .map(({ invocation }) => invocation)
-      .find(({ f, index }) => cumulative.has(f) && !lookup.holds.includes(index))?.f;
-    objects.push(object);
-    const standing = standingOf(lookup, object.calls, rules);
-    if (standing === "unsettled") unsettled.push(object);
-    const reason = whySkipped(object, standing);
-    for (const call of object.calls) {
-      const { f } = call.invocation;
-      const isDropped = rules[f]?.unproven && (reason === unproven || lookup.showsValue);
-      if (isDropped) dropped.add(f);
-      reasons.set(call, isDropped ? unproven : reason);
-    }
-    const hidden = standing === "holds" && hiddenByParts(lookup, object.calls);
-    if (hidden) reasons.set(hidden, behindParts);
-    for (const call of callsAt(lookup.unapplied)) reasons.set(call, "failed");
-    for (const call of rejected) reasons.set(call, null);
-  }
-  const held = lookups.flatMap(({ holds }) => callsAt(holds));
+  const objects = [...new Map(lookups.map((one) => [one.request, one])).values()].map((lookup) => ({
+    lookup,
+    rules,
+    calls: callsAt(lookup.calls),
+    others: callsAt(lookup.others),
+    rejected: callsAt(lookup.rejected),
+  }));
   const faults = ops.flatMap(({ process, f, index }) =>
     process === "nemesis" && (f === "inject" || f === "heal") ? index : [],
   );
-  return {
-    needsPart,
-    dropped,
-    reused: [
-      ...objects.flatMap((one) => findReusedId(one) ?? []),
-      ...findReusedAcrossFaults(objects, faults),
-      ...findReusedItems(objects, faults, cumulative),
-    ],
-    unsettled,
-    reasons,
-    working: new Set(held.map((one) => one.invocation.f)),
+  const cumulative = new Set(lookups.flatMap((one) => one.cumulative ?? []));
+  const sent = [...all.values()].filter(({ completion }) => completion?.type !== "fail");
+  const facts: RunFacts = {
+    cumulative,
+    working: new Set(lookups.flatMap(({ holds }) => callsAt(holds)).map((one) => one.invocation.f)),
+    reused: findReusedIds(objects, faults, cumulative),
+    copies: groupBy(sent, ({ invocation }) => invocation.callId),
   };
+  const skips = new Map(
+    [...all.values()].map((call) => [call, whyNoLookup(call, rules, ops.length)]),
+  );
+  for (const { lookup, calls, rejected } of objects) {
+    for (const call of callsAt(lookup.unapplied)) skips.set(call, { code: "failed" });
+    for (const call of [...calls, ...rejected]) skips.set(call, null);
+  }
+  const weighed = objects.map((object) => weigh(object, facts));
+  const doubts = weighed.flatMap((one) => one.doubts);
+  for (const doubt of doubts.toReversed())
+    for (const call of callsAt(doubt.calls.map(indexOf))) skips.set(call, doubt);
+  const undecided = doubts.filter(({ consequence }) => consequence === "unknown");
+  return { wrong: weighed.flatMap((one) => one.wrong ?? []), undecided, skips, rules };
 }
 
-function whyNoLookup(call: RecordedCall, rules: LookupsLine["rules"], endIndex: number): string {
+function whyNoLookup(
+  call: RecordedCall,
+  rules: LookupsLine["rules"],
+  endIndex: number,
+): Skip | null {
   const { f, index } = call.invocation;
-  if (!Object.hasOwn(rules, f)) return "without-eventually";
-  if (call.completion?.type === "fail")
-    return call.completion.rejected && index < endIndex ? rejectedUnchecked : "failed";
-  if (index > endIndex) return "after-the-lookups";
-  return rules[f]?.needsResult === "request" && !isAcknowledged(call) ? withoutResult : notLookedUp;
+  const { type, rejected } = call.completion ?? {};
+  const { needsResult, search } = rules[f] ?? {};
+  if (!Object.hasOwn(rules, f)) return { code: "without-eventually" };
+  if (type === "fail" && (!rejected || index > endIndex)) return { code: "failed" };
+  if (index > endIndex) return { code: "after-the-lookups" };
+  if (isIn(search?.absent, call)) return null;
+  const code = rejected ? "rejected-and-unchecked" : withoutResult;
+  if (needsResult === "request" && type !== "ok") {
+    const advice = search
+      ? searchProblem(f, search.problem ?? "listed the object of another call")
+      : `a ${f} without an acknowledgement has no \`result\` to look up. Add \`find\` to its \`eventually\``;
+    return { code, advice };
+  }
+  const advice = `the run cannot tell whether a rejected ${f} took effect. Give it a \`unique\` argument, and use that value in the request or \`part\` of an \`eventually\` without \`result\``;
+  return rejected ? { code, advice } : { code: notLookedUp };
 }
 
-function whySkipped({ lookup, calls, rules }: LookedUp, standing: Standing) {
-  if (standing === "no-control") return withoutControl;
-  if (standing === "no-session") return inLostSession;
-  if (standing === "no-result") return withoutResult;
-  if (standing === "no-proof") return unproven;
-  if (standing === "unsettled") return lookup.error === undefined ? null : notLookedUp;
-  // If the lookup never showed a creation, it may confirm any deletion.
-  if (rules[calls[0]?.invocation.f ?? ""]?.unproven && !lookup.showsValue) return unproven;
-  // A deletion rightly expects an absent object, but that proves something only if another call created the object.
-  return calls.every(({ invocation }) => rules[invocation.f]?.control?.holds) ? alwaysTrue : null;
+function searchProblem(f: string, problem: string): string {
+  return `\`eventually.find\` of ${f} ${problem}`;
+}
+
+/** How many calls stayed unchecked, and what would check them. Empty if nothing is left to say. */
+function uncheckedIn({ skips, undecided, rules }: Evidence): { count: number; reason: string } {
+  const open = [...skips.values()].flatMap((skip) => (skip?.advice ? skip : []));
+  // These quote their object, so one example stands for all.
+  const quoting = new Set(undecided.map(({ code }) => code));
+  const groups = groupBy(open, ({ code, advice }) => (quoting.has(code) ? code : advice));
+  const reasons = [...groups.values()].map(
+    (same) => `skipped ${plural(same.length, "call")}, because ${same[0]?.advice}`,
+  );
+  for (const [f, { search }] of Object.entries(rules))
+    if (search?.problem && !groups.has(searchProblem(f, search.problem)))
+      reasons.push(`duplicates may be missed, because ${searchProblem(f, search.problem)}`);
+  return { count: open.length, reason: reasons.join("; ") };
 }
 
 function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckResult {
-  const { needsPart, reused, dropped, unsettled, working, reasons } = evidence;
+  const { wrong, undecided, skips } = evidence;
   const { stage, outcome, limitMs, excuse, drained = [] } = line.value;
-  const accounting = account(reasons);
+  const accounting = account(skips);
+  const unchecked = uncheckedIn(evidence);
+  const stats = { stage, ...(unchecked.count > 0 && { unchecked }) };
   const when = stage === "warm-up" ? "in the warm-up, without any fault, " : "";
-  const unchecked = new Set(
-    [...reasons].flatMap(([call, reason]) =>
-      reason === rejectedUnchecked ? call.invocation.f : [],
-    ),
-  );
-  const because: typeof notes = {
-    ...notes,
-    [rejectedUnchecked]: `the run cannot tell whether a rejected ${[...unchecked].join(" or ")} took effect. Give it a \`unique\` argument, and use that value in the request or \`part\` of an \`eventually\` without \`result\``,
-    [unproven]: `the inferred \`eventually\` of ${[...dropped].join(", ")} never held without faults, and was dropped`,
-  };
-  const skips = Object.entries(accounting.skipped).flatMap(([reason, count]) =>
-    reason in because ? `skipped ${plural(count, "call")}, because ${because[reason]}` : [],
-  );
   const result = (verdict: CheckResult["verdict"], text: string): ShownResult => {
-    // The skipped calls may be why nothing was examined.
-    const summary = [when + text, ...(verdict === "vacuous" ? skips : [])].join("; ");
-    const shown = { "all-calls": skips.join("; ") || accounting.examined };
-    return { verdict, summary, anomalies: [], accounting, stats: { stage }, shown };
+    const shown = { "all-calls": unchecked.reason || accounting.examined };
+    return { verdict, summary: when + text, anomalies: [], accounting, stats, shown };
   };
   const limit = `\`timeouts.drain\` (${formatLimit(limitMs)})`;
-  const wrong = unsettled.filter((object) => findDoubt(object, working) === null);
-  const missed = `${plural(wrong.length || unsettled.length, "object")} did not settle within ${limit}`;
   if (wrong.length > 0 && outcome === "stuck") {
     const isIdle = drained.length > 0 && drained.every(({ output, expect }) => output === expect);
     const advice = when
@@ -222,27 +201,37 @@ function judge(evidence: Evidence, line: LineOf<CheckedValues, "drain">): CheckR
       : isIdle
         ? "`drained` showed no pending work"
         : `If a missing effect may still be queued, raise ${limit} above the queue's redelivery timeout`;
-    const journeys = groupBy(reasons.keys(), ({ invocation }) => invocation.journey?.id);
-    const anomalies = examplesOf(wrong.map((one) => anomalyOf(one, line.time, advice, journeys)));
-    const indexes = wrong.flatMap(failedCalls).map(({ invocation }) => invocation.index);
+    const journeys = groupBy(skips.keys(), ({ invocation }) => invocation.journey?.id);
+    const found = wrong.flatMap((one) => anomaliesOf(one, { time: line.time, advice, journeys }));
+    const anomalies = examplesOf(found.map(({ anomaly }) => anomaly));
+    const indexesIn = (some: typeof found) => [
+      ...new Set(some.flatMap(({ calls }) => calls.map(indexOf))),
+    ];
+    const byClass = [...groupBy(found, ({ anomaly }) => anomaly.class)];
+    const callsByClass = Object.fromEntries(byClass.map(([name, some]) => [name, indexesIn(some)]));
     const text = `${plural(wrong.length, "object")} did not settle: ${worstFirst(anomalies)[0]?.reason}`;
-    return { ...result("invalid", text), anomalies, stats: { stage, failedCalls: indexes } };
+    return {
+      ...result("invalid", text),
+      anomalies,
+      stats: { ...stats, failedCalls: indexesIn(found), callsByClass },
+    };
   }
   const why = excuse ?? "the system was still making progress. Raise the limit, or lower `rate`";
-  if (wrong.length > 0) return result("unknown", `${missed}, but ${why}`);
-  if (unsettled[0]) return result("unknown", `${missed}: ${findDoubt(unsettled[0], working)}`);
-  if (reused.length > 0) {
-    const text = `different calls got the same result for ${plural(reused.length, "object")}: ${reused[0]}. If each call must create a new object, the system reused an id and lost the earlier object. Otherwise, identify the object by its arguments instead of \`result\``;
-    return result("unknown", text);
-  }
-  if (needsPart !== undefined) {
-    const text = `the objects keep some earlier ${needsPart} calls, but not all. Add \`part\` to its \`eventually\`: the item that a call adds, such as "\${value.item}", or a fixed name if only the last call must remain`;
-    return result("unknown", text);
-  }
+  if (wrong.length > 0)
+    return result(
+      "unknown",
+      `${plural(wrong.length, "object")} did not settle within ${limit}, but ${why}`,
+    );
+  if (undecided[0])
+    return result(
+      "unknown",
+      `the run cannot decide ${plural(undecided.length, "object")}: ${undecided[0].advice}`,
+    );
   const unseen = accounting.skipped[notLookedUp];
   if (unseen) return result("unknown", `the lookups missed ${plural(unseen, "call")}`);
-  const gap = whyVacuous(reasons);
-  if (gap !== null) return result("vacuous", gap);
+  const gap = whyVacuous(skips);
+  // The skipped calls may be why nothing was examined.
+  if (gap !== null) return result("vacuous", [gap, unchecked.reason].filter(Boolean).join("; "));
   return result("valid", `the objects of ${plural(accounting.examined, "call")} ended as expected`);
 }
 
@@ -255,25 +244,25 @@ function examplesOf(all: readonly Anomaly[]): Anomaly[] {
   return findings.anomalies;
 }
 
-function whyVacuous(reasons: Evidence["reasons"]): string | null {
-  const functionsWith = (wanted: string | null): string[] =>
-    [...reasons].flatMap(([call, reason]) =>
-      reason === wanted && isAcknowledged(call) ? call.invocation.f : [],
+function whyVacuous(skips: Evidence["skips"]): string | null {
+  const functionsWith = (code?: string): string[] =>
+    [...skips].flatMap(([call, skip]) =>
+      skip?.code === code && isAcknowledged(call) ? call.invocation.f : [],
     );
-  const examined = new Set(functionsWith(null));
-  const blind = functionsWith(alwaysTrue).find((f) => !examined.has(f));
+  const examined = new Set(functionsWith());
+  const blind = functionsWith("true-without-the-call").find((f) => !examined.has(f));
   if (blind) return `\`eventually.expect\` of ${blind} is also true for a call that was never made`;
   if (examined.size === 0) return "no acknowledged call was examined";
   const skipped = functionsWith(withoutResult).find((f) => !examined.has(f));
   return skipped ? `no acknowledged ${skipped} was examined` : null;
 }
 
-function account(reasons: Evidence["reasons"]): Accounting {
+function account(skips: Evidence["skips"]): Accounting {
   const skipped: Record<string, number> = {};
   let examined = 0;
-  for (const reason of reasons.values()) {
-    if (reason === null) examined += 1;
-    else skipped[reason] = (skipped[reason] ?? 0) + 1;
+  for (const skip of skips.values()) {
+    if (skip === null) examined += 1;
+    else skipped[skip.code] = (skipped[skip.code] ?? 0) + 1;
   }
   return { examined, skipped };
 }

@@ -13,6 +13,7 @@ export const severities = { lost: 0, damaged: 1, other: 2 } as const;
 const damage: ReadonlySet<string> = new Set([
   "wrong-final-state",
   "rejected-call-applied",
+  "duplicate-call",
   "wrong-count",
 ]);
 

@@ -1,4 +1,5 @@
-import type { LookupRule, Op } from "porcupine-ts";
+import type { LookupRule, Mismatch, Op } from "porcupine-ts";
+import type { CommandCheck } from "./command-checks.ts";
 
 /** How clients generate one argument of a custom operation. */
 export type CustomArgument =
@@ -30,6 +31,8 @@ export type CustomOperation = {
   readonly hasUser?: boolean;
   /** For a step: its journey, with the names of all steps in order. */
   readonly journey?: { readonly name: string; readonly steps: readonly string[] };
+  /** For a step: names a result of an earlier step that its request needs, and that has no value. */
+  readonly lacks?: (call: Call) => string | undefined;
   /** False: no lookup sees its effect. */
   readonly eventually?: Eventually | false | undefined;
 };
@@ -66,9 +69,11 @@ export type Eventually = Omit<LookupRule, "control"> & {
   readonly isInferred?: boolean;
   /** Whether the system file has its own `absent`. */
   readonly declaresAbsent?: boolean;
-  /** With `auth`: whether the lookup uses the login, and whether its expressions name the status of a refused one. */
+  /** With `auth`: whether the lookup uses the login. */
   readonly sendsToken?: boolean;
-  readonly mentions401?: boolean;
+  /** The statuses of client errors that its expressions name. */
+  readonly statuses: readonly number[];
+  readonly find?: Find;
   /** Present if the system has users. */
   readonly scope?: Scope;
   /** Whether the system file leaves the scope open. */
@@ -82,6 +87,29 @@ export type Eventually = Omit<LookupRule, "control"> & {
   readonly partOf?: (call: Call) => unknown;
   holds(call: Call, response: LookupResponse): unknown;
   isAbsent(call: Call, response: LookupResponse): unknown;
+  /** Names a part of the result that the request needs, and that has no value. */
+  lacks(call: Pick<Call, "result">): string | undefined;
+  falseParts(call: Call, response: LookupResponse): FalsePart[];
+};
+
+/** An operand of the `&&` in an `expect` that is false or throws. `reads` has its fields of the response. */
+export type FalsePart = { readonly reads: NonNullable<LookupRule["reads"]>; describe(): Mismatch };
+
+/** The variables of a request for one page of a list. */
+export type Page = { readonly page: number; readonly offset: number; readonly cursor: unknown };
+
+/** How to find objects by a call's unique value. The functions run the user's expressions. */
+export type Find = {
+  /** Absent: a client sends a request. */
+  readonly command?: Pick<CommandCheck, "run"> & { readonly node: string };
+  readonly isPaged: boolean;
+  /** Equal for the calls whose objects are in the same list. */
+  listOf(call: Call): string;
+  /** Takes a page, or the output of the command. */
+  itemsOf(call: Call, response: LookupResponse | string): unknown;
+  nextOf?(call: Call, response: LookupResponse): unknown;
+  matches?(call: Call, item: unknown): unknown;
+  resultOf(call: Call, item: unknown): unknown;
 };
 
 export type CustomOperations = ReadonlyMap<string, CustomOperation>;

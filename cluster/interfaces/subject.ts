@@ -1,5 +1,5 @@
 import type { CommandChecks } from "./command-checks.ts";
-import type { Call, CustomFields, CustomOperations } from "./custom-operations.ts";
+import type { Call, CustomFields, CustomOperations, Page } from "./custom-operations.ts";
 import type { Deployment, Program } from "./deployment.ts";
 import type { ClientEnv, NodeName, Request } from "./node-env.ts";
 import type { Bug, BugFamily, NodeOptions } from "./program.ts";
@@ -22,6 +22,8 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly value?: unknown;
   /** Sends the `eventually` request of this call instead. The result is a `LookupResponse`. */
   readonly lookup?: Call;
+  /** For a lookup: requests this page of `eventually.find` instead. */
+  readonly page?: Page;
   /** For a lookup: uses a second login of its user, a session with forged tokens, or the session of its call, even if that has ended. */
   readonly within?: "new" | "expired" | "own" | undefined;
   /** Sends the call in `lookup` itself. The result is a `ProbeResponse`. */

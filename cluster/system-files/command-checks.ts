@@ -25,6 +25,7 @@ const keys = {
     "The standard output without surrounding white space, or `empty`.",
   ),
 };
+export const runKey: ReturnType<typeof key> = keys.run;
 const name = key(
   { title: "a name on one line", type: "string", pattern: "^\\S.{0,99}$" },
   "The name of the check's result.",
@@ -46,29 +47,16 @@ export function isCommandCheck(entry: object): entry is CommandCheckConfig {
 
 export function convertCommandChecks(
   { drained = [], check = [], load }: SystemConfig,
-  { topology, placeOf, report }: Context,
+  context: Context,
 ): CommandChecks | undefined {
-  const { roles = {}, application } = topology;
-  const replicas = Object.values(roles)
-    .flat()
-    .map((node) => [node, [node]] as const);
-  const targets = new Map<string, readonly string[]>([...replicas, ...Object.entries(roles)]);
+  const { topology, placeOf, report } = context;
   const taken = new Set([...Object.keys(checkers), ...runResults, ...(load ? ["suite"] : [])]);
 
   function convert(
     { name, in: service, run, expect }: CommandCheckConfig,
     path: Path,
   ): CommandCheck {
-    const nodes = targets.get(service) ?? [];
-    if (application === undefined) {
-      report({
-        path,
-        message: "`in` and `run` need an application: set `compose` and `entry`, without `nodes`",
-      });
-    } else if (nodes.length === 0) {
-      const services = `a long-running service (${Object.keys(roles).join(", ")})`;
-      report(unexpected([...path, "in"], services, service, targets.keys()));
-    }
+    const nodes = commandNodes(service, path, context);
     if (name !== undefined && taken.has(name))
       report(unexpected([...path, "name"], "a name that no other check has", name));
     taken.add(name ?? "");
@@ -90,5 +78,29 @@ export function convertCommandChecks(
       isCommandCheck(one) ? convert(one, ["check", at]) : [],
     ),
   };
-  return application && checks;
+  return topology.application && checks;
+}
+
+/** The nodes that the `in` of the command at this path names. */
+export function commandNodes(
+  service: string,
+  path: Path,
+  { topology, report }: Context,
+): readonly string[] {
+  const { roles = {}, application } = topology;
+  const replicas = Object.values(roles)
+    .flat()
+    .map((node) => [node, [node]] as const);
+  const targets = new Map<string, readonly string[]>([...replicas, ...Object.entries(roles)]);
+  const nodes = targets.get(service) ?? [];
+  if (application === undefined) {
+    report({
+      path,
+      message: "`in` and `run` need an application: set `compose` and `entry`, without `nodes`",
+    });
+  } else if (nodes.length === 0) {
+    const services = `a long-running service (${Object.keys(roles).join(", ")})`;
+    report(unexpected([...path, "in"], services, service, targets.keys()));
+  }
+  return nodes;
 }

@@ -1,5 +1,5 @@
 import { compileFunction, createContext } from "node:vm";
-import { type Expression, type Node, parseExpressionAt } from "acorn";
+import { type AnyNode, type Expression, type Node, parseExpressionAt } from "acorn";
 import { messageOf } from "porcupine-ts";
 import type { Path } from "../../workloads/yaml/diagnostic.ts";
 import { addSecret, containsSecret } from "../interfaces/secrets.ts";
@@ -73,10 +73,8 @@ export function compileTemplate(
     } else if (text.startsWith("${", at)) {
       const { value, end } = compileExpression(text, at + 2, [...new Set([...names, ...fixed])]);
       checkMembers(text.slice(at, end), at, constants);
-      parts.push(
-        literal,
-        fixed.length > 0 ? (values) => value({ ...constants, ...values }) : value,
-      );
+      const usesConstant = variablesIn(text.slice(at, end)).some((name) => fixed.includes(name));
+      parts.push(literal, usesConstant ? (values) => value({ ...constants, ...values }) : value);
       literal = "";
       at = end;
     } else {
@@ -122,17 +120,28 @@ export function canBeVariable(name: string): boolean {
 
 /** The variables that the templates at any depth of a value use. */
 export function variablesIn(source: unknown): string[] {
-  if (typeof source === "object") return Object.values(source ?? {}).flatMap(variablesIn);
+  return expressionsIn(source).flatMap((tree) =>
+    [...freeNames(tree, globalNames)].map(({ name }) => name),
+  );
+}
+
+/** The syntax trees of the templates at any depth of a value. */
+export function expressionsIn(source: unknown, from = 0): Expression[] {
+  if (typeof source === "object")
+    return Object.values(source ?? {}).flatMap((one) => expressionsIn(one));
   const text = String(source);
-  const start = /(?<!\$)\$\{/.exec(text);
+  const start = /(?<!\$)\$\{/.exec(text.slice(from));
   if (start === null) return [];
   try {
-    const tree = parseExpressionAt(text, start.index + 2, syntax);
-    const names = [...freeNames(tree, globalNames)].map(({ name }) => name);
-    return [...names, ...variablesIn(text.slice(tree.end))];
+    const tree = parseExpressionAt(text, from + start.index + 2, syntax);
+    return [tree, ...expressionsIn(text, tree.end)];
   } catch {
     return []; // Compiling the template reports the mistake.
   }
+}
+
+export function childrenOf(node: AnyNode): AnyNode[] {
+  return Object.values(node).flat().filter(isNode) as AnyNode[];
 }
 
 /** A misspelled dimension or role would silently become `undefined`. */

@@ -24,6 +24,7 @@ import {
   compileTemplate,
   type Template,
   TemplateError,
+  variablesIn,
 } from "./compile-template.ts";
 import type { Compose } from "./compose/read-compose.ts";
 import { writtenOperations } from "./custom-operations.ts";
@@ -54,7 +55,7 @@ import type {
   VersionConfig,
 } from "./system-config.ts";
 import { secretProblems } from "./system-secrets.ts";
-import { answerNames, askNames, lookupNames, placeNames } from "./template-names.ts";
+import { answerNames, askNames, listNames, lookupNames, placeNames } from "./template-names.ts";
 import { parseTimeouts } from "./timeouts.ts";
 
 export type Context = {
@@ -93,7 +94,7 @@ export class Converter {
       const known = [...names, ...labels, ...(namesAt?.(path) ?? [])];
       const compiled = compileTemplate(String(source), known, constants);
       const template: Template = (values) => compiled(withoutOutside(values, topology));
-      if (labels.length === 0) return template;
+      if (!variablesIn(source).some((name) => labels.includes(name))) return template;
       return (values) => {
         const node = String(values["node"]);
         return template({ ...values, role: labelOf(roles, node), zone: labelOf(zones, node) });
@@ -331,6 +332,7 @@ export class Converter {
 
   operation(written: OperationConfig, path: Path): RequestOperation {
     const { eventually } = written;
+    const { find } = eventually || {};
     const reading = (key: "rejected" | "ok" | "value" | "shard"): Template | null => {
       const { [key]: source } = written;
       return source === undefined ? null : this.text(source, answerNames, [...path, key]);
@@ -342,6 +344,7 @@ export class Converter {
       value: reading("value"),
       shard: reading("shard"),
       ...(eventually && { lookup: this.request(eventually, [...path, "eventually"], lookupNames) }),
+      ...(find?.http && { list: this.request(find, [...path, "eventually", "find"], listNames) }),
     };
   }
 

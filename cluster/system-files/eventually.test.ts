@@ -143,7 +143,7 @@ const cases: [string, calls: string, state: State, RegExp, operations?: object][
     "a reused id",
     "book a ok 1, book a ok 2",
     { a: 2 },
-    /^unknown.*same result for 1 object: book .*"seats":1.* both lead to GET \/a.*reused an id/,
+    /^unknown.*1 object: book .*"seats":1.* both lead to GET \/a.*reused an id/,
     bookWith({ http: "GET /${result.ref}" }),
   ],
   [
@@ -310,7 +310,7 @@ t.test("an anomaly keeps a long response", async (t) => {
   const run = await open(t, { a: ["x".repeat(900), "the end"] });
   run.make("book a ok");
   await run.poll(true);
-  t.match(run.drain().anomalies, [{ observed: /the end/, reason: /x\.\.\./ }]);
+  t.match(run.drain().anomalies, [{ observed: /the end/, detail: { response: /the end/ } }]);
 });
 
 const addById = (part?: string) => ({

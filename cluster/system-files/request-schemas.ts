@@ -11,6 +11,7 @@ import {
   when,
 } from "../../workloads/yaml/schema.ts";
 import { aliases } from "../interfaces/aliases.ts";
+import { runKey } from "./command-checks.ts";
 import { customKeys } from "./custom-operations.ts";
 import { labelsSchema } from "./kubernetes/kubernetes-keys.ts";
 import { readyTimeoutDefault } from "./ready.ts";
@@ -57,6 +58,31 @@ const condition: Schema = {
   type: "string",
   pattern: "^\\$\\{[\\s\\S]*\\}\\s*$",
 };
+const find = mapping("a mapping with http, or with in and run", {
+  ...http,
+  http: key(request, "A request for a list or a search. It can use `page`, `offset` or `cursor`."),
+  in: key(
+    text,
+    "Instead of a request: the service in which `run` prints one line for each object.",
+  ),
+  run: runKey,
+  items: key(
+    condition,
+    "An expression for the list of items. Default: the body, or the lines of the output.",
+  ),
+  next: key(
+    condition,
+    "An expression for the `cursor` of the next page, or null after the last one. Default: the list ends at a page without new items.",
+  ),
+  where: key(
+    condition,
+    "An expression that is true if `item` belongs to the call. Default: the item has the call's unique value where the items of acknowledged calls have theirs.",
+  ),
+  result: key(
+    text,
+    "An expression for the result that the call would have returned. Default: `item.id`, or the first column.",
+  ),
+});
 const eventually = mapping(
   "a mapping with a request and expect, or false",
   {
@@ -78,6 +104,10 @@ const eventually = mapping(
     part: key(
       text,
       "The item or field that the call changes, such as `${value.item}`. Each part must show its own last call. Default: the whole object.",
+    ),
+    find: key(
+      find,
+      "For a lookup that uses `result`: how to find objects by the call's `unique` argument. This checks calls with an unknown outcome, and finds duplicates.",
     ),
     inferred: key(
       boolean,

@@ -44,7 +44,12 @@ export type EventuallyConfig = RequestConfig & {
   readonly inferred?: boolean;
   readonly ignoredAfter?: readonly string[];
   readonly scope?: Scope;
+  readonly find?: FindConfig;
 };
+
+export type FindConfig = Omit<RequestConfig, "tcp"> &
+  Partial<Pick<CommandCheckConfig, "in" | "run">> &
+  Readonly<Partial<Record<"items" | "where" | "result" | "next", string>>>;
 
 export type LoginConfig = Omit<RequestConfig, "tcp"> &
   Pick<OperationConfig, "ok" | "value"> & { readonly name?: string };

@@ -45,6 +45,8 @@ export type RequestOperation = RequestText & {
   readonly shard: Template | null;
   /** The request of `eventually`. */
   readonly lookup?: RequestText;
+  /** The request of `eventually.find`. */
+  readonly list?: RequestText;
 };
 
 /** How operations reach the store: through a table of requests, or through the user's program. */

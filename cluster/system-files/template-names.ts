@@ -16,6 +16,8 @@ export const placeNames: readonly string[] = [
 /** The names available in a request. */
 export const askNames: readonly string[] = [...placeNames, "key", "value", "version", "token"];
 export const lookupNames: readonly string[] = [...askNames, "result"];
+export const pageNames: readonly string[] = ["page", "offset", "cursor"];
+export const listNames: readonly string[] = [...askNames, ...pageNames];
 /** The names available when a response is read. */
 export const answerNames: readonly string[] = [...askNames, "status", "headers", "body"];
 

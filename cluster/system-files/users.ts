@@ -1,10 +1,10 @@
 import type { Diagnostic, Path } from "../../workloads/yaml/diagnostic.ts";
-import type { Eventually } from "../interfaces/custom-operations.ts";
 import { canBeVariable, variablesIn } from "./compile-template.ts";
 import { type Context, Converter } from "./converter.ts";
 import { writtenOperations } from "./custom-operations.ts";
+import { statusesIn } from "./expression-paths.ts";
 import type { Login, LoginRequest } from "./system.ts";
-import type { EventuallyConfig, LoginConfig, SystemConfig } from "./system-config.ts";
+import type { LoginConfig, SystemConfig } from "./system-config.ts";
 import { answerNames, askNames, isBuiltInName, placeNames } from "./template-names.ts";
 
 function requestsOf({ users }: SystemConfig, key: "signUp" | "login"): [LoginConfig, Path][] {
@@ -102,23 +102,13 @@ function convertAuth(
   return {
     hasUsers: false,
     expects401: writtenOperations(written).some(
-      ([, { eventually }]) => eventually && tokenUse(eventually, written).mentions401,
+      ([, { eventually }]) =>
+        eventually && statusesIn([eventually.expect, eventually.absent]).includes(401),
     ),
     accounts: [],
     signUp: [],
     login: [request],
     loginPage: null,
     loggedOut: null,
-  };
-}
-
-export function tokenUse(
-  { expect, absent, headers, ...asked }: EventuallyConfig,
-  written: SystemConfig,
-): Pick<Eventually, "sendsToken" | "mentions401"> {
-  const used = variablesIn([asked, { ...written.headers, ...headers }]);
-  return {
-    sendsToken: used.includes("token") || used.includes("cookies"),
-    mentions401: /\b401\b/.test(`${expect} ${absent}`),
   };
 }

@@ -67,10 +67,11 @@ export function createTrialChecks({
     const client = subject.openClient(system.model, { ...place, route: "pinned" });
     const invoke: Client["invoke"] = (sent, done) =>
       client.invoke(sent, (end) => {
-        responses.set(
-          lookupOf(sent.lookup ?? sent),
-          end.error ?? (end.value as LookupResponse).summary,
-        );
+        if (!sent.page)
+          responses.set(
+            lookupOf(sent.lookup ?? sent),
+            end.error ?? (end.value as LookupResponse).summary,
+          );
         done(end);
       });
     return { ...client, invoke };
@@ -84,7 +85,8 @@ export function createTrialChecks({
   };
   const journal = { append };
   const recorder = createRecorder({ ...env, originNs: 0, journal, onFailure: assert.ifError });
-  const lookups = new Lookups({ operations, rng: createRng(0), openClient, ...recorder });
+  const [{ clock }, { runCheck }, rng] = [env, cluster, createRng(0)];
+  const lookups = new Lookups({ operations, rng, clock, openClient, runCheck, ...recorder });
 
   async function drain(
     part: Pick<Subject, "commandChecks">,

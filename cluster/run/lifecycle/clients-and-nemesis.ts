@@ -31,6 +31,7 @@ import { SuiteLoad } from "../../../workloads/clients/suite-load.ts";
 import type { WorkersOptions } from "../../../workloads/clients/workers.ts";
 import { followsRole } from "../../../workloads/groups-and-phases.ts";
 import { loadLimitMs, type Workload } from "../../../workloads/workload.ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
 import type { Control, RunScript } from "../../interfaces/control.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
@@ -107,6 +108,7 @@ export function createClientsAndNemesis(options: {
   readonly control: Control;
   /** Absent: no system file describes the nodes. */
   readonly runOrder?: RunScript;
+  readonly runCheck?: RunCheck | undefined;
   readonly env: ClientEnv;
   /** Simulator only: the environment of each client. Default: `env`. */
   readonly openClientEnv?: (process: number) => ClientEnv;
@@ -132,7 +134,7 @@ export function createClientsAndNemesis(options: {
   const roster = control.members && new Roster(control.nodes, topology);
   const { status } = requestsOf(subject, options.eventsEnv ?? env);
   const { entry = control.nodes } = topology;
-  const custom = createCustomCalls(context, env, entry, (line) => recorder.record(line));
+  const custom = createCustomCalls(context, options, entry, (line) => recorder.record(line));
   const { generator = custom.generator } = context;
   const { followed, ...followers } = followHistory({ ...context, generator }, custom, options);
   const events = watchEvents({

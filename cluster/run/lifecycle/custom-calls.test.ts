@@ -44,7 +44,7 @@ function run(
   const env = { clock } as unknown as ClientEnv;
   const { generator, push } = createCustomCalls(
     { workload, subject, model: "custom", seed: 1, terms: { topology: subject.topology([], {}) } },
-    env,
+    { env },
     [],
     record,
   );
@@ -164,7 +164,7 @@ t.test("lookups go to the replicas of the service that acknowledged the operatio
   };
   const { push, lookups } = createCustomCalls(
     context,
-    {} as ClientEnv,
+    { env: {} as ClientEnv },
     ["web", "api-1", "api-2"],
     () => undefined,
   );

@@ -8,6 +8,7 @@ import { retireDuringFaults } from "../../../workloads/clients/retire-keys.ts";
 import { runLines } from "../../../workloads/clients/run-lines.ts";
 import type { Workload } from "../../../workloads/workload.ts";
 import { hasLookups } from "../../../workloads/workload-model.ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
 import { InputError } from "../../interfaces/errors.ts";
 import type { ClientEnv, NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
@@ -23,7 +24,7 @@ const lookupTimeoutMinMs = 2000;
  */
 export function createCustomCalls(
   context: { workload: Workload; subject: Subject; model: string; seed: number; terms: RunTerms },
-  env: ClientEnv,
+  { env, runCheck }: { readonly env: ClientEnv; readonly runCheck?: RunCheck | undefined },
   nodes: readonly NodeName[],
   record: Recorder["record"],
 ): {
@@ -54,7 +55,14 @@ export function createCustomCalls(
     subject.openClient(model, { ...place, thread: 0, nodes, ...(node && { home: node }) }),
   );
   const lookups = hasLookups(workload.operations, operations)
-    ? new Lookups({ operations, rng: rng.fork("lookups"), openClient, record })
+    ? new Lookups({
+        operations,
+        rng: rng.fork("lookups"),
+        clock: env.clock,
+        openClient,
+        runCheck,
+        record,
+      })
     : undefined;
   let hasFaults = false;
   return {

@@ -64,6 +64,7 @@ export async function recordRealLoad(options: LoadOptions): Promise<Load> {
     context: request,
     control: cluster.control,
     ...(cluster.runOrder !== undefined && { runOrder: cluster.runOrder }),
+    runCheck: cluster.runCheck,
     env: { ...options.env, onResponse: responses.add },
     journal: live.journal,
   });

@@ -17,9 +17,12 @@ export type Cookies = {
 /** Clients reach the nodes at other addresses than browsers do, so the jar takes the whole system for one secure site. */
 const site = "https://system.invalid";
 
+let library: Promise<typeof import("tough-cookie")> | undefined;
+
 export async function createCookies(original?: Jar): Promise<Cookies> {
   // Its list of public suffixes would slow the start of every command.
-  const { Cookie, CookieJar } = await import("tough-cookie");
+  library ??= import("tough-cookie");
+  const { Cookie, CookieJar } = await library;
   const jar = original?.cloneSync() ?? new CookieJar();
   return {
     copy: () => createCookies(jar),

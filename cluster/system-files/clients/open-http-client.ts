@@ -1,5 +1,5 @@
-import { messageOf } from "porcupine-ts";
-import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
+import { isReadOnly, messageOf } from "porcupine-ts";
+import type { Call } from "../../interfaces/custom-operations.ts";
 import type { Address, NodeName } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import { hideSecrets } from "../../interfaces/secrets.ts";
@@ -20,12 +20,12 @@ import {
   callValues,
   isSuccess,
   isTransient,
-  lookupCharsMax,
   parseBody,
   responseValues,
   summaryOf,
   type Values,
 } from "./http-messages.ts";
+import { lookUp } from "./look-up.ts";
 import { readShard } from "./read-shards.ts";
 import { mayBeLoggedOut, type Sender, type Sent, sendInSession } from "./send-in-session.ts";
 import { mustGuessLoss, type Sessions, sessionValues } from "./sessions.ts";
@@ -87,6 +87,9 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
     const { f } = call;
     const operation = spec.operations[f];
     if (operation === undefined) throw new RangeError(`${system.name} has no operation ${f}`);
+    const missing = system.customOperations.get(f)?.lacks?.(call);
+    if (missing)
+      return { type: "fail", error: `not sent: an earlier step returned no \`${missing}\`` };
     let last: Completion = { type: "fail", error: "no node was tried" };
     for (const at of nodes.keys()) {
       const first = nodes[(nodes.indexOf(home) + at) % nodes.length] ?? home;
@@ -94,7 +97,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
       const sent = await sendInSession(operation, sender);
       const { outcome, node } = sent;
       sessions?.noteOperation(sent.session);
-      const reading = readInSession(system, operation, sender.values, sent);
+      const reading = readInSession(f, operation, sender, sent);
       if (reading.type === "ok" && outcome.kind === "answer") {
         sessions?.acknowledgements.add(kindOf(f, outcome));
         if (call.journey)
@@ -124,7 +127,7 @@ export function openHttpClient(system: System, spec: HttpClient, place: HttpPlac
         ask({ ...invocation, f }, { ...journey?.results, key, ...values }, untilMs);
       const completed = lookup
         ? (invocation.isProbe ? probe : lookUp)(
-            spec,
+            spec.operations[invocation.f],
             invocation,
             senderOf(lookup, home, callValues(lookup), untilMs),
           )
@@ -166,11 +169,11 @@ function kindOf(f: string, { status, text }: Answer): string {
 
 /** See `Invocation.isProbe`. */
 async function probe(
-  spec: HttpClient,
-  { f, within }: Invocation,
+  operation: RequestOperation | undefined,
+  { f, within, lookup }: Invocation,
   sender: Sender,
 ): Promise<Completion> {
-  const [{ system }, operation] = [sender.channel, spec.operations[f]];
+  const { system } = sender.channel;
   const ends = (value: ProbeResponse): Completion => ({ type: "ok", value });
   if (operation === undefined || !mustGuessLoss(system.logIn)) return ends("needless");
   const { outcome, session, problem, endsLoggedOut } = await sendInSession(operation, {
@@ -180,70 +183,52 @@ async function probe(
   if (problem === "lost" || endsLoggedOut) return ends("logged-out");
   if (outcome.kind !== "answer" || isTransient(outcome)) return { type: "info" };
   const values = { ...sender.values, ...sessionValues(session) };
+  const reading = readOutcome(system, operation, values, outcome);
   const isKnown =
-    readOutcome(system, operation, values, outcome).type === "ok" &&
+    reading.type === "ok" &&
+    lacksResult(system, f, reading.value) === lacksResult(system, f, lookup?.result) &&
     sender.sessions?.acknowledgements.has(kindOf(f, outcome));
   return ends(isKnown ? "acknowledged" : "different");
-}
-
-/** A lookup without a session says nothing about its object, so it logs in again, unless the object ended with the session. */
-async function lookUp(
-  spec: HttpClient,
-  { f, within }: Invocation,
-  given: Sender,
-): Promise<Completion> {
-  const request = spec.operations[f]?.lookup;
-  if (request === undefined) throw new RangeError(`${f} has no lookup`);
-  const { customOperations, logIn } = given.channel.system;
-  const { scope } = customOperations.get(f)?.eventually || {};
-  const own = scope === "session" ? given.within : undefined;
-  const sender: Sender = { ...given, within: within === "own" ? given.within : (within ?? own) };
-  let sent = await sendInSession(request, sender);
-  if (within === "expired" && sent.problem === "lost") return { type: "fail", session: "lost" };
-  if (sent.problem === "lost" || (scope && sent.session?.isUsed && mayBeLoggedOut(sent))) {
-    sent.session?.end();
-    if (own !== undefined) return { type: "fail", error: "the session was lost", session: "lost" };
-    sent = await sendInSession(request, sender);
-  }
-  const { outcome, session, problem } = sent;
-  if (outcome.kind !== "answer") return { type: "fail", error: outcome.error };
-  const leavesSystem = scope !== undefined && String(outcome.status).startsWith("3");
-  // Such a response says nothing about the object either, even if it makes `expect` true.
-  if ((problem && !logIn?.expects401) || leavesSystem || isTransient(outcome))
-    return { type: "fail", error: summaryOf(outcome) };
-  const value: LookupResponse = {
-    summary: summaryOf(outcome, lookupCharsMax),
-    values: responseValues(session ? sessionValues(session) : {}, outcome),
-    ...(session && (logIn?.login[0] || logIn?.loggedOut) && { session: session.number }),
-    ...(problem && { isUnauthorized: true }),
-    ...(mustGuessLoss(logIn) && Number(outcome.status) < 300 && { mayBeAnonymous: true }),
-  };
-  return { type: "ok", value };
 }
 
 /** One 404 or unexpected page is ordinary, and a new login costs time and the state of the session. */
 const missesMax = 3;
 
+function lacksResult({ customOperations }: System, f: string, result: unknown): boolean {
+  const { lacks } = customOperations.get(f)?.eventually || {};
+  return lacks?.({ result }) !== undefined;
+}
+
 /** Reads the outcome, and adds what the history needs to know about the session. */
 function readInSession(
-  system: System,
+  f: string,
   operation: RequestOperation,
-  values: Values,
+  { channel: { system }, values }: Sender,
   sent: Sent,
 ): Reading & Pick<Completion, "session"> {
   const { outcome, session, problem } = sent;
-  const reading = readOutcome(system, operation, { ...values, ...sessionValues(session) }, outcome);
-  if (!system.logIn?.hasUsers)
-    return problem === "refused" ? { ...reading, session: problem } : reading;
+  const hasUsers = system.logIn?.hasUsers;
   const status = outcome.kind === "answer" ? Number(outcome.status) : Number.NaN;
-  if (reading.type === "ok" || "rejected" in reading) session?.misses.delete(operation);
-  else if (mayBeLoggedOut(sent)) session?.end();
-  else if (session && mustGuessLoss(system.logIn) && (status === 404 || status < 400)) {
+  let reading = readOutcome(system, operation, { ...values, ...sessionValues(session) }, outcome);
+  // This status promises no object yet.
+  if (status === 202 && reading.type === "ok" && lacksResult(system, f, reading.value))
+    reading = { type: "info", error: "202 without a result" };
+  const mayBeLost = mustGuessLoss(system.logIn) && (status === 404 || status < 400);
+  if (session && (reading.type === "ok" || "rejected" in reading)) {
+    session.misses.delete(operation);
+    session.hasWorked ||= !(system.customOperations.get(f)?.isReadOnly ?? isReadOnly({ f }));
+  } else if (hasUsers && mayBeLoggedOut(sent)) session?.retire();
+  else if (
+    session &&
+    (mayBeLost ||
+      (!session.hasWorked && outcome.kind === "answer" && reading.type !== "tryNextNode"))
+  ) {
     const count = (session.misses.get(operation) ?? 0) + 1;
     session.misses.set(operation, count);
-    if (count >= missesMax) session.end();
+    if (count >= missesMax) session.retire();
   }
-  return { ...reading, session: problem ?? session?.number };
+  if (hasUsers) return { ...reading, session: problem ?? session?.number };
+  return problem === "refused" ? { ...reading, session: problem } : reading;
 }
 
 function readOutcome(

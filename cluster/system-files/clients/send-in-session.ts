@@ -34,7 +34,7 @@ export async function sendInSession(
   try {
     if (typeof within === "object") session = within;
     else if (within === "new") session = await sessions?.spareOf(user, sender);
-    else session = await sessions?.of(user, sender);
+    else session = sessions?.retired.get(within) ?? (await sessions?.of(user, sender));
     if (session && within === "expired") session = await sessions?.expiredCopy(session, sender);
   } catch (error) {
     if (!(error instanceof LoginError)) throw error;
@@ -52,6 +52,10 @@ export async function sendInSession(
     cookies: logIn?.hasUsers ? session?.cookies : undefined,
     stopsAt: (redirect, next) =>
       sessions?.pages.has(next) || acceptsRedirect(request, values, redirect),
+  }).catch((error: NodeJS.ErrnoException) => {
+    // The login may have taken an error page for its token, which no header can hold.
+    if (error.code === "ERR_INVALID_CHAR" && !session?.hasWorked) session?.end();
+    throw error;
   });
   const { outcome, url, next } = end;
   const isLoggedOut = sessions?.isLoggedOut(end, values) === true;

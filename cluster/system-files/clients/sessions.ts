@@ -17,10 +17,14 @@ export type Session = {
   readonly values: Values;
   /** Whether an operation has used it. */
   isUsed: boolean;
+  /** Whether the system has served a write in it. A login during a fault can return an unusable token. */
+  hasWorked: boolean;
   /** By operation: how many of its latest calls in a row got a response that a lost session could explain. */
   readonly misses: Map<RequestOperation, number>;
   /** Makes the user's next request log in again. */
   end(): void;
+  /** The same on a mere suspicion. With `loggedOut`, the session stays open for its journeys and objects. */
+  retire(): void;
 };
 
 type Account = Pick<Session, "values" | "cookies"> & { readonly refusal?: LoginError };
@@ -33,6 +37,8 @@ export class Sessions {
   readonly #spare = new Map<number, Promise<Session>>();
   /** By number: each session as it was after its login. */
   readonly #originals = new Map<unknown, Session>();
+  /** By number. */
+  readonly retired: Map<unknown, Session> = new Map();
   readonly pages: LoginPages;
   /** The kinds of response that have acknowledged each operation. */
   readonly acknowledgements: Set<string> = new Set();
@@ -85,7 +91,7 @@ export class Sessions {
     this.#spare.clear();
   }
 
-  async #open(user: number, place: LoginPlace, end: () => void): Promise<Session> {
+  async #open(user: number, place: LoginPlace, forget: () => void): Promise<Session> {
     const { accounts, signUp, login } = this.#login;
     const position = accounts.length === 0 ? user : user % accounts.length;
     const account = await once(this.#accounts, position, () => this.#signUp(position, place));
@@ -103,8 +109,16 @@ export class Sessions {
       cookies,
       values: { ...account.values, ...named },
       isUsed: false,
+      hasWorked: login.length === 0,
       misses: new Map(),
-      end,
+      end: () => {
+        forget();
+        this.retired.delete(session.number);
+      },
+      retire: () => {
+        forget();
+        if (this.#login.loggedOut !== null) this.retired.set(session.number, session);
+      },
     };
     if (mustGuessLoss(this.#login))
       this.#originals.set(session.number, { ...session, cookies: await cookies.copy() });

@@ -5,9 +5,12 @@ import { type CheckResult, checkers, type Op } from "porcupine-ts";
 import type { Test } from "tap";
 import { stringify } from "yaml";
 import { Lookups } from "../../../workloads/clients/application/lookups.ts";
+import { LostSessions } from "../../../workloads/clients/application/lost-sessions.ts";
 import { type JournalLine, nemesisLine, newLine } from "../../../workloads/clients/recorder.ts";
 import type { DrainLine } from "../../../workloads/clients/run-lines.ts";
 import { registries } from "../../../workloads/testing/small-workload.ts";
+import type { RunCheck } from "../../interfaces/command-checks.ts";
+import { createHostClock } from "../../interfaces/host-clock.ts";
 import type { ClientEnv } from "../../interfaces/node-env.ts";
 import { createRng } from "../../interfaces/rng.ts";
 import type { Client } from "../../interfaces/subject.ts";
@@ -25,9 +28,10 @@ export function read(t: Test, operations: object, more = {}): System {
 /** The tickets of each path, a status, or a body. */
 export type State = Record<string, number | string[]>;
 
-type LookupRun = {
+export type LookupRun = {
   readonly ops: Op[];
-  readonly asked: string[];
+  readonly lookups: Lookups;
+  readonly lostSessions: LostSessions;
   check(): CheckResult;
   openClient(): Client;
   record(line: JournalLine): void;
@@ -38,7 +42,11 @@ type LookupRun = {
   drain(outcome?: DrainLine["outcome"], stage?: DrainLine["stage"]): CheckResult;
 };
 
-export async function openLookups(t: Test, state: State, operations: object): Promise<LookupRun> {
+export async function openLookups(
+  t: Test,
+  state: State,
+  operations: object,
+): Promise<LookupRun & { readonly asked: string[] }> {
   const asked: string[] = [];
   const server = createServer(({ url = "" }, response) => {
     asked.push(url);
@@ -50,7 +58,12 @@ export async function openLookups(t: Test, state: State, operations: object): Pr
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   t.teardown(() => void server.close());
   const system = read(t, operations, { fail: ["^404"] });
-  const addresses = { n1: { host: "127.0.0.1", port: (server.address() as AddressInfo).port } };
+  return { asked, ...connectLookups(system, (server.address() as AddressInfo).port) };
+}
+
+/** The clients and lookups of a run, against a loopback port. */
+export function connectLookups(system: System, port: number, runCheck?: RunCheck): LookupRun {
+  const addresses = { n1: { host: "127.0.0.1", port } };
   const clients = new RunClients(system, { addresses } as unknown as ClientEnv);
   const openClient = () =>
     clients.open({ name: "", number: 0, home: "n1", route: "pinned", timeoutMs: 30_000 });
@@ -58,16 +71,25 @@ export async function openLookups(t: Test, state: State, operations: object): Pr
   const record = (line: JournalLine): void => {
     ops.push(JSON.parse(JSON.stringify({ ...line, index: ops.length, time: ops.length })));
     lookups.push(ops.at(-1) as Op);
+    lostSessions.push(ops.at(-1) as Op);
   };
+  const lostSessions = new LostSessions(openClient);
   const lookups = new Lookups({
     operations: system.customOperations,
     rng: createRng(1),
+    clock: createHostClock(0),
+    runCheck,
     openClient,
     record,
   });
   const check = () => checkers["eventually"]?.check(ops, {}, budget) as CheckResult;
   return {
-    ...{ ops, asked, check, openClient, record },
+    ops,
+    lookups,
+    lostSessions,
+    check,
+    openClient,
+    record,
     make(calls: string) {
       for (const [f = "", ref, type, seats = 2, copy] of calls
         .split(", ")

@@ -109,8 +109,9 @@ export type WebRun = {
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
 /** These applications have no background work, so the probes need not wait for it. */
-function probeQuickly(actors: object, clock: ClientEnv["clock"]): Promise<unknown> {
-  const hasty = new Interpreter({ ...clock, setTimer: (_, call) => clock.setTimer(0, call) });
+export function probeQuickly(actors: object): Promise<unknown> {
+  const setTimer = (_: number, call: () => void) => void setImmediate(call);
+  const hasty = new Interpreter({ setTimer } as never);
   const probes = probeLostSessions({ actors, isOver: () => false } as never, { limitMs: 1 });
   return new Promise((done) => hasty.spawn(probes, done));
 }
@@ -131,7 +132,7 @@ export async function openRun(t: Test, application: WebApplication, keys: object
   const context = { workload, subject, model: "custom", seed: 1, terms: { topology: {} } };
   const { generator, lookups, lostSessions, push } = createCustomCalls(
     context as never,
-    env,
+    { env },
     nodes,
     record,
   );
@@ -172,7 +173,7 @@ export async function openRun(t: Test, application: WebApplication, keys: object
     },
     async check() {
       await new Promise((done) => lookups?.poll({ all: true }, done));
-      await probeQuickly({ lookups, lostSessions }, clock);
+      await probeQuickly({ lookups, lostSessions });
       record(
         nemesisLine("drain", {
           stage: "end",

@@ -7,10 +7,15 @@ import type {
 } from "../../../cluster/interfaces/custom-operations.ts";
 import { isLaterStep } from "../generators/journeys.ts";
 import { takenValues } from "../objects.ts";
+import { uniqueValuesIn } from "../unique-values.ts";
 
 export type MadeCall = RecordedCall &
   Call & {
     readonly eventually: Eventually;
+    /** The values of its `unique` arguments. */
+    readonly uniques: readonly string[];
+    /** Present if `find` gave it this result. `after` are the requests of the call's other objects, unless they come later. */
+    readonly found?: { readonly after: readonly string[]; readonly mayHaveMoved: boolean };
     /** The same call with other `unique` arguments. Absent if it has none. */
     readonly decoy: Call | undefined;
     /** For a later step, such as a checkout: the same call with other random arguments, if it has any. */
@@ -22,6 +27,8 @@ export type CalledObject = {
   readonly request: string;
   readonly calls: MadeCall[];
   readonly rejected: MadeCall[];
+  /** Present if it only stands for an acknowledgement without this value. */
+  readonly lacks?: string | undefined;
   /** With a guessed scope, unless its journey created it: the objects of all users that may really be this one. */
   alike?: ReadonlySet<CalledObject>;
 };
@@ -31,8 +38,10 @@ export const unusedValue = "v899999999";
 /** Groups the completed calls of a run by the object that they concern. */
 export class CalledObjects {
   readonly byRequest: Map<string, CalledObject> = new Map();
-  /** The calls with an unknown outcome whose result would have named their object. */
-  readonly unplaced: MadeCall[] = [];
+  /** The calls whose result names their object, or would have named it. */
+  readonly creations: MadeCall[] = [];
+  /** By invocation: the requests of the objects that only `find` gave it. */
+  readonly found: Map<Op, string[]> = new Map();
   /** The objects that different users have behind one request, by that request. */
   readonly #alike = new Map<string | null, Set<CalledObject>>();
   /** Each user's latest session, for a call that was abandoned before its client named one. */
@@ -70,25 +79,80 @@ export class CalledObjects {
       ? withUnused(sent, namesOf("range", "choice", "process"))
       : undefined;
     // Any other rejected call may expect a state that the object has by chance.
-    if (hasFailed && !(completion.rejected && (decoy || variant) && !eventually.needsResult))
-      return;
-    const call = { ...sent, invocation, completion, eventually, decoy, variant };
+    const canShow = (decoy || variant) && (!eventually.needsResult || eventually.find);
+    if (hasFailed && !(completion.rejected && canShow)) return;
+    const uniques = unique
+      .map((name) => Object(value)[name])
+      .map((one) => uniqueValuesIn(one)[0] ?? one);
+    const call = { ...sent, invocation, completion, eventually, uniques, decoy, variant };
     const isCreation = eventually.needsResult === "request";
-    if (isCreation && completion.type !== "ok") return void this.unplaced.push(call);
-    // If the template throws, it throws again in the lookup, which then reports the error.
-    const request = requestOf(eventually, sent) ?? `for ${f}`;
+    if (isCreation) this.creations.push(call);
+    if (!isCreation || hasResult(call)) this.#place(call);
+    else if (completion.type === "ok") {
+      const request = `the response to ${f} (operation ${invocation.index})`;
+      this.byRequest.set(request, {
+        request,
+        calls: [call],
+        rejected: [],
+        lacks: eventually.lacks(call),
+      });
+    }
+  }
+
+  #place(call: MadeCall): void {
+    const { eventually, invocation, completion } = call;
+    const request = nameOf(call);
     const object = this.byRequest.get(request) ?? { request, calls: [], rejected: [] };
     this.byRequest.set(request, object);
     if (eventually.scope)
       this.#alike.set(
-        requestOf(eventually, sent, "shared"),
-        this.alike(eventually, sent).add(object),
+        requestOf(eventually, call, "shared"),
+        this.alike(eventually, call).add(object),
       );
     if (eventually.isScopeGuessed && !eventually.createdBy)
-      object.alike = this.alike(eventually, sent);
-    const calls = hasFailed ? object.rejected : object.calls;
+      object.alike = this.alike(eventually, call);
+    const calls = completion?.type === "fail" ? object.rejected : object.calls;
     const previous = calls.findLastIndex((one) => one.invocation.index < invocation.index);
     calls.splice(previous + 1, 0, call);
+  }
+
+  /**
+   * Replaces what `find` listed for a call and its copies. `listed` is the first copy with each result. `isListed`: the list has
+   * the object that it returned. False if a result names an object that another call created, and that nothing can have deleted.
+   */
+  setFound(
+    copies: readonly [MadeCall, ...MadeCall[]],
+    listed: readonly MadeCall[],
+    { isComplete, isListed }: Readonly<Record<"isComplete" | "isListed", boolean>>,
+  ): boolean {
+    if (!isComplete && listed.length === 0) return true;
+    for (const { invocation } of copies) this.#withdraw(invocation);
+    const [first] = copies;
+    const own = hasResult(first) ? [nameOf(first)] : [];
+    const requests: string[] = [];
+    this.found.set(first.invocation, requests);
+    for (const call of listed) {
+      const [request, after] = [nameOf(call), [...own, ...requests]];
+      if (after.includes(request)) continue;
+      const { calls = [] } = this.byRequest.get(request) ?? {};
+      if (calls.some((one) => !areCopies(one, call)) && !calls.some(mayDelete)) return false;
+      const { result, decoy } = call;
+      const found = { after, mayHaveMoved: own.length > 0 && !isListed };
+      this.#place({ ...call, found, decoy: decoy && { ...decoy, result } });
+      requests.push(request);
+    }
+    return true;
+  }
+
+  #withdraw(invocation: Op): void {
+    for (const request of this.found.get(invocation) ?? []) {
+      const { calls = [], rejected = [] } = this.byRequest.get(request) ?? {};
+      for (const all of [calls, rejected]) {
+        const at = all.findIndex((one) => one.found && one.invocation === invocation);
+        if (at >= 0) all.splice(at, 1);
+      }
+    }
+    this.found.delete(invocation);
   }
 
   /** The objects of all users that have the same request as this call. */
@@ -114,7 +178,7 @@ export class CalledObjects {
   }
 
   /** The writes without `eventually` that may have changed an object. */
-  othersOf({ request, calls }: CalledObject): number[] {
+  othersOf({ request, calls }: Pick<CalledObject, "request" | "calls">): number[] {
     const values = calls.flatMap(({ value, result, journey }) =>
       leavesOf([value, result, journey?.results]),
     );
@@ -144,4 +208,20 @@ export function areCopies(
   { invocation: other }: MadeCall,
 ): boolean {
   return one === other || (one.callId !== undefined && one.callId === other.callId);
+}
+
+/** If the template throws, it throws again in the lookup, which then reports the error. */
+export function nameOf(call: MadeCall): string {
+  return requestOf(call.eventually, call) ?? `for ${call.f}`;
+}
+
+export function hasResult(call: MadeCall): boolean {
+  return (
+    call.found !== undefined ||
+    (call.completion?.type === "ok" && call.eventually.lacks(call) === undefined)
+  );
+}
+
+export function mayDelete({ eventually }: MadeCall): boolean {
+  return !eventually.keepsObject;
 }

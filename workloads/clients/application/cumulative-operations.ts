@@ -36,7 +36,7 @@ export function cumulativeOperations(
 function* changesOf(call: MadeCall): Generator<Change> {
   const { decoy, journey, eventually } = call;
   function* within(whole: unknown, path: string, put: (value: unknown) => Call): Generator<Change> {
-    const fields = namedFields(whole, eventually.expect);
+    const fields = namedFields(whole, eventually.reads);
     if (fields.length === 0 && whole !== undefined)
       yield { path, value: whole, others: extremesLike(whole).map(put) };
     for (const [name, inner] of fields)

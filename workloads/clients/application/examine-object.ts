@@ -1,6 +1,12 @@
 import { type Lookup, type LookupsLine, messageOf, namedFields, standingOf } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
-import { areCopies, type CalledObject, type MadeCall, requestOf } from "./called-objects.ts";
+import {
+  areCopies,
+  type CalledObject,
+  hasResult,
+  type MadeCall,
+  requestOf,
+} from "./called-objects.ts";
 import { cumulativeOperations } from "./cumulative-operations.ts";
 
 /** The value of a condition, or what it did instead of returning a boolean. */
@@ -29,7 +35,7 @@ export function examine(
     const part = partOf(call);
     if (part === null) return { ...lookup, error: `\`eventually.part\` of ${call.f} has no value` };
     if (part !== undefined) parts[indexOf(call)] = part;
-    if (call.eventually.needsResult && call.completion?.type !== "ok") continue;
+    if (call.eventually.needsResult && !hasResult(call)) continue;
     const value = evaluate(() => call.eventually.holds(call, seen));
     if (value === true) held.push(call);
     else if (value !== false) problems[call.f] = value;
@@ -44,7 +50,23 @@ export function examine(
     .filter((call) => indexOf(call) in parts && !held.includes(call) && hasOwnItem(call, seen))
     .map(indexOf);
   const unapplied = unappliedRejections(object, seen).map(indexOf);
-  const details = Object.entries({ problems, parts, cumulative, partial, rejected, unapplied });
+  const others = calls.filter((call) => !held.includes(call));
+  const traces = tracesIn(seen, others, rules).map(indexOf);
+  const unconfirmed = unconfirmedCalls(others, calls, seen).map(indexOf);
+  const found = calls.filter((call) => call.found).map(indexOf);
+  const absent = calls.filter((call) => isAbsent(call, seen));
+  const isWhole = (call: MadeCall) => !call.eventually.partOf;
+  const details = Object.entries({
+    problems,
+    parts,
+    cumulative,
+    partial,
+    traces,
+    unconfirmed,
+    found,
+    rejected,
+    unapplied,
+  });
   const showsValue =
     rules[calls[0]?.f ?? ""]?.unproven && held.some((call) => showsOwnValue(call, seen));
   const examined: Lookup = {
@@ -52,21 +74,62 @@ export function examine(
     ...(showsValue && { showsValue }),
     ...(rejected.length > proven.length && { mayBeChance: true }),
     holds: held.map(indexOf),
-    ...(calls.some((call) => isAbsent(call, seen)) && { isAbsent: true }),
-    ...Object.fromEntries(details.filter(([, found]) => Object.keys(found).length > 0)),
+    ...(absent.length > 0 && { isAbsent: true }),
+    ...(absent.length > 0 &&
+      calls.some(isWhole) &&
+      !absent.some(isWhole) && { lacksOnlyItems: true }),
+    ...Object.fromEntries(details.filter(([, some]) => Object.keys(some).length > 0)),
   };
   const all = [...calls, ...object.rejected];
   if (!seen.isUnauthorized || !all[0]?.eventually.sendsToken) return examined;
   // The status may be about the token, so it counts only where the object's own checks ask for it.
-  const isAsked = all.some(({ eventually }) => eventually.mentions401);
+  const isAsked = all.some(({ eventually }) => eventually.statuses.includes(401));
   return isAsked && standingOf(examined, calls, rules) !== "unsettled"
     ? examined
     : { ...lookup, error: seen.summary };
 }
 
+/** Tests whether a response has a call's unique value. Only a whole word counts, because its number can match an id by chance. */
+export function quotedIn({ values }: LookupResponse): (call: MadeCall) => boolean {
+  const words = new Set(JSON.stringify(values).match(/[a-z\d]+/gi));
+  return ({ uniques }) => uniques.some((one) => words.has(one));
+}
+
+function tracesIn(
+  seen: LookupResponse,
+  calls: readonly MadeCall[],
+  rules: LookupsLine["rules"],
+): MadeCall[] {
+  if (calls.length === 0 || statusOf(seen) >= 400) return [];
+  const isQuoted = quotedIn(seen);
+  // A lookup may echo the value that it was asked for, so the control must tell the difference.
+  const isEcho = (call: MadeCall) => hasOwnRequest(call) && !rules[call.f]?.control?.isAbsent;
+  return calls.filter(
+    (call) => (call.found || (isQuoted(call) && !isEcho(call))) && !isAbsent(call, seen),
+  );
+}
+
+/** See `Lookup.unconfirmed`. `failing` are those of `all` that do not hold. */
+function unconfirmedCalls(
+  failing: readonly MadeCall[],
+  all: readonly MadeCall[],
+  seen: LookupResponse,
+): MadeCall[] {
+  const changed = [...new Set(all.map(({ eventually }) => eventually))].flatMap(
+    ({ partOf, reads = [] }) => (partOf ? reads : []),
+  );
+  const isChanged = (path: readonly string[]) =>
+    changed.some((other) => other.every((name, at) => name === (path[at] ?? name)));
+  return (changed.length === 0 ? [] : failing).filter(
+    (call) =>
+      !call.eventually.partOf &&
+      call.eventually.falseParts(call, seen).some(({ reads }) => !reads.some(isChanged)),
+  );
+}
+
 /** Different arguments can give the same total, but a single number is no list of calls. */
 function isOneNumber(held: readonly MadeCall[], seen: LookupResponse): boolean {
-  const fields = namedFields(Object(seen.values).body, held[1]?.eventually.expect ?? "");
+  const fields = namedFields(Object(seen.values).body, held[1]?.eventually.reads);
   return fields.some(([name, value]) => {
     if (typeof value !== "number") return false;
     const alone = { ...seen, values: { ...seen.values, body: { [name]: value } } };
@@ -76,6 +139,10 @@ function isOneNumber(held: readonly MadeCall[], seen: LookupResponse): boolean {
 
 export function indexOf({ invocation }: MadeCall): number {
   return invocation.index;
+}
+
+export function statusOf({ values }: LookupResponse): number {
+  return Number(Object(values).status);
 }
 
 export function holdsIn(seen: LookupResponse | string, call: MadeCall): boolean {
@@ -178,6 +245,7 @@ function appliedRejections(
   return rejected.filter((call) => {
     const { f, eventually, decoy = call } = call;
     if (isAbsent(call, seen) || calls.some((one) => areCopies(one, call))) return false;
+    if (call.found) return true;
     const holds = holdsIn(seen, call);
     if (requestOf(eventually, decoy) === request)
       return hasOwnItem(call, seen) || (holds && showsOwnValue(call, seen));

@@ -97,7 +97,7 @@ t.test("a normalized field and a soft deletion are dropped, but a loss is found"
   const { check, notes } = await openNotes(t, { shouts: true, deletesSoftly: true });
   t.match(await check(), {
     verdict: "valid",
-    summary: /`eventually` of (edit, remove|remove, edit) never held/,
+    summary: /`eventually` of edit never held.*`eventually` of remove never held/,
   });
 
   notes.delete([...notes.values()].findLast(({ title }) => title)?.id ?? "");

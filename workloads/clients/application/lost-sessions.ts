@@ -21,8 +21,8 @@ export type WriteEvidence = {
   findsObject?(index: number): Routine<boolean | null>;
 };
 
-/** An invocation, with the session, node and index of its acknowledgement. */
-type Write = Op & { readonly end: number };
+/** An invocation, with the session, node, index and result of its acknowledgement. */
+type Write = Op & { readonly end: number; readonly result: unknown };
 
 type Inquiry = {
   readonly evidence: readonly WriteEvidence[];
@@ -61,7 +61,13 @@ export class LostSessions {
     this.#pending.delete(process);
     if (type === "invoke" && op.user !== undefined) this.#pending.set(process, op);
     else if (call && type === "ok" && typeof session === "number" && !isReadOnly(call))
-      this.#writes.set(call.index, { ...call, session, end, ...(node && { node }) });
+      this.#writes.set(call.index, {
+        ...call,
+        session,
+        end,
+        result: op.value,
+        ...(node && { node }),
+      });
   }
 
   /** The probes as writes with unknown outcomes, because later reads may see them. */

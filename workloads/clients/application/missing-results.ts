@@ -1,8 +1,14 @@
 // A call with an unknown outcome has no result, so an `eventually` that uses the result cannot be evaluated for it.
-import { type Lookup, type LookupsLine, leavesOf } from "porcupine-ts";
+import type { Lookup, LookupsLine } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
-import type { CalledObject, CalledObjects, MadeCall } from "./called-objects.ts";
-import { holdsIn, indexOf, isAbsent, showsOwnValue } from "./examine-object.ts";
+import {
+  type CalledObject,
+  type CalledObjects,
+  hasResult,
+  type MadeCall,
+  mayDelete,
+} from "./called-objects.ts";
+import { holdsIn, indexOf, isAbsent, quotedIn, showsOwnValue } from "./examine-object.ts";
 
 /** Finds the calls that would have left their unique value in the response, or would have created the object that is absent. */
 export function ruleOutCalls(
@@ -10,14 +16,9 @@ export function ruleOutCalls(
   { holds, parts = {} }: Lookup,
   seen: LookupResponse,
 ): Pick<Lookup, "ruledOut"> {
-  const open = calls.filter(
-    (call) => call.eventually.needsResult && call.completion?.type !== "ok",
-  );
+  const open = calls.filter((call) => call.eventually.needsResult && !hasResult(call));
   if (open.length === 0) return {};
-  // Only a whole word counts, because the number of a value can match an id or a time by chance.
-  const words = new Set<unknown>(JSON.stringify(seen.values).match(/[a-z\d]+/gi));
-  const isQuoted = ({ value, decoy }: MadeCall): boolean =>
-    leavesOf(value).some((one) => words.has(one) && !leavesOf(decoy?.value ?? value).includes(one));
+  const isQuoted = quotedIn(seen);
   const kindOf = (call: MadeCall): string => `${call.f} ${parts[indexOf(call)]}`;
   const openKinds = new Set(open.map(kindOf));
   const witnesses = calls
@@ -35,22 +36,28 @@ export function ruleOutCalls(
 /** Finds a creation that may have got the id of a deleted object. Some databases reuse the highest id. */
 export function findRecreation(
   { calls }: CalledObject,
-  { unplaced }: CalledObjects,
+  { creations }: CalledObjects,
   seen: LookupResponse,
   rules: LookupsLine["rules"],
 ): Pick<Lookup, "recreated"> {
-  const at = calls.findLastIndex(({ eventually }) => eventually.needsResult === "request");
-  const created = calls[at];
+  const created = calls.findLast(({ eventually }) => eventually.needsResult === "request");
   const isShown = (call: MadeCall) => holdsIn(seen, call) && showsOwnValue(call, seen);
-  if (created === undefined || isShown(created)) return {};
-  const gone = { ...seen, values: { ...seen.values, status: 404, body: null } };
-  const isDeletion = (call: MadeCall) => rules[call.f]?.control?.holds || holdsIn(gone, call);
-  if (!calls.slice(at + 1).some(isDeletion)) return {};
+  if (created === undefined || isShown(created) || calls.some(({ found }) => found)) return {};
+  const gone = (status: number) => ({ ...seen, values: { ...seen.values, status, body: null } });
+  const isDeletion = (call: MadeCall) =>
+    rules[call.f]?.control?.holds ||
+    [404, ...call.eventually.statuses].some((status) => holdsIn(gone(status), call));
+  const later = calls.filter(
+    (call) => call.completion?.type !== "ok" || call.completion.index > indexOf(created),
+  );
+  if (!later.some((call) => mayDelete(call) || isDeletion(call))) return {};
   const { f, result } = created;
-  const successor = unplaced.find((call) => call.f === f && holdsIn(seen, { ...call, result }));
-  if (successor === undefined) return {};
-  const decoy = successor.decoy && { ...successor.decoy, result };
-  if (showsOwnValue({ ...successor, decoy }, seen)) return { recreated: "shown" };
+  const successors = creations
+    .filter((call) => call.f === f && call.completion?.type !== "fail" && !hasResult(call))
+    .map((call) => ({ ...call, result, decoy: call.decoy && { ...call.decoy, result } }))
+    .filter((call) => holdsIn(seen, call));
+  if (successors.some(isShown)) return { recreated: "shown" };
+  if (successors.length === 0 || !later.some(isDeletion)) return {};
   // Only a unique value from before the deletion tells the old object from a new one.
   const isOld = calls.slice(0, calls.findLastIndex(isDeletion)).some(isShown);
   return isOld ? {} : { recreated: "possible" };

@@ -1,4 +1,4 @@
-import { groupBy, type Lookup, namedFields } from "porcupine-ts";
+import { groupBy, type Lookup, type LookupRule, namedFields } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import type { CalledObject } from "./called-objects.ts";
 
@@ -32,7 +32,7 @@ export class ObjectProgress {
 
   /** The work of a single call can take many steps, as when it sends a message to each of its recipients. */
   noteAmounts({ request, calls }: CalledObject, { values }: LookupResponse): void {
-    const state = `${amountsIn(values, calls.at(-1)?.eventually.expect ?? "")} ${request}`;
+    const state = `${amountsIn(values, calls.at(-1)?.eventually.reads)} ${request}`;
     if (!this.#amounts.has(state)) this.hints += 1;
     this.#amounts.add(state);
   }
@@ -57,9 +57,9 @@ function followsAny(calls: readonly number[], others: readonly number[]): boolea
 }
 
 /** The numbers and sizes that `expect` may read. The rest of a response may contain the time. */
-function amountsIn(value: unknown, expect: string): number[] {
+function amountsIn(value: unknown, reads: LookupRule["reads"]): number[] {
   if (typeof value === "number") return [value];
   if (typeof value !== "object" || value === null) return [];
-  const inner = Array.isArray(value) ? value : namedFields(value, expect).map(([, one]) => one);
-  return [Object.keys(value).length, ...inner.flatMap((one) => amountsIn(one, expect)).sort()];
+  const inner = Array.isArray(value) ? value : namedFields(value, reads).map(([, one]) => one);
+  return [Object.keys(value).length, ...inner.flatMap((one) => amountsIn(one, reads)).sort()];
 }

@@ -1,12 +1,14 @@
 import { type Lookup, type LookupRule, type LookupsLine, standingOf } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
+import type { Routine } from "../../../nemesis/actor/interpreter.ts";
 import {
   type CalledObject,
   type CalledObjects,
   type MadeCall,
   requestOf,
 } from "./called-objects.ts";
-import { examine } from "./examine-object.ts";
+import { examine, holdsIn, statusOf } from "./examine-object.ts";
+import { type Ask, type Seen, sessionLost } from "./lookup-sender.ts";
 
 type Rules = LookupsLine["rules"];
 type Facts = Pick<
@@ -76,22 +78,70 @@ export class ScopeEvidence {
     };
   }
 
-  /** A new login contradicted this response. That is a stale cache only if the old session still sees other writes. */
-  dispute(f: string, { session }: LookupResponse): void {
-    this.#disputed.set(`${session} ${f}`, f);
+  /**
+   * Some applications respond to a lost session as if the user's objects did not exist, or with an ordinary page. This compares a
+   * suspicious response with those for a new and a forged session, and returns the one that counts.
+   */
+  *secondLook(object: CalledObject, first: Seen, ask: Ask, rules: Rules): Routine<Seen> {
+    const [call] = object.calls;
+    if (!call?.eventually.scope || typeof first === "string") return first;
+    const read = (seen: Seen) => examine(object, seen, rules);
+    const old = read(first);
+    const mayBeAnonymous = first.mayBeAnonymous && (old.isAbsent || old.holds.length === 0);
+    const isUnsettled = standingOf(old, object.calls, rules) === "unsettled";
+    // A lost session would also confirm every deletion.
+    const seemsDeleted = first.session !== undefined && old.isAbsent && old.holds.length > 0;
+    if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted)) return first;
+    const isSame = ({ holds, isAbsent }: Lookup) =>
+      isAbsent === old.isAbsent && String(holds) === String(old.holds);
+    if (call.eventually.scope === "session") {
+      // No other login sees this object, so only a forged one can show what a lost session gets.
+      const showsNothing =
+        isUnsettled && old.holds.length === 0 && !old.traces && first.session !== undefined;
+      const forged = showsNothing && (yield* ask(call, { within: "expired" }));
+      if (
+        typeof forged === "object" &&
+        statusOf(forged) === statusOf(first) &&
+        isSame(read(forged))
+      )
+        this.#disputed.set(`${first.session} ${call.f}`, call.f);
+      return first;
+    }
+
+    const second = yield* ask(call, { within: "new" });
+    const fresh = read(second);
+    const hasAppeared = isUnsettled && old.isAbsent === true && fresh.holds.length > 0;
+    const counted = !isUnsettled || hasAppeared ? second : first;
+    if (!(mayBeAnonymous || hasAppeared) || fresh.error || isSame(fresh)) return counted;
+
+    // The object may just have changed between the two lookups.
+    const third = yield* ask(call);
+    if (typeof third === "string") return hasAppeared ? third : counted;
+    if (!isSame(read(third))) return counted;
+
+    const lost = yield* ask(call, { within: "expired" });
+    const looksLost = typeof lost === "string" ? lost !== sessionLost : isSame(read(lost));
+    if (looksLost && mayBeAnonymous) this.learn(call.f, { hidesLostSession: true });
+    // If a lost session gets another response, the old session has a stale cache, provided that it still sees other writes.
+    else if (mayBeAnonymous) this.#disputed.set(`${first.session} ${call.f}`, call.f);
+    return hasAppeared && (!looksLost || typeof lost === "string")
+      ? `only a new login sees the object. The user's session may have a stale cache: ${first.summary}`
+      : counted;
   }
 
-  /** Ends a round. For each operation in doubt, returns calls that hold now. If they also hold in a new session, its effects outlive sessions. */
-  takeWitnesses(): MadeCall[][] {
+  /** Ends a round. If calls of an operation in doubt also hold in a new session, its effects outlive sessions. */
+  *endRound(ask: Ask | false): Routine {
     const open = [...this.#doubted].filter((f) => !this.facts.get(f)?.outlivesSession);
-    const all = open.map((f) =>
-      this.#witnesses.filter((call) => call.f === f).slice(-witnessCount),
-    );
+    for (const f of open) {
+      const calls = this.#witnesses.filter((call) => call.f === f).slice(-witnessCount);
+      let hold = calls.length > 0;
+      for (const call of calls) hold &&= ask && holdsIn(yield* ask(call, { within: "new" }), call);
+      if (hold) this.learn(f, { outlivesSession: true });
+    }
     this.#witnesses = [];
     for (const [place, f] of this.#disputed)
       if (!this.#seeing.has(place)) this.learn(f, { hidesLostSession: true });
     for (const ofRound of [this.#doubted, this.#seeing, this.#disputed]) ofRound.clear();
-    return all;
   }
 
   learn(f: string, fact: Facts): void {

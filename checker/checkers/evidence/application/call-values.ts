@@ -1,3 +1,5 @@
+import type { LookupRule } from "./lookups.ts";
+
 export function leavesOf(value: unknown): unknown[] {
   return placedLeaves(value).map(({ leaf }) => leaf);
 }
@@ -8,9 +10,21 @@ export function placedLeaves(value: unknown, path = ""): { path: string; leaf: u
   return Object.entries(value ?? {}).flatMap(([name, one]) => placedLeaves(one, `${path}.${name}`));
 }
 
-/** The fields of a value that an expression may read, because its source has their names. */
-export function namedFields(value: unknown, source: string): [name: string, value: unknown][] {
+export type Paths = NonNullable<LookupRule["reads"]>;
+
+/** The fields of a value that an expression may read. Takes its `reads`, or the source from an older history. */
+export function namedFields(
+  value: unknown,
+  reads: Paths | string = [],
+): [name: string, value: unknown][] {
   if (typeof value !== "object" || value === null) return [];
-  const words = new Set([...(source.match(/\w+/g) ?? []), ...source.split(/['"]/)]);
-  return Object.entries(value).filter(([name]) => words.has(name));
+  const paths = typeof reads === "string" ? guessPaths(reads) : reads;
+  return Object.entries(value).filter(([name]) => paths.some((path) => path.includes(name)));
+}
+
+/** For older histories, which have only the source of an expression. Any word or string may be a field. */
+export function guessPaths(source: string): Paths {
+  const dotted = source.replaceAll(/\??\.?\[['"]?|\?\./g, ".").replaceAll(/['"]?\]/g, "");
+  const words = [...(source.match(/\w+/g) ?? []), ...source.split(/['"]/)];
+  return [["", ...words], ...(dotted.match(/[\w.-]+/g) ?? []).map((path) => path.split("."))];
 }

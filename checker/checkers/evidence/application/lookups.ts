@@ -1,3 +1,5 @@
+// What a run observed about the objects of its calls. `decide.ts` and `doubts.ts` draw the conclusions.
+import type { Mismatch } from "../../../contracts/anomaly.ts";
 import type { Op } from "../../../history/history.ts";
 
 export type RecordedCall = { readonly invocation: Op; readonly completion: Op | null };
@@ -6,10 +8,23 @@ export type RecordedCall = { readonly invocation: Op; readonly completion: Op | 
 export type LookupRule = {
   /** The source of the expression. */
   readonly expect: string;
+  /** The fields that it reads, such as `["body", "title"]`. Older histories lack them. */
+  readonly reads?: readonly (readonly string[])[];
+  /** What `find` showed about the calls that it gave no object. */
+  readonly search?: {
+    /** A complete list has no object for them. */
+    readonly absent: readonly number[];
+    /** Why the list proves no absence. */
+    readonly problem?: string | undefined;
+  };
+  /** `tryNextNode` may have sent one call to several nodes. */
+  readonly mayBeResent?: true;
   /** The part that uses the call's result, which a call with an unknown outcome does not have. */
   readonly needsResult?: "request" | "expect";
   /** The operations after which the system may acknowledge this one and ignore it. */
   readonly ignoredAfter?: readonly string[];
+  /** It is no deletion: it creates the object, changes a part, or expects its own values there. */
+  readonly keepsObject?: true;
   /** Its `part` is a field of the object, and not an item that depends on the call. */
   readonly changesField?: true;
   /** For the last checked step of a journey: the earlier write whose result names the object. */
@@ -44,6 +59,18 @@ export type Lookup = {
   readonly cumulative?: readonly string[];
   /** The calls whose own item is neither complete nor absent. */
   readonly partial?: readonly number[];
+  /** The calls that do not hold, but left their unique value. */
+  readonly traces?: readonly number[];
+  /** Calls to the whole object whose `expect` is false for a field that no change of a part reads. */
+  readonly unconfirmed?: readonly number[];
+  /** The calls that did not return this object. `find` listed it with their unique value. */
+  readonly found?: readonly number[];
+  /** The request of another object of the found call. */
+  readonly duplicateOf?: string;
+  /** The found call returned another object, which is no longer there. */
+  readonly mayHaveMoved?: true;
+  /** The call was acknowledged without this value, such as `result.id`, so no request was sent. */
+  readonly lacks?: string;
   /** Calls without a result that cannot have been the last, whatever their result. */
   readonly ruledOut?: readonly number[];
   /** After a deletion, a creation with an unknown outcome got the object's id. Only its unique value shows that. */
@@ -57,6 +84,8 @@ export type Lookup = {
   /** Present if other users have the same request, and their objects are only assumed to be separate: that request. */
   readonly sharedRequest?: string;
   readonly isAbsent?: true;
+  /** Only the `absent` of an item is true, and not that of the whole object. */
+  readonly lacksOnlyItems?: true;
   /** The first call is unproven, but the response has the unique value of some call. */
   readonly showsValue?: true;
   /** Writes without `eventually` that name the object. */
@@ -71,6 +100,8 @@ export type Lookup = {
   readonly isSessionLost?: true;
   /** Recorded only for an unsettled object. */
   readonly response?: string;
+  /** Likewise, by call: why its `expect` is false. */
+  readonly mismatches?: Readonly<Record<number, Mismatch>>;
   /** Why there is no usable response. */
   readonly error?: string;
 };
@@ -81,173 +112,36 @@ export type LookupsLine = {
   readonly lookups: readonly Lookup[];
 };
 
-/** `no-control` and `no-result`: a call with an unknown outcome may explain the response, but that cannot be verified. */
-export type Standing =
-  | "holds"
-  | "unsettled"
-  | "no-control"
-  | "no-result"
-  | "no-session"
-  | "no-proof";
+/** A lookup with the calls that it names, each list in call order. */
+export type LookedUp = {
+  readonly lookup: Lookup;
+  readonly calls: readonly RecordedCall[];
+  readonly others: readonly RecordedCall[];
+  readonly rejected: readonly RecordedCall[];
+  readonly rules: LookupsLine["rules"];
+};
 
 export function isAcknowledged({ completion }: RecordedCall): boolean {
   return completion?.type === "ok";
-}
-
-/**
- * The writes that can have taken effect after all of an object's `calls`. An unknown outcome stays open for ever. The system may
- * ignore a repeated call, so a copy supersedes only what ended before the first copy started.
- */
-export function canBeLast(
-  calls: readonly RecordedCall[],
-  writes: readonly RecordedCall[] = calls,
-): RecordedCall[] {
-  const starts = new Map<number, number>();
-  let latest = -1;
-  for (const call of calls) {
-    const { index, callId } = call.invocation;
-    const start = callId === undefined ? index : (starts.get(callId) ?? index);
-    if (callId !== undefined) starts.set(callId, start);
-    if (isAcknowledged(call)) latest = Math.max(latest, start);
-  }
-  return writes.filter(({ completion }) => completion?.type !== "ok" || completion.index > latest);
-}
-
-/** The calls that can be the last to have an effect. */
-function canPrevail(calls: readonly RecordedCall[], rules: LookupsLine["rules"]): RecordedCall[] {
-  return [...new Set(calls.map(({ invocation }) => invocation.f))].flatMap((f) =>
-    canBeLast(
-      calls.filter(({ invocation }) => !rules[invocation.f]?.ignoredAfter?.includes(f)),
-      calls.filter(({ invocation }) => invocation.f === f),
-    ),
-  );
 }
 
 export function precedes(one: RecordedCall, other: RecordedCall): boolean {
   return one.completion?.type === "ok" && one.completion.index < other.invocation.index;
 }
 
-/** Leaves out each change of a part that does not show, if the part may have been closed at that time. */
-function withoutIgnored(
-  { parts = {}, holds, partial = [] }: Lookup,
-  calls: readonly RecordedCall[],
-  rules: LookupsLine["rules"],
-): RecordedCall[] {
-  const partOf = ({ invocation }: RecordedCall) => parts[invocation.index];
-  const shows = ({ invocation: { index } }: RecordedCall) =>
-    holds.includes(index) || partial.includes(index);
-  const isClosedBy = (call: RecordedCall, { invocation: { f } }: RecordedCall) =>
-    rules[call.invocation.f]?.ignoredAfter?.includes(f);
-  const excuses = (closing: RecordedCall, call: RecordedCall): boolean => {
-    if (!isClosedBy(call, closing) || precedes(call, closing)) return false;
-    if (!isAcknowledged(closing) && !shows(closing)) return false;
-    const part = rules[closing.invocation.f]?.changesField ? partOf(closing) : partOf(call);
-    const covers = (one: RecordedCall) => (partOf(one) ?? part) === part;
-    const reopens = (one: RecordedCall) =>
-      precedes(closing, one) && precedes(one, call) && covers(one) && !isClosedBy(one, closing);
-    return covers(closing) && !calls.some(reopens);
-  };
-  return calls.filter(
-    (call) => partOf(call) === undefined || shows(call) || !calls.some((one) => excuses(one, call)),
-  );
+export function indexOf({ invocation }: RecordedCall): number {
+  return invocation.index;
 }
 
-/** Whether the call may explain the response, although its `expect` cannot be evaluated. */
-function lacksResult(
-  call: RecordedCall,
-  { ruledOut }: Lookup,
-  rules: LookupsLine["rules"],
-): boolean {
-  const { f, index } = call.invocation;
-  return !isAcknowledged(call) && rules[f]?.needsResult !== undefined && !ruledOut?.includes(index);
+export function ruleOf({ invocation }: RecordedCall, { rules }: LookedUp): LookupRule | undefined {
+  return rules[invocation.f];
 }
 
-/** The last call to the whole object, if neither its own `expect` nor the earlier parts show that it took effect. */
-export function hiddenByParts(
-  { parts = {}, holds }: Lookup,
-  calls: readonly RecordedCall[],
-): RecordedCall | undefined {
-  const isWhole = ({ invocation }: RecordedCall) => parts[invocation.index] === undefined;
-  const shows = ({ invocation }: RecordedCall) => holds.includes(invocation.index);
-  const last = calls.findLast((call) => isWhole(call) && isAcknowledged(call));
-  if (last === undefined || shows(last)) return undefined;
-  return calls.some((call) => !isWhole(call) && shows(call) && precedes(call, last))
-    ? last
-    : undefined;
+/** Undefined for a call to the whole object. */
+export function partOf(call: RecordedCall, { lookup }: LookedUp): string | undefined {
+  return lookup.parts?.[indexOf(call)];
 }
 
-/** For each part that fits none of its calls: the last call that is known to have happened. */
-export function unsettledParts(
-  lookup: Lookup,
-  all: readonly RecordedCall[],
-  rules: LookupsLine["rules"],
-): RecordedCall[] {
-  const { parts = {}, holds, partial = [] } = lookup;
-  const calls = withoutIgnored(lookup, all, rules);
-  // What a call to the whole object expects may no longer hold, because other parts have changed since.
-  const explains = (call: RecordedCall): boolean =>
-    parts[call.invocation.index] === undefined ||
-    holds.includes(call.invocation.index) ||
-    lacksResult(call, lookup, rules);
-  const doubted = calls.filter((call) => !explains(call));
-  return [...new Set(doubted.map(({ invocation }) => parts[invocation.index]))].flatMap((part) => {
-    const begun = doubted.find(
-      ({ invocation: { index } }) => parts[index] === part && partial.includes(index),
-    );
-    const own = calls
-      .filter(({ invocation }) => (parts[invocation.index] ?? part) === part)
-      .filter((call) => begun === undefined || !precedes(call, begun));
-    if (canPrevail(own, rules).some(explains)) return [];
-    return own.findLast(isAcknowledged) ?? begun ?? [];
-  });
-}
-
-/** Decides one object for the checker, and for the run that polls it. `calls` are those of the lookup, in call order. */
-export function standingOf(
-  lookup: Lookup,
-  calls: readonly RecordedCall[],
-  rules: LookupsLine["rules"],
-): Standing {
-  const standing = standingAsSeen(lookup, calls, rules);
-  if (standing !== "unsettled") return standing;
-  const excused = unprovenCalls(lookup, calls, rules).map(({ invocation }) => invocation.index);
-  if (excused.length === 0) return standing;
-  if (excused.length === calls.length) return "no-proof";
-  const assumed = { ...lookup, holds: [...lookup.holds, ...excused] };
-  return standingAsSeen(assumed, calls, rules) === "unsettled" ? standing : "no-proof";
-}
-
-/** The calls whose inferred expectation may be wrong about this response. */
-function unprovenCalls(
-  { isAbsent, error }: Lookup,
-  calls: readonly RecordedCall[],
-  rules: LookupsLine["rules"],
-): RecordedCall[] {
-  return calls.filter(({ invocation }) => {
-    const { unproven } = rules[invocation.f] ?? {};
-    return unproven === "existence" || (unproven === "content" && !isAbsent && error === undefined);
-  });
-}
-
-function standingAsSeen(
-  lookup: Lookup,
-  calls: readonly RecordedCall[],
-  rules: LookupsLine["rules"],
-): Standing {
-  if (lookup.isSessionLost) return "no-session";
-  if (lookup.error !== undefined || lookup.rejected !== undefined) return "unsettled";
-  if (calls.length === 0) return "holds";
-  if (lookup.recreated === "shown") return "no-result";
-  if (unsettledParts(lookup, calls, rules).length > 0) return "unsettled";
-  const holds = new Set(lookup.holds);
-  const last = canPrevail(withoutIgnored(lookup, calls, rules), rules);
-  if (last.some(({ invocation }) => holds.has(invocation.index))) return "holds";
-  const open = calls
-    .filter((call) => !isAcknowledged(call))
-    .map((call) => rules[call.invocation.f]);
-  if (open.length === calls.length) {
-    if (lookup.isAbsent) return "holds";
-    if (!open.some((rule) => rule?.control?.isAbsent)) return "no-control";
-  }
-  return calls.some((call) => lacksResult(call, lookup, rules)) ? "no-result" : "unsettled";
+export function isIn(indexes: readonly number[] | undefined, call: RecordedCall): boolean {
+  return indexes?.includes(indexOf(call)) === true;
 }

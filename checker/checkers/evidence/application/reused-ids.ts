@@ -1,23 +1,50 @@
 import { groupBy } from "../../../base/group-by.ts";
-import { leavesOf, namedFields } from "./call-values.ts";
-import { isAcknowledged, type LookupRule, precedes, type RecordedCall } from "./lookups.ts";
-import { describe, type LookedUp } from "./unsettled-objects.ts";
+import { describe } from "./call-text.ts";
+import { guessPaths, leavesOf, namedFields, type Paths } from "./call-values.ts";
+import {
+  isAcknowledged,
+  isIn,
+  type LookedUp,
+  type LookupRule,
+  precedes,
+  type RecordedCall,
+} from "./lookups.ts";
+
+/** The index of a call whose object may have replaced another one, and the evidence. */
+type Reuse = readonly [index: number, text: string];
+
+/** `faults` are indexes of lines. `cumulative` are the operations that need no `part` to have items. */
+export function findReusedIds(
+  objects: readonly LookedUp[],
+  faults: readonly number[],
+  cumulative: ReadonlySet<string>,
+): Map<number, string> {
+  return new Map([
+    ...findReusedItems(objects, faults, cumulative),
+    ...findReusedAcrossFaults(objects, faults),
+    ...objects.flatMap(findReusedId),
+  ]);
+}
 
 /**
- * Why an object may have replaced another one, or undefined. Two calls that each create an object got the same result, and
- * nothing may have deleted the first. The lookup cannot tell a reused id from an operation that also updates.
+ * Two calls that each create an object got the same result, and nothing may have deleted the first.
+ * The lookup cannot tell a reused id from an operation that also updates.
  */
-export function findReusedId({ lookup, calls, others, rules }: LookedUp): string | undefined {
+function findReusedId({ lookup, calls, others, rules }: LookedUp): Reuse[] {
   const ruleOf = ({ invocation }: RecordedCall) => rules[invocation.f];
   const creations = calls.filter(
     (call) =>
       isAcknowledged(call) &&
+      !isIn(lookup.found, call) &&
       ruleOf(call)?.needsResult === "request" &&
       lookup.parts?.[call.invocation.index] === undefined,
   );
   // A call is no deletion if its `expect` is known to be false for an absent object.
   const deletions = [...others, ...calls].filter(
-    (call) => ruleOf(call)?.needsResult !== "request" && ruleOf(call)?.control?.holds !== false,
+    (call) =>
+      !ruleOf(call)?.keepsObject &&
+      ruleOf(call)?.needsResult !== "request" &&
+      ruleOf(call)?.control?.holds !== false,
   );
   for (const [at, later] of creations.entries()) {
     const earlier = creations[at - 1];
@@ -29,19 +56,21 @@ export function findReusedId({ lookup, calls, others, rules }: LookedUp): string
     );
     const showsBoth = [from, later.invocation.index].every((one) => lookup.holds.includes(one));
     if (!mayBeDeleted && !showsBoth)
-      return `${describe(earlier)} and ${describe(later)} both lead to ${lookup.request}`;
+      return [
+        [
+          later.invocation.index,
+          `${describe(earlier)} and ${describe(later)} both lead to ${lookup.request}`,
+        ],
+      ];
   }
-  return undefined;
+  return [];
 }
 
 /**
  * The same for two passes of a journey, and for two users: both completed the same object, so the later one hides whether the
- * earlier one was lost. `faults` are indexes of lines.
+ * earlier one was lost.
  */
-export function findReusedAcrossFaults(
-  objects: readonly LookedUp[],
-  faults: readonly number[],
-): string[] {
+function findReusedAcrossFaults(objects: readonly LookedUp[], faults: readonly number[]): Reuse[] {
   const merged = [...groupBy(objects, ({ lookup }) => lookup.sharedRequest)].flatMap(
     ([request, all]) => {
       if (request === undefined || all[0] === undefined) return [];
@@ -60,18 +89,25 @@ export function findReusedAcrossFaults(
   );
 }
 
-/** The same for the items of a list, which `expect` finds by a call's result. `cumulative` are the operations that need no `part` to have items. */
-export function findReusedItems(
+/** The same for the items of a list, which `expect` finds by a call's result. */
+function findReusedItems(
   objects: readonly LookedUp[],
   faults: readonly number[],
   cumulative: ReadonlySet<string>,
-): string[] {
+): Reuse[] {
   const items = objects.flatMap(({ lookup, calls, ...object }) => {
     const adds = calls.filter(({ invocation: { f, index } }) =>
       lookup.parts?.[index] === undefined ? cumulative.has(f) : !object.rules[f]?.changesField,
     );
-    const idOf = ({ invocation, completion }: RecordedCall) =>
-      readBy(object.rules[invocation.f]?.expect ?? "", completion?.value, ["result", invocation.f]);
+    const idOf = ({ invocation: { f }, completion }: RecordedCall) => {
+      const { expect = "", reads = guessPaths(expect) } = object.rules[f] ?? {};
+      // In a journey, the step's name stands for its result.
+      return readBy(
+        completion?.value,
+        reads,
+        reads.filter(([name]) => name === "result" || name === f),
+      );
+    };
     const isEcho = (call: RecordedCall) =>
       idOf(call).every((value) => leavesOf(call.invocation.value).includes(value));
     // Random arguments repeat by chance.
@@ -86,21 +122,16 @@ export function findReusedItems(
   return findRepeats(items, faults, (rule) => rule?.needsResult === "expect");
 }
 
-/** What `expect` reads of a value that has one of these names. In a journey, the step's name stands for its result. */
-function readBy(expect: string, value: unknown, names: readonly string[]): unknown[] {
-  const dotted = expect.replaceAll(/\??\.?\[['"]?|\?\./g, ".").replaceAll(/['"]?\]/g, "");
-  const named = namedFields(value, expect);
-  // The response often has fields of the same names. Only destructuring reads a field without its path.
-  const direct = named.filter(([field]) =>
-    names.some((name) => dotted.includes(`${name}.${field}`)),
-  );
+/** What `expect` reads of a value. `own` are the paths that start at this value. */
+function readBy(value: unknown, reads: Paths, own: Paths): unknown[] {
+  const named = namedFields(value, reads);
   if (named.length === 0) return leavesOf(value);
+  const below = (field: string) =>
+    own.flatMap((path) => (path[1] === field ? [path.slice(1)] : []));
+  // The response often has fields of the same names. Only destructuring reads a field without its path.
+  const direct = named.filter(([field]) => below(field).length > 0);
   return (direct.length > 0 ? direct : named).flatMap(([field, one]) =>
-    readBy(
-      expect,
-      one,
-      names.map((name) => `${name}.${field}`),
-    ),
+    readBy(one, reads, below(field)),
   );
 }
 
@@ -109,7 +140,7 @@ function findRepeats(
   objects: readonly LookedUp[],
   faults: readonly number[],
   hasNewObject: (rule: LookupRule | undefined) => boolean,
-): string[] {
+): Reuse[] {
   const passOf = ({ journey, callId, index }: RecordedCall["invocation"]) =>
     journey?.id ?? callId ?? index;
   const pairs = objects.flatMap(({ lookup, calls, rules }) => {
@@ -129,11 +160,11 @@ function findRepeats(
       const text = `${both} both lead to ${lookup.request}`;
       return {
         f,
-        text,
+        reuse: [index, text] as const,
         spansFault: faults.some((fault) => earlier.index < fault && fault < index),
       };
     });
   });
   const usual = new Set(pairs.flatMap(({ f, spansFault }) => (spansFault ? [] : f)));
-  return pairs.flatMap(({ f, text }) => (usual.has(f) ? [] : text));
+  return pairs.flatMap(({ f, reuse }) => (usual.has(f) ? [] : [reuse]));
 }

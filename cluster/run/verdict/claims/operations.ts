@@ -13,6 +13,7 @@ import {
   type Gap,
   requiredIf,
 } from "./family.ts";
+import { lockedOut } from "./locked-out.ts";
 import { onlyRejected } from "./only-rejected.ts";
 import { customFunctions } from "./unchecked.ts";
 
@@ -76,7 +77,7 @@ function ofLoad(run: ClaimRun): Evidence {
     witnesses: counts.ok + counts.rejected,
     shown: `${plural(exchanges.length, "operation")}: ${outcomes.join(", ")}${unsent}`,
     lacking: "no request was served",
-    gaps: run.hasOwnChecks ? [] : tooFewOk(run),
+    gaps: run.hasOwnChecks ? [] : [...tooFewOk(run), ...lockedOut(run)],
   };
 }
 

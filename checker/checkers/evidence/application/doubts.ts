@@ -1,0 +1,334 @@
+// The assumptions under which a decision about an object would be wrong. `weigh.ts` applies the rows in their order.
+import { describe, outcomeOf, quote } from "./call-text.ts";
+import { canBeLast, failedCalls } from "./decide.ts";
+import {
+  indexOf,
+  isAcknowledged,
+  isIn,
+  type LookedUp,
+  type Lookup,
+  type RecordedCall,
+  ruleOf,
+} from "./lookups.ts";
+import { adviceIfIgnored, begunCalls, hiddenByParts, removalByResult } from "./superseded-calls.ts";
+
+type Calls = readonly RecordedCall[];
+
+/** What only the whole history shows. */
+export type RunFacts = {
+  /** The operations whose `expect` was true at least once. */
+  readonly working: ReadonlySet<string>;
+  /** The operations without `part` whose calls add up. */
+  readonly cumulative: ReadonlySet<string>;
+  /** By call: why its object may have replaced another one. */
+  readonly reused: ReadonlyMap<number, string>;
+  /** By `callId`: the calls that may have had an effect. */
+  readonly copies: ReadonlyMap<number | undefined, Calls>;
+};
+
+export type Doubt = {
+  /** The reason under which the check counts the calls as skipped. */
+  readonly code: string;
+  /** The calls that it applies to. */
+  concerns(object: LookedUp, run: RunFacts): Calls | false | undefined;
+  isRefuted?(call: RecordedCall, object: LookedUp, run: RunFacts): boolean | undefined;
+  /** The object under this assumption. A row without it questions a pass. */
+  assume?(object: LookedUp, calls: Calls): LookedUp;
+  /** After a `skip`, the run can be valid, but it does not hold `all-calls`. */
+  readonly consequence: "skip" | "unknown";
+  /** Gets the first call that it applies to, and that call's operation. */
+  advice?(about: LookedUp & RunFacts & { readonly call: RecordedCall; readonly f: string }): string;
+};
+
+/** The response says nothing about the calls. */
+function unrelated({ lookup: { request }, rules }: LookedUp): LookedUp {
+  return { lookup: { request, calls: [], holds: [] }, calls: [], others: [], rejected: [], rules };
+}
+
+/** The response is what these calls leave behind. */
+function holding(object: LookedUp, calls: Calls): LookedUp {
+  const holds = [...object.lookup.holds, ...calls.map(indexOf)];
+  return { ...object, lookup: { ...object.lookup, holds } };
+}
+
+function notDuplicated(object: LookedUp): LookedUp {
+  const { duplicateOf: _, ...lookup } = object.lookup;
+  return { ...object, lookup };
+}
+
+function tookEffect(call: RecordedCall, { lookup }: LookedUp): boolean {
+  return isIn(lookup.traces, call) || isIn(lookup.found, call);
+}
+
+function lacksResult(call: RecordedCall, object: LookedUp): boolean {
+  return (
+    !isAcknowledged(call) &&
+    ruleOf(call, object)?.needsResult !== undefined &&
+    !isIn(object.lookup.found, call)
+  );
+}
+
+function wasRepeated({ invocation: { callId } }: RecordedCall, { copies }: RunFacts): boolean {
+  return callId !== undefined && (copies.get(callId)?.length ?? 0) > 1;
+}
+
+function exists({ isAbsent, lacksOnlyItems, error, lacks }: Lookup): boolean {
+  return (!isAbsent || lacksOnlyItems === true) && (error ?? lacks) === undefined;
+}
+
+/** The calls that are missing from the response. A rejected call that shows needs another explanation. */
+function missingCalls(object: LookedUp): Calls {
+  return object.lookup.rejected ? [] : failedCalls(object);
+}
+
+const unproven = {
+  code: "inferred-and-unproven",
+  consequence: "skip",
+  advice: ({ f }: { readonly f: string }) =>
+    `the inferred \`eventually\` of ${f} never held without faults, and was dropped`,
+} as const;
+
+const withoutResult = {
+  code: "without-a-result",
+  consequence: "skip",
+  advice: ({ f }: { readonly f: string }) =>
+    `\`eventually\` uses \`result\`, and an outcome is unknown, so the run cannot tell what to expect. Use a \`unique\` argument in the \`expect\` of ${f} instead`,
+} as const;
+
+/** The rows that skip come first, so that an object is `unknown` only if it needs such a row. */
+export const doubts: readonly Doubt[] = [
+  {
+    code: "in-a-lost-session",
+    concerns: ({ lookup, calls }) => lookup.isSessionLost && calls,
+    assume: unrelated,
+    consequence: "skip",
+    advice: () => "their state lived only in a session that was lost",
+  },
+  {
+    ...withoutResult,
+    concerns: ({ lookup, calls }) => lookup.recreated === "shown" && !lookup.rejected && calls,
+    assume: unrelated,
+    advice: ({ f }) =>
+      `a ${f} without a \`result\` reused their id. Add \`find\` to its \`eventually\``,
+  },
+  {
+    ...withoutResult,
+    concerns: (object) => object.calls.filter((call) => lacksResult(call, object)),
+    isRefuted: (call, { lookup }) => isIn(lookup.ruledOut, call),
+    assume: holding,
+  },
+  {
+    ...withoutResult,
+    concerns: ({ lookup, calls }, run) =>
+      lookup.lacks !== undefined && calls.filter((call) => wasRepeated(call, run)),
+    assume: unrelated,
+    advice: ({ f }) => `the system acknowledged a repeated ${f} without a \`result\``,
+  },
+  {
+    code: "unknown-and-never-absent",
+    concerns: ({ calls }) => !calls.some(isAcknowledged) && calls,
+    isRefuted: (_, object) =>
+      object.lookup.found !== undefined ||
+      object.calls.some((call) => ruleOf(call, object)?.control?.isAbsent),
+    assume: (object) => ({ ...object, lookup: { ...object.lookup, isAbsent: true } }),
+    consequence: "skip",
+    advice: () => "no lookup for a call that was never made met `eventually.absent`",
+  },
+  {
+    ...unproven,
+    concerns: (object) => object.calls.filter((call) => ruleOf(call, object)?.unproven),
+    isRefuted: (call, object) =>
+      ruleOf(call, object)?.unproven === "content" && !exists(object.lookup),
+    assume: (object, calls) =>
+      calls.length === object.calls.length ? unrelated(object) : holding(object, calls),
+  },
+  {
+    code: "under-another-id",
+    concerns: ({ lookup, calls }) =>
+      lookup.mayHaveMoved && calls.filter((call) => isIn(lookup.found, call)),
+    assume: (object, calls) => holding(notDuplicated(object), calls),
+    consequence: "skip",
+    advice: ({ f }) =>
+      `\`find\` listed the value of a ${f} only under another id, so the run cannot tell a duplicate from a move`,
+  },
+  {
+    code: "not-looked-up",
+    concerns: ({ lookup, calls }) => lookup.error !== undefined && calls,
+    assume: unrelated,
+    consequence: "unknown",
+    advice: ({ lookup }) => `the lookup ${lookup.request} failed: ${lookup.error}`,
+  },
+  {
+    code: "looked-up-without-a-session",
+    concerns: ({ rules, calls, rejected }) =>
+      Object.values(rules).some((rule) => rule.hidesLostSession) && [...calls, ...rejected],
+    assume: unrelated,
+    consequence: "unknown",
+    advice: ({ lookup }) =>
+      `${quote(lookup)}, but the system seems to respond to a lost session as if the request had succeeded. Describe that response in \`users.loggedOut\``,
+  },
+  {
+    code: "rejected-as-already-done",
+    concerns: ({ lookup, rejected }) => lookup.mayBeChance && rejected,
+    assume: unrelated,
+    consequence: "unknown",
+    advice: ({ lookup, call }) =>
+      `${describe(call)} ${outcomeOf(call)}, but ${quote(lookup)}, as if it had taken effect. Either that is a bug, or the response means that it was already done, and belongs in \`ok\``,
+  },
+  {
+    code: "sent-again",
+    concerns: ({ lookup, calls }) =>
+      lookup.duplicateOf !== undefined && calls.filter((call) => isIn(lookup.found, call)),
+    isRefuted: (call, object, run) => !wasRepeated(call, run) && !ruleOf(call, object)?.mayBeResent,
+    assume: notDuplicated,
+    consequence: "unknown",
+    advice: ({ lookup, call, f, ...run }) =>
+      `${describe(call)} created both ${lookup.duplicateOf} and ${lookup.request}, but ${wasRepeated(call, run) ? `the clients repeated it. If ${f} must be idempotent, that is a bug. Otherwise remove \`idempotent\`` : "a client may have sent it to two nodes. Remove `tryNextNode` to rule that out"}`,
+  },
+  {
+    code: "id-taken-by-an-unknown-call",
+    concerns: (object) => object.lookup.recreated && missingCalls(object),
+    assume: unrelated,
+    consequence: "unknown",
+    advice: ({ lookup }) =>
+      `${quote(lookup)}, but a creation with an unknown outcome may have reused this id. Use a \`unique\` argument in the creation's \`expect\``,
+  },
+  {
+    code: "sent-without-a-session",
+    concerns: (object) =>
+      missingCalls(object).filter(
+        (call) => isAcknowledged(call) && ruleOf(call, object)?.acceptsLostSession,
+      ),
+    isRefuted: (call, object) =>
+      tookEffect(call, object) || isIn(ruleOf(call, object)?.sessionRuledOut, call),
+    // The calls before them may have been ignored too.
+    assume: holding,
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `${quote(lookup)}, but the run cannot tell whether the system acknowledged ${f} without a session, and ignored it. Describe the response to a lost session in \`users.loggedOut\``,
+  },
+  {
+    code: "in-another-scope",
+    concerns: (object) => object.lookup.fitsScope && missingCalls(object),
+    isRefuted: (call, object) => ruleOf(call, object)?.isScopeConfirmed,
+    assume: holding,
+    consequence: "unknown",
+    advice: ({ lookup, f }) => {
+      const [fact, other] =
+        lookup.fitsScope === "user"
+          ? ["each account has its own", "shared"]
+          : ["several users rightly wrote to that one", "user"];
+      return `${quote(lookup)}, which is correct if ${fact} object. If so, add \`scope: ${lookup.fitsScope}\` to the \`eventually\` of ${f}. Otherwise add \`scope: ${other}\``;
+    },
+  },
+  {
+    code: "in-another-session",
+    concerns: (object) => object.lookup.isOtherSession && missingCalls(object),
+    isRefuted: (call, object) => tookEffect(call, object) || ruleOf(call, object)?.outlivesSession,
+    assume: holding,
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `${quote(lookup)}, but that state may have lived only in a session that was lost. If so, add \`scope: session\` to the \`eventually\` of ${f}, and without a login also \`users.loggedOut\`. Otherwise add \`scope: user\` or \`scope: shared\``,
+  },
+  {
+    code: "removed-as-another-part",
+    concerns: (object) => removalByResult(object) !== undefined && missingCalls(object),
+    assume: holding,
+    consequence: "unknown",
+    advice: ({ f, ...object }) =>
+      `${quote(object.lookup)}, but ${removalByResult(object)} used the result of the missing ${f}, and may have removed its item. Give both the same \`part\`: an argument of ${f} that the removal takes with \`from\``,
+  },
+  {
+    code: "ignored-after-a-deletion",
+    concerns: (object) =>
+      object.lookup.isAbsent &&
+      missingCalls(object).filter((call) => adviceIfIgnored(object, call)),
+    assume: holding,
+    consequence: "unknown",
+    advice: ({ call, ...object }) =>
+      `${quote(object.lookup)}. ${adviceIfIgnored(object, call)}. Otherwise add \`ignoredAfter: []\``,
+  },
+  {
+    code: "changed-by-an-unchecked-write",
+    concerns: ({ calls, others }) => canBeLast(calls, others),
+    assume: (object, writes) => holding({ ...object, calls: [...object.calls, ...writes] }, writes),
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `${quote(lookup)}, but ${f} may have changed that object. Add \`eventually\` to ${f}, or \`eventually: false\` if no lookup sees its effect`,
+  },
+  {
+    code: "with-a-broken-result",
+    concerns: ({ lookup, calls }) => lookup.lacks !== undefined && calls,
+    isRefuted: ({ invocation }, _, { working }) => working.has(invocation.f),
+    assume: holding,
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `the lookup of ${f} was not sent, because \`${lookup.lacks}\` has no value. Check the \`value\` expression that gives it`,
+  },
+  {
+    code: "with-a-broken-expectation",
+    concerns: ({ lookup, calls }) =>
+      canBeLast(calls).filter(({ invocation }) =>
+        Object.hasOwn(lookup.problems ?? {}, invocation.f),
+      ),
+    // A correct expression may throw on the response for a missing object.
+    isRefuted: ({ invocation }, { lookup, calls }, { working }) =>
+      working.has(invocation.f) || (lookup.isAbsent && calls.length === 1),
+    assume: (object, calls) =>
+      holding(
+        object,
+        object.calls.filter((one) => calls.some((call) => call.invocation.f === one.invocation.f)),
+      ),
+    consequence: "unknown",
+    advice: ({ lookup, f }) =>
+      `\`eventually.expect\` of ${f} was never true, and ${lookup.problems?.[f]} when ${quote(lookup)}. It must return true or false`,
+  },
+  {
+    code: "with-a-reused-id",
+    concerns: ({ calls }, { reused }) => calls.filter((call) => reused.has(indexOf(call))),
+    consequence: "unknown",
+    advice: ({ call, reused }) =>
+      `${reused.get(indexOf(call))}. If each call must create a new object, the system reused an id and lost the earlier object. Otherwise, identify the object by its arguments instead of \`result\``,
+  },
+  {
+    code: "without-a-part",
+    concerns: ({ calls }, { cumulative }) =>
+      calls.filter((call) => isAcknowledged(call) && cumulative.has(call.invocation.f)),
+    isRefuted: (call, { lookup }) => isIn(lookup.holds, call) || lookup.isSessionLost,
+    consequence: "unknown",
+    advice: ({ f }) =>
+      `the objects keep some earlier ${f} calls, but not all. Add \`part\` to its \`eventually\`: the item that a call adds, such as "\${value.item}", or a fixed name if only the last call must remain`,
+  },
+  {
+    ...unproven,
+    // If the lookup never showed a creation, it may confirm any deletion.
+    concerns: (object) =>
+      object.calls[0] && ruleOf(object.calls[0], object)?.unproven && object.calls,
+    isRefuted: (call, object) => object.lookup.showsValue && !ruleOf(call, object)?.unproven,
+  },
+  {
+    code: "hidden-by-later-parts",
+    concerns: hiddenByParts,
+    consequence: "skip",
+    advice: ({ f }) =>
+      `the run cannot tell whether ${f} had its whole effect: its \`expect\` is false after later calls changed parts. Give it a \`part\`, or test its fields in their \`expect\``,
+  },
+  {
+    ...withoutResult,
+    concerns: (object) => begunCalls(object).filter((call) => lacksResult(call, object)),
+  },
+  {
+    code: "unknown-and-begun",
+    concerns: begunCalls,
+    consequence: "skip",
+    advice: ({ f }) =>
+      `a ${f} with an unknown outcome left its unique value, and may be half done. Give it a \`part\`, and an \`absent\` that looks for that value`,
+  },
+  {
+    // A deletion rightly expects an absent object, but that proves something only if another call created the object.
+    code: "true-without-the-call",
+    concerns: (object) =>
+      object.calls.every((call) => ruleOf(call, object)?.control?.holds) && object.calls,
+    consequence: "skip",
+  },
+];

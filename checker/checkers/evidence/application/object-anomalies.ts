@@ -1,0 +1,173 @@
+import type { Anomaly, Mismatch } from "../../../contracts/anomaly.ts";
+import { storyOf } from "../../../contracts/story.ts";
+import { cut, describe, describeStep, outcomeOf, quote } from "./call-text.ts";
+import { canBeLast, failedCalls } from "./decide.ts";
+import {
+  indexOf,
+  isAcknowledged,
+  isIn,
+  type LookedUp,
+  partOf,
+  type RecordedCall,
+} from "./lookups.ts";
+import { adviceIfIgnored, staleCall } from "./superseded-calls.ts";
+
+/** `advice` is about the wait for the system. `journeys` has the calls of each pass, by its id. */
+type Context = {
+  readonly time: number;
+  readonly advice: string;
+  readonly journeys: ReadonlyMap<number | undefined, readonly RecordedCall[]>;
+};
+
+/** What is wrong with one call. `fact` is a clause. */
+type Damage = {
+  readonly name: string;
+  readonly fact: string;
+  readonly expected: string;
+  readonly mismatch?: Mismatch | undefined;
+  readonly notes: readonly (string | false | undefined)[];
+};
+
+const storyCallsMax = 8;
+const [factCharsMax, callCharsMax] = [90, 50];
+
+/** The anomalies of a wrong object, each with all calls that it stands for. A duplicate can also be incomplete. */
+export function anomaliesOf(
+  object: LookedUp,
+  context: Context,
+): { anomaly: Anomaly; calls: RecordedCall[] }[] {
+  const { lookup } = object;
+  const duplicated = object.calls.filter((call) => lookup.duplicateOf && isIn(lookup.found, call));
+  return [duplicated, failedCalls(object)].flatMap((calls) => {
+    const [call] = calls;
+    if (call === undefined) return [];
+    const damage = calls === duplicated ? duplicateIn(object) : damageTo(call, object, context);
+    return { anomaly: anomalyOf(damage, call, object, context), calls };
+  });
+}
+
+function duplicateIn({ lookup: { duplicateOf, request } }: LookedUp): Damage {
+  return {
+    name: "duplicate-call",
+    fact: `two objects had its value (${duplicateOf} and ${request})`,
+    expected: "one object, because the call was sent once",
+    notes: ["If other objects rightly have this value, exclude them with `find.where`"],
+  };
+}
+
+function damageTo(call: RecordedCall, object: LookedUp, { advice }: Context): Damage {
+  const { lookup, calls, rejected, rules } = object;
+  const { f, index, callId } = call.invocation;
+  if (rejected.includes(call)) {
+    const notes = [
+      "If the system keeps a record of rejected calls, make `absent` true for it",
+      advice,
+    ];
+    return {
+      name: "rejected-call-applied",
+      fact: `${lookup.request} showed its effect`,
+      expected: "no effect",
+      notes,
+    };
+  }
+  if (lookup.lacks !== undefined) {
+    const notes = [
+      isIn(lookup.traces, call)
+        ? "`find` listed its object"
+        : "Its object may exist, but the client cannot name it",
+      `If such a response is no acknowledgement, exclude it in the \`ok\` of ${f}`,
+    ];
+    return {
+      name: "missing-result",
+      fact: `the response gave no \`${lookup.lacks}\``,
+      expected: "a result that names the object",
+      notes,
+    };
+  }
+  const isAbsent =
+    lookup.isAbsent && !(lookup.lacksOnlyItems && partOf(call, object) === undefined);
+  const isLost = isAbsent && isAcknowledged(call) && !isIn(lookup.partial, call);
+  const mismatch = lookup.mismatches?.[index];
+  const [wrong] = mismatch?.values ?? [];
+  const stale = staleCall(object, call);
+  const condition =
+    mismatch?.condition ?? rules[f]?.expect.replace(/^\$\{(.*)\}\s*$/s, "$1").trim();
+  const copies = calls.filter(({ invocation }) => callId && invocation.callId === callId).length;
+  return {
+    name: isLost ? "lost-call" : isAcknowledged(call) ? "wrong-final-state" : "half-done-call",
+    fact: wrong ? `${wrong.source} was ${wrong.value}` : quote(lookup),
+    expected: `\`${condition}\` to be true${isAcknowledged(call) ? "" : ", or an absent object"}`,
+    mismatch,
+    notes: [
+      stale && `The response fits the earlier call ${describe(stale)}`,
+      !isLost && lookup.problems?.[f] && `The expression ${lookup.problems[f]}`,
+      copies > 1 &&
+        `The clients sent this call ${copies} times, because ${f} has \`idempotent: true\``,
+      stale && adviceIfIgnored(object, call),
+      advice,
+    ],
+  };
+}
+
+function anomalyOf(
+  damage: Damage,
+  call: RecordedCall,
+  object: LookedUp,
+  { time, journeys }: Context,
+): Anomaly {
+  const { name, fact, expected, mismatch } = damage;
+  const { request, response } = object.lookup;
+  const { key, index, journey } = call.invocation;
+  const steps = (journey && journeys.get(journey.id)) ?? [];
+  const notes = [
+    journey && `The journey ${journey.name} was: ${steps.map(describeStep).join(", ")}`,
+    ...damage.notes,
+  ].flatMap((note) => note || []);
+  const seen = mismatch?.values[0] ? `${fact} in ${request}` : fact;
+  const told = new Set([
+    ...steps,
+    staleCall(object, call) ?? call,
+    call,
+    ...object.calls.slice(-storyCallsMax),
+  ]);
+  const events = [...told].map((one) => ({
+    time: one.invocation.time,
+    who: one.invocation.user === undefined ? "clients" : `user ${one.invocation.user}`,
+    text: steps.includes(one) ? describeStep(one) : `${describe(one)} ${outcomeOf(one)}`,
+  }));
+  const outcome = `${cut(describe(call), callCharsMax)} ${outcomeOf(call)}`;
+  return {
+    kind: name === "lost-call" ? "lost-write" : "custom",
+    class: name,
+    ...(key !== undefined && request.includes(key) && { key }),
+    time,
+    operation: index,
+    related: canBeLast(object.calls)
+      .map(indexOf)
+      .filter((other) => other !== index),
+    expected,
+    observed: response === undefined ? fact : `${request} returned ${response}`,
+    reason: [
+      `${describe(call)} ${outcomeOf(call)}, but ${seen}`,
+      `Expected ${expected}`,
+      ...notes,
+    ].join(". "),
+    detail: {
+      kind: "lookup",
+      headline: mismatch
+        ? `${cut(fact, factCharsMax)} after ${outcome}`
+        : `${outcome}, but ${cut(fact, factCharsMax)}`,
+      call: describe(call),
+      request,
+      ...(mismatch && { mismatch }),
+      ...(response !== undefined && { response }),
+      notes,
+    },
+    story: storyOf(
+      journey
+        ? `The journey ${journey.name}, and the last calls of the object`
+        : "The last calls of the object",
+      [...events, { time, who: "lookup", text: seen, mark: "wrong" }],
+    ),
+  };
+}

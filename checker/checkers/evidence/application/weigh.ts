@@ -1,0 +1,78 @@
+import { isExplained } from "./decide.ts";
+import { type Doubt, doubts, type RunFacts } from "./doubts.ts";
+import type { LookedUp, Lookup, LookupsLine, RecordedCall } from "./lookups.ts";
+
+/** A doubt that applies, with the calls that it leaves unchecked. */
+type Raised = Pick<Doubt, "code" | "consequence"> & {
+  readonly calls: readonly RecordedCall[];
+  readonly advice: string | undefined;
+};
+
+/** `wrong` is the object under all assumptions, if they do not explain it even together. */
+type Weighed = { readonly wrong?: LookedUp; readonly doubts: readonly Raised[] };
+
+/** Decides an object. While it is unexplained, this adds the assumption of the next doubt, and decides again. */
+export function weigh(object: LookedUp, run: RunFacts, rows: readonly Doubt[] = doubts): Weighed {
+  const ofPass = () => rows.flatMap((row) => (row.assume ? [] : (raise(row, object, run) ?? [])));
+  if (isExplained(object)) return { doubts: ofPass() };
+  let assumed = object;
+  for (const row of rows) {
+    const raised = row.assume && raise(row, assumed, run);
+    if (!row.assume || !raised) continue;
+    assumed = row.assume(assumed, raised.calls);
+    if (!isExplained(assumed)) continue;
+    const calls = [...object.calls, ...object.rejected];
+    return { doubts: [{ ...raised, calls }, ...(row.consequence === "skip" ? ofPass() : [])] };
+  }
+  return { wrong: assumed, doubts: [] };
+}
+
+function raise(row: Doubt, object: LookedUp, run: RunFacts): Raised | undefined {
+  const { code, consequence } = row;
+  const calls = (row.concerns(object, run) || []).filter(
+    (one) => !row.isRefuted?.(one, object, run),
+  );
+  const [call] = calls;
+  return (
+    call && {
+      code,
+      consequence,
+      calls,
+      advice: row.advice?.({ ...object, ...run, call, f: call.invocation.f }),
+    }
+  );
+}
+
+/** Any but the first two names the doubt for which the check skips the object. */
+export type Standing =
+  | "holds"
+  | "unsettled"
+  | "no-control"
+  | "no-result"
+  | "no-session"
+  | "no-proof";
+
+const standings: Readonly<Record<string, Standing>> = {
+  "unknown-and-never-absent": "no-control",
+  "in-a-lost-session": "no-session",
+  "inferred-and-unproven": "no-proof",
+};
+const skipping = doubts.filter(({ assume, consequence }) => assume && consequence === "skip");
+const noFacts: RunFacts = {
+  working: new Set(),
+  cumulative: new Set(),
+  reused: new Map(),
+  copies: new Map(),
+};
+
+/** Tells the run that polls an object whether to wait for it. `calls` are those of the lookup, in call order. */
+export function standingOf(
+  lookup: Lookup,
+  calls: readonly RecordedCall[],
+  rules: LookupsLine["rules"],
+): Standing {
+  const weighed = weigh({ lookup, calls, rules, others: [], rejected: [] }, noFacts, skipping);
+  const [doubt] = weighed.doubts;
+  if (doubt) return standings[doubt.code] ?? "no-result";
+  return weighed.wrong || lookup.error !== undefined ? "unsettled" : "holds";
+}
