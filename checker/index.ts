@@ -83,12 +83,7 @@ export {
 /** @internal */
 export { failedCalls } from "./checkers/evidence/application/decide.ts";
 /** @internal */
-export type {
-  Lookup,
-  LookupRule,
-  LookupsLine,
-  RecordedCall,
-} from "./checkers/evidence/application/lookups.ts";
+export { type Lookup, type LookupRule, type LookupsLine, precedes, type RecordedCall } from "./checkers/evidence/application/lookups.ts";
 /** @internal */
 export { standingOf } from "./checkers/evidence/application/weigh.ts";
 /** @internal */

@@ -19,6 +19,7 @@ type Scenario = {
   readonly stalled?: (second: number) => number;
   /** The nodes that are down for good. The entry is `api`. */
   readonly gone?: readonly string[];
+  readonly final?: number;
   readonly failed?: number;
   readonly isBlind?: boolean;
   readonly stopAt?: number;
@@ -36,6 +37,7 @@ function drain({ stage = "end", stopAt = Infinity, ...given }: Scenario) {
     clock.setTimer(1000, () =>
       done({
         unsettled: unsettled(now(), all),
+        final: given.final ?? 0,
         failed: given.failed ?? 0,
         advances: given.advances?.(now()) ?? 0,
         hints: given.hints?.(now()) ?? 0,
@@ -184,4 +186,9 @@ t.test("an interrupted drain decides nothing, and the warm-up does not replace i
 
   t.same([ops, seconds], [[], 9]);
   t.match(checkCommands(drain({ stage: "warm-up" }).ops, "end"), [{ verdict: "unknown" }]);
+});
+
+t.test("the warm-up does not wait for a result that an acknowledgement lacked", async (t) => {
+  t.has(drain({ stage: "warm-up", unsettled: () => 1, final: 1 }), { seconds: 1, verdicts: "stuck valid valid" });
+  t.ok(drain({ stage: "warm-up", unsettled: () => 2, final: 1 }).seconds >= 60);
 });

@@ -121,14 +121,14 @@ function* untilDrained(
   const isBlind = stage === "end" && subject.commandChecks?.drained.length === 0;
   const backlog = new Backlog();
   let retries = startDeadline(options, warmUpRetryMs);
-  let [unsettled, failed] = [0, 0];
+  let [unsettled, failed, final] = [0, 0, 0];
   for (let round = 0; ; round++) {
     const isLast = deadline.isDue();
     let drained = yield* runAll(options, commands);
     const all = isLast || (unsettled === 0 && drained.every(holds));
     if (lookups !== undefined && !isOver()) {
       const seen = yield* resultOf<Round>((done) => lookups.poll({ all }, done));
-      ({ unsettled, failed } = seen);
+      ({ unsettled, failed, final } = seen);
       backlog.add("advances", -seen.advances, deadline.used());
       const isIdle = drained.length > 0 && drained.every(holds);
       if (!isIdle) backlog.add("hints", -seen.hints, deadline.used());
@@ -149,6 +149,9 @@ function* untilDrained(
       continue;
     }
     if (isSettled() || isOver()) return { ...line, outcome: "drained" };
+    // One finding ends the warm-up, and no wait brings back a result.
+    if (stage === "warm-up" && final > 0 && final === unsettled + missing && drained.every(holds))
+      return { ...line, outcome: "stuck" };
     if (isFinal) {
       onProgress?.("not waiting for background work, because the entry is down for good");
       return { ...line, excuse: given, outcome: given ? "progressing" : "stuck" };

@@ -1,4 +1,4 @@
-import { type Lookup, type LookupsLine, messageOf, namedFields, standingOf } from "porcupine-ts";
+import { type Lookup, type LookupsLine, messageOf, namedFields, precedes, standingOf } from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import {
   areCopies,
@@ -120,10 +120,15 @@ function unconfirmedCalls(
   );
   const isChanged = (path: readonly string[]) =>
     changed.some((other) => other.every((name, at) => name === (path[at] ?? name)));
-  return (changed.length === 0 ? [] : failing).filter(
+  const whole = changed.length === 0 ? [] : all.filter(({ eventually }) => !eventually.partOf);
+  if (whole.length === 0) return [];
+  const ofParts = all.filter(({ eventually }) => eventually.partOf);
+  const kept = ofParts.filter((call) => !failing.includes(call) && showsOwnValue(call, seen));
+  const gap = failing.find((call) => call.eventually.partOf && kept.some((one) => precedes(one, call)));
+  return whole.filter(
     (call) =>
-      !call.eventually.partOf &&
-      call.eventually.falseParts(call, seen).some(({ reads }) => !reads.some(isChanged)),
+      (gap && !precedes(call, gap)) ||
+      (failing.includes(call) && call.eventually.falseParts(call, seen).some(({ reads }) => !reads.some(isChanged))),
   );
 }
 

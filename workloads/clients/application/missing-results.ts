@@ -52,8 +52,10 @@ export function findRecreation(
   );
   if (!later.some((call) => mayDelete(call) || isDeletion(call))) return {};
   const { f, result } = created;
-  const successors = creations
-    .filter((call) => call.f === f && call.completion?.type !== "fail" && !hasResult(call))
+  const unplaced = creations.filter((call) => call.f === f && call.completion?.type !== "fail" && !hasResult(call));
+  const isQuoted = quotedIn(seen);
+  if (unplaced.some(isQuoted) && !isQuoted(created)) return { recreated: "shown" };
+  const successors = unplaced
     .map((call) => ({ ...call, result, decoy: call.decoy && { ...call.decoy, result } }))
     .filter((call) => holdsIn(seen, call));
   if (successors.some(isShown)) return { recreated: "shown" };

@@ -7,7 +7,7 @@ import {
   type MadeCall,
   requestOf,
 } from "./called-objects.ts";
-import { examine, holdsIn, statusOf } from "./examine-object.ts";
+import { examine, holdsIn, showsOwnValue, statusOf } from "./examine-object.ts";
 import { type Ask, type Seen, sessionLost } from "./lookup-sender.ts";
 
 type Rules = LookupsLine["rules"];
@@ -48,7 +48,7 @@ export class ScopeEvidence {
     lookup: Lookup,
     seen: LookupResponse,
     rules: Rules,
-  ): Pick<Lookup, "fitsScope" | "isOtherSession" | "sharedRequest"> {
+  ): Pick<Lookup, "fitsScope" | "isOtherSession" | "sharedRequest" | "isAssumedShared"> {
     const { calls } = object;
     const { scope, isScopeGuessed } = calls[0]?.eventually ?? {};
     if (lookup.holds.length > 0 && !lookup.isAbsent)
@@ -59,14 +59,23 @@ export class ScopeEvidence {
     const standing = standingOf(lookup, calls, rules);
     const isConfirmed = calls.every(({ f }) => this.facts.get(f)?.isScopeConfirmed);
     const otherwise = isConfirmed ? null : this.#standingInOtherScope(object, seen, rules);
-    if (standing === "holds" && otherwise === "unsettled")
+    // Without its values, the call of another account may hold by chance.
+    const isVisible = (call: MadeCall) =>
+      ownerOf(call) !== ownerOf(calls[0] as MadeCall) &&
+      lookup.holds.includes(call.invocation.index) &&
+      call.eventually.reads?.some(([name]) => name === "value" || name === "result");
+    const isShared = scope === "shared" && otherwise !== null;
+    const isProven = isShared
+      ? calls.some((call) => isVisible(call) && (otherwise === "unsettled" || showsOwnValue(call, seen)))
+      : otherwise === "unsettled";
+    if (standing === "holds" && isProven)
       for (const { f } of calls) this.learn(f, { isScopeConfirmed: true });
     const held = calls.filter(
       ({ invocation, completion }) =>
         completion?.type === "ok" && lookup.holds.includes(invocation.index),
     );
     this.#witnesses.push(...held);
-    if (standing !== "unsettled") return this.#sharedRequest(calls[0] as MadeCall);
+    if (standing !== "unsettled") return isShared ? { isAssumedShared: true } : this.#sharedRequest(calls[0] as MadeCall);
     const isOtherSession = calls.some(
       (call) => call.session !== seen.session && !held.includes(call),
     );
@@ -156,7 +165,6 @@ export class ScopeEvidence {
   /** Null if both scopes give the object the same calls. */
   #standingInOtherScope(object: CalledObject, seen: LookupResponse, rules: Rules) {
     const [viewer] = object.calls as [MadeCall];
-    const ownerOf = (call: MadeCall) => requestOf(call.eventually, call, "user");
     const calls =
       viewer.eventually.scope === "shared"
         ? object.calls.filter((call) => ownerOf(call) === ownerOf(viewer))
@@ -165,4 +173,8 @@ export class ScopeEvidence {
     calls.sort((a, b) => a.invocation.index - b.invocation.index);
     return standingOf(examine({ ...object, calls }, seen, rules), calls, rules);
   }
+}
+
+function ownerOf(call: MadeCall): string | null {
+  return requestOf(call.eventually, call, "user");
 }

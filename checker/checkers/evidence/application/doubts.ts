@@ -307,11 +307,18 @@ export const doubts: readonly Doubt[] = [
     isRefuted: (call, object) => object.lookup.showsValue && !ruleOf(call, object)?.unproven,
   },
   {
+    code: "assumed-to-be-shared",
+    concerns: ({ lookup, calls }) => lookup.isAssumedShared && calls,
+    isRefuted: (_, object) => object.calls.some((call) => ruleOf(call, object)?.isScopeConfirmed),
+    consequence: "skip",
+    advice: ({ f }) => `nothing showed that all accounts share the objects of ${f}. Add \`scope\` to its \`eventually\``,
+  },
+  {
     code: "hidden-by-later-parts",
     concerns: hiddenByParts,
     consequence: "skip",
     advice: ({ f }) =>
-      `the run cannot tell whether ${f} had its whole effect: its \`expect\` is false after later calls changed parts. Give it a \`part\`, or test its fields in their \`expect\``,
+      `the run cannot tell whether ${f} had its whole effect: other calls changed parts of its object, and the response does not show their order. Give it a \`part\`, or test its fields in their \`expect\``,
   },
   {
     ...withoutResult,

@@ -61,7 +61,7 @@ export type Lookup = {
   readonly partial?: readonly number[];
   /** The calls that do not hold, but left their unique value. */
   readonly traces?: readonly number[];
-  /** Calls to the whole object whose `expect` is false for a field that no change of a part reads. */
+  /** Calls to the whole object whose `expect` is false for a field that no part reads, or that may have removed a part but kept an older one. */
   readonly unconfirmed?: readonly number[];
   /** The calls that did not return this object. `find` listed it with their unique value. */
   readonly found?: readonly number[];
@@ -94,6 +94,8 @@ export type Lookup = {
   readonly problems?: Readonly<Record<string, string>>;
   /** The object would be settled if it had this scope, instead of the guessed one. */
   readonly fitsScope?: "shared" | "user";
+  /** Several accounts wrote to it, and it is only assumed to be the same object for them. */
+  readonly isAssumedShared?: true;
   /** The object may live in a session, and some call may have had another session than the lookup. */
   readonly isOtherSession?: true;
   /** The object lived in a session that has ended. */

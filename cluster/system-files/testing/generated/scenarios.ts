@@ -24,7 +24,7 @@ const shapeChoices = {
     "ignores",
     "ignores undeclared",
     "unchecked write",
-    "no part",
+    "no part", "next node",
   ],
 } as const;
 
@@ -155,6 +155,7 @@ export function systemKeys(shape: Shape): object {
   };
   return {
     compose: "compose.yaml",
+    ...(quirk === "next node" && { tryNextNode: ["^421"] }),
     ...(quirk === "journey" ? { journeys: { life: steps } } : { operations }),
     ...(owner !== "no users" && { users, headers: { token: "${token}" } }),
   };
