@@ -52,12 +52,14 @@ export function findRecreation(
   );
   if (!later.some((call) => mayDelete(call) || isDeletion(call))) return {};
   const { f, result } = created;
-  const unplaced = creations.filter((call) => call.f === f && call.completion?.type !== "fail" && !hasResult(call));
+  const unplaced = creations.filter(
+    (call) => call.f === f && call.completion?.type !== "fail" && !hasResult(call),
+  );
   const isQuoted = quotedIn(seen);
   if (unplaced.some(isQuoted) && !isQuoted(created)) return { recreated: "shown" };
   const successors = unplaced
     .map((call) => ({ ...call, result, decoy: call.decoy && { ...call.decoy, result } }))
-    .filter((call) => holdsIn(seen, call));
+    .filter((call) => rules[f]?.unproven || holdsIn(seen, call));
   if (successors.some(isShown)) return { recreated: "shown" };
   if (successors.length === 0 || !later.some(isDeletion)) return {};
   // Only a unique value from before the deletion tells the old object from a new one.

@@ -51,22 +51,23 @@ export class ScopeEvidence {
   ): Pick<Lookup, "fitsScope" | "isOtherSession" | "sharedRequest" | "isAssumedShared"> {
     const { calls } = object;
     const { scope, isScopeGuessed } = calls[0]?.eventually ?? {};
-    if (lookup.holds.length > 0 && !lookup.isAbsent)
-      this.#seeing.add(`${seen.session} ${calls[0]?.f}`);
+    if (showsContent(object, lookup)) this.#seeing.add(`${seen.session} ${calls[0]?.f}`);
     // Without a login, nothing shows that the system has replaced a session.
     if (!isScopeGuessed)
       return scope === "session" && seen.session === undefined ? { isOtherSession: true } : {};
     const standing = standingOf(lookup, calls, rules);
     const isConfirmed = calls.every(({ f }) => this.facts.get(f)?.isScopeConfirmed);
     const otherwise = isConfirmed ? null : this.#standingInOtherScope(object, seen, rules);
-    // Without its values, the call of another account may hold by chance.
     const isVisible = (call: MadeCall) =>
-      ownerOf(call) !== ownerOf(calls[0] as MadeCall) &&
-      lookup.holds.includes(call.invocation.index) &&
-      call.eventually.reads?.some(([name]) => name === "value" || name === "result");
-    const isShared = scope === "shared" && otherwise !== null;
+      ownerOf(call) !== ownerOf(calls[0] as MadeCall) && holdsWithValues(call, lookup);
+    const isShared =
+      scope === "shared" &&
+      !isConfirmed &&
+      new Set([...calls, ...object.rejected].map(ownerOf)).size > 1;
     const isProven = isShared
-      ? calls.some((call) => isVisible(call) && (otherwise === "unsettled" || showsOwnValue(call, seen)))
+      ? calls.some(
+          (call) => isVisible(call) && (otherwise === "unsettled" || showsOwnValue(call, seen)),
+        )
       : otherwise === "unsettled";
     if (standing === "holds" && isProven)
       for (const { f } of calls) this.learn(f, { isScopeConfirmed: true });
@@ -75,14 +76,16 @@ export class ScopeEvidence {
         completion?.type === "ok" && lookup.holds.includes(invocation.index),
     );
     this.#witnesses.push(...held);
-    if (standing !== "unsettled") return isShared ? { isAssumedShared: true } : this.#sharedRequest(calls[0] as MadeCall);
+    if (standing !== "unsettled")
+      return isShared ? { isAssumedShared: true } : this.#sharedRequest(calls[0] as MadeCall);
     const isOtherSession = calls.some(
       (call) => call.session !== seen.session && !held.includes(call),
     );
     if (isOtherSession) for (const { f } of calls) this.#doubted.add(f);
+    // In the other scope, a write without `eventually` may have been the last.
+    const mayFit = otherwise !== "unsettled" || this.#objects.othersOf(object).length > 0;
     return {
-      ...(otherwise !== null &&
-        otherwise !== "unsettled" && { fitsScope: scope === "user" ? "shared" : "user" }),
+      ...(otherwise !== null && mayFit && { fitsScope: scope === "user" ? "shared" : "user" }),
       ...(isOtherSession && { isOtherSession }),
     };
   }
@@ -96,17 +99,19 @@ export class ScopeEvidence {
     if (!call?.eventually.scope || typeof first === "string") return first;
     const read = (seen: Seen) => examine(object, seen, rules);
     const old = read(first);
-    const mayBeAnonymous = first.mayBeAnonymous && (old.isAbsent || old.holds.length === 0);
+    const seesWrite = showsContent(object, old);
+    const mayBeAnonymous = first.mayBeAnonymous && !seesWrite;
     const isUnsettled = standingOf(old, object.calls, rules) === "unsettled";
     // A lost session would also confirm every deletion.
     const seemsDeleted = first.session !== undefined && old.isAbsent && old.holds.length > 0;
     if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted)) return first;
     const isSame = ({ holds, isAbsent }: Lookup) =>
       isAbsent === old.isAbsent && String(holds) === String(old.holds);
+    const looksAlike = (forged: LookupResponse) =>
+      statusOf(forged) === statusOf(first) && isSame(read(forged));
     if (call.eventually.scope === "session") {
       // No other login sees this object, so only a forged one can show what a lost session gets.
-      const showsNothing =
-        isUnsettled && old.holds.length === 0 && !old.traces && first.session !== undefined;
+      const showsNothing = isUnsettled && !seesWrite && !old.traces && first.session !== undefined;
       const forged = showsNothing && (yield* ask(call, { within: "expired" }));
       if (
         typeof forged === "object" &&
@@ -129,7 +134,7 @@ export class ScopeEvidence {
     if (!isSame(read(third))) return counted;
 
     const lost = yield* ask(call, { within: "expired" });
-    const looksLost = typeof lost === "string" ? lost !== sessionLost : isSame(read(lost));
+    const looksLost = typeof lost === "string" ? lost !== sessionLost : looksAlike(lost);
     if (looksLost && mayBeAnonymous) this.learn(call.f, { hidesLostSession: true });
     // If a lost session gets another response, the old session has a stale cache, provided that it still sees other writes.
     else if (mayBeAnonymous) this.#disputed.set(`${first.session} ${call.f}`, call.f);
@@ -177,4 +182,19 @@ export class ScopeEvidence {
 
 function ownerOf(call: MadeCall): string | null {
   return requestOf(call.eventually, call, "user");
+}
+
+/** Any other `expect`, such as `status === 200`, may hold by chance. */
+function holdsWithValues({ invocation, eventually }: MadeCall, { holds }: Lookup): boolean {
+  const isOwn = ([name]: readonly string[]) => name === "value" || name === "result";
+  return holds.includes(invocation.index) && eventually.reads?.some(isOwn) === true;
+}
+
+/** Whether the response has content that a call expects, so that it is no page for strangers. */
+function showsContent({ calls }: CalledObject, { holds, isAbsent }: Lookup): boolean {
+  const readsBody = ({ eventually }: MadeCall) =>
+    eventually.reads?.some(([name]) => name === "body");
+  return (
+    !isAbsent && calls.some((call) => holds.includes(call.invocation.index) && readsBody(call))
+  );
 }

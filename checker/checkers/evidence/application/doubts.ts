@@ -311,7 +311,8 @@ export const doubts: readonly Doubt[] = [
     concerns: ({ lookup, calls }) => lookup.isAssumedShared && calls,
     isRefuted: (_, object) => object.calls.some((call) => ruleOf(call, object)?.isScopeConfirmed),
     consequence: "skip",
-    advice: ({ f }) => `nothing showed that all accounts share the objects of ${f}. Add \`scope\` to its \`eventually\``,
+    advice: ({ f }) =>
+      `nothing showed that all accounts share the objects of ${f}. Add \`scope\` to its \`eventually\``,
   },
   {
     code: "hidden-by-later-parts",
@@ -325,11 +326,11 @@ export const doubts: readonly Doubt[] = [
     concerns: (object) => begunCalls(object).filter((call) => lacksResult(call, object)),
   },
   {
-    code: "unknown-and-begun",
+    code: "possibly-half-done",
     concerns: begunCalls,
     consequence: "skip",
     advice: ({ f }) =>
-      `a ${f} with an unknown outcome left its unique value, and may be half done. Give it a \`part\`, and an \`absent\` that looks for that value`,
+      `a ${f} left its unique value although its \`expect\` is false, so it may be half done. It needs a \`part\`, and an \`absent\` that looks for that value`,
   },
   {
     // A deletion rightly expects an absent object, but that proves something only if another call created the object.

@@ -47,17 +47,17 @@ export function hiddenByParts(object: LookedUp): RecordedCall[] {
   return unconfirmed.length > 0 && failedCalls(rest).length > 0 ? unconfirmed : [];
 }
 
-/** The calls with an unknown outcome that left their unique value, although they do not hold and nothing replaced them. */
+/** The calls that left their unique value, although they do not hold and nothing is known to have replaced them. */
 export function begunCalls(object: LookedUp): RecordedCall[] {
   const { lookup, calls } = object;
+  const isWhole = (call: RecordedCall) => partOf(call, object) === undefined;
   const replaces = (one: RecordedCall, call: RecordedCall) =>
-    partOf(one, object) === partOf(call, object) && isIn(lookup.holds, one) && !precedes(one, call);
-  return calls.filter(
-    (call) =>
-      !isAcknowledged(call) &&
-      isIn(lookup.traces, call) &&
-      !calls.some((one) => replaces(one, call)),
-  );
+    partOf(one, object) === partOf(call, object)
+      ? isIn(lookup.holds, one) && !precedes(one, call)
+      : isWhole(one) && isAcknowledged(one) && precedes(call, one);
+  return calls
+    .filter((call) => isIn(lookup.traces, call) && !(isWhole(call) && isAcknowledged(call)))
+    .filter((call) => !calls.some((one) => replaces(one, call)));
 }
 
 /** A removal that names its item by another `part` than the creation makes the item look lost. Returns its operation. */

@@ -1,6 +1,12 @@
-import { isExplained } from "./decide.ts";
+import { failedCalls, isExplained } from "./decide.ts";
 import { type Doubt, doubts, type RunFacts } from "./doubts.ts";
-import type { LookedUp, Lookup, LookupsLine, RecordedCall } from "./lookups.ts";
+import {
+  type LookedUp,
+  type Lookup,
+  type LookupsLine,
+  partOf,
+  type RecordedCall,
+} from "./lookups.ts";
 
 /** A doubt that applies, with the calls that it leaves unchecked. */
 type Raised = Pick<Doubt, "code" | "consequence"> & {
@@ -21,10 +27,19 @@ export function weigh(object: LookedUp, run: RunFacts, rows: readonly Doubt[] = 
     if (!row.assume || !raised) continue;
     assumed = row.assume(assumed, raised.calls);
     if (!isExplained(assumed)) continue;
-    const calls = [...object.calls, ...object.rejected];
+    const calls = callsInDoubt(object, assumed);
     return { doubts: [{ ...raised, calls }, ...(row.consequence === "skip" ? ofPass() : [])] };
   }
   return { wrong: assumed, doubts: [] };
+}
+
+/** If only some parts needed an assumption, the calls of the other parts count as examined. */
+function callsInDoubt(object: LookedUp, assumed: LookedUp): RecordedCall[] {
+  const parts = new Set(failedCalls(object).map((call) => partOf(call, object)));
+  const isWhole = assumed.calls.length === 0 || parts.size === 0 || parts.has(undefined);
+  return [...object.calls, ...object.rejected].filter(
+    (call) => isWhole || parts.has(partOf(call, object)),
+  );
 }
 
 function raise(row: Doubt, object: LookedUp, run: RunFacts): Raised | undefined {

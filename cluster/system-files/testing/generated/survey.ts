@@ -42,11 +42,17 @@ export async function* casesOf(t: Test, seeds: Iterable<number>): AsyncGenerator
 }
 
 const bugOf = ({ script }: Case) => script.find(({ bug }) => bug)?.bug;
+const losesSessions = ({ script }: Case) =>
+  script.some(({ event }) => event === "lost sessions" || event === "bad token");
 const isPassed = ({ result }: Case) => Boolean(result.witnesses?.["all-calls"]);
 const classesOf = ({ result }: Case) => result.anomalies.map((one) => one.class);
-/** In the other files, nothing says what some writes must leave behind. The manual lists both limits. */
-const isComplete = ({ shape }: Case) =>
-  shape.quirk !== "no part" && shape.quirk !== "unchecked write";
+/** In the other files, no `expect` says what the faulty write must leave behind. */
+function isComplete({ shape: { quirk, expects, id }, sent }: Case): boolean {
+  const isOverwrite = id === "key" && sent.some(({ bug, call }) => bug && call.f === "create");
+  return (
+    quirk !== "no part" && quirk !== "unchecked write" && !(expects === "existence" && isOverwrite)
+  );
+}
 
 /** What must never happen. */
 export const mistakes: Readonly<Record<string, (one: Case) => boolean>> = {
@@ -61,18 +67,25 @@ export const mistakes: Readonly<Record<string, (one: Case) => boolean>> = {
     one.sent.some(({ bug, reached, end }) => bug && reached && end?.value === null),
   "a duplicate is reported without one": (one) =>
     bugOf(one) !== "repeated" && classesOf(one).includes("duplicate-call"),
-  "a lost session excuses a call that shows": ({ shape, sent, exposed, result }) => {
+  "a lost session excuses a call that shows": (one) => {
+    const { shape, sent, exposed, result } = one;
     const [only, other] = sent.filter(({ reached }) => reached && reached.place === exposed[0]);
-    const isPlain =
-      shape.quirk === "none" && shape.turnsAway !== "silent" && shape.owner === "everyone";
+    const isVisible =
+      !losesSessions(one) || (shape.turnsAway !== "silent" && shape.owner === "everyone");
     const shows = only?.bug === "half done" && only.outcome === "ok" && other === undefined;
-    return isPlain && shows && result.verdict !== "invalid";
+    return (
+      shape.quirk === "none" &&
+      shape.statesScope &&
+      isVisible &&
+      shows &&
+      result.verdict !== "invalid"
+    );
   },
-  "a session counts as lost despite `loggedOut`": ({ shape, script, ops, result }) =>
-    shape.turnsAway === "declared" &&
-    !script.some(({ event }) => event === "lost sessions" || event === "bad token") &&
-    (ops.some(({ session }) => session === "lost") ||
-      "in-a-lost-session" in Object(result.accounting?.skipped)),
+  "a session counts as lost despite `loggedOut`": (one) =>
+    one.shape.turnsAway === "declared" &&
+    !losesSessions(one) &&
+    (one.ops.some(({ session }) => session === "lost") ||
+      "in-a-lost-session" in Object(one.result.accounting?.skipped)),
   "a user keeps an unusable token": ({ isLockedOut }) => isLockedOut,
 };
 
