@@ -73,9 +73,13 @@ function endpointOf(root: Mapping, item: Mapping, at: { method: string; path: st
     body,
     response,
     sent: fieldsOf(body?.schema, "request"),
-    returned: fieldsOf(response["schema"] ?? contentOf(response)?.schema, "response"),
+    returned: fieldsOf(responseSchemaOf(response), "response"),
     schemes: inherited("security").flatMap((one) => Object.keys(mappingIn(one))),
   };
+}
+
+export function responseSchemaOf(response: Mapping): unknown {
+  return response["schema"] ?? contentOf(response)?.schema;
 }
 
 function contentOf(message: unknown): Body | undefined {
@@ -132,7 +136,7 @@ export function parametersIn(path: string): string[] {
 }
 
 /** The singular of the last fixed segment: `category` for `/categories/{id}`. */
-export function nounOf({ shape }: Endpoint): string {
+export function nounOf({ shape }: Pick<Endpoint, "shape">): string {
   const segment = shape.split("/").findLast((one) => one !== "" && !one.includes("{")) ?? "item";
   return segment.replace(/(?<!mov)ies$/, "y").replace(/(?<=ss|x|[^a]ch|sh|tus)es$|(?<![su])s$/, "");
 }

@@ -3,6 +3,7 @@
 
 import { buildRequest, type Request } from "./build-request.ts";
 import { type Endpoint, labelOf } from "./endpoints.ts";
+import { idInItem, inItem, listOf, readingOf } from "./find-in-list.ts";
 import { embed, identifier, literal, member } from "./quote.ts";
 import { findReferenced, isIdName, parentShapeOf, type Resource } from "./resources.ts";
 import { type Field, findField, plainName } from "./schema.ts";
@@ -26,6 +27,15 @@ export type JourneyOptions = {
 
 /** An object that a step created, as expressions for later steps. `id` is the value for a foreign key, and `gone` holds after a deletion. */
 type Created = { readonly ids: readonly string[]; readonly id: string; readonly gone: string };
+
+/** What a creation sends and returns. `idSource` is the part of its result for a foreign key. */
+type Creation = {
+  readonly parent: Created | undefined;
+  readonly marker: Field;
+  readonly fields: ReadonlyMap<Field, string>;
+  readonly result: StepResult;
+  readonly idSource: string;
+};
 
 /** Required fields that often have a unique index. */
 const oftenUnique = /^(id|uuid)$|(name|title|slug|key|email|sku|ref|reference)$/;
@@ -133,16 +143,14 @@ export class Journey {
       );
     }
     const name = this.#name(words);
+    const expect = marker ? `${shown(read, marker)} === ${fields.get(marker)}` : "status === 200";
+    const find = marker && this.#find(resource, { parent, marker, fields, result, idSource });
     this.#addWrite({
       name,
       args,
       ...this.#request(create, create.shape === read.shape ? sources : (parent?.ids ?? []), fields),
       value: embed(result.expression),
-      eventually: this.#eventually(
-        resource,
-        lookup,
-        marker ? `${shown(read, marker)} === ${fields.get(marker)}` : "status === 200",
-      ),
+      eventually: { ...this.#eventually(resource, lookup, expect), ...(find && { find }) },
     });
     return {
       ids: sources.map((one) => (own.includes(one) ? result.read(name, one) : one)),
@@ -150,6 +158,29 @@ export class Journey {
       gone: mark
         ? `${shown(read, marker)} !== ${result.read(name, mark)}`
         : "status === 404 || status === 410",
+    };
+  }
+
+  /** If the server chooses an id, only the collection shows the object of a call that got no response. */
+  #find(
+    resource: Resource,
+    { parent, marker, fields, result, idSource }: Creation,
+  ): object | undefined {
+    const list = listOf(resource);
+    const returned = resource.ids.filter((id) => id.kind === "returned");
+    if (list === undefined || returned.length === 0) return undefined;
+    const listed = new Map([
+      [idSource, inItem(list, ["id"])],
+      ...[...fields].map(([{ name }, source]) => [source, inItem(list, [name])] as const),
+      ...returned.map((id) => [id.expression, idInItem(list, id)] as const),
+    ]);
+    const [value, ofItem] = [inItem(list, [marker.name]), result.rebuiltFrom(listed)];
+    if (value === undefined || ofItem === undefined) return undefined;
+    this.endpoints.add(list.endpoint);
+    return {
+      ...readingOf(list, { ids: parent?.ids ?? [], query: this.#options.query, notes: this.notes }),
+      where: embed(`${value} === ${fields.get(marker)}`),
+      ...(ofItem !== "item.id" && { result: embed(ofItem) }),
     };
   }
 
@@ -254,8 +285,18 @@ class StepResult {
   }
 
   get expression(): string {
-    const entries = [...this.#labels].map(([source, label]) => `${label}: ${source}`);
-    return entries.length === 1 ? [...this.#labels.keys()].join() : `{ ${entries.join(", ")} }`;
+    return this.#joined([...this.#labels.keys()]);
+  }
+
+  /** The same result with a replacement for each source. Undefined if one is missing. */
+  rebuiltFrom(replacements: ReadonlyMap<string, string | undefined>): string | undefined {
+    const sources = [...this.#labels.keys()].map((source) => replacements.get(source));
+    return sources.every((one) => one !== undefined) ? this.#joined(sources) : undefined;
+  }
+
+  #joined(sources: readonly string[]): string {
+    const entries = [...this.#labels.values()].map((label, at) => `${label}: ${sources[at]}`);
+    return entries.length === 1 ? sources.join() : `{ ${entries.join(", ")} }`;
   }
 
   read(variable: string, source: string): string {

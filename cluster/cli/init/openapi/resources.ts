@@ -16,10 +16,14 @@ export type Resource = {
   readonly noun: string;
   readonly create: Endpoint;
   readonly read: Endpoint;
+  /** The GET of the collection. Its path has the parameters of the creation. */
+  readonly list: Endpoint | undefined;
   readonly updates: readonly Endpoint[];
   readonly remove: Endpoint | undefined;
   readonly ids: readonly Id[];
 };
+
+const creationVerb = /\/(create|add|new)$/;
 
 /** Pairs each creation with at most one read. Stronger evidence comes first. */
 export function findResources(endpoints: readonly Endpoint[]): Resource[] {
@@ -51,6 +55,7 @@ export function findResources(endpoints: readonly Endpoint[]): Resource[] {
       noun: identifier(nounOf(read)),
       create,
       read,
+      list: at("GET", create.shape.replace(creationVerb, "")),
       updates,
       remove: at("DELETE", read.shape),
       ids,
@@ -100,8 +105,7 @@ function returnsSameObject(create: Endpoint, read: Endpoint): boolean {
   const [first] = read.returned;
   if (first === undefined || first.schema !== create.returned[0]?.schema) return false;
   return (
-    nounOf(create) === nounOf(read) ||
-    create.shape.replace(/\/(create|add|new)$/, "/{}") === read.shape
+    nounOf(create) === nounOf(read) || create.shape.replace(creationVerb, "/{}") === read.shape
   );
 }
 
