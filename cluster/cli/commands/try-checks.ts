@@ -1,11 +1,14 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { checkers, type Op } from "porcupine-ts";
 import { Interpreter } from "../../../nemesis/actor/interpreter.ts";
 import type { CheckerResult } from "../../../reports/result.ts";
+import { truncated } from "../../../reports/wording/describe.ts";
 import { requestOf } from "../../../workloads/clients/application/called-objects.ts";
 import { followEffects } from "../../../workloads/clients/application/effects.ts";
 import { Lookups } from "../../../workloads/clients/application/lookups.ts";
 import { createRecorder, newLine } from "../../../workloads/clients/recorder.ts";
+import { runLines } from "../../../workloads/clients/run-lines.ts";
 import type { Cluster } from "../../interfaces/control.ts";
 import type { Call, LookupResponse } from "../../interfaces/custom-operations.ts";
 import { maskResult } from "../../interfaces/mask-data.ts";
@@ -37,10 +40,14 @@ type TrialChecks = {
 };
 
 const dropped = "does not hold. It is inferred, so a run drops it";
+const responseCharsMax = 200;
 const budget = { stepsMax: Infinity, configurationsMax: Infinity, shouldStop: () => false };
 
 /** Most background work is done sooner. */
 const pendingMs = 1000;
+/** A search index may show an object this much later than its lookup does. */
+const listLagMs = 3000;
+const listPollMs = 300;
 
 /** Applies `eventually`, `effects`, `drained` and the invariants to the requests of `try`, as a warm-up does. */
 export function createTrialChecks({
@@ -52,7 +59,6 @@ export function createTrialChecks({
   signal,
 }: Trial): TrialChecks {
   const { customOperations: operations, timeouts } = system;
-  const { entry: nodes = cluster.control.nodes } = system.topology(cluster.control.nodes);
   const ops: Op[] = [];
   const responses = new Map<string | null, string | undefined>();
   const log = createLookupLog(output.say);
@@ -62,21 +68,9 @@ export function createTrialChecks({
     return eventually ? requestOf(eventually, call) : null;
   };
 
-  function openClient(thread: number): Client {
-    const place = { env, nodes, thread, process: 0, timeoutMs: operationLimitMs(system), seed: "" };
-    const client = subject.openClient(system.model, { ...place, route: "pinned" });
-    const invoke: Client["invoke"] = (sent, done) =>
-      client.invoke(sent, (end) => {
-        if (!sent.page)
-          responses.set(
-            lookupOf(sent.lookup ?? sent),
-            end.error ?? (end.value as LookupResponse).summary,
-          );
-        done(end);
-      });
-    return { ...client, invoke };
-  }
-
+  const openClient = clientOpener({ system, subject, cluster, env }, (call, response) =>
+    responses.set(lookupOf(call), response),
+  );
   const effects = followEffects(subject.effectRoutes, cluster.control.calls);
   const append = (op: Op): void => {
     ops.push(op);
@@ -116,13 +110,14 @@ export function createTrialChecks({
       const { value: result, session } = completion;
       const request = lookupOf({ ...invocation, result, session });
       const print = (result: string): void => {
-        const response = responses.get(request) ?? "no response";
-        log({ f, request: `eventually ${request}`, response, result });
+        const response = truncated(responses.get(request) ?? "no response", responseCharsMax);
+        log(f, `eventually ${request}: ${response}  ->  ${result}`);
       };
-      const timer = setInterval(() => print("does not hold yet"), pendingMs);
+      const timer = setInterval(() => hasPending(ops) && print("does not hold yet"), pendingMs);
       await drain({}, { lookups }, f).finally(() => clearInterval(timer));
       const ifSettled = lookups.isUnproven(f) ? dropped : "holds";
       print(isSettled ? ifSettled : "does not hold");
+      if (isSettled) await showFind(f, { ops, lookups, log, system, signal });
     },
     async finish() {
       const checker = "eventually";
@@ -132,9 +127,71 @@ export function createTrialChecks({
       const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
       return maskResult([
         ...failed,
+        ...(isSettled ? checkFinds(ops, system) : []),
         ...checkCommands(ops, "warm-up"),
         ...checkEffects(ops, "warm-up"),
       ]);
     },
   };
+}
+
+/** `onLookup` gets the response to each lookup of one object. */
+function clientOpener(
+  { system, subject, cluster, env }: Omit<Trial, "output" | "signal">,
+  onLookup: (call: Call, response: string) => void,
+): (thread: number) => Client {
+  const { entry: nodes = cluster.control.nodes } = system.topology(cluster.control.nodes);
+  return (thread) => {
+    const place = { env, nodes, thread, process: 0, timeoutMs: operationLimitMs(system), seed: "" };
+    const client = subject.openClient(system.model, { ...place, route: "pinned" });
+    const invoke: Client["invoke"] = (sent, done) =>
+      client.invoke(sent, (end) => {
+        if (!sent.page)
+          onLookup(sent.lookup ?? sent, end.error ?? (end.value as LookupResponse).summary);
+        done(end);
+      });
+    return { ...client, invoke };
+  };
+}
+
+/** Whether a lookup of the latest call has ended, and has not shown that call. A round of lookups may just be slow. */
+function hasPending(ops: readonly Op[]): boolean {
+  const call = ops.findLastIndex(({ type }) => type === "invoke");
+  const lookups = runLines.named(ops, "lookups").flatMap(({ value }) => value.lookups);
+  return lookups.findLast(({ calls }) => calls.includes(call))?.holds.includes(call) === false;
+}
+
+/** The latest outcome of an operation's `find`. Undefined if it has none. */
+function searchOf(ops: readonly Op[], f: string) {
+  return runLines.named(ops, "lookups").at(-1)?.value.rules[f]?.search;
+}
+
+type FindOptions = Pick<Trial, "system" | "signal"> & {
+  ops: readonly Op[];
+  lookups: Lookups;
+  log: ReturnType<typeof createLookupLog>;
+};
+
+/** Prints whether `find` lists the object of the latest call. */
+async function showFind(
+  f: string,
+  { ops, lookups, log, system, signal }: FindOptions,
+): Promise<void> {
+  const untilMs = performance.now() + Math.min(listLagMs, system.timeouts.drainMs ?? Infinity);
+  for (let search = searchOf(ops, f); search !== undefined; search = searchOf(ops, f)) {
+    log(f, `find ${search.problem ?? "lists the object"}`);
+    if (search.problem === undefined || performance.now() > untilMs) return;
+    await sleep(listPollMs, undefined, { signal });
+    await new Promise((done) => lookups.poll({ all: true }, done));
+  }
+}
+
+/** A result for each `find` that does not work. One that is inferred may be wrong, like the rest of its `eventually`. */
+function checkFinds(ops: readonly Op[], { customOperations }: System): CheckerResult[] {
+  return [...customOperations].flatMap(([f, { eventually }]) => {
+    const problem = searchOf(ops, f)?.problem;
+    if (problem === undefined || !eventually || eventually.isInferred) return [];
+    const summary = `\`find\` ${problem}`;
+    return { checker: `find of ${f}`, verdict: "unknown", summary, anomalies: [], tookMs: 0 };
+  });
 }

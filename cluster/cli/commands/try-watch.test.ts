@@ -52,6 +52,8 @@ t.test("try --watch follows the edits, and boots only when it must", async (t) =
   t.same(printed.match(/503 .*/g), ["503 loading 1", "503 migrating 3"], "each new error, once");
   const [firstValue, firstPid] = await save(systemWith("notes"));
   await save(systemWith("notes", "prot: 1"), /error: system\.yaml:8:1.*waiting for changes/s);
+  const wrong = `  wrong: { http: POST /, eventually: { http: GET /, expect: "\${body === 1}" } }`;
+  await save(systemWith("notes", wrong), /eventually GET \/: 200 pid .* does not hold yet/);
   const [secondValue, secondPid] = await save(systemWith("notes"));
   const [, thirdPid] = await save(systemWith("notes", "env: { A: b }"));
   await save(systemWith("exit", "env: { A: b }"), /n1 exited.*waiting for changes/s);
