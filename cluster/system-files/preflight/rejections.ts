@@ -19,7 +19,8 @@ export class Rejections {
   /** The failures of this round, by operation. */
   readonly #unserved = new Map<string, Answered[]>();
   /** Without such a sign, a store may refuse any request until its cluster has formed. */
-  #isHealthy: boolean;
+  readonly #hasStarted: boolean;
+  #servesWrites = false;
   #sinceMs = Infinity;
 
   constructor({ system, nodes }: FirstCheck) {
@@ -28,23 +29,26 @@ export class Rejections {
     const isApplication = system.topology(nodes).application || logIn?.hasUsers || hasJourney;
     this.#system = system;
     this.#noteLogins = watchMistakes(system);
-    this.#isHealthy = Boolean(isApplication || ready || leader);
+    this.#hasStarted = Boolean(isApplication || ready || leader);
   }
 
   note(invocation: Invocation, answered: Answered): void {
     const { f } = invocation;
-    this.#isHealthy ||= answered.completion.type === "ok" && !isReadOnly(invocation);
+    this.#servesWrites ||= answered.completion.type === "ok" && !isReadOnly(invocation);
     if (isServed(answered.completion)) this.#unserved.delete(f);
     else this.#unserved.set(f, [...(this.#unserved.get(f) ?? []), answered]);
   }
 
-  /** Throws an `InputError` once all failures have been rejections for a while. `reason` describes those of this round. */
+  /** Throws an `InputError` once an operation has been rejected for a while. `reason` describes those of this round. */
   endRound(reason: string): void {
-    const [f = ""] = this.#unserved.keys();
-    const failures = [...this.#unserved.values()].flat();
+    const unserved = [...this.#unserved];
     this.#unserved.clear();
     const { placeOf } = this.#system;
-    const isRejected = failures.length > 0 && failures.every((one) => this.#isRejection(one));
+    const rejected = unserved.filter(([, all]) => all.every((one) => this.#isRejection(one)));
+    const [f = ""] = rejected[0] ?? [];
+    // Other failures suggest that the system is still starting, unless it serves writes.
+    const isRejected =
+      rejected.length > 0 && (this.#servesWrites || rejected.length === unserved.length);
     this.#sinceMs = isRejected ? Math.min(this.#sinceMs, performance.now()) : Infinity;
     if (performance.now() - this.#sinceMs >= graceMs) {
       const advice =
@@ -52,10 +56,10 @@ export class Rejections {
       const lines = [...reason.split("\n"), advice].join("\n  ");
       throw new InputError(`${placeOf(["operations", f])}: ${lines}`);
     }
-    const unsent = failures.flatMap(({ outcome }) =>
-      outcome?.kind === "not-sent" ? outcome.error : [],
-    );
-    if (this.#isHealthy) this.#noteLogins(unsent, `${placeOf(["operations"])}: ${reason}`);
+    const unsent = unserved
+      .flatMap(([, all]) => all)
+      .flatMap(({ outcome }) => (outcome?.kind === "not-sent" ? outcome.error : []));
+    if (this.#hasStarted) this.#noteLogins(unsent, `${placeOf(["operations"])}: ${reason}`);
   }
 
   #isRejection({ outcome }: Answered): boolean {
@@ -66,6 +70,6 @@ export class Rejections {
     const { status, text } = outcome;
     if (status === null || status === tooEarly) return false;
     if (tryNextNode.some((pattern) => pattern.test(`${status} ${text}`))) return false;
-    return this.#isHealthy || malformed.includes(status);
+    return this.#hasStarted || this.#servesWrites || malformed.includes(status);
   }
 }
