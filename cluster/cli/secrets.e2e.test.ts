@@ -87,6 +87,12 @@ t.test("only the history has a secret that the store echoes", async (t) => {
   t.match(readFileSync(join(run, "result.json"), "utf8"), "echoed ***");
   const json = (name: string) => JSON.parse(readFileSync(join(run, name), "utf8"));
   t.match(json("result.json").repeat, /^ECHO_LOGIN="\$\{ECHO_LOGIN\?export [a-z ]+\}" /);
+  t.match(
+    json("result.json")
+      .checks[0].responses.map(({ text }: { text: string }) => text)
+      .join(),
+    /200 .*\*\*\*/s,
+  );
   const [{ address, command: start }] = json("nodes.json");
   t.equal(start, `export ECHO_LOGIN='***'\nnode store.mjs ${address}`);
   await command(1, "campaign", join(folder, "campaign.yaml"), ...local, join(out, "campaign"));

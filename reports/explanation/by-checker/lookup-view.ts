@@ -1,26 +1,22 @@
 import type { Anomaly } from "porcupine-ts";
 import type { PairedOperation } from "../../operations/operation.ts";
 import type { CheckerResult } from "../../result.ts";
-import { describeCall, formatMoment, printable, truncated } from "../../wording/describe.ts";
+import { describeCall, formatMoment, printable } from "../../wording/describe.ts";
 import { formatResponse } from "../../wording/format-response.ts";
 import { endOf, fromNode } from "../anomaly-analysis.ts";
 import type { Comparison } from "../core/comparison.ts";
 
 export type ShownResponse = { readonly title: string; readonly text: string };
 
-/** The whole response is shown separately. */
-const quotedCharsMax = 80;
-
 /** The wrong value of a lookup, next to the part of `expect` that was false. Null for other anomalies. */
 export function lookupComparison({ detail, expected = "" }: Anomaly): Comparison | null {
   if (detail?.kind !== "lookup") return null;
-  const { mismatch, call, request, response, headline } = detail;
+  const { mismatch, call, request, headline } = detail;
   const piece = (text: string, isDifferent = false) => ({ text: printable(text), isDifferent });
   const values = (mismatch?.values ?? []).flatMap(({ source, value }, at) => [
     piece(`${at === 0 ? "" : "and "}${source} was`),
     piece(value, at === 0),
   ]);
-  const whole = response === undefined ? headline : truncated(response, quotedCharsMax);
   return {
     expected: {
       title: "Expected",
@@ -29,7 +25,7 @@ export function lookupComparison({ detail, expected = "" }: Anomaly): Comparison
     },
     observed: {
       title: "Observed",
-      pieces: values.length > 0 ? values : [piece(whole)],
+      pieces: values.length > 0 ? values : [piece(headline)],
       by: printable(request),
     },
   };

@@ -120,6 +120,9 @@ t.test("an invariant leads to calls through its values, or else to a silent edge
   const silent = attribute(output("17"), applicationRun(faults, { edges }));
   t.match(silent, { basis: "silence", faults: ["kill-3"] });
 
+  const few = attribute(plain.failed([210, 230, 280]), applicationRun(faults, { edges }));
+  t.match(few, { basis: "silence", faults: ["kill-3"] }, "the callers never recovered");
+
   const queued = attribute(plain.failed(range(52, 300)), applicationRun(faults, { edges }));
   t.match(queued, { basis: "onset", faults: ["kill-3"] }, "a backlog is older than its fault");
 });
@@ -337,4 +340,15 @@ t.test("errors during the affected calls are shown without a unique value", asyn
     "5.21 s api-1 (2 times) | DbError: connection 7 lost, password=***",
   ]);
   t.same(Object.values(found.faultsByCall ?? {}), Array(2).fill("refuse-requests-1"));
+});
+
+t.test("an error that accompanies several calls precedes a burst", async (t) => {
+  const burst = Array(9).fill({ text: "Error: burst", time: 5.2e9 });
+  const steady = [5.2e9, 5.8e9].map((time) => ({ text: "Error: steady", time }));
+
+  const found = attribute(plain.failed([52, 58]), plain, [
+    { node: "db", lines: [...burst, ...steady] },
+  ]);
+
+  t.match(found.errors, [{ count: 2 }, { count: 9 }]);
 });

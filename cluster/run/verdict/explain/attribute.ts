@@ -151,7 +151,15 @@ function blame(check: CheckerResult, calls: Call[], windows: readonly Window[]):
     const window =
       closest(first, silencing) ?? later ?? closest(first, isOutage ? begunBy(first.to) : windows);
     if (window !== undefined || silencing.length === 0) return single("onset", window, streak);
-  } else if (failures.length > 0) return rank(failures, windows);
+  } else if (failures.length > 0) {
+    const ranked = rank(failures, windows);
+    const lasting = silencing.find((one) =>
+      failures.every((failure) =>
+        failure.some((call) => call.to >= one.from || weightOf(exposureOf(call), one) > 0),
+      ),
+    );
+    return ranked.suspect === null && lasting ? single("silence", lasting, failures) : ranked;
+  }
   if (windows.length === 0) return single("event");
   return single(silencing.length > 0 ? "silence" : "none", silencing[0], streak);
 }

@@ -47,7 +47,7 @@ export function logSearch(
 }
 
 /**
- * The errors that services logged in these periods, one line of each kind. Those that are most typical of the periods come
+ * The errors that services logged in these periods, one line of each kind. Those that occur in the most periods come
  * first. An error that the load also caused before the first fault is routine.
  */
 export function errorsDuring(
@@ -66,7 +66,10 @@ export function errorsDuring(
   const kinds = groupBy(errors, ({ text }) => signatureOf(text, errorWord)).flatMap((all) => {
     const during = all.filter(({ at }) => isWithin(windows, at));
     if (during[0] === undefined || all.some(({ at }) => at < quietUntil)) return [];
-    return { ...during[0], count: during.length, score: during.length ** 2 / all.length };
+    // One request can log hundreds of lines, so the periods count instead.
+    const met = windows.filter((window) => during.some(({ at }) => isWithin([window], at)));
+    const score = met.length + during.length / all.length;
+    return { ...during[0], count: during.length, score };
   });
   return kinds
     .sort((a, b) => b.score - a.score)
