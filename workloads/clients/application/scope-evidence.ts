@@ -9,6 +9,7 @@ import {
 } from "./called-objects.ts";
 import { examine, holdsIn, showsOwnValue, statusOf } from "./examine-object.ts";
 import { type Ask, type Seen, sessionLost } from "./lookup-sender.ts";
+import { findRecreation } from "./missing-results.ts";
 
 type Rules = LookupsLine["rules"];
 type Facts = Pick<
@@ -95,7 +96,7 @@ export class ScopeEvidence {
    * suspicious response with those for a new and a forged session, and returns the one that counts.
    */
   *secondLook(object: CalledObject, first: Seen, ask: Ask, rules: Rules): Routine<Seen> {
-    const [call] = object.calls;
+    const [call] = [...object.calls, ...object.rejected];
     if (!call?.eventually.scope || typeof first === "string") return first;
     const read = (seen: Seen) => examine(object, seen, rules);
     const old = read(first);
@@ -105,19 +106,15 @@ export class ScopeEvidence {
     // A lost session would also confirm every deletion.
     const seemsDeleted = first.session !== undefined && old.isAbsent && old.holds.length > 0;
     if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted)) return first;
-    const isSame = ({ holds, isAbsent }: Lookup) =>
-      isAbsent === old.isAbsent && String(holds) === String(old.holds);
+    const isSame = ({ holds, isAbsent, rejected }: Lookup) =>
+      isAbsent === old.isAbsent && `${holds} ${rejected}` === `${old.holds} ${old.rejected}`;
     const looksAlike = (forged: LookupResponse) =>
       statusOf(forged) === statusOf(first) && isSame(read(forged));
     if (call.eventually.scope === "session") {
       // No other login sees this object, so only a forged one can show what a lost session gets.
       const showsNothing = isUnsettled && !seesWrite && !old.traces && first.session !== undefined;
       const forged = showsNothing && (yield* ask(call, { within: "expired" }));
-      if (
-        typeof forged === "object" &&
-        statusOf(forged) === statusOf(first) &&
-        isSame(read(forged))
-      )
+      if (typeof forged === "object" && looksAlike(forged))
         this.#disputed.set(`${first.session} ${call.f}`, call.f);
       return first;
     }
@@ -176,7 +173,11 @@ export class ScopeEvidence {
         : [...this.#objects.alike(viewer.eventually, viewer)].flatMap((one) => one.calls);
     if (calls.length === object.calls.length) return null;
     calls.sort((a, b) => a.invocation.index - b.invocation.index);
-    return standingOf(examine({ ...object, calls }, seen, rules), calls, rules);
+    const other = { ...object, calls };
+    const standing = standingOf(examine(other, seen, rules), calls, rules);
+    const mayBeNew =
+      standing === "unsettled" && findRecreation(other, this.#objects, seen, rules).recreated;
+    return mayBeNew ? "no-result" : standing;
   }
 }
 

@@ -17,6 +17,7 @@ function answer(status: number, body: unknown = {}): TextOutcome {
 }
 
 export function writeOf(f: string, ref: string, { expects }: Shape): Write {
+  if (f === "close") return { f, cell: { stamp: "closed" } };
   return {
     f,
     cell: f === "create" && expects === "existence" ? {} : { ref, done: true, stamp: `s${ref}` },
@@ -34,6 +35,7 @@ export class GeneratedApplication {
   order: Order | undefined;
   /** What the next login returns instead of a token. */
   badToken: string | undefined;
+  isDown = false;
   readonly #shape: Shape;
   readonly #created = new Map<string, string>();
   #logins = 0;
@@ -47,6 +49,7 @@ export class GeneratedApplication {
     validateHeaderValue("token", token);
     this.paths.push(path);
     const [, route = "", id = ""] = path.split(/[/?]/);
+    if (this.isDown) return answer(503);
     if (route === "login") return this.#logIn(id);
     if (token === "error") return answer(400);
     if (owner !== "no users" && !this.sessions.has(token))

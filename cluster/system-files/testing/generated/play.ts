@@ -21,7 +21,7 @@ export type Played = {
 };
 
 const plain: Step = { action: "create", target: 0, user: 0, outcome: "ok", event: "" };
-const changes = { value: ["replace", "replace"], fields: ["left", "right"], list: ["add", "drop"] };
+const changes = { value: ["replace", "close"], fields: ["left", "right"], list: ["add", "drop"] };
 const attemptsMax = 6;
 
 /** Sends a script through the real clients and lookups, and checks the history. */
@@ -55,6 +55,9 @@ export class Player {
       }
     }
     for (const store of this.#application.late) store();
+    // The last fault may have taken the system down for good.
+    const { event, outcome } = script.at(-1) as Step;
+    this.#application.isDown = event === "fault" && outcome === "failed";
     await run.poll(true);
     const exposed = this.#exposed();
     await probeQuickly(run);
@@ -113,7 +116,7 @@ export class Player {
     if (f === "drop") return { ...source.call, ...common, f };
     const [{ key = "", journey }, { value: id, session }] = [source.call, source.end as Op];
     const step = journey && { session, journey: { ...journey, results: { create: id } } };
-    return { ...common, ...step, f, key, value: f === "remove" ? { id } : { id, ref } };
+    return { ...common, ...step, f, key, value: /remove|close/.test(f) ? { id } : { id, ref } };
   }
 
   #invoke(step: Step, call = this.#callOf(step)): Sent {
@@ -134,6 +137,7 @@ export class Player {
   }
 
   #exposed(): string[] {
+    if (this.#application.isDown) return [];
     const { objects, sessions } = this.#application;
     const { find, owner, quirk } = this.#shape;
     const places = new Set([

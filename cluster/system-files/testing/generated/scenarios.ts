@@ -24,7 +24,8 @@ const shapeChoices = {
     "ignores",
     "ignores undeclared",
     "unchecked write",
-    "no part", "next node",
+    "no part",
+    "next node",
   ],
 } as const;
 
@@ -96,7 +97,7 @@ export function systemKeys(shape: Shape): object {
   const named = id === "key" ? "key" : quirk === "journey" ? "create" : "value.id";
   const operation = (f: string, expect: string, more: object = {}) => ({
     args: {
-      ...(f !== "remove" && { ref: f === "drop" ? { from: "add.ref" } : "unique" }),
+      ...(!/remove|close/.test(f) && { ref: f === "drop" ? { from: "add.ref" } : "unique" }),
       ...(f !== "create" && named === "value.id" && { id: { from: "create.result" } }),
     },
     http: `POST /${f}${f === "create" ? "" : `/\${${named}}`}`,
@@ -118,7 +119,10 @@ export function systemKeys(shape: Shape): object {
   const own = "body.items.filter((one) => one.ref === value.ref)";
   const part = quirk === "no part" ? undefined : "${value.ref}";
   const changes = {
-    value: { replace: operation("replace", stamped("body.main")) },
+    value: {
+      replace: operation("replace", stamped("body.main")),
+      close: operation("close", "body.main.stamp === 'closed'"),
+    },
     fields: {
       left: operation("left", stamped("body.left"), { part: "left" }),
       right: operation("right", stamped("body.right"), { part: "right" }),

@@ -21,7 +21,7 @@ const empty = { main: {}, left: {}, right: {}, items: [] };
 export function apply(state: Stored, { f, cell }: Write): Stored {
   const old = state ?? empty;
   if (f === "remove") return undefined;
-  if (f === "create" || f === "replace") return { ...empty, main: cell };
+  if (f === "create" || f === "replace" || f === "close") return { ...empty, main: cell };
   if (f === "add") return { ...old, items: [...old.items, cell].sort(byRef) };
   if (f === "drop") return { ...old, items: old.items.filter(({ ref }) => ref !== cell.ref) };
   return { ...old, [f]: cell };
