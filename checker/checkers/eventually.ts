@@ -155,7 +155,7 @@ function whyNoLookup(
   const code = rejected ? "rejected-and-unchecked" : withoutResult;
   if (needsResult === "request" && type !== "ok") {
     const advice = search
-      ? searchProblem(f, search.problem ?? "listed the object of another call")
+      ? searchProblem(f, search.problem ?? "lists an item whose lookup does not show that call")
       : `a ${f} without an acknowledgement has no \`result\` to look up. Add \`find\` to its \`eventually\``;
     return { code, advice };
   }

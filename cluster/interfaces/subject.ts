@@ -24,8 +24,8 @@ export type Invocation = Omit<CustomFields, "rejected"> & {
   readonly lookup?: Call;
   /** For a lookup: requests this page of `eventually.find` instead. */
   readonly page?: Page;
-  /** For a lookup: uses a second login of its user, a session with forged tokens, or the session of its call, even if that has ended. */
-  readonly within?: "new" | "expired" | "own" | undefined;
+  /** For a lookup: uses a second login of its user, one that cannot have timed out, a session with forged tokens, or the session of its call, even if that has ended. */
+  readonly within?: "new" | "newest" | "expired" | "own" | undefined;
   /** Sends the call in `lookup` itself. The result is a `ProbeResponse`. */
   readonly isProbe?: boolean | undefined;
 };

@@ -21,28 +21,26 @@ const keysOf = (find?: object, more = {}) => ({
   },
 });
 
-/** v1 to v3 are acknowledged as posts 1 to 3, and v4 and v5 time out. A post with `?` has the wrong tag. */
+/** v1 to v3 are acknowledged as posts 1 to 3, and v4 and v5 time out. A post with `?` has the wrong tag, and only lists have v7. */
 async function checkOf(t: Test, find: object | undefined, stored: string) {
-  const posts = stored
-    .split(" ")
-    .map((text, at) => ({
-      id: at + 1,
-      title: text.slice(0, 2),
-      tags: [text[2] ? 1 : 2],
-      api: "v2",
-    }));
+  const posts = stored.split(" ").map((text, at) => ({
+    id: at + 1,
+    title: text.slice(0, 2),
+    tags: [text[2] ? 1 : 2],
+    api: "v2",
+  }));
   const port = await listen(t, ({ url = "" }, response) => {
     const [, route = "", rest = ""] = url.split("/");
     const at = Number(rest);
     const body = {
-      posts: posts[at - 1],
+      posts: posts[at - 1]?.title === "v7" ? undefined : posts[at - 1],
       page: at * 2 - 2 < posts.length ? posts.slice(at * 2 - 2, at * 2) : undefined,
       overlapping: posts.slice(at - 1, at + 1),
       from: { data: posts.slice(at, at + 2), next: at + 2 < posts.length ? at + 2 : null },
       search: posts.filter(({ title }) => title === rest),
       padded: posts.map(({ id, title }) => ({ number: id, code: title.replace("v", "00") })),
     }[route];
-    response.writeHead(body ? 200 : 400).end(JSON.stringify(body));
+    response.writeHead(body ? 200 : route === "posts" ? 404 : 400).end(JSON.stringify(body));
   });
   const output = posts.map(({ id, title }) => `${id}|${title}`).join("\n");
   const run = connectLookups(readKeys(t, keysOf(find)), port, (_node, _run, done) =>
@@ -83,9 +81,10 @@ const incomplete: [object | undefined, RegExp][] = [
   [{ http: "GET /page/1" }, /does not list the object at GET \/posts\/3/],
   [{ http: "GET /overlapping/${page}" }, /overlap/],
   [{ http: "GET /from/0" }, /Select it with `items`/],
-  [{ http: "GET /padded" }, /Set `find.result`/],
+  [{ http: "GET /padded" }, /Check `find.result`/],
   [{ http: "GET /padded", result: "${item.number}" }, /recognized too few/],
   [{ ...complete.pages, where: "${item.name === value.ref}" }, /check `where`/],
+  [{ ...complete.pages, where: "${item.id < 3 || item.owner.name}" }, /`where` that threw/],
   [{ http: "GET /nothing" }, /failed: 400/],
 ];
 for (const [find, reason] of incomplete)
@@ -126,6 +125,48 @@ t.test("an acknowledgement without an id is reported, and its object is checked"
       'body.tags was [1] after post {"ref":"v6"} was acknowledged',
     ],
   );
+});
+
+t.test("an object that only the list has stays unchecked", async (t) => {
+  for (const outcome of ["info", "rejected"]) {
+    const { run } = await checkOf(t, complete.pages, "v1 v2 v3 v7");
+    run.make(`post v7 ${outcome}`);
+    await run.poll(true);
+
+    t.has(run.drain().stats, { unchecked: { count: 1 } });
+  }
+});
+
+t.test("a second item for most calls needs `where`", async (t) => {
+  t.match(await checkOf(t, complete.pages, "v1 v2 v3 v1? v2?"), {
+    verdict: "valid",
+    summary: /several items/,
+  });
+});
+
+t.test("a write that was turned away as logged out must have no object", async (t) => {
+  const { run } = await checkOf(t, complete.pages, "v1 v2 v3 v6");
+  run.record(newLine(0, "invoke", "post", undefined, { value: { ref: "v6" }, custom: "write" }));
+  run.record(newLine(0, "fail", "post", undefined, { session: "lost" }));
+  await run.poll(true);
+
+  t.match(run.drain().anomalies, [{ class: "rejected-call-applied" }]);
+});
+
+t.test("a response without an id acknowledges its call, unless its status is 202", async (t) => {
+  for (const [status, expected] of [
+    [201, { type: "ok", value: null }],
+    [202, { type: "info" }],
+  ] as const) {
+    const port = await listen(t, (_, response) => void response.writeHead(status).end("{}"));
+    const client = connectLookups(
+      readKeys(t, keysOf(undefined, { value: "${body.data.id}" })),
+      port,
+    ).openClient();
+
+    t.has(await new Promise((done) => client.invoke({ f: "post" }, done)), expected);
+    client.close();
+  }
 });
 
 t.test("mistakes in find are refused", async (t) => {

@@ -221,6 +221,23 @@ t.test("a forged session keeps the ids in its paths", async (t) => {
   t.same(paths, ["/account-7/notes"]);
 });
 
+t.test("a second login that has timed out does not confirm a loss", async (t) => {
+  let nowMs = 0;
+  t.capture(performance, "now", () => nowMs);
+  const application = new WebApplication(({ request }) =>
+    request.url?.includes("v9") ? 404 : { saved: true },
+  );
+  application.turnAway = (response) =>
+    response.writeHead(response.req.method === "GET" ? 404 : 401).end();
+  const { load, check } = await openRun(t, application, { operations });
+  await load(3);
+
+  for (nowMs of [60_000, 120_000]) {
+    application.sessions.clear();
+    t.equal((await check()).verdict, "valid");
+  }
+});
+
 t.test("an object that only a new login sees does not pass", async (t) => {
   const writers = new Map<unknown, string>();
   const application = new WebApplication(({ request: { method, url }, sid }) => {

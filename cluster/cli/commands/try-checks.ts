@@ -109,9 +109,13 @@ export function createTrialChecks({
       if (!isSettled || completion.type !== "ok" || !operations.get(f)?.eventually) return;
       const { value: result, session } = completion;
       const request = lookupOf({ ...invocation, result, session });
+      const missing = (operations.get(f)?.eventually || undefined)?.lacks({ result });
       const print = (result: string): void => {
         const response = truncated(responses.get(request) ?? "no response", responseCharsMax);
-        log(f, `eventually ${request}: ${response}  ->  ${result}`);
+        const seen = missing
+          ? `not sent, because \`${missing}\` has no value`
+          : `${request}: ${response}`;
+        log(f, `eventually ${seen}  ->  ${result}`);
       };
       const timer = setInterval(() => hasPending(ops) && print("does not hold yet"), pendingMs);
       await drain({}, { lookups }, f).finally(() => clearInterval(timer));
@@ -122,7 +126,8 @@ export function createTrialChecks({
     async finish() {
       const checker = "eventually";
       // The checker reports a valid result only for the end of a run.
-      const found = responses.size === 0 ? undefined : checkers[checker]?.check(ops, {}, budget);
+      const found =
+        responses.size === 0 && isSettled ? undefined : checkers[checker]?.check(ops, {}, budget);
       await drain(subject, { effects });
       const failed = found?.stats === undefined ? [] : [{ ...found, checker, tookMs: 0 }];
       return maskResult([

@@ -183,7 +183,7 @@ async function probe(
   if (problem === "lost" || endsLoggedOut) return ends("logged-out");
   if (outcome.kind !== "answer" || isTransient(outcome)) return { type: "info" };
   const values = { ...sender.values, ...sessionValues(session) };
-  const reading = readOutcome(system, operation, values, outcome);
+  const reading = readOutcome(system, f, operation, values, outcome);
   const isKnown =
     reading.type === "ok" &&
     lacksResult(system, f, reading.value) === lacksResult(system, f, lookup?.result) &&
@@ -209,7 +209,13 @@ function readInSession(
   const { outcome, session, problem } = sent;
   const hasUsers = system.logIn?.hasUsers;
   const status = outcome.kind === "answer" ? Number(outcome.status) : Number.NaN;
-  let reading = readOutcome(system, operation, { ...values, ...sessionValues(session) }, outcome);
+  let reading = readOutcome(
+    system,
+    f,
+    operation,
+    { ...values, ...sessionValues(session) },
+    outcome,
+  );
   // This status promises no object yet.
   if (status === 202 && reading.type === "ok" && lacksResult(system, f, reading.value))
     reading = { type: "info", error: "202 without a result" };
@@ -232,7 +238,8 @@ function readInSession(
 }
 
 function readOutcome(
-  system: Pick<System, "fail" | "tryNextNode">,
+  system: System,
+  f: string,
   operation: RequestOperation,
   values: Values,
   outcome: TextOutcome,
@@ -243,7 +250,7 @@ function readOutcome(
     return { type: "fail", error: error === "timeout" ? "not connected in time" : error };
   }
   try {
-    return readAnswer(system, operation, values, outcome);
+    return readAnswer(system, operation, values, outcome, lacksResult(system, f, null));
   } catch (error) {
     const reason = hideSecrets(messageOf(error));
     return { type: "info", error: `cannot parse the response ${summaryOf(outcome)}: ${reason}` };
@@ -255,6 +262,7 @@ function readAnswer(
   operation: RequestOperation,
   values: Values,
   answer: Answer,
+  returnsId: boolean,
 ): Reading {
   const { status, text } = answer;
   const seen = responseValues(values, answer);
@@ -268,6 +276,17 @@ function readAnswer(
   if (tryNextNode.some((pattern) => pattern.test(whole))) return means("tryNextNode");
   if (!isSuccess(operation, seen)) return means("info");
   // If the template yields nothing, the value read is null. Without a template, no value was read.
-  const value = operation.value === null ? undefined : (operation.value(seen) ?? null);
+  const value =
+    operation.value === null ? undefined : (readValue(operation, seen, returnsId) ?? null);
   return { type: "ok", value, ...readShard(operation.shard?.(seen)) };
+}
+
+/** An acknowledgement without an id is a finding, even if `body.data.id` throws on it. */
+function readValue({ value }: RequestOperation, seen: Values, returnsId: boolean): unknown {
+  try {
+    return value?.(seen);
+  } catch (error) {
+    if (returnsId) return null;
+    throw error;
+  }
 }

@@ -13,7 +13,7 @@ export type Sender = LoginPlace & {
   readonly headers: Readonly<Record<string, Template>>;
   readonly user: number;
   /** The session that the request must use. Default: the user's current one. */
-  readonly within: Op["session"] | "new" | "expired" | Session;
+  readonly within: Op["session"] | "new" | "newest" | "expired" | Session;
 };
 
 export type Sent = Pick<Visit, "outcome" | "node"> & {
@@ -33,7 +33,8 @@ export async function sendInSession(
   let session: Session | undefined;
   try {
     if (typeof within === "object") session = within;
-    else if (within === "new") session = await sessions?.spareOf(user, sender);
+    else if (within === "new" || within === "newest")
+      session = await sessions?.spareOf(user, sender, within === "newest");
     else session = sessions?.retired.get(within) ?? (await sessions?.of(user, sender));
     if (session && within === "expired") session = await sessions?.expiredCopy(session, sender);
   } catch (error) {

@@ -15,6 +15,7 @@ export type Session = {
   readonly cookies: Cookies;
   /** `user`, and the named values of the sign-up and the login. */
   readonly values: Values;
+  readonly openedMs: number;
   /** Whether an operation has used it. */
   isUsed: boolean;
   /** Whether the system has served a write in it. A login during a fault can return an unusable token. */
@@ -26,6 +27,9 @@ export type Session = {
   /** The same on a mere suspicion. With `loggedOut`, the session stays open for its journeys and objects. */
   retire(): void;
 };
+
+/** No token is assumed to expire this soon. */
+const recentMs = 2000;
 
 type Account = Pick<Session, "values" | "cookies"> & { readonly refusal?: LoginError };
 
@@ -56,8 +60,11 @@ export class Sessions {
   }
 
   /** A second session of the user, which is newer than every operation and so has met no fault. */
-  spareOf(user: number, place: LoginPlace): Promise<Session> {
-    return once(this.#spare, user, (forget) => this.#open(user, place, forget));
+  async spareOf(user: number, place: LoginPlace, mustBeRecent = false): Promise<Session> {
+    const spare = await once(this.#spare, user, (forget) => this.#open(user, place, forget));
+    if (!mustBeRecent || performance.now() < spare.openedMs + recentMs) return spare;
+    spare.end();
+    return this.spareOf(user, place);
   }
 
   /** A session with the cookies of its login, which the system may have cleared or replaced when it lost the session. */
@@ -108,6 +115,7 @@ export class Sessions {
       number: ++this.#count,
       cookies,
       values: { ...account.values, ...named },
+      openedMs: performance.now(),
       isUsed: false,
       hasWorked: login.length === 0,
       misses: new Map(),

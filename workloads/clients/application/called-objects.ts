@@ -80,7 +80,8 @@ export class CalledObjects {
       : undefined;
     // Any other rejected call may expect a state that the object has by chance.
     const canShow = (decoy || variant) && (!eventually.needsResult || eventually.find);
-    if (hasFailed && !(completion.rejected && canShow)) return;
+    const isRefused = completion.rejected || (completion.session === "lost" && eventually.find);
+    if (hasFailed && !(isRefused && canShow)) return;
     const uniques = unique
       .map((name) => Object(value)[name])
       .map((one) => uniqueValuesIn(one)[0] ?? one);

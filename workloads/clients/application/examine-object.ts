@@ -1,4 +1,11 @@
-import { type Lookup, type LookupsLine, messageOf, namedFields, precedes, standingOf } from "porcupine-ts";
+import {
+  type Lookup,
+  type LookupsLine,
+  messageOf,
+  namedFields,
+  precedes,
+  standingOf,
+} from "porcupine-ts";
 import type { LookupResponse } from "../../../cluster/interfaces/custom-operations.ts";
 import {
   areCopies,
@@ -124,11 +131,14 @@ function unconfirmedCalls(
   if (whole.length === 0) return [];
   const ofParts = all.filter(({ eventually }) => eventually.partOf);
   const kept = ofParts.filter((call) => !failing.includes(call) && showsOwnValue(call, seen));
-  const gap = failing.find((call) => call.eventually.partOf && kept.some((one) => precedes(one, call)));
+  const gap = failing.find(
+    (call) => call.eventually.partOf && kept.some((one) => precedes(one, call)),
+  );
   return whole.filter(
     (call) =>
       (gap && !precedes(call, gap)) ||
-      (failing.includes(call) && call.eventually.falseParts(call, seen).some(({ reads }) => !reads.some(isChanged))),
+      (failing.includes(call) &&
+        call.eventually.falseParts(call, seen).some(({ reads }) => !reads.some(isChanged))),
   );
 }
 
@@ -230,6 +240,7 @@ function unappliedRejections(object: CalledObject, seen: LookupResponse): MadeCa
   if (object.rejected.length === 0) return [];
   const calls = [...(object.alike ?? [object])].flatMap((one) => one.calls);
   return object.rejected.filter((call) => {
+    if (call.found) return false;
     if (calls.some((one) => areCopies(one, call))) return true;
     const part = call.decoy && partOf(call);
     const isLast = calls

@@ -180,9 +180,15 @@ export class Lookups {
   *#search(): Routine {
     const { creations, byRequest } = this.#objects;
     this.#searchedCount = creations.length;
+    const sessionFor = ({ eventually }: MadeCall) =>
+      this.#scopes.needsNewLogins && eventually.scope !== "session" ? "newest" : undefined;
     const read = (calls: MadeCall[]) =>
       this.#sender.each(dealt(calls, listThreads), (call, ask) =>
-        readList(call, ask, this.#options.runCheck),
+        readList(
+          call,
+          (one, how) => ask(one, { ...how, within: sessionFor(call) }),
+          this.#options.runCheck,
+        ),
       );
     const lookupOf = (call: MadeCall) =>
       this.#recorded.get(byRequest.get(nameOf(call)) as CalledObject);

@@ -37,7 +37,7 @@ export function* readList(call: MadeCall, ask: Ask, runCheck: RunCheck | undefin
     const idOf = (item: unknown): string => {
       const result = find.resultOf(call, item);
       const missing = call.eventually.lacks({ result });
-      if (missing) throw new Error(`an item has no \`${missing}\`. Set \`find.result\``);
+      if (missing) throw new Error(`an item has no \`${missing}\`. Check \`find.result\``);
       return JSON.stringify(result);
     };
     const fresh = (all ?? []).filter((item) => !ids.has(idOf(item)));

@@ -32,6 +32,8 @@ export class ScopeEvidence {
   readonly #objects: CalledObjects;
   /** By operation. */
   readonly facts: Map<string, Facts> = new Map();
+  /** Whether an old session has missed an object that a new one saw. */
+  needsNewLogins = false;
   /** In this round: the acknowledged calls that hold, and the operations that may have been lost with a session. */
   #witnesses: MadeCall[] = [];
   readonly #doubted = new Set<string>();
@@ -119,9 +121,10 @@ export class ScopeEvidence {
       return first;
     }
 
-    const second = yield* ask(call, { within: "new" });
+    const second = yield* ask(call, { within: isUnsettled && old.isAbsent ? "newest" : "new" });
     const fresh = read(second);
     const hasAppeared = isUnsettled && old.isAbsent === true && fresh.holds.length > 0;
+    this.needsNewLogins ||= hasAppeared;
     const counted = !isUnsettled || hasAppeared ? second : first;
     if (!(mayBeAnonymous || hasAppeared) || fresh.error || isSame(fresh)) return counted;
 

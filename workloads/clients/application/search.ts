@@ -37,6 +37,7 @@ export class Search {
   readonly #places = new Map<string, Set<string> | null>();
   /** Whether `where` has been true for the item of an acknowledged call. */
   #hasMatched = false;
+  #thrown: string | undefined;
 
   constructor(find: Find, objects: CalledObjects) {
     this.#find = find;
@@ -61,36 +62,55 @@ export class Search {
     ][];
     const responses = yield* read(groups.map(([[call]]) => call));
     const lists = groups.map((group) => this.#index(responses.get(group[0][0]) as List, group));
+    this.#thrown = undefined;
     for (const list of lists) this.#learn(list, lookupOf);
-    let missed: string | undefined;
+    const matches = lists.flatMap((list) => list.calls.map((copies) => this.#match(copies, list)));
+    const listed = matches.filter(({ isListed }) => isListed);
+    const doubled = listed.filter(({ found }) => found.length > 1).length;
+    // The system may derive another object from each one, such as a revision.
+    if (!this.#find.matches && doubled > 1 && doubled * 2 > listed.length)
+      return {
+        absent: [],
+        problem: "has several items for most calls. Select a call's own with `where`",
+      };
+    let missed = this.#whyBlind(calls);
     const absent: number[] = [];
-    for (const list of lists) {
-      for (const copies of list.calls) {
-        const [call] = copies;
-        const items = this.#itemsOf(call, list);
-        const found = items.map((item) => ({ ...call, result: this.#find.resultOf(call, item) }));
-        const own = hasResult(call) ? list.itemOf(call) : undefined;
-        const isPlaced = this.#objects.setFound(copies, found, {
-          isComplete: !list.problem,
-          isListed: own !== undefined,
-        });
-        if (list.problem) continue;
-        if (isPlaced) absent.push(...copies.filter((one) => !hasResult(one)).map(indexOf));
-        const lookup = hasResult(call) && lookupOf(call);
-        if (own === undefined && lookup && this.#isUntouched(call, lookup))
-          missed ??= `does not list the object at ${lookup.request}, which exists. Check its pages, its filters and its \`result\``;
-      }
+    for (const match of matches) {
+      const { copies, found, isListed, isComplete } = match;
+      const [call] = copies;
+      const isPlaced = this.#objects.setFound(copies, found, match);
+      if (!isComplete) continue;
+      const rest = copies.slice(found.length > 0 ? 1 : 0).filter((one) => !hasResult(one));
+      if (isPlaced) absent.push(...rest.map(indexOf));
+      const lookup = hasResult(call) && !isListed && lookupOf(call);
+      if (lookup && this.#isUntouched(call, lookup))
+        missed = `does not list the object at ${lookup.request}, which exists. Check its pages, its filters and its \`result\``;
     }
-    // `try` makes only one call.
-    const isLearned =
-      this.#hasKnownPlace() || (calls.length === 1 && [...this.#places.values()].some(Boolean));
-    if (!(this.#find.matches ? this.#hasMatched : isLearned))
-      missed ??=
-        "recognized too few objects of acknowledged calls. List their unique values, or check `where`";
     return {
       absent: missed ? [] : absent,
       problem: lists.find((list) => list.problem)?.problem ?? missed,
     };
+  }
+
+  #match(copies: Copies, list: Listed) {
+    const [call] = copies;
+    const items = new Set(this.#itemsOf(call, list));
+    return {
+      copies,
+      found: [...items].map((item) => ({ ...call, result: this.#find.resultOf(call, item) })),
+      isListed: hasResult(call) && list.itemOf(call) !== undefined,
+      isComplete: !list.problem,
+    };
+  }
+
+  /** Why it may not recognize an item that is there. */
+  #whyBlind(calls: readonly MadeCall[]): string | undefined {
+    if (this.#thrown) return `has a \`where\` that ${this.#thrown}`;
+    // `try` makes only one call.
+    const isLearned =
+      this.#hasKnownPlace() || (calls.length === 1 && [...this.#places.values()].some(Boolean));
+    if (this.#find.matches ? this.#hasMatched : isLearned) return undefined;
+    return "recognized too few objects of acknowledged calls. List their unique values, or check `where`";
   }
 
   /** If the template throws, it throws again in the request, which reports the error. */
@@ -157,7 +177,9 @@ export class Search {
   }
 
   #fits(call: MadeCall, item: unknown): boolean {
-    return evaluate(() => Boolean(this.#find.matches?.(call, item))) === true;
+    const fits = evaluate(() => Boolean(this.#find.matches?.(call, item)));
+    if (typeof fits === "string") this.#thrown = fits;
+    return fits === true;
   }
 
   #itemsOf(call: MadeCall, { items, byValue }: Listed): unknown[] {

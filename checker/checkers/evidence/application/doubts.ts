@@ -307,6 +307,13 @@ export const doubts: readonly Doubt[] = [
     isRefuted: (call, object) => object.lookup.showsValue && !ruleOf(call, object)?.unproven,
   },
   {
+    code: "listed-but-absent",
+    concerns: ({ lookup, calls }) => lookup.found && lookup.isAbsent && calls.length === 1 && calls,
+    consequence: "skip",
+    advice: ({ f }) =>
+      `\`find\` lists the object of a ${f}, but its lookup finds none, so it may be half done. If such items are normal, exclude them with \`find.where\``,
+  },
+  {
     code: "assumed-to-be-shared",
     concerns: ({ lookup, calls }) => lookup.isAssumedShared && calls,
     isRefuted: (_, object) => object.calls.some((call) => ruleOf(call, object)?.isScopeConfirmed),

@@ -49,9 +49,12 @@ export function anomaliesOf(
 function duplicateIn({ lookup: { duplicateOf, request } }: LookedUp): Damage {
   return {
     name: "duplicate-call",
-    fact: `two objects had its value (${duplicateOf} and ${request})`,
+    fact: `a second object had its value, at ${request}`,
     expected: "one object, because the call was sent once",
-    notes: ["If other objects rightly have this value, exclude them with `find.where`"],
+    notes: [
+      `The other object is at ${duplicateOf}`,
+      "If other objects rightly have this value, exclude them with `find.where`",
+    ],
   };
 }
 
@@ -99,6 +102,7 @@ function damageTo(call: RecordedCall, object: LookedUp, { advice }: Context): Da
     expected: `\`${condition}\` to be true${isAcknowledged(call) ? "" : ", or an absent object"}`,
     mismatch,
     notes: [
+      lookup.duplicateOf && `This object is a duplicate of the one at ${lookup.duplicateOf}`,
       stale && `The response fits the earlier call ${describe(stale)}`,
       !isLost && lookup.problems?.[f] && `The expression ${lookup.problems[f]}`,
       copies > 1 &&
@@ -119,10 +123,7 @@ function anomalyOf(
   const { request, response } = object.lookup;
   const { key, index, journey } = call.invocation;
   const steps = (journey && journeys.get(journey.id)) ?? [];
-  const notes = [
-    journey && `The journey ${journey.name} was: ${steps.map(describeStep).join(", ")}`,
-    ...damage.notes,
-  ].flatMap((note) => note || []);
+  const notes = damage.notes.flatMap((note) => note || []);
   const seen = mismatch?.values[0] ? `${fact} in ${request}` : fact;
   const told = new Set([
     ...steps,
@@ -150,6 +151,9 @@ function anomalyOf(
     reason: [
       `${describe(call)} ${outcomeOf(call)}, but ${seen}`,
       `Expected ${expected}`,
+      ...(journey
+        ? [`The journey ${journey.name} was: ${steps.map(describeStep).join(", ")}`]
+        : []),
       ...notes,
     ].join(". "),
     detail: {

@@ -8,7 +8,7 @@ import { GeneratedApplication } from "./application.ts";
 import { type Played, Player } from "./play.ts";
 import { type Shape, type Step, scripts, shapes, systemKeys } from "./scenarios.ts";
 
-export type Case = Played & {
+type Case = Played & {
   readonly shape: Shape;
   readonly script: readonly Step[];
   readonly paths: readonly string[];
