@@ -83,7 +83,14 @@ export {
 /** @internal */
 export { failedCalls } from "./checkers/evidence/application/decide.ts";
 /** @internal */
-export { type Lookup, type LookupRule, type LookupsLine, precedes, type RecordedCall } from "./checkers/evidence/application/lookups.ts";
+export {
+  exists as objectExists,
+  type Lookup,
+  type LookupRule,
+  type LookupsLine,
+  precedes,
+  type RecordedCall,
+} from "./checkers/evidence/application/lookups.ts";
 /** @internal */
 export { standingOf } from "./checkers/evidence/application/weigh.ts";
 /** @internal */

@@ -118,12 +118,10 @@ function readEvidence(ops: readonly Op[], all: ReadonlyMap<number, RecordedCall>
     process === "nemesis" && (f === "inject" || f === "heal") ? index : [],
   );
   const cumulative = new Set(lookups.flatMap((one) => one.cumulative ?? []));
-  const sent = [...all.values()].filter(({ completion }) => completion?.type !== "fail");
   const facts: RunFacts = {
     cumulative,
     working: new Set(lookups.flatMap(({ holds }) => callsAt(holds)).map((one) => one.invocation.f)),
     reused: findReusedIds(objects, faults, cumulative),
-    copies: groupBy(sent, ({ invocation }) => invocation.callId),
   };
   const skips = new Map(
     [...all.values()].map((call) => [call, whyNoLookup(call, rules, ops.length)]),

@@ -3,7 +3,13 @@ import { addSecret } from "../interfaces/secrets.ts";
 import { firstMissing, pathsIn, unguardedPaths } from "./expression-paths.ts";
 import { read } from "./testing/open-lookups.ts";
 
-const body = { title: "a", tags: [1], items: [{ id: 7, state: "open" }], key: 'quoted"secret-17' };
+const body = {
+  title: "a",
+  resetToken: "undeclared",
+  tags: [1],
+  items: [{ id: 7, state: "open" }],
+  key: 'quoted"secret-17',
+};
 addSecret(body.key);
 
 const cases = [
@@ -22,6 +28,7 @@ const cases = [
     undefined,
     'body.items.find((x) => x.id).state="open"',
   ],
+  ["!body.resetToken", undefined, 'body.resetToken="***"'],
   ["body.key === ''", undefined, 'body.key="***"'],
 ];
 for (const [expect, condition = expect, values] of cases)

@@ -5,9 +5,11 @@ import type { Mismatch } from "porcupine-ts";
 import { truncated } from "../../reports/wording/describe.ts";
 import type { FalsePart } from "../interfaces/custom-operations.ts";
 import { plainText } from "../interfaces/plain-text.ts";
+import { secretKey } from "./archive/redact.ts";
 import type { Values } from "./clients/http-messages.ts";
 import { childrenOf, expressionsIn, type Template } from "./compile-template.ts";
 import { pathsOf } from "./expression-paths.ts";
+import { isSecretName } from "./system-secrets.ts";
 
 const responseNames = ["status", "headers", "body"];
 const [valuesMax, valueCharsMax] = [6, 200];
@@ -71,7 +73,7 @@ export function explainCondition(
       condition: oneLine(textOf(part)),
       values: [...sources]
         .slice(0, valuesMax)
-        .map((code) => ({ source: oneLine(code), value: format(evaluate(code, values)) })),
+        .map((code) => ({ source: oneLine(code), value: format(evaluate(code, values), code) })),
     };
   }
 
@@ -90,7 +92,11 @@ function oneLine(code: string): string {
 }
 
 /** Secrets are masked first, because escaping or a cut could change one. */
-function format(value: unknown): string {
+function format(value: unknown, code: string): string {
+  // Without its name next to it, the search for secrets in a bundle would miss it.
+  const name = code.match(/[\w-]+/g)?.at(-1) ?? "";
+  if (value && typeof value === "string" && (secretKey.test(name) || isSecretName(name)))
+    return '"***"';
   const masked = (_: string, one: unknown) =>
     typeof one === "string" || typeof one === "bigint" ? plainText(String(one)) : one;
   return truncated(plainText(JSON.stringify(value, masked) ?? "undefined"), valueCharsMax);

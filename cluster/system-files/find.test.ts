@@ -18,6 +18,10 @@ const keysOf = (find?: object, more = {}) => ({
       eventually: { ...eventually, find },
       ...more,
     },
+    publish: {
+      http: "POST /",
+      eventually: { http: "GET /posts/${value.seats}", expect: "${body.id > 0}" },
+    },
   },
 });
 
@@ -25,8 +29,8 @@ const keysOf = (find?: object, more = {}) => ({
 async function checkOf(t: Test, find: object | undefined, stored: string) {
   const posts = stored.split(" ").map((text, at) => ({
     id: at + 1,
-    title: text.slice(0, 2),
-    tags: [text[2] ? 1 : 2],
+    title: text.replace("?", ""),
+    tags: [text.endsWith("?") ? 1 : 2],
     api: "v2",
   }));
   const port = await listen(t, ({ url = "" }, response) => {
@@ -167,6 +171,35 @@ t.test("a response without an id acknowledges its call, unless its status is 202
     t.has(await new Promise((done) => client.invoke({ f: "post" }, done)), expected);
     client.close();
   }
+});
+
+t.test("a value within other text is no duplicate", async (t) => {
+  t.has(await checkOf(t, complete.pages, "v1 v2 v3 IPv4 dev1"), { witnesses: { "all-calls": 5 } });
+  t.match(await checkOf(t, complete.pages, "v1 v2 v3 Re:v2"), {
+    verdict: "valid",
+    summary: /v2 within other text/,
+  });
+});
+
+t.test("objects that later calls changed also show that a list is incomplete", async (t) => {
+  const { run } = await checkOf(t, { http: "GET /page/1" }, "v1 v2 v3 v4?");
+  run.make("publish - ok 1, publish - ok 2, publish - ok 3");
+  await run.poll(true);
+
+  t.match(run.drain().stats, { unchecked: { count: 2, reason: /does not list/ } });
+});
+
+t.test("the run does not wait for the result of a repeated call", async (t) => {
+  const { run } = await checkOf(t, undefined, "v1 v2 v3 v6");
+  for (const value of [null, 4]) {
+    run.record(
+      newLine(0, "invoke", "post", undefined, { value: { ref: "v6" }, custom: "write", callId: 1 }),
+    );
+    run.record(newLine(0, "ok", "post", undefined, { value }));
+  }
+
+  t.has(await run.poll(true), { unsettled: 0 });
+  t.equal(run.drain().verdict, "valid");
 });
 
 t.test("mistakes in find are refused", async (t) => {

@@ -180,6 +180,8 @@ export async function checkSystem(options: {
   /** The clients of a run, whose processes stay alive for the load. Absent: the check starts and ends its own. */
   readonly clients?: RunClients | undefined;
   readonly onStep?: NonNullable<FirstCheck["onStep"]>;
+  /** Gets each new error of a login that is tried again. */
+  readonly onLoginError?: (text: string) => void;
   readonly sendsCustomWrites?: boolean;
   readonly numbering?: Numbering;
 }): Promise<void> {
@@ -223,7 +225,7 @@ export async function checkSystem(options: {
   const end = (): void => clients.end();
   options.signal.addEventListener("abort", end, { once: true });
   try {
-    await clients.logIn(system.logIn?.accounts.length || 1);
+    await clients.logIn(system.logIn?.accounts.length || 1, options.onLoginError);
     for (const model of system.models)
       await runPreflight({ ...options, nodes, system: { ...system, model }, ask });
   } finally {

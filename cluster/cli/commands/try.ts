@@ -6,6 +6,7 @@ import type { CheckerResult } from "../../../reports/result.ts";
 import { createRunDir } from "../../../reports/store/run-folder.ts";
 import { runsFolder } from "../../../reports/store/runs-folder.ts";
 import { accessWords } from "../../../reports/wording/access.ts";
+import { printable } from "../../../reports/wording/describe.ts";
 import { formatVariant } from "../../../reports/wording/variant.ts";
 import { customModel } from "../../../workloads/workload-model.ts";
 import { dockerDriver } from "../../drivers/docker/docker-driver.ts";
@@ -231,6 +232,7 @@ async function trySystem(
         clients: system.logIn ? runs.get(addresses) : undefined,
         sendsCustomWrites: true,
         numbering,
+        onLoginError: (text) => output.say(`  ${printable(text)}`),
         onStep: (question, node, invocation, answered) => {
           const { completion } = answered;
           const error = isServed(completion) ? "" : gistOf(completion.error ?? completion.type);

@@ -149,6 +149,11 @@ t.test("an entry that is down for good ends only the waits that decide nothing",
     ["an invariant that a job repairs", { invariant: (s) => Number(s < 30) }, 30],
     ["a late retry", { isBlind: true, invariant: (s) => Number(s > 50) }, 60],
     ["an entry that responds after all", { failed: 2 }, 60],
+    [
+      "the same with settled objects",
+      { ...allDown, isBlind: true, unsettled: () => 0, failed: 0 },
+      60,
+    ],
     ["another service that is down", { gone: ["a"] }, 60],
   ];
   for (const [name, scenario, waited] of table) {
@@ -189,6 +194,9 @@ t.test("an interrupted drain decides nothing, and the warm-up does not replace i
 });
 
 t.test("the warm-up does not wait for a result that an acknowledgement lacked", async (t) => {
-  t.has(drain({ stage: "warm-up", unsettled: () => 1, final: 1 }), { seconds: 1, verdicts: "stuck valid valid" });
+  t.has(drain({ stage: "warm-up", unsettled: () => 1, final: 1 }), {
+    seconds: 1,
+    verdicts: "stuck valid valid",
+  });
   t.ok(drain({ stage: "warm-up", unsettled: () => 2, final: 1 }).seconds >= 60);
 });

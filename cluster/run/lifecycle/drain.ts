@@ -139,7 +139,8 @@ function* untilDrained(
     const effects = actors.effects && (yield* actors.effects.read());
     missing = countMissing(effects);
     const line = { stage, limitMs, drained, ...(effects && { effects }) };
-    const isUnreachable = isEntryGone(options) && failed >= unsettled && missing === 0;
+    const isUnreachable =
+      isEntryGone(options) && (!lookups || failed >= Math.max(unsettled, 1)) && missing === 0;
     const isFinal = isUnreachable && (yield* areOtherChecksFinal(options, drained));
     if (isSettled() && isBlind && !isLast && !isFinal && !isOver()) {
       onProgress?.(

@@ -38,7 +38,7 @@ const camelCaseKey = /^(?!existing)(\w*(?:api|access|private|secret))Key$/i;
 
 const names =
   "(?:pass(?:word|wd|phrase)|[_-]pass|[_-]pwd|secret|(?<!cluster[_-])token|(?:api|access|private|secret)[_-]?key|authorization|cookie)";
-const secretKey = new RegExp(`(?:${names}|requirepass|masterauth)$`, "i");
+export const secretKey: RegExp = new RegExp(`(?:${names}|requirepass|masterauth)$`, "i");
 const scheme = "(?:(?:Basic|Bearer|Token) )?";
 /** Does not start like a variable, an expression or the rest of a string concatenation. */
 const start = String.raw`[^\s"'\`\\$%{}()[\]<|>+,;:.=*-]`;

@@ -219,16 +219,17 @@ function readInSession(
   // This status promises no object yet.
   if (status === 202 && reading.type === "ok" && lacksResult(system, f, reading.value))
     reading = { type: "info", error: "202 without a result" };
+  // All clients share the token of `auth`, and must keep reading while an outage prevents a login.
+  const mayBeToken =
+    outcome.kind === "answer" &&
+    reading.type !== "tryNextNode" &&
+    (!isTransient(outcome) || (hasUsers && status === 500));
   const mayBeLost = mustGuessLoss(system.logIn) && (status === 404 || status < 400);
   if (session && (reading.type === "ok" || "rejected" in reading)) {
     session.misses.delete(operation);
     session.hasWorked ||= !(system.customOperations.get(f)?.isReadOnly ?? isReadOnly({ f }));
   } else if (hasUsers && mayBeLoggedOut(sent)) session?.retire();
-  else if (
-    session &&
-    (mayBeLost ||
-      (!session.hasWorked && outcome.kind === "answer" && reading.type !== "tryNextNode"))
-  ) {
+  else if (session && (mayBeLost || (!session.hasWorked && mayBeToken))) {
     const count = (session.misses.get(operation) ?? 0) + 1;
     session.misses.set(operation, count);
     if (count >= missesMax) session.retire();

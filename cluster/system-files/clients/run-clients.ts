@@ -122,12 +122,13 @@ export class RunClients {
   }
 
   /** Logs the first `count` users in, one after the other. Throws an `InputError` as soon as the system refuses one. */
-  async logIn(count: number): Promise<void> {
+  async logIn(count: number, onError?: (text: string) => void): Promise<void> {
     const [system, nodes] = [this.#system, this.#entry];
     if (!system.logIn?.hasUsers) return;
     const { startMs, operationMs = 0 } = system.timeouts;
     const way = { system, nodes, connections: this.#connections, addresses: this.#addresses };
     const noteErrors = watchMistakes(system);
+    const reported = new Set<string>();
     let servedMs = performance.now();
     for (let [user, failures] = [0, 0]; user < count && !this.#isEnded; ) {
       const node = nodes[(user + failures) % nodes.length] ?? "";
@@ -139,6 +140,8 @@ export class RunClients {
       } catch (error) {
         if (!(error instanceof LoginError)) throw error;
         if (error.isRefused) throw new InputError(error.message);
+        if (!reported.has(error.message)) onError?.(error.message);
+        reported.add(error.message);
         noteErrors([error.message], `${system.placeOf(["users"])}: ${error.message}`);
         if (performance.now() > servedMs + startMs) {
           const problem = `${system.placeOf(["users"])}: user ${user} could not log in within ${durationText(startMs)}: ${error.message}`;

@@ -145,6 +145,14 @@ export class CalledObjects {
     return true;
   }
 
+  /** See `Lookup.wasRepeated`. */
+  wasRepeated({ calls, lacks }: CalledObject): boolean {
+    const hasCopy = (call: MadeCall) =>
+      this.creations.filter((one) => areCopies(one, call) && one.completion?.type !== "fail")
+        .length > 1;
+    return calls.some((call) => (lacks ?? call.found) !== undefined && hasCopy(call));
+  }
+
   #withdraw(invocation: Op): void {
     for (const request of this.found.get(invocation) ?? []) {
       const { calls = [], rejected = [] } = this.byRequest.get(request) ?? {};

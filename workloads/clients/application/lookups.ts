@@ -169,7 +169,11 @@ export class Lookups {
     const textOf = (one?: Lookup) =>
       JSON.stringify(isExact ? one : { ...one, response: null, mismatches: null });
     return [...latest].flatMap(([object, observed]) => {
-      const lookup = { ...observed, ...findDuplicate(object, lookupAt) };
+      const lookup: Lookup = {
+        ...observed,
+        ...findDuplicate(object, lookupAt),
+        ...(this.#objects.wasRepeated(object) && { wasRepeated: true }),
+      };
       if (textOf(lookup) === textOf(this.#recorded.get(object))) return [];
       this.#progress.noteCalls(lookup, !this.#isDue(object));
       this.#recorded.set(object, lookup);

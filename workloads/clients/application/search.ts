@@ -3,22 +3,20 @@
 // For example, `publish {"title":"v7"}` times out, and the list has `{"id":31,"title":"v7"}`. The call then counts as if it had
 // returned 31. The acknowledged calls are the control: they show which field has the value, and a list that lacks one of their
 // objects proves no absence.
-import { groupBy, type Lookup, type LookupRule, placedLeaves } from "porcupine-ts";
+import { groupBy, type Lookup, type LookupRule, objectExists } from "porcupine-ts";
 import type { Find } from "../../../cluster/interfaces/custom-operations.ts";
 import type { Routine } from "../../../nemesis/actor/interpreter.ts";
-import { uniqueValuesIn } from "../unique-values.ts";
 import {
   type CalledObject,
   type CalledObjects,
   hasResult,
   type MadeCall,
+  nameOf,
   requestOf,
 } from "./called-objects.ts";
 import { evaluate, indexOf } from "./examine-object.ts";
 import type { List } from "./read-list.ts";
-
-/** An item with a unique value at one place, such as the first value in `.title`. */
-type Mention = { readonly item: unknown; readonly value: string; readonly place: string };
+import { type Mention, mentionsIn, ValuePlaces } from "./value-places.ts";
 
 /** One call with all its copies, the one with the most certain effect first. */
 type Copies = [MadeCall, ...MadeCall[]];
@@ -26,15 +24,25 @@ type Copies = [MadeCall, ...MadeCall[]];
 type Listed = List & {
   readonly calls: readonly Copies[];
   readonly byValue: ReadonlyMap<string, readonly Mention[]>;
+  /** The items that `where` has not given to the call that returned them. */
+  readonly unclaimed: readonly unknown[];
   /** The item that an acknowledged call returned. */
   itemOf(call: MadeCall): unknown;
+};
+
+/** What a list has for one call. `similar` is its value, if that is also in an item that may not be its own. */
+type Match = {
+  readonly copies: Copies;
+  readonly found: readonly MadeCall[];
+  readonly similar: string | undefined;
+  readonly isListed: boolean;
+  readonly isComplete: boolean;
 };
 
 export class Search {
   readonly #find: Find;
   readonly #objects: CalledObjects;
-  /** By place: the values that acknowledged calls left there. Null if their items also have other values there. */
-  readonly #places = new Map<string, Set<string> | null>();
+  readonly #places = new ValuePlaces();
   /** Whether `where` has been true for the item of an acknowledged call. */
   #hasMatched = false;
   #thrown: string | undefined;
@@ -73,33 +81,48 @@ export class Search {
         absent: [],
         problem: "has several items for most calls. Select a call's own with `where`",
       };
-    let missed = this.#whyBlind(calls);
+    // A later write may rightly take an object off the list, unless others in that state are on it.
+    const stateOf = ({ copies: [call] }: Match) => this.#stateOf(call, lookupOf(call));
+    const states = new Set([calls[0]?.f, ...listed.flatMap((one) => stateOf(one) ?? [])]);
+    const unlisted = matches.find(
+      (one) => one.isComplete && !one.isListed && states.has(stateOf(one)),
+    );
+    const missed = unlisted
+      ? `does not list the object at ${nameOf(unlisted.copies[0])}, which exists. Check its pages, its filters and its \`result\``
+      : this.#whyBlind(calls);
     const absent: number[] = [];
     for (const match of matches) {
-      const { copies, found, isListed, isComplete } = match;
-      const [call] = copies;
+      const { copies, found, similar, isComplete } = match;
       const isPlaced = this.#objects.setFound(copies, found, match);
-      if (!isComplete) continue;
       const rest = copies.slice(found.length > 0 ? 1 : 0).filter((one) => !hasResult(one));
-      if (isPlaced) absent.push(...rest.map(indexOf));
-      const lookup = hasResult(call) && !isListed && lookupOf(call);
-      if (lookup && this.#isUntouched(call, lookup))
-        missed = `does not list the object at ${lookup.request}, which exists. Check its pages, its filters and its \`result\``;
+      if (isPlaced && isComplete && !similar && !missed) absent.push(...rest.map(indexOf));
     }
-    return {
-      absent: missed ? [] : absent,
-      problem: lists.find((list) => list.problem)?.problem ?? missed,
-    };
+    const { similar } = matches.find((one) => one.similar) ?? {};
+    const unsure =
+      similar &&
+      `lists an item that has ${similar} within other text. Say with \`where\` whether it belongs to that call`;
+    return { absent, problem: lists.find((list) => list.problem)?.problem ?? missed ?? unsure };
   }
 
-  #match(copies: Copies, list: Listed) {
+  #match(copies: Copies, { byValue, itemOf, unclaimed, problem }: Listed): Match {
     const [call] = copies;
-    const items = new Set(this.#itemsOf(call, list));
+    const own = hasResult(call) ? itemOf(call) : undefined;
+    const mentions = call.uniques.flatMap((value) => byValue.get(value) ?? []);
+    const judged = (as: string) =>
+      mentions.filter((one) => !this.#find.matches && this.#places.judge(one) === as);
+    // Trying other items is slow, and needed only if the system stores the value in another form.
+    const candidates = this.#places.hasAny() ? mentions.map(({ item }) => item) : unclaimed;
+    const items = new Set(
+      this.#find.matches
+        ? candidates.filter((item) => this.#fits(call, item))
+        : judged("own").map(({ item }) => item),
+    );
     return {
       copies,
       found: [...items].map((item) => ({ ...call, result: this.#find.resultOf(call, item) })),
-      isListed: hasResult(call) && list.itemOf(call) !== undefined,
-      isComplete: !list.problem,
+      similar: judged("similar").find(({ item }) => !items.has(item))?.value,
+      isListed: own !== undefined,
+      isComplete: !problem,
     };
   }
 
@@ -107,9 +130,8 @@ export class Search {
   #whyBlind(calls: readonly MadeCall[]): string | undefined {
     if (this.#thrown) return `has a \`where\` that ${this.#thrown}`;
     // `try` makes only one call.
-    const isLearned =
-      this.#hasKnownPlace() || (calls.length === 1 && [...this.#places.values()].some(Boolean));
-    if (this.#find.matches ? this.#hasMatched : isLearned) return undefined;
+    if (this.#find.matches ? this.#hasMatched : this.#places.hasAny(Math.min(calls.length, 2)))
+      return undefined;
     return "recognized too few objects of acknowledged calls. List their unique values, or check `where`";
   }
 
@@ -122,13 +144,19 @@ export class Search {
     }
   }
 
-  /** A later write may rightly change an item, or take it off the list. */
-  #isUntouched(call: MadeCall, { calls, holds, isAbsent, request }: Lookup): boolean {
+  /** Names the operations that the call's object shows. Undefined if it shows none, or does not exist. */
+  #stateOf(call: MadeCall, lookup: Lookup | undefined): string | undefined {
+    const object =
+      hasResult(call) &&
+      lookup &&
+      objectExists(lookup) &&
+      this.#objects.byRequest.get(lookup.request);
+    if (!object || lookup.holds.length === 0) return undefined;
+    const shown = object.calls
+      .filter((one) => lookup.holds.includes(indexOf(one)))
+      .map(({ f }) => f);
     return (
-      calls.length === 1 &&
-      holds.length === 1 &&
-      !isAbsent &&
-      this.#objects.othersOf({ request, calls: [call] }).length === 0
+      [...new Set(shown)].sort() + (this.#objects.othersOf(object).length > 0 ? " and others" : "")
     );
   }
 
@@ -147,7 +175,16 @@ export class Search {
         byId.get(id)
       );
     };
-    return { ...list, calls, byValue, itemOf };
+    const claimed = new Set(
+      calls.map(([call]) => hasResult(call) && this.#fits(call, itemOf(call)) && itemOf(call)),
+    );
+    return {
+      ...list,
+      calls,
+      byValue,
+      itemOf,
+      unclaimed: list.items.filter((item) => !claimed.has(item)),
+    };
   }
 
   #learn({ calls, itemOf }: Listed, lookupOf: (call: MadeCall) => Lookup | undefined): void {
@@ -156,24 +193,9 @@ export class Search {
       if (item === undefined) continue;
       this.#hasMatched ||= this.#fits(call, item);
       const lookup = lookupOf(call);
-      const isUntouched = lookup && this.#isUntouched(call, lookup);
-      for (const { place, value } of mentionsIn(item)) {
-        const known = this.#places.get(place);
-        if (known === null) continue;
-        if (call.uniques.includes(value))
-          this.#places.set(place, (known ?? new Set<string>()).add(value));
-        else if (isUntouched) this.#places.set(place, null);
-      }
+      const isUntouched = lookup?.calls.length === 1 && this.#stateOf(call, lookup) === call.f;
+      this.#places.learn(item, call.uniques, isUntouched);
     }
-  }
-
-  #hasKnownPlace(): boolean {
-    return [...this.#places.keys()].some((place) => this.#isKnown(place));
-  }
-
-  /** A single value may be there by chance, as `v1` is in the version of an API. */
-  #isKnown(place: string): boolean {
-    return (this.#places.get(place)?.size ?? 0) > 1;
   }
 
   #fits(call: MadeCall, item: unknown): boolean {
@@ -181,26 +203,6 @@ export class Search {
     if (typeof fits === "string") this.#thrown = fits;
     return fits === true;
   }
-
-  #itemsOf(call: MadeCall, { items, byValue }: Listed): unknown[] {
-    const mentions = call.uniques.flatMap((value) => byValue.get(value) ?? []);
-    if (!this.#find.matches)
-      return mentions.filter(({ place }) => this.#isKnown(place)).map(({ item }) => item);
-    // Trying every item for every call is slow, and needed only if the system stores the value in another form.
-    return (this.#hasKnownPlace() ? mentions.map(({ item }) => item) : items).filter((item) =>
-      this.#fits(call, item),
-    );
-  }
-}
-
-function mentionsIn(item: unknown): Mention[] {
-  return placedLeaves(item).flatMap(({ path, leaf }) =>
-    uniqueValuesIn(String(leaf).toLowerCase()).map((value, at) => ({
-      item,
-      value,
-      place: `${path} ${at}`,
-    })),
-  );
 }
 
 /** A list may be stale, or keep the records of cancelled attempts. So two objects are duplicates only if the lookups see both. */
@@ -208,12 +210,9 @@ export function findDuplicate(
   { request, calls }: CalledObject,
   lookupAt: (request: string) => Lookup | undefined,
 ): Pick<Lookup, "duplicateOf" | "mayHaveMoved"> {
-  const exists = (at: string): boolean => {
-    const { error, isSessionLost, isAbsent, lacksOnlyItems } = lookupAt(at) ?? {};
-    return error === undefined && !isSessionLost && isAbsent === lacksOnlyItems;
-  };
+  const existsAt = (at: string): boolean => objectExists(lookupAt(at) ?? {});
   const { after = [], mayHaveMoved } = calls.find(({ found }) => found?.after[0])?.found ?? {};
-  const duplicateOf = mayHaveMoved ? after[0] : after.find(exists);
-  if (duplicateOf === undefined || !exists(request)) return {};
+  const duplicateOf = mayHaveMoved ? after[0] : after.find(existsAt);
+  if (duplicateOf === undefined || !existsAt(request)) return {};
   return { duplicateOf, ...(mayHaveMoved && { mayHaveMoved }) };
 }

@@ -2,11 +2,11 @@
 import { describe, outcomeOf, quote } from "./call-text.ts";
 import { canBeLast, failedCalls } from "./decide.ts";
 import {
+  exists,
   indexOf,
   isAcknowledged,
   isIn,
   type LookedUp,
-  type Lookup,
   type RecordedCall,
   ruleOf,
 } from "./lookups.ts";
@@ -22,8 +22,6 @@ export type RunFacts = {
   readonly cumulative: ReadonlySet<string>;
   /** By call: why its object may have replaced another one. */
   readonly reused: ReadonlyMap<number, string>;
-  /** By `callId`: the calls that may have had an effect. */
-  readonly copies: ReadonlyMap<number | undefined, Calls>;
 };
 
 export type Doubt = {
@@ -66,14 +64,6 @@ function lacksResult(call: RecordedCall, object: LookedUp): boolean {
     ruleOf(call, object)?.needsResult !== undefined &&
     !isIn(object.lookup.found, call)
   );
-}
-
-function wasRepeated({ invocation: { callId } }: RecordedCall, { copies }: RunFacts): boolean {
-  return callId !== undefined && (copies.get(callId)?.length ?? 0) > 1;
-}
-
-function exists({ isAbsent, lacksOnlyItems, error, lacks }: Lookup): boolean {
-  return (!isAbsent || lacksOnlyItems === true) && (error ?? lacks) === undefined;
 }
 
 /** The calls that are missing from the response. A rejected call that shows needs another explanation. */
@@ -119,8 +109,7 @@ export const doubts: readonly Doubt[] = [
   },
   {
     ...withoutResult,
-    concerns: ({ lookup, calls }, run) =>
-      lookup.lacks !== undefined && calls.filter((call) => wasRepeated(call, run)),
+    concerns: ({ lookup, calls }) => lookup.lacks !== undefined && lookup.wasRepeated && calls,
     assume: unrelated,
     advice: ({ f }) => `the system acknowledged a repeated ${f} without a \`result\``,
   },
@@ -179,11 +168,11 @@ export const doubts: readonly Doubt[] = [
     code: "sent-again",
     concerns: ({ lookup, calls }) =>
       lookup.duplicateOf !== undefined && calls.filter((call) => isIn(lookup.found, call)),
-    isRefuted: (call, object, run) => !wasRepeated(call, run) && !ruleOf(call, object)?.mayBeResent,
+    isRefuted: (call, object) => !object.lookup.wasRepeated && !ruleOf(call, object)?.mayBeResent,
     assume: notDuplicated,
     consequence: "unknown",
-    advice: ({ lookup, call, f, ...run }) =>
-      `${describe(call)} created both ${lookup.duplicateOf} and ${lookup.request}, but ${wasRepeated(call, run) ? `the clients repeated it. If ${f} must be idempotent, that is a bug. Otherwise remove \`idempotent\`` : "a client may have sent it to two nodes. Remove `tryNextNode` to rule that out"}`,
+    advice: ({ lookup, call, f }) =>
+      `${describe(call)} created both ${lookup.duplicateOf} and ${lookup.request}, but ${lookup.wasRepeated ? `the clients repeated it. If ${f} must be idempotent, that is a bug. Otherwise remove \`idempotent\`` : "a client may have sent it to two nodes. Remove `tryNextNode` to rule that out"}`,
   },
   {
     code: "id-taken-by-an-unknown-call",

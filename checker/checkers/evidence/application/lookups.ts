@@ -71,6 +71,8 @@ export type Lookup = {
   readonly mayHaveMoved?: true;
   /** The call was acknowledged without this value, such as `result.id`, so no request was sent. */
   readonly lacks?: string;
+  /** With `found` or `lacks`: the clients sent that call more than once. */
+  readonly wasRepeated?: true;
   /** Calls without a result that cannot have been the last, whatever their result. */
   readonly ruledOut?: readonly number[];
   /** After a deletion, a creation with an unknown outcome got the object's id. Only its unique value shows that. */
@@ -146,4 +148,14 @@ export function partOf(call: RecordedCall, { lookup }: LookedUp): string | undef
 
 export function isIn(indexes: readonly number[] | undefined, call: RecordedCall): boolean {
   return indexes?.includes(indexOf(call)) === true;
+}
+
+export function exists({
+  isAbsent,
+  lacksOnlyItems,
+  error,
+  lacks,
+  isSessionLost,
+}: Partial<Lookup>): boolean {
+  return (!isAbsent || lacksOnlyItems === true) && (error ?? lacks ?? isSessionLost) === undefined;
 }

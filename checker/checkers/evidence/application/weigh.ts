@@ -77,7 +77,6 @@ const noFacts: RunFacts = {
   working: new Set(),
   cumulative: new Set(),
   reused: new Map(),
-  copies: new Map(),
 };
 
 /** Tells the run that polls an object whether to wait for it. `calls` are those of the lookup, in call order. */

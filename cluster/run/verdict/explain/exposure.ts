@@ -95,7 +95,8 @@ export function withLoggedWork(calls: readonly Call[], logs: readonly CheckedLog
   const endNs = calls.at(-1)?.to ?? 0;
   const lastSeen = new Map<string, number>();
   for (const { text, time = Infinity } of logs.flatMap(({ lines }) => lines)) {
-    if (time > endNs) continue;
+    // A later read mentions the value too, but is no work of the call.
+    if (time > endNs || /\b(GET|HEAD|SELECT)\b/i.test(text)) continue;
     for (const value of text.match(uniqueValue) ?? [])
       lastSeen.set(value, Math.max(time, lastSeen.get(value) ?? 0));
   }
