@@ -238,6 +238,22 @@ t.test("a second login that has timed out does not confirm a loss", async (t) =>
   }
 });
 
+t.test("a page for strangers does not confirm an expectation of status 200", async (t) => {
+  const application = new WebApplication(({ request }) =>
+    request.method === "GET" ? 404 : { id: 1 },
+  );
+  application.turnAway = (response) => response.end("{}");
+  const exists = { http: "GET /notes/${result}", expect: "${status === 200}" };
+  const { load, check } = await openRun(t, application, {
+    operations: { note: { ...note, value: "${body.id}", eventually: exists } },
+  });
+
+  await load(3);
+  application.sessions.clear();
+
+  t.match(await check(), { verdict: "unknown", summary: "users.loggedOut" });
+});
+
 t.test("an object that only a new login sees does not pass", async (t) => {
   const writers = new Map<unknown, string>();
   const application = new WebApplication(({ request: { method, url }, sid }) => {

@@ -107,7 +107,10 @@ export class ScopeEvidence {
     const isUnsettled = standingOf(old, object.calls, rules) === "unsettled";
     // A lost session would also confirm every deletion.
     const seemsDeleted = first.session !== undefined && old.isAbsent && old.holds.length > 0;
-    if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted)) return first;
+    // A page for strangers would confirm an `expect` that tests only the status.
+    const seemsPresent = mayBeAnonymous && old.holds.length > 0;
+    if (!(isUnsettled ? old.isAbsent || mayBeAnonymous : seemsDeleted || seemsPresent))
+      return first;
     const isSame = ({ holds, isAbsent, rejected }: Lookup) =>
       isAbsent === old.isAbsent && `${holds} ${rejected}` === `${old.holds} ${old.rejected}`;
     const looksAlike = (forged: LookupResponse) =>
@@ -125,7 +128,7 @@ export class ScopeEvidence {
     const fresh = read(second);
     const hasAppeared = isUnsettled && old.isAbsent === true && fresh.holds.length > 0;
     this.needsNewLogins ||= hasAppeared;
-    const counted = !isUnsettled || hasAppeared ? second : first;
+    const counted = (!isUnsettled && seemsDeleted) || hasAppeared ? second : first;
     if (!(mayBeAnonymous || hasAppeared) || fresh.error || isSame(fresh)) return counted;
 
     // The object may just have changed between the two lookups.
@@ -137,7 +140,9 @@ export class ScopeEvidence {
     const looksLost = typeof lost === "string" ? lost !== sessionLost : looksAlike(lost);
     if (looksLost && mayBeAnonymous) this.learn(call.f, { hidesLostSession: true });
     // If a lost session gets another response, the old session has a stale cache, provided that it still sees other writes.
-    else if (mayBeAnonymous) this.#disputed.set(`${first.session} ${call.f}`, call.f);
+    else if (mayBeAnonymous && (isUnsettled || seemsDeleted))
+      this.#disputed.set(`${first.session} ${call.f}`, call.f);
+    if (looksLost && !isUnsettled) return second;
     return hasAppeared && (!looksLost || typeof lost === "string")
       ? `only a new login sees the object. The user's session may have a stale cache: ${first.summary}`
       : counted;
@@ -177,10 +182,14 @@ export class ScopeEvidence {
     if (calls.length === object.calls.length) return null;
     calls.sort((a, b) => a.invocation.index - b.invocation.index);
     const other = { ...object, calls };
-    const standing = standingOf(examine(other, seen, rules), calls, rules);
-    const mayBeNew =
-      standing === "unsettled" && findRecreation(other, this.#objects, seen, rules).recreated;
-    return mayBeNew ? "no-result" : standing;
+    const lookup = examine(other, seen, rules);
+    const standing = standingOf(lookup, calls, rules);
+    if (standing !== "unsettled") return standing;
+    // After a deletion, the system may have ignored later calls, or reused the id.
+    const isDeleted = lookup.isAbsent && !lookup.lacksOnlyItems && lookup.holds.length > 0;
+    return isDeleted || findRecreation(other, this.#objects, seen, rules).recreated
+      ? "no-result"
+      : standing;
   }
 }
 

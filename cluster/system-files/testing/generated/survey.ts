@@ -46,11 +46,10 @@ const losesSessions = ({ script }: Case) =>
   script.some(({ event }) => event === "lost sessions" || event === "bad token");
 const isPassed = ({ result }: Case) => Boolean(result.witnesses?.["all-calls"]);
 const classesOf = ({ result }: Case) => result.anomalies.map((one) => one.class);
-/** In the other files, no `expect` says what the faulty write must leave behind. */
-function isComplete({ shape: { quirk, expects, id }, sent }: Case): boolean {
-  const isOverwrite = id === "key" && sent.some(({ bug, call }) => bug && call.f === "create");
+/** In the other files, no `expect` says what some write must leave behind, as when an overwrite expects only status 200. */
+function isComplete({ shape: { quirk, expects, id } }: Case): boolean {
   return (
-    quirk !== "no part" && quirk !== "unchecked write" && !(expects === "existence" && isOverwrite)
+    quirk !== "no part" && quirk !== "unchecked write" && !(expects === "existence" && id === "key")
   );
 }
 
@@ -72,6 +71,9 @@ export const mistakes: Readonly<Record<string, (one: Case) => boolean>> = {
     const [only, other] = sent.filter(({ reached }) => reached && reached.place === exposed[0]);
     const isVisible =
       !losesSessions(one) || (shape.turnsAway !== "silent" && shape.owner === "everyone");
+    // Without `loggedOut`, status 403 for a missing object ends its session.
+    if (shape.owner === "login" && shape.gone === 403 && shape.turnsAway !== "declared")
+      return false;
     const shows = only?.bug === "half done" && only.outcome === "ok" && other === undefined;
     return (
       shape.quirk === "none" &&
@@ -118,4 +120,8 @@ export async function survey(cases: AsyncIterable<Case>): Promise<Survey> {
     }
   }
   return { failures, fields, counts };
+}
+
+export function seedsUpTo(last: number): number[] {
+  return Array.from({ length: last }, (_, at) => at + 1);
 }
