@@ -96,6 +96,9 @@ export class GeneratedApplication {
     const isCreation = f === "create";
     const { cell } = writeOf(f, sent.ref, this.#shape);
     let id = named;
+    // Some APIs answer a repeated creation without its id.
+    const isReplay = quirk === "idempotent" && isCreation && this.#created.has(space + sent.ref);
+    const omitsId = bug === "no id" || (isReplay && this.#shape.id === "server");
     const reach = () => {
       const known = quirk === "idempotent" ? this.#created.get(space + sent.ref) : undefined;
       if (isCreation) id = known ?? this.#newId(space, sent);
@@ -116,7 +119,7 @@ export class GeneratedApplication {
     if (outcome === "late") this.late.push(store);
     else if (outcome !== "dropped") store();
     const result = {
-      id: bug === "no id" && hasServerIds(this.#shape) ? undefined : id,
+      id: omitsId && hasServerIds(this.#shape) ? undefined : id,
       stamp: cell.stamp,
     };
     if (bug === "repeated" && (outcome === "ok" || outcome === "applied")) store();

@@ -54,7 +54,7 @@ function isComplete({ shape: { quirk, expects, id } }: Case): boolean {
 }
 
 /** What must never happen. */
-export const mistakes: Readonly<Record<string, (one: Case) => boolean>> = {
+const mistakes: Readonly<Record<string, (one: Case) => boolean>> = {
   "a correct application is invalid": (one) => !bugOf(one) && one.result.verdict === "invalid",
   "the reference rejects a correct application": (one) => !bugOf(one) && one.exposed.length > 0,
   "an exposed bug passes": (one) => one.exposed.length > 0 && isPassed(one) && isComplete(one),
