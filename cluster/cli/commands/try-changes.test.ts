@@ -5,7 +5,8 @@ import { readSystem } from "../../system-files/read-system.ts";
 import { deploymentFingerprint, watchedFiles, withEditedFirst } from "./try-changes.ts";
 
 const base = "system: s\ncompose: compose.yaml\nentry: api:80\nsetup: migrate\n";
-const system = "extends: base.yaml\noperations:\n  a: { readOnly: true, http: GET /a }\n  b: { http: GET /b }\n";
+const system =
+  "extends: base.yaml\noperations:\n  a: { readOnly: true, http: GET /a }\n  b: { http: GET /b }\n";
 const compose = `services:
   api: { build: ., environment: { SIZE: "\${POOL_SIZE:-1}" }, volumes: ["./app.ini:/app.ini:ro"] }
 `;
