@@ -2,7 +2,6 @@
 // in which `body.tags` was `[1]`.
 import type { AnyNode } from "acorn";
 import type { Mismatch } from "porcupine-ts";
-import { truncated } from "../../reports/wording/describe.ts";
 import type { FalsePart } from "../interfaces/custom-operations.ts";
 import { plainText } from "../interfaces/plain-text.ts";
 import { secretKey } from "./archive/redact.ts";
@@ -99,5 +98,6 @@ function format(value: unknown, code: string): string {
     return '"***"';
   const masked = (_: string, one: unknown) =>
     typeof one === "string" || typeof one === "bigint" ? plainText(String(one)) : one;
-  return truncated(plainText(JSON.stringify(value, masked) ?? "undefined"), valueCharsMax);
+  const text = plainText(JSON.stringify(value, masked) ?? "undefined");
+  return text.length > valueCharsMax ? `${text.slice(0, valueCharsMax)}…` : text;
 }

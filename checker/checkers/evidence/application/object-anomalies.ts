@@ -136,6 +136,11 @@ function anomalyOf(
     who: one.invocation.user === undefined ? "clients" : `user ${one.invocation.user}`,
     text: steps.includes(one) ? describeStep(one) : `${describe(one)} ${outcomeOf(one)}`,
   }));
+  // Without the wrong value, as in an older history, the response alone does not say what is wrong.
+  const hint =
+    name === "wrong-final-state" || name === "half-done-call"
+      ? `. Expected ${cut(expected, callCharsMax)}`
+      : "";
   const outcome = `${cut(describe(call), callCharsMax)} ${outcomeOf(call)}`;
   return {
     kind: name === "lost-call" ? "lost-write" : "custom",
@@ -160,7 +165,7 @@ function anomalyOf(
       kind: "lookup",
       headline: mismatch
         ? `${cut(fact, factCharsMax)} after ${outcome}`
-        : `${outcome}, but ${cut(fact, factCharsMax)}`,
+        : `${outcome}, but ${cut(fact, factCharsMax)}${hint}`,
       call: describe(call),
       request,
       ...(mismatch && { mismatch }),
